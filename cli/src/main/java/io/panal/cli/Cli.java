@@ -100,18 +100,18 @@ public final class Cli {
     /// @return the exit code
     public int run(List<String> words, Map<String, String> environment, Streams streams) {
         try {
-            return attempt(words, environment, streams);
+            return execute(words, environment, streams);
         } catch (CommandFailure failure) {
-            return failed(streams, failure.text(), failure.exitCode());
+            return reportFailure(streams, failure.text(), failure.exitCode());
         } catch (TemplateFailure failure) {
-            return failed(streams, "template parsing error: " + failure.getMessage(), 1);
+            return reportFailure(streams, "template parsing error: " + failure.getMessage(), 1);
         } finally {
             streams.out().flush();
             streams.err().flush();
         }
     }
 
-    private static int failed(Streams streams, String text, int exitCode) {
+    private static int reportFailure(Streams streams, String text, int exitCode) {
         streams.out().flush();
         if (!text.isEmpty()) {
             streams.err().println(text);
@@ -119,12 +119,12 @@ public final class Cli {
         return exitCode;
     }
 
-    private int attempt(List<String> words, Map<String, String> environment, Streams streams) throws CommandFailure {
+    private int execute(List<String> words, Map<String, String> environment, Streams streams) throws CommandFailure {
         if (isHelp(words)) {
             streams.out().print(commandLine.rootHelp());
             return 0;
         }
-        Arguments globals = commandLine.globals(words);
+        Arguments globals = commandLine.parseGlobals(words);
         if (globals.isOn("version")) {
             streams.out().println("Panal version " + Release.CURRENT);
             return 0;
@@ -133,9 +133,9 @@ public final class Cli {
         try (session) {
             return commandLine.run(globals.operands(), session);
         } catch (CommandFailure failure) {
-            return failed(streams, session.hidden().mask(failure.text()), failure.exitCode());
+            return reportFailure(streams, session.hidden().mask(failure.text()), failure.exitCode());
         } catch (IOException failure) {
-            return failed(streams, session.hidden().mask(String.valueOf(failure.getMessage())), 1);
+            return reportFailure(streams, session.hidden().mask(String.valueOf(failure.getMessage())), 1);
         }
     }
 

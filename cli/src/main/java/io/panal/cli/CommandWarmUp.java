@@ -100,7 +100,7 @@ public final class CommandWarmUp {
     }
 
     /// The commands that read compose files.
-    public static void withFiles(List<Subcommand> outside) throws IOException {
+    public static void runComposeCommands(List<Subcommand> outside) throws IOException {
         run(
                 outside,
                 List.of(
@@ -132,8 +132,8 @@ public final class CommandWarmUp {
     /// The same request over TLS, with the variables from `panal machine env`.
     ///
     /// @param certificates a machine's directory
-    public static void overTls(Path certificates) throws IOException {
-        try (var server = RehearsalServer.start(certificates, CommandWarmUp::converse)) {
+    public static void runOverTls(Path certificates) throws IOException {
+        try (var server = RehearsalServer.start(certificates, CommandWarmUp::serveRequests)) {
             var variables = Map.of(
                     "DOCKER_HOST",
                     "tcp://127.0.0.1:" + server.address().getPort(),
@@ -151,7 +151,7 @@ public final class CommandWarmUp {
         try {
             while (server.isOpen()) {
                 SocketChannel client = server.accept();
-                Thread.ofPlatform().daemon().start(() -> converse(client));
+                Thread.ofPlatform().daemon().start(() -> serveConnection(client));
             }
         } catch (IOException closed) {
             // All commands have run.
@@ -159,17 +159,17 @@ public final class CommandWarmUp {
         }
     }
 
-    private static void converse(SocketChannel client) {
+    private static void serveConnection(SocketChannel client) {
         try (client) {
-            converse(Channels.newInputStream(client), Channels.newOutputStream(client));
+            serveRequests(Channels.newInputStream(client), Channels.newOutputStream(client));
         } catch (IOException closed) {
             // The command has closed the connection.
             return;
         }
     }
 
-    private static void converse(InputStream in, OutputStream out) throws IOException {
-        for (String head = head(in); !head.isEmpty(); head = head(in)) {
+    private static void serveRequests(InputStream in, OutputStream out) throws IOException {
+        for (String head = readRequestHead(in); !head.isEmpty(); head = readRequestHead(in)) {
             boolean headOnly = head.startsWith("HEAD");
             byte[] body =
                     (headOnly ? "" : respond(head.substring(0, head.indexOf('\r')))).getBytes(StandardCharsets.UTF_8);
@@ -181,7 +181,7 @@ public final class CommandWarmUp {
     }
 
     /// Reads a request's head, and skips its body.
-    private static String head(InputStream in) throws IOException {
+    private static String readRequestHead(InputStream in) throws IOException {
         var head = new StringBuilder();
         while (head.indexOf("\r\n\r\n") < 0) {
             int next = in.read();

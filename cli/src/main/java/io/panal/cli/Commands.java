@@ -60,7 +60,7 @@ final class Commands implements Subcommand.Lookup {
     public Optional<Subcommand> find(String name) {
         Subcommand subcommand = switch (name) {
             case "completion" -> new ShellCompletion(commandLine).group();
-            case "__complete" -> new ShellCompletion(commandLine).responder();
+            case "__complete" -> new ShellCompletion(commandLine).completeCommand();
             case "address" -> AddressCommands.group();
             case "alert" -> AlertCommands.group();
             case "user" -> UserCommands.group();
@@ -78,7 +78,7 @@ final class Commands implements Subcommand.Lookup {
             case "registry" -> RegistryCommand.command();
             case "doctor" -> DoctorCommand.command();
             case "events" -> EventsCommand.command();
-            case "import" -> MigrationCommands.importing();
+            case "import" -> MigrationCommands.importCommand();
             case "info" -> InfoCommand.command();
             case "version" -> VersionCommand.command();
             default -> null;

@@ -36,7 +36,7 @@ final class ReplayDaemon implements AutoCloseable {
     }
 
     /// Requests without a recording, and bodies that differ from the recorded ones.
-    List<String> surprises() {
+    List<String> mismatches() {
         return surprises;
     }
 
@@ -44,19 +44,19 @@ final class ReplayDaemon implements AutoCloseable {
         while (server.isOpen()) {
             try {
                 SocketChannel client = server.accept();
-                Thread.ofVirtual().start(() -> converse(client));
+                Thread.ofVirtual().start(() -> serveConnection(client));
             } catch (IOException closed) {
                 return;
             }
         }
     }
 
-    private void converse(SocketChannel client) {
+    private void serveConnection(SocketChannel client) {
         try (client;
                 InputStream in = Channels.newInputStream(client);
                 OutputStream out = Channels.newOutputStream(client)) {
             while (true) {
-                String head = head(in);
+                String head = readRequestHead(in);
                 if (head.isEmpty()) {
                     return;
                 }
@@ -73,7 +73,7 @@ final class ReplayDaemon implements AutoCloseable {
         }
     }
 
-    private static String head(InputStream in) throws IOException {
+    private static String readRequestHead(InputStream in) throws IOException {
         var head = new StringBuilder();
         while (head.indexOf("\r\n\r\n") < 0) {
             int next = in.read();
@@ -90,7 +90,7 @@ final class ReplayDaemon implements AutoCloseable {
         for (int i = 0; i < used.length; i++) {
             JsonObject request = exchanges.get(i).tree("request");
             boolean same = request.text("method").equals(method)
-                    && normal(request.text("line").split(" ")[1]).equals(normal(target));
+                    && normalizeTarget(request.text("line").split(" ")[1]).equals(normalizeTarget(target));
             if (same && !used[i]) {
                 found = i;
                 break;
@@ -131,7 +131,7 @@ final class ReplayDaemon implements AutoCloseable {
         int status = (int) response.number("status");
         String version = response.text("headers.Api-Version");
         if (body instanceof Map<?, ?> map && map.get("$multiplexed_stream") instanceof List<?> frames) {
-            return multiplexed(frames, version);
+            return encodeMultiplexedResponse(frames, version);
         }
         String text = switch (body) {
             case null -> "";
@@ -145,7 +145,7 @@ final class ReplayDaemon implements AutoCloseable {
         return "application/json".equals(response.tree("headers").map().get("Content-Type"));
     }
 
-    private static byte[] multiplexed(List<?> frames, String version) throws IOException {
+    private static byte[] encodeMultiplexedResponse(List<?> frames, String version) throws IOException {
         var out = new ByteArrayOutputStream();
         for (JsonObject frame : JsonObject.list(frames)) {
             byte[] text = frame.text("data").getBytes(StandardCharsets.UTF_8);
@@ -175,7 +175,7 @@ final class ReplayDaemon implements AutoCloseable {
         return all.toByteArray();
     }
 
-    private static String normal(String target) {
+    private static String normalizeTarget(String target) {
         int question = target.indexOf('?');
         String path = question < 0 ? target : target.substring(0, question);
         var parameters = new TreeMap<String, String>();

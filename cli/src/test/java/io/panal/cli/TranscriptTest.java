@@ -36,7 +36,7 @@ class TranscriptTest {
     @Timeout(30)
     @ParameterizedTest(name = "{0}")
     @MethodSource("transcripts")
-    void answersAsTheDockerClientDid(Path file, @TempDir Path directory) throws IOException {
+    void behavesLikeTheRecordedDockerClient(Path file, @TempDir Path directory) throws IOException {
         JsonObject transcript = JsonObject.of(Json.read(Files.readAllBytes(file)));
         List<String> recorded = transcript.texts("argv");
         Path socket = directory.resolve("d.sock");
@@ -53,16 +53,16 @@ class TranscriptTest {
                     printer(err),
                     transcript.isTrue("tty"));
             exitCode = new Cli(List.of()).run(words, Map.of("HOME", directory.toString()), streams);
-            surprises = daemon.surprises();
+            surprises = daemon.mismatches();
         }
 
         assertThat(surprises).as(file.getFileName() + " " + recorded).isEmpty();
-        assertThat(shown(err.toString(StandardCharsets.UTF_8)))
+        assertThat(normalizeOutput(err.toString(StandardCharsets.UTF_8)))
                 .as(file.getFileName().toString())
-                .isEqualTo(expected(transcript.text("stderr")));
-        assertThat(shown(withoutOurOptions(out.toString(StandardCharsets.UTF_8))))
+                .isEqualTo(toExpectedOutput(transcript.text("stderr")));
+        assertThat(normalizeOutput(withoutOurOptions(out.toString(StandardCharsets.UTF_8))))
                 .as(file.getFileName().toString())
-                .isEqualTo(expected(transcript.text("stdout")));
+                .isEqualTo(toExpectedOutput(transcript.text("stdout")));
         assertThat(exitCode).as(file.getFileName().toString()).isEqualTo((int) transcript.number("exit_code"));
     }
 
@@ -75,17 +75,17 @@ class TranscriptTest {
     }
 
     /// Replaces the program's name, but not in messages from the daemon.
-    private static String expected(String text) {
+    private static String toExpectedOutput(String text) {
         var lines = new ArrayList<String>();
         for (String line : text.replace("\r\n", "\n").split("\n", -1)) {
             boolean daemons = line.contains("Error response from daemon");
             lines.add(daemons ? line : line.replaceAll("docker (?=swarm|service|node)", "panal "));
         }
-        return shown(String.join("\n", lines));
+        return normalizeOutput(String.join("\n", lines));
     }
 
     /// Replaces times, and ignores the number of polls.
-    private static String shown(String text) {
+    private static String normalizeOutput(String text) {
         String timeless = text.replaceAll("([Ll]ess than a second|[Aa]bout an? \\w+|\\d+ \\w+) ago *", "AGO ")
                 .replaceAll("Waiting \\d seconds", "Waiting N seconds");
         var lines = new ArrayList<String>();

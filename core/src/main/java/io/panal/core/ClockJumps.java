@@ -18,14 +18,14 @@ public record ClockJumps(List<Jump> known) {
         known = List.copyOf(known);
     }
 
-    ClockJumps and(Jump jump) {
+    ClockJumps withJump(Jump jump) {
         List<Jump> all = Stream.concat(known.stream(), Stream.of(jump)).toList();
         return new ClockJumps(all.subList(Math.max(0, all.size() - REMEMBERED), all.size()));
     }
 
     /// Converts an old time stamp to the present clock, so that the event's age is right despite the jumps since
     /// then.
-    public Instant dated(Instant stamp) {
+    public Instant toCurrentClock(Instant stamp) {
         Instant dated = stamp;
         for (Jump jump : known) {
             dated = dated.isBefore(jump.after()) ? dated.plus(jump.by()) : dated;

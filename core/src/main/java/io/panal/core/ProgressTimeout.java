@@ -35,7 +35,7 @@ public final class ProgressTimeout {
     ///
     /// @param state the state of what is awaited, compared by `equals`; so coarse that idling does not change it
     public boolean isOver(Object state) {
-        Duration now = waited();
+        Duration now = elapsed();
         if (seen.add(state)) {
             progressed = now;
         }
@@ -44,7 +44,7 @@ public final class ProgressTimeout {
 
     /// Whether to say now what is awaited: true once in ten seconds, and not during the first ten.
     public boolean isReminderDue() {
-        Duration now = waited();
+        Duration now = elapsed();
         boolean isDue = now.minus(reminded).compareTo(REMINDER_INTERVAL) >= 0;
         if (isDue) {
             reminded = now;
@@ -52,13 +52,13 @@ public final class ProgressTimeout {
         return isDue;
     }
 
-    public Duration waited() {
+    public Duration elapsed() {
         return Duration.ofNanos(nanos.getAsLong() - began);
     }
 
     /// The end of a sentence that says what did not happen: `after 75 s, the last 60 s without progress`.
-    public String spent() {
-        Duration now = waited();
+    public String describeElapsed() {
+        Duration now = elapsed();
         return "after %d s, the last %d s without progress"
                 .formatted(now.toSeconds(), now.minus(progressed).toSeconds());
     }

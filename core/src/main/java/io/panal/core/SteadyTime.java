@@ -32,7 +32,7 @@ public final class SteadyTime {
             ahead = Duration.between(clock, latest);
             return latest;
         }
-        Duration regained = shorter(ahead, Duration.between(latest, even).dividedBy(CATCH_UP));
+        Duration regained = min(ahead, Duration.between(latest, even).dividedBy(CATCH_UP));
         ahead = ahead.minus(regained);
         latest = even.minus(regained);
         return latest;
@@ -42,7 +42,7 @@ public final class SteadyTime {
     ///
     /// @param by new minus old reading; negative if the clock was set back
     /// @return how far this time jumps; deadlines must move by the same amount
-    public Duration clockJumped(Duration by) {
+    public Duration onClockJump(Duration by) {
         if (by.compareTo(ahead) <= 0) {
             ahead = ahead.minus(by);
             return Duration.ZERO;
@@ -50,7 +50,7 @@ public final class SteadyTime {
         Duration leap = by.minus(ahead);
         ahead = Duration.ZERO;
         latest = latest.plus(leap);
-        jumps = jumps.and(new ClockJumps.Jump(latest, leap));
+        jumps = jumps.withJump(new ClockJumps.Jump(latest, leap));
         return leap;
     }
 
@@ -68,10 +68,10 @@ public final class SteadyTime {
     public Instant clockAt(Instant time) {
         Duration left = Duration.between(latest, time);
         Instant even = time.minus(ahead);
-        return left.isPositive() ? even.plus(shorter(ahead, left.dividedBy(CATCH_UP - 1))) : even;
+        return left.isPositive() ? even.plus(min(ahead, left.dividedBy(CATCH_UP - 1))) : even;
     }
 
-    private static Duration shorter(Duration one, Duration other) {
+    private static Duration min(Duration one, Duration other) {
         return one.compareTo(other) < 0 ? one : other;
     }
 }

@@ -26,7 +26,7 @@ class ProgressTimeoutTest {
             second++;
         }
 
-        assertThat(timeout.spent()).isEqualTo(spent);
+        assertThat(timeout.describeElapsed()).isEqualTo(spent);
     }
 
     @Test

@@ -14,7 +14,7 @@ class SteadyTimeTest {
     private final SteadyTime time = new SteadyTime();
 
     @Test
-    void itIsWhatTheClockShowsAsLongAsThatIsRight() {
+    void equalsTheWallClockUntilTheClockJumps() {
         assertThat(time.at(NOON)).isEqualTo(NOON);
         assertThat(time.at(NOON.plus(HOUR))).isEqualTo(NOON.plus(HOUR));
         assertThat(time.clockAt(NOON.plus(HOUR).plus(SECOND)))
@@ -22,23 +22,23 @@ class SteadyTimeTest {
     }
 
     @Test
-    void aClockSetForwardTakesItAlongAndEarlierStampsAreAsLongAgoAsTheyWere() {
+    void followsAForwardJumpAndPreservesTheAgeOfEarlierTimestamps() {
         time.at(NOON);
 
-        assertThat(time.clockJumped(HOUR)).isEqualTo(HOUR);
+        assertThat(time.onClockJump(HOUR)).isEqualTo(HOUR);
 
         Instant now = time.at(NOON.plus(HOUR).plus(SECOND));
         assertThat(now).isEqualTo(NOON.plus(HOUR).plus(SECOND));
-        assertThat(Duration.between(time.jumps().dated(NOON.minus(SECOND)), now))
+        assertThat(Duration.between(time.jumps().toCurrentClock(NOON.minus(SECOND)), now))
                 .isEqualTo(SECOND.multipliedBy(2));
-        assertThat(time.jumps().dated(now)).isEqualTo(now);
+        assertThat(time.jumps().toCurrentClock(now)).isEqualTo(now);
     }
 
     @Test
-    void aClockSetBackLeavesItGoingOnUntilTheClockHasComeUp() {
+    void keepsAdvancingAfterABackwardJumpUntilTheClockCatchesUp() {
         time.at(NOON);
 
-        assertThat(time.clockJumped(HOUR.negated())).isZero();
+        assertThat(time.onClockJump(HOUR.negated())).isZero();
 
         Instant clock = NOON.minus(HOUR);
         assertThat(time.at(clock)).isEqualTo(NOON);
@@ -48,9 +48,9 @@ class SteadyTimeTest {
     }
 
     @Test
-    void whileItIsAheadWhoWaitsIsWokenWhenItsTimeHasCome() {
+    void convertsDeadlinesToWallClockTimeWhileAhead() {
         time.at(NOON);
-        time.clockJumped(HOUR.negated());
+        time.onClockJump(HOUR.negated());
         Instant due = NOON.plus(Duration.ofSeconds(70));
 
         Instant clock = time.clockAt(due);
@@ -60,17 +60,17 @@ class SteadyTimeTest {
     }
 
     @Test
-    void aClockSetBackAndForwardAgainLeapsNoFurtherThanItShows() {
+    void aBackwardAndAForwardJumpAdvanceOnlyByTheirDifference() {
         time.at(NOON);
-        time.clockJumped(HOUR.negated());
+        time.onClockJump(HOUR.negated());
 
-        assertThat(time.clockJumped(HOUR.plus(SECOND))).isEqualTo(SECOND);
+        assertThat(time.onClockJump(HOUR.plus(SECOND))).isEqualTo(SECOND);
 
         assertThat(time.at(NOON.plus(SECOND))).isEqualTo(NOON.plus(SECOND));
     }
 
     @Test
-    void aStepBackThatNobodyToldOfMakesItWait() {
+    void staysMonotonicAfterAnUnreportedBackwardJump() {
         time.at(NOON);
 
         assertThat(time.at(NOON.minus(SECOND))).isEqualTo(NOON);

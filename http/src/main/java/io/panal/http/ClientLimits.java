@@ -42,8 +42,8 @@ public record ClientLimits(int lineBytes, int headerBytes, int bodyBytes, Connec
 
     /// Limits a listener's fresh connections to a sixteenth and its used ones to an eighth of the files that this
     /// process may open, so that enough stay free for other listeners and for containers.
-    ClientLimits affordable() throws IOException {
-        long files = OpenFileLimit.most();
+    ClientLimits withinOpenFileLimit() throws IOException {
+        long files = OpenFileLimit.read();
         int fresh = (int) Math.min(connections.fresh(), files / 16);
         int used = (int) Math.min(connections.used(), files / 8);
         return new ClientLimits(

@@ -56,7 +56,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private boolean inputOver;
     private boolean isRaw;
 
-    /// @param runner starts a thread that answers an exchange and then calls [#finished]
+    /// @param runner starts a thread that answers an exchange and then calls [#onHandlerFinished]
     Connection(
             Consumer<Exchange> runner,
             ClientLimits limits,
@@ -85,10 +85,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
         Exchange exchange = current;
         switch (message) {
             case ByteBuf raw
-            when exchange != null && isRaw -> exchange.arriving().arrive(raw);
+            when exchange != null && isRaw -> exchange.inboundBytes().enqueue(raw);
             case HttpObject part when discarding -> discard(context, part);
-            case HttpObject part when exchange == null -> begin(context, part);
-            case HttpObject part when !bodyComplete -> feed(context, exchange, part);
+            case HttpObject part when exchange == null -> beginRequest(context, part);
+            case HttpObject part when !bodyComplete -> forwardBodyPart(context, exchange, part);
             case ByteBuf early
             when exchange != null && !discarding -> {
                 // The next request, or data for an upgrade; nothing more is read until the response is sent.
@@ -105,16 +105,16 @@ final class Connection extends ChannelInboundHandlerAdapter {
         Exchange exchange = current;
         long unread = exchange == null
                 ? 0
-                : OutboundBytes.BUFFER_BYTES + exchange.arriving().heldBytes();
-        entry.hold(ConnectionLimits.MemoryUse.BUFFERS, unread + context.channel().bytesBeforeWritable());
+                : OutboundBytes.BUFFER_BYTES + exchange.inboundBytes().heldBytes();
+        entry.chargeMemory(ConnectionLimits.MemoryUse.BUFFERS, unread + context.channel().bytesBeforeWritable());
     }
 
     /// Charges the connection for a body or a message that its handler collects. Thread-safe.
     void chargeBody(long bytes) {
-        entry.hold(ConnectionLimits.MemoryUse.BODY, bytes);
+        entry.chargeMemory(ConnectionLimits.MemoryUse.BODY, bytes);
     }
 
-    private void begin(ChannelHandlerContext context, HttpObject part) {
+    private void beginRequest(ChannelHandlerContext context, HttpObject part) {
         if (part.decoderResult().isFailure()) {
             refuseMalformed(context, part.decoderResult().cause());
         } else if (part instanceof HttpRequest && !entry.beginRequest()) {
@@ -147,21 +147,21 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void feed(ChannelHandlerContext context, Exchange exchange, HttpObject part) {
+    private void forwardBodyPart(ChannelHandlerContext context, Exchange exchange, HttpObject part) {
         if (part.decoderResult().isFailure()) {
             ReferenceCountUtil.release(part);
-            exchange.arriving().fail(new HttpRefusal(400, "malformed request body"));
+            exchange.inboundBytes().fail(new HttpRefusal(400, "malformed request body"));
             bodyComplete = true;
             return;
         }
         if (part instanceof HttpContent content) {
-            exchange.arriving().arrive(content.content());
+            exchange.inboundBytes().enqueue(content.content());
         }
         if (part instanceof LastHttpContent) {
             bodyComplete = true;
-            exchange.arriving().end();
+            exchange.inboundBytes().end();
             if (reusing) {
-                next(context);
+                readNextRequest(context);
             }
         }
     }
@@ -185,7 +185,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 .set(HttpHeaderNames.CONTENT_TYPE, Exchange.JSON)
                 .set(HttpHeaderNames.CONTENT_LENGTH, body.length)
                 .set(HttpHeaderNames.CONNECTION, "close");
-        context.channel().writeAndFlush(response).addListener(_ -> closeSoon(context, LINGER));
+        context.channel().writeAndFlush(response).addListener(_ -> closeGracefully(context, LINGER));
     }
 
     private void discard(ChannelHandlerContext context, HttpObject part) {
@@ -197,37 +197,37 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     /// Call this after the handler has returned, on any thread.
-    void finished(Channel channel, Exchange exchange) {
+    void onHandlerFinished(Channel channel, Exchange exchange) {
         if (!channel.isActive()) {
             return;
         }
         channel.eventLoop().execute(() -> {
             ChannelHandlerContext context = channel.pipeline().context(this);
             if (context != null && exchange == current && channel.isActive()) {
-                settle(context, exchange);
+                reuseOrClose(context, exchange);
             }
         });
     }
 
-    private void settle(ChannelHandlerContext context, Exchange exchange) {
-        exchange.arriving().fail(new ClientGoneException());
+    private void reuseOrClose(ChannelHandlerContext context, Exchange exchange) {
+        exchange.inboundBytes().fail(new ClientGoneException());
         if (exchange.isUpgraded()) {
             // A slow reader may still send input, and a reset would drop the output that the kernel holds for it.
             context.writeAndFlush(Unpooled.EMPTY_BUFFER)
-                    .addListener(_ -> closeSoon(context, limits.timeouts().idle()));
+                    .addListener(_ -> closeGracefully(context, limits.timeouts().idle()));
         } else if (!exchange.isReusable() || (inputOver && waiting.isEmpty())) {
             discarding = true;
             context.writeAndFlush(Unpooled.EMPTY_BUFFER)
-                    .addListener(bodyComplete ? ChannelFutureListener.CLOSE : _ -> closeSoon(context, LINGER));
+                    .addListener(bodyComplete ? ChannelFutureListener.CLOSE : _ -> closeGracefully(context, LINGER));
         } else if (bodyComplete) {
-            next(context);
+            readNextRequest(context);
         } else {
             reusing = true;
             closeAfter(context, LINGER);
         }
     }
 
-    private void next(ChannelHandlerContext context) {
+    private void readNextRequest(ChannelHandlerContext context) {
         current = null;
         reusing = false;
         entry.endRequest();
@@ -252,7 +252,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /// Closes our side first, so that a client that still sends receives the response instead of a reset.
     ///
     /// @param linger how long the client has to close its side
-    private void closeSoon(ChannelHandlerContext context, Duration linger) {
+    private void closeGracefully(ChannelHandlerContext context, Duration linger) {
         discarding = true;
         resumeReading(context.channel());
         if (context.channel() instanceof DuplexChannel duplex && duplex.isActive() && !inputOver) {
@@ -266,7 +266,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     /// The client has begun to send a request, and must complete its head in time.
-    void headBegins(ChannelHandlerContext context) {
+    void startHeaderTimeout(ChannelHandlerContext context) {
         if (current == null && !discarding && !headBegun) {
             headBegun = true;
             cancelDeadline();
@@ -312,10 +312,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
     ///
     /// Does everything in one step of the event loop, because the client's first raw bytes may arrive before the
     /// response or right after it.
-    Future<?> turnRaw(Channel channel, Exchange exchange, Optional<HttpResponse> head) {
+    Future<?> switchToRaw(Channel channel, Exchange exchange, Optional<HttpResponse> head) {
         return channel.eventLoop().submit(() -> {
             if (!channel.isActive()) {
-                exchange.abandon();
+                exchange.onClientDisconnected();
                 return;
             }
             head.ifPresent(
@@ -324,10 +324,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
             channel.pipeline().remove(RequestStartDetector.class);
             cancelDeadline();
             isRaw = true;
-            waiting.forEach(exchange.arriving()::arrive);
+            waiting.forEach(exchange.inboundBytes()::enqueue);
             waiting.clear();
             if (inputOver) {
-                exchange.arriving().end();
+                exchange.inboundBytes().end();
             }
             resumeReading(channel);
         });
@@ -344,11 +344,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof ChannelInputShutdownEvent || event instanceof SslCloseCompletionEvent) {
-            inputEnded(context);
+            onInputClosed(context);
         }
     }
 
-    private void inputEnded(ChannelHandlerContext context) {
+    private void onInputClosed(ChannelHandlerContext context) {
         Exchange exchange = current;
         // Read first, because an upgrade is marked as one before it is marked as streaming.
         boolean isStreaming = exchange != null && exchange.isStreaming();
@@ -358,23 +358,23 @@ final class Connection extends ChannelInboundHandlerAdapter {
         } else if (exchange.isUpgraded()) {
             // Data that arrived before the upgrade comes first.
             if (isRaw) {
-                exchange.arriving().end();
+                exchange.inboundBytes().end();
             }
-        } else if ((isStreaming && !exchange.outlastsInput()) || !bodyComplete) {
-            exchange.abandon();
+        } else if ((isStreaming && !exchange.allowsHalfClose()) || !bodyComplete) {
+            exchange.onClientDisconnected();
         } else {
             // A closed client cannot be distinguished from one that has only ended its output, which may still want a
             // quick response.
             cancelDeadline();
             deadline = context.executor()
-                    .schedule(() -> endGrace(context, exchange), GRACE.toMillis(), TimeUnit.MILLISECONDS);
+                    .schedule(() -> onGraceExpired(context, exchange), GRACE.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 
-    private void endGrace(ChannelHandlerContext context, Exchange exchange) {
+    private void onGraceExpired(ChannelHandlerContext context, Exchange exchange) {
         deadline = null;
-        if (!exchange.outlastsInput() || !context.channel().isActive()) {
-            exchange.abandon();
+        if (!exchange.allowsHalfClose() || !context.channel().isActive()) {
+            exchange.onClientDisconnected();
         }
     }
 
@@ -392,7 +392,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         cancelDeadline();
         if (exchange != null) {
             exchange.wakeWriter();
-            exchange.abandon();
+            exchange.onClientDisconnected();
         }
     }
 

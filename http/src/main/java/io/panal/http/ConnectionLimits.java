@@ -39,7 +39,7 @@ final class ConnectionLimits {
         BUFFERS
     }
 
-    /// An open connection. Only the listener's event loop uses it, except for [#hold].
+    /// An open connection. Only the listener's event loop uses it, except for [#chargeMemory].
     final class Entry {
         private final Channel channel;
         private final String source;
@@ -54,12 +54,12 @@ final class ConnectionLimits {
             this.channel = channel;
             this.source = Budget.source(channel.remoteAddress());
             this.leastBytes = leastBytes;
-            this.place = fresh.take(source, 1, this::drop);
-            this.bytes = memory.take(source, leastBytes, this::drop);
+            this.place = fresh.take(source, 1, this::evict);
+            this.bytes = memory.take(source, leastBytes, this::evict);
         }
 
         /// Registers the memory that the connection now needs for one purpose; this may close it.
-        void hold(MemoryUse use, long requested) {
+        void chargeMemory(MemoryUse use, long requested) {
             held.put(use, requested);
             bytes.resize(leastBytes
                     + held.values().stream().mapToLong(Long::longValue).sum());
@@ -81,29 +81,29 @@ final class ConnectionLimits {
             if (limits.areTrusted()) {
                 bytes.close();
                 isBusy = true;
-                used.keepFree(++busy);
+                used.evictUntilFree(++busy);
             } else {
-                place = used.take(source, 1, this::drop);
+                place = used.take(source, 1, this::evict);
             }
             return true;
         }
 
         /// Registers the end of a request.
         void endRequest() {
-            hold(MemoryUse.BODY, 0);
+            chargeMemory(MemoryUse.BODY, 0);
             bytes.touch();
-            leave();
-            place = used.take(source, 1, this::drop);
+            releaseConnectionShare();
+            place = used.take(source, 1, this::evict);
         }
 
-        private void leave() {
+        private void releaseConnectionShare() {
             busy -= isBusy ? 1 : 0;
             isBusy = false;
             place.close();
         }
 
         /// Closes the socket without TLS's closing message, for which the client might never read.
-        private void drop() {
+        private void evict() {
             isDisplaced = true;
             ChannelHandlerContext first = channel.pipeline().firstContext();
             if (first != null) {
@@ -116,7 +116,7 @@ final class ConnectionLimits {
     Entry register(Channel channel, boolean isTls) {
         Entry entry = new Entry(channel, isTls ? TLS_BYTES : PLAIN_BYTES);
         channel.closeFuture().addListener(_ -> {
-            entry.leave();
+            entry.releaseConnectionShare();
             entry.bytes.close();
         });
         return entry;

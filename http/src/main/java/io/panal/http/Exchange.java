@@ -120,12 +120,12 @@ public final class Exchange {
         return Optional.ofNullable(request.headers().get(name));
     }
 
-    /// What an earlier request on the same connection has stored with [#remember].
-    public Optional<String> remembered() {
+    /// What an earlier request on the same connection has stored with [#setConnectionAttribute].
+    public Optional<String> connectionAttribute() {
         return Optional.ofNullable(channel.attr(REMEMBERED).get());
     }
 
-    public void remember(String text) {
+    public void setConnectionAttribute(String text) {
         channel.attr(REMEMBERED).set(text);
     }
 
@@ -147,7 +147,7 @@ public final class Exchange {
     }
 
     /// The user id of the process at the other end of the unix socket; empty if it has left.
-    public Optional<Integer> account() {
+    public Optional<Integer> peerUid() {
         try {
             return channel instanceof EpollDomainSocketChannel unix
                     ? Optional.of(unix.peerCredentials().uid())
@@ -158,7 +158,7 @@ public final class Exchange {
     }
 
     /// @param listener gets the status before the client does
-    public void whenAnswered(IntConsumer listener) {
+    public void setResponseListener(IntConsumer listener) {
         onResponse = listener;
     }
 
@@ -181,7 +181,7 @@ public final class Exchange {
     public byte[] bodyBytes() throws IOException {
         long announced = HttpUtil.getContentLength(request, 0L);
         boolean isUnknown = HttpUtil.isTransferEncodingChunked(request);
-        charge(isUnknown ? limits.bodyBytes() : announced > limits.bodyBytes() ? 0 : announced);
+        chargeMemory(isUnknown ? limits.bodyBytes() : announced > limits.bodyBytes() ? 0 : announced);
         byte[] bytes = announced > limits.bodyBytes() ? new byte[0] : body.readNBytes(limits.bodyBytes() + 1);
         if (announced > limits.bodyBytes() || bytes.length > limits.bodyBytes()) {
             throw new HttpRefusal(413, "request body too large: the limit is %d bytes".formatted(limits.bodyBytes()));
@@ -189,7 +189,7 @@ public final class Exchange {
         return bytes;
     }
 
-    /// Whether the client has disconnected; see [#whenClientLeaves].
+    /// Whether the client has disconnected; see [#setDisconnectListener].
     public boolean isClientGone() {
         return gone;
     }
@@ -197,7 +197,7 @@ public final class Exchange {
     /// Replaces what happens when the client disconnects; at first the handler's thread is interrupted.
     ///
     /// @param action must not block, and may run twice; runs at once if the client has already left
-    public void whenClientLeaves(Runnable action) {
+    public void setDisconnectListener(Runnable action) {
         onLeaving = action;
         if (gone) {
             action.run();
@@ -208,12 +208,12 @@ public final class Exchange {
     ///
     /// Call this first, and only for a response that ends by itself: over TCP or through a proxy, a client that has
     /// left looks the same until something is written to it.
-    public void outlastInput() {
+    public void allowHalfClose() {
         outlastsInput = true;
     }
 
     /// Whether a response has begun.
-    public boolean isAnswered() {
+    public boolean hasResponded() {
         return answered;
     }
 
@@ -226,8 +226,8 @@ public final class Exchange {
     ///
     /// @param contentType empty for none
     public void respond(int status, String contentType, byte[] content) throws IOException {
-        begin();
-        var head = head(new DefaultFullHttpResponse(
+        beginResponse();
+        var head = prepareResponseHead(new DefaultFullHttpResponse(
                 HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status), Unpooled.wrappedBuffer(content)));
         if (!contentType.isEmpty()) {
             head.headers().set(HttpHeaderNames.CONTENT_TYPE, contentType);
@@ -235,7 +235,7 @@ public final class Exchange {
         if (status != 204 && status != 304 && status >= 200) {
             head.headers().set(HttpHeaderNames.CONTENT_LENGTH, content.length);
         }
-        announceReuse(head);
+        setConnectionHeader(head);
         send(head);
     }
 
@@ -243,11 +243,11 @@ public final class Exchange {
     public void respondFile(int status, Path file, long from, long length) throws IOException {
         // Netty opens the file when it sends it, closes it afterwards, and leaves it out of a response to HEAD.
         var content = new DefaultFileRegion(file.toFile(), from, length);
-        begin();
-        var head = head(new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status)));
+        beginResponse();
+        var head = prepareResponseHead(new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status)));
         head.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/octet-stream");
         HttpUtil.setContentLength(head, length);
-        announceReuse(head);
+        setConnectionHeader(head);
         send(head);
         send(content);
         Interrupts.runOrFail(
@@ -275,25 +275,25 @@ public final class Exchange {
     /// The response ends when the handler returns, not when the stream is closed: a handler that fails closes its
     /// streams too, and the client must not mistake a part for the whole.
     public OutputStream stream(int status, String contentType) throws IOException {
-        begin();
+        beginResponse();
         streaming = true;
-        var head = head(new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status)));
+        var head = prepareResponseHead(new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status)));
         head.headers().set(HttpHeaderNames.CONTENT_TYPE, contentType);
         if (request.protocolVersion().equals(HttpVersion.HTTP_1_0)) {
             reusable = false;
         } else {
             HttpUtil.setTransferEncodingChunked(head, true);
         }
-        announceReuse(head);
+        setConnectionHeader(head);
         send(head);
-        return departing(DefaultHttpContent::new);
+        return openOutput(DefaultHttpContent::new);
     }
 
     /// As [#stream], but each write is one chunk, for clients that take a chunk for a message.
     public OutputStream streamMessages(int status, String contentType) throws IOException {
         OutputStream plain = stream(status, contentType);
         boolean hasChunks = !request.protocolVersion().equals(HttpVersion.HTTP_1_0) && !method().equals("HEAD");
-        return hasChunks ? new ChunkedOutput(departing(ChunkedOutput.Encoded::new)) : plain;
+        return hasChunks ? new ChunkedOutput(openOutput(ChunkedOutput.Encoded::new)) : plain;
     }
 
     /// Upgrades the connection to a raw stream, like dockerd: answers `101 UPGRADED` if the client asked for it,
@@ -302,45 +302,45 @@ public final class Exchange {
     /// @param contentType empty for none
     public Duplex upgrade(String contentType) throws IOException {
         body.transferTo(OutputStream.nullOutputStream());
-        begin();
+        beginResponse();
         Optional<String> requested = header("Upgrade");
         var status = requested.isPresent() ? new HttpResponseStatus(101, "UPGRADED") : HttpResponseStatus.OK;
-        var head = head(new DefaultHttpResponse(HttpVersion.HTTP_1_1, status));
+        var head = prepareResponseHead(new DefaultHttpResponse(HttpVersion.HTTP_1_1, status));
         if (!contentType.isEmpty()) {
             head.headers().set(HttpHeaderNames.CONTENT_TYPE, contentType);
         }
         requested.ifPresent(protocol -> head.headers()
                 .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.UPGRADE)
                 .set(HttpHeaderNames.UPGRADE, protocol));
-        return raw(Optional.of(head));
+        return switchToRaw(Optional.of(head));
     }
 
     /// Takes over the connection without a response, for another protocol whose beginning looks like a request.
-    public Duplex takeOver() throws IOException {
-        begin();
-        return raw(Optional.empty());
+    public Duplex hijack() throws IOException {
+        beginResponse();
+        return switchToRaw(Optional.empty());
     }
 
-    private Duplex raw(Optional<HttpResponse> head) throws IOException {
-        body.becomeRaw();
+    private Duplex switchToRaw(Optional<HttpResponse> head) throws IOException {
+        body.switchToRaw();
         upgraded = true;
         streaming = true;
         reusable = false;
-        Interrupts.runOrFail(() -> connection.turnRaw(channel, this, head).sync(), "interrupted while upgrading");
-        return new Duplex(body, departing(bytes -> bytes));
+        Interrupts.runOrFail(() -> connection.switchToRaw(channel, this, head).sync(), "interrupted while upgrading");
+        return new Duplex(body, openOutput(bytes -> bytes));
     }
 
     private void send(Object message) {
         channel.writeAndFlush(message).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
     }
 
-    private OutboundBytes departing(Function<ByteBuf, Object> framing) {
+    private OutboundBytes openOutput(Function<ByteBuf, Object> framing) {
         var departing = new OutboundBytes(channel, limits.connections().areTrusted(), framing);
         output = departing;
         return departing;
     }
 
-    private void begin() throws IOException {
+    private void beginResponse() throws IOException {
         if (answered) {
             throw new IllegalStateException("responded twice: %s %s".formatted(method(), path));
         }
@@ -350,14 +350,14 @@ public final class Exchange {
         }
     }
 
-    private <T extends HttpResponse> T head(T head) {
+    private <T extends HttpResponse> T prepareResponseHead(T head) {
         onResponse.accept(head.status().code());
         connection.fixedHeaders().forEach((name, value) -> head.headers().set(name, value));
         headers.forEach((name, value) -> head.headers().set(name, value));
         return head;
     }
 
-    private void announceReuse(HttpMessage head) {
+    private void setConnectionHeader(HttpMessage head) {
         // The rest of the body would have to be read first; if it is long, closing the connection is cheaper.
         long announced =
                 HttpUtil.isTransferEncodingChunked(request) ? Long.MAX_VALUE : HttpUtil.getContentLength(request, 0L);
@@ -372,11 +372,11 @@ public final class Exchange {
     }
 
     /// Charges the listener's budget for bytes that are collected and then copied.
-    void charge(long bytes) {
+    void chargeMemory(long bytes) {
         connection.chargeBody(2 * bytes);
     }
 
-    InboundBytes arriving() {
+    InboundBytes inboundBytes() {
         return body;
     }
 
@@ -388,7 +388,7 @@ public final class Exchange {
         return streaming;
     }
 
-    boolean outlastsInput() {
+    boolean allowsHalfClose() {
         return outlastsInput;
     }
 
@@ -408,12 +408,12 @@ public final class Exchange {
                 send(LastHttpContent.EMPTY_LAST_CONTENT);
             }
         }
-        connection.finished(channel, this);
+        connection.onHandlerFinished(channel, this);
     }
 
     /// Closes the connection after the handler failed during its response, so that the client does not take it for
     /// complete.
-    void breakOff() {
+    void abort() {
         Connection.close(channel);
     }
 
@@ -426,11 +426,11 @@ public final class Exchange {
     }
 
     /// Called by the event loop when the client has disconnected.
-    void abandon() {
+    void onClientDisconnected() {
         gone = true;
         if (upgraded) {
             // A client may send a process its input and disconnect without waiting for an answer.
-            body.outliveConnection();
+            body.detachFromConnection();
         } else {
             body.fail(new ClientGoneException());
         }

@@ -101,38 +101,38 @@ record HalfOpenSockets(IoHandler epoll) implements IoHandler {
 
     /// After a hang-up, reads what the client has sent, even if reading is paused, and then closes the connection.
     @SuppressWarnings("try")
-    private record Handle(EpollIoHandle plain) implements EpollIoHandle {
+    private record Handle(EpollIoHandle delegate) implements EpollIoHandle {
         @Override
         public void handle(IoRegistration registration, IoEvent event) {
             EpollIoOps events = ((EpollIoEvent) event).ops();
             if (!events.contains(HUNG_UP)) {
-                plain.handle(registration, event);
+                delegate.handle(registration, event);
             } else if (fd() instanceof Socket socket && socket.isInputShutdown()) {
                 close();
             } else {
-                plain.handle(registration, (EpollIoEvent) () -> events.with(EpollIoOps.EPOLLIN));
+                delegate.handle(registration, (EpollIoEvent) () -> events.with(EpollIoOps.EPOLLIN));
             }
         }
 
         @Override
         public FileDescriptor fd() {
-            return plain.fd();
+            return delegate.fd();
         }
 
         @Override
         public void registered() {
-            plain.registered();
+            delegate.registered();
         }
 
         @Override
         public void unregistered() {
-            plain.unregistered();
+            delegate.unregistered();
         }
 
         @Override
         public void close() {
             try {
-                plain.close();
+                delegate.close();
             } catch (Exception impossible) {
                 throw new IllegalStateException("Netty failed to close " + fd(), impossible);
             }

@@ -83,7 +83,7 @@ public final class HttpServer implements Closeable {
     /// @throws IOException if another server answers there
     public void listenUnix(Path path, GroupPrincipal group) throws IOException {
         if (Files.exists(path)) {
-            refuseIfAnswering(path);
+            requireStaleSocket(path);
             Files.delete(path);
         }
         Path folder = path.toAbsolutePath().getParent();
@@ -91,7 +91,7 @@ public final class HttpServer implements Closeable {
             Files.createDirectories(folder);
         }
         var address = new DomainSocketAddress(path.toString());
-        bind(EpollServerDomainSocketChannel.class, address, new Listener(limits.affordable(), Optional.empty()));
+        bind(EpollServerDomainSocketChannel.class, address, new Listener(limits.withinOpenFileLimit(), Optional.empty()));
         sockets.add(path);
         Files.getFileAttributeView(path, PosixFileAttributeView.class).setGroup(group);
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-rw----"));
@@ -125,7 +125,7 @@ public final class HttpServer implements Closeable {
         boolean isFirst = renewable.isEmpty();
         renewable = Optional.of(Tls.contextForAnyKey(serverKey));
         if (isFirst) {
-            ClientLimits affordable = limits.affordable();
+            ClientLimits affordable = limits.withinOpenFileLimit();
             var _ = bind(
                     EpollServerSocketChannel.class,
                     address,
@@ -137,25 +137,25 @@ public final class HttpServer implements Closeable {
     }
 
     private InetSocketAddress listen(InetSocketAddress address, Optional<SslContext> tls) throws IOException {
-        var listener = new Listener(limits.affordable(), tls);
+        var listener = new Listener(limits.withinOpenFileLimit(), tls);
         return (InetSocketAddress) bind(EpollServerSocketChannel.class, address, listener);
     }
 
     /// Listens on a socket that the parent process has opened; does not delete its file at the end.
     ///
     /// @param tls the TLS settings for a TCP socket; unix sockets need none
-    public void listenGiven(SystemdSockets.InheritedSocket socket, Optional<Tls> tls) throws IOException {
+    public void listenInherited(SystemdSockets.InheritedSocket socket, Optional<Tls> tls) throws IOException {
         Optional<SslContext> context = Optional.empty();
         if (tls.isPresent() && !socket.isUnix()) {
             context = Optional.of(tls.get().context());
         }
-        ServerBootstrap bootstrap = bootstrap(new Listener(limits.affordable(), context));
+        ServerBootstrap bootstrap = bootstrap(new Listener(limits.withinOpenFileLimit(), context));
         ChannelFuture registered = bootstrap
                 .channelFactory(() -> socket.isUnix()
                         ? new EpollServerDomainSocketChannel(socket.descriptor(), true)
                         : new EpollServerSocketChannel(socket.descriptor()))
                 .register();
-        open.add(bound(registered, "socket " + socket.descriptor()));
+        open.add(awaitBind(registered, "socket " + socket.descriptor()));
     }
 
     private record Listener(ClientLimits limits, Optional<Supplier<SslContext>> tls, ConnectionLimits connections) {
@@ -164,7 +164,7 @@ public final class HttpServer implements Closeable {
         }
     }
 
-    private static void refuseIfAnswering(Path path) throws IOException {
+    private static void requireStaleSocket(Path path) throws IOException {
         try (var probe = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             if (probe.connect(UnixDomainSocketAddress.of(path))) {
                 throw new IOException(
@@ -179,7 +179,7 @@ public final class HttpServer implements Closeable {
             throws IOException {
         String shown =
                 address instanceof InetSocketAddress tcp ? NetUtil.toSocketAddressString(tcp) : address.toString();
-        Channel channel = bound(bootstrap(listener).channel(kind).bind(address), shown);
+        Channel channel = awaitBind(bootstrap(listener).channel(kind).bind(address), shown);
         open.add(channel);
         return channel.localAddress();
     }
@@ -195,12 +195,12 @@ public final class HttpServer implements Closeable {
                 .childHandler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        prepare(channel, listener);
+                        initConnection(channel, listener);
                     }
                 });
     }
 
-    private static Channel bound(ChannelFuture opening, String address) throws IOException {
+    private static Channel awaitBind(ChannelFuture opening, String address) throws IOException {
         try {
             ChannelFuture bound = opening.await();
             if (!bound.isSuccess()) {
@@ -215,7 +215,7 @@ public final class HttpServer implements Closeable {
         }
     }
 
-    private void prepare(Channel channel, Listener listener) {
+    private void initConnection(Channel channel, Listener listener) {
         open.add(channel);
         if (channel instanceof EpollSocketChannel tcp) {
             // Only probes find a client that has left a silent stream.
@@ -224,7 +224,7 @@ public final class HttpServer implements Closeable {
         listener.tls().ifPresent(context -> channel.pipeline().addLast(new PlainHttpDetector(context.get())));
         ConnectionLimits.Entry entry =
                 listener.connections().register(channel, listener.tls().isPresent());
-        var connection = new Connection(this::start, listener.limits(), fixedHeaders, entry);
+        var connection = new Connection(this::startHandlerThread, listener.limits(), fixedHeaders, entry);
         var decoding = new HttpDecoderConfig()
                 .setMaxChunkSize(PIECE_BYTES)
                 .setMaxInitialLineLength(limits.lineBytes())
@@ -232,16 +232,16 @@ public final class HttpServer implements Closeable {
         channel.pipeline().addLast(new RequestStartDetector(connection), new RequestCodec(decoding, entry), connection);
     }
 
-    private void start(Exchange exchange) {
+    private void startHandlerThread(Exchange exchange) {
         Thread thread = Thread.ofVirtual().name("http " + exchange).unstarted(() -> respond(exchange));
-        exchange.whenClientLeaves(thread::interrupt);
+        exchange.setDisconnectListener(thread::interrupt);
         thread.start();
     }
 
     private void respond(Exchange exchange) {
         try {
             handler.handle(exchange);
-            if (!exchange.isAnswered()) {
+            if (!exchange.hasResponded()) {
                 if (exchange.isClientGone()) {
                     throw new ClientGoneException();
                 }
@@ -250,7 +250,7 @@ public final class HttpServer implements Closeable {
             exchange.finish();
         } catch (ClientGoneException | InterruptedIOException gone) {
             LOG.log(Level.DEBUG, () -> "the client closed the connection request=\"%s\"".formatted(exchange));
-            exchange.breakOff();
+            exchange.abort();
         } catch (HttpRefusal refusal) {
             fail(exchange, refusal.status(), refusal.message());
         } catch (IOException failure) {
@@ -266,8 +266,8 @@ public final class HttpServer implements Closeable {
     }
 
     private static void fail(Exchange exchange, int status, String message) {
-        if (exchange.isAnswered() || exchange.isClientGone()) {
-            exchange.breakOff();
+        if (exchange.hasResponded() || exchange.isClientGone()) {
+            exchange.abort();
             return;
         }
         try {
@@ -278,7 +278,7 @@ public final class HttpServer implements Closeable {
                     Level.DEBUG,
                     () -> "the client closed the connection request=\"%s\" reason=%s"
                             .formatted(exchange, gone.getMessage()));
-            exchange.breakOff();
+            exchange.abort();
         }
     }
 

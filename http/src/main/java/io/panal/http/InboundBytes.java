@@ -47,19 +47,19 @@ final class InboundBytes extends BlockInput {
     }
 
     /// Adds bytes and takes their ownership.
-    synchronized void arrive(ByteBuf bytes) {
+    synchronized void enqueue(ByteBuf bytes) {
         if (failure != null || ended || !bytes.isReadable()) {
             bytes.release();
             return;
         }
         waitingBytes += bytes.readableBytes();
         // A slice of one byte would keep its whole buffer.
-        arrived.add(isTrusted ? bytes : unpooled(bytes));
+        arrived.add(isTrusted ? bytes : copyToUnpooled(bytes));
         if (waitingBytes > mostBytes || arrived.size() > PIECES_MAX) {
             paused = true;
             channel.config().setAutoRead(false);
         }
-        pace.tick();
+        pace.recordArrival();
         if (!isGathering || paused || waitingBytes >= GATHERED_BYTES) {
             notifyAll();
         }
@@ -71,21 +71,21 @@ final class InboundBytes extends BlockInput {
     }
 
     /// Ends the stream after the waiting bytes, which then need no release: nobody may be left to read them.
-    synchronized void outliveConnection() {
+    synchronized void detachFromConnection() {
         for (int left = arrived.size(); left > 0; left--) {
-            arrived.add(unpooled(arrived.remove()));
+            arrived.add(copyToUnpooled(arrived.remove()));
         }
         end();
     }
 
-    private static ByteBuf unpooled(ByteBuf pooled) {
+    private static ByteBuf copyToUnpooled(ByteBuf pooled) {
         ByteBuf copy = Unpooled.wrappedBuffer(ByteBufUtil.getBytes(pooled));
         pooled.release();
         return copy;
     }
 
     /// The request's body has ended, and raw bytes follow; reading them has no time limit.
-    synchronized void becomeRaw() {
+    synchronized void switchToRaw() {
         ended = false;
         timeoutNanos = 0;
     }
@@ -99,7 +99,7 @@ final class InboundBytes extends BlockInput {
         if (failure == null) {
             failure = reason;
         }
-        discard();
+        discardQueuedBytes();
         notifyAll();
     }
 
@@ -121,7 +121,7 @@ final class InboundBytes extends BlockInput {
         }
         announceFirstRead();
         synchronized (this) {
-            await();
+            awaitInput();
             if (failure != null) {
                 throw failure;
             }
@@ -157,7 +157,7 @@ final class InboundBytes extends BlockInput {
         }
     }
 
-    private synchronized void await() throws IOException {
+    private synchronized void awaitInput() throws IOException {
         long deadline = System.nanoTime() + timeoutNanos;
         while (arrived.isEmpty() && !ended && failure == null) {
             long left = deadline - System.nanoTime();
@@ -165,7 +165,7 @@ final class InboundBytes extends BlockInput {
                 throw new HttpRefusal(408, "the request's body did not arrive in time");
             }
             try {
-                isGathering = isTrusted && pace.isQuick();
+                isGathering = isTrusted && pace.isBurst();
                 wait(isGathering ? BurstDetector.GATHERING.toMillis() : timeoutNanos > 0 ? left / 1_000_000 + 1 : 0);
             } catch (InterruptedException _) {
                 throw Interrupts.failure("interrupted while reading the request");
@@ -173,7 +173,7 @@ final class InboundBytes extends BlockInput {
         }
     }
 
-    private void discard() {
+    private void discardQueuedBytes() {
         arrived.forEach(ByteBuf::release);
         arrived.clear();
         waitingBytes = 0;

@@ -51,7 +51,7 @@ public final class ParsedResponse extends BlockInput {
             }
         });
         try {
-            if (!(next() instanceof HttpResponse response)) {
+            if (!(decodeNext() instanceof HttpResponse response)) {
                 throw new EOFException("it ended without a response");
             }
             head = response;
@@ -71,7 +71,7 @@ public final class ParsedResponse extends BlockInput {
     }
 
     /// @return null at the source's end
-    private @Nullable Object next() throws IOException {
+    private @Nullable Object decodeNext() throws IOException {
         while (decoder.inboundMessages().isEmpty() && decoder.isOpen()) {
             Optional<byte[]> piece = source.next();
             if (piece.isEmpty()) {
@@ -93,7 +93,7 @@ public final class ParsedResponse extends BlockInput {
     @Override
     public int read(byte[] target, int offset, int length) throws IOException {
         while (!waiting.hasRemaining() && !isOver) {
-            Object part = next();
+            Object part = decodeNext();
             if (part == null && status() != 101) {
                 throw new EOFException("its response ended early");
             }

@@ -69,7 +69,7 @@ final class RequestCodec extends CombinedChannelDuplexHandler<RequestCodec.Decod
                     && content.content().isReadable()) {
                 headBytes = 0;
             } else {
-                charge(bytes, start);
+                chargeHeadMemory(bytes, start);
             }
             for (Object part : out.subList(known, out.size())) {
                 if (part instanceof HttpRequest request) {
@@ -81,13 +81,13 @@ final class RequestCodec extends CombinedChannelDuplexHandler<RequestCodec.Decod
 
         /// Charges the connection for what was read of a head, a chunk's size or trailers, and for a line that waits.
         /// So a listener exceeds its budget by what one read of one connection becomes.
-        private void charge(ByteBuf bytes, int start) {
+        private void chargeHeadMemory(ByteBuf bytes, int start) {
             for (int at = start; at < bytes.readerIndex(); at++) {
                 headBytes += "\n&/".indexOf(bytes.getByte(at)) < 0 ? BYTES_PER_BYTE : BYTES_PER_PART;
             }
             long waiting = bytes.readerIndex() == start ? bytes.readableBytes() : 0;
             mostHeadBytes = Math.max(mostHeadBytes, headBytes + BYTES_PER_BYTE * waiting);
-            entry.hold(ConnectionLimits.MemoryUse.HEAD, mostHeadBytes);
+            entry.chargeMemory(ConnectionLimits.MemoryUse.HEAD, mostHeadBytes);
         }
     }
 

@@ -25,12 +25,12 @@ class RequestDecoder extends HttpRequestDecoder {
     protected boolean isContentAlwaysEmpty(HttpMessage request) {
         List<String> fields = request.headers().getAll(HttpHeaderNames.TRANSFER_ENCODING);
         if (!fields.isEmpty()) {
-            check(request, fields);
+            validateTransferEncoding(request, fields);
         }
         return super.isContentAlwaysEmpty(request);
     }
 
-    private static void check(HttpMessage request, List<String> fields) {
+    private static void validateTransferEncoding(HttpMessage request, List<String> fields) {
         List<String> codings = fields.stream()
                 .flatMap(field -> Stream.of(field.split(",", -1)))
                 .map(String::strip)

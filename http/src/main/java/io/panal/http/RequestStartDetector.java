@@ -13,7 +13,7 @@ final class RequestStartDetector extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        connection.headBegins(context);
+        connection.startHeaderTimeout(context);
         context.fireChannelRead(message);
     }
 }

@@ -33,7 +33,7 @@ public final class Router implements Handler {
     /// Stands between a route and its endpoint.
     public interface Interceptor {
         /// @param route the route, as in [#routes]; empty if none matches
-        void pass(String route, Call call, Endpoint endpoint) throws IOException;
+        void intercept(String route, Call call, Endpoint endpoint) throws IOException;
     }
 
     /// Each is a method, a space, and a pattern.
@@ -54,22 +54,22 @@ public final class Router implements Handler {
         List<String> segments = Route.segments(exchange.path());
         Optional<ApiVersion> asked = ApiVersion.ofSegment(segments.getFirst());
         ApiVersion version = asked.orElse(ApiVersion.NEWEST);
-        refuseUnspoken(version);
+        requireSupportedVersion(version);
         List<String> path = asked.isPresent() ? segments.subList(1, segments.size()) : segments;
         String decoded = "/" + String.join("/", path.stream().map(Query::decode).toList());
         for (Route route : routes) {
             Optional<Map<String, String>> names =
                     route.method().equals(exchange.method()) ? route.match(path) : Optional.empty();
             if (names.isPresent()) {
-                interceptor.pass(
+                interceptor.intercept(
                         route.toString(), new Call(exchange, version, decoded, names.orElseThrow()), route.endpoint());
                 return;
             }
         }
-        interceptor.pass("", new Call(exchange, version, decoded, Map.of()), otherwise);
+        interceptor.intercept("", new Call(exchange, version, decoded, Map.of()), otherwise);
     }
 
-    private static void refuseUnspoken(ApiVersion version) throws HttpRefusal {
+    private static void requireSupportedVersion(ApiVersion version) throws HttpRefusal {
         if (version.compareTo(ApiVersion.NEWEST) > 0) {
             throw new HttpRefusal(
                     400,

@@ -15,7 +15,7 @@ public final class SocketGroup {
 
     /// @param name name or number of a group
     /// @throws IOException if there is none
-    public static GroupPrincipal named(String name) throws IOException {
+    public static GroupPrincipal lookUp(String name) throws IOException {
         if (name.equals(USUAL)) {
             return find();
         }

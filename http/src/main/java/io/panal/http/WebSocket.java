@@ -73,11 +73,11 @@ public final class WebSocket implements Closeable {
         }
         String key = exchange.header("Sec-WebSocket-Key")
                 .orElseThrow(() -> new HttpRefusal(400, "Sec-WebSocket-Key is missing"));
-        exchange.responseHeader("Sec-WebSocket-Accept", accepted(key.strip()));
+        exchange.responseHeader("Sec-WebSocket-Accept", computeAcceptKey(key.strip()));
         return new WebSocket(exchange, exchange.upgrade(""));
     }
 
-    static String accepted(String key) {
+    static String computeAcceptKey(String key) {
         try {
             byte[] hash = MessageDigest.getInstance("SHA-1")
                     .digest((key + PROTOCOL_ID).getBytes(StandardCharsets.ISO_8859_1));
@@ -96,7 +96,7 @@ public final class WebSocket implements Closeable {
         while (true) {
             Object next = arriving.readInbound();
             if (next instanceof WebSocketFrame frame) {
-                Optional<Message> message = take(frame);
+                Optional<Message> message = handleFrame(frame);
                 if (message.isPresent() || frame instanceof CloseWebSocketFrame) {
                     return message;
                 }
@@ -109,7 +109,7 @@ public final class WebSocket implements Closeable {
             heardNanos = System.nanoTime();
             // The answers to pings arrive between the parts of a message too.
             collected = Math.min(collected + count, 2 * MOST_BYTES);
-            exchange.charge(collected);
+            exchange.chargeMemory(collected);
             try {
                 arriving.writeInbound(Unpooled.copiedBuffer(chunk, 0, count));
             } catch (CorruptedWebSocketFrameException broken) {
@@ -119,7 +119,7 @@ public final class WebSocket implements Closeable {
         }
     }
 
-    private Optional<Message> take(WebSocketFrame frame) throws IOException {
+    private Optional<Message> handleFrame(WebSocketFrame frame) throws IOException {
         try {
             return switch (frame) {
                 case TextWebSocketFrame text -> Optional.of(new Message.Text(text.text()));
@@ -142,7 +142,7 @@ public final class WebSocket implements Closeable {
 
     private void respondToClose() {
         try {
-            end();
+            sendClose();
         } catch (IOException _) {
             // The client has said its last word, and need not wait for this one.
         }
@@ -164,7 +164,7 @@ public final class WebSocket implements Closeable {
     }
 
     /// Tells the client that there will be no more messages.
-    public void end() throws IOException {
+    public void sendClose() throws IOException {
         write(new CloseWebSocketFrame(1000, ""));
     }
 

@@ -43,7 +43,7 @@ class ConnectionLimitsTest {
     private HttpServer server;
     private InetSocketAddress address;
 
-    private void serve(Duration firstByte) throws IOException {
+    private void startServer(Duration firstByte) throws IOException {
         var router = new Router(Router::notFound)
                 .on("GET", "/hello", call -> call.exchange().respond(200, "text/plain", "hello".getBytes(UTF_8)))
                 .on("GET", "/wait", call -> {
@@ -68,7 +68,7 @@ class ConnectionLimitsTest {
 
     @BeforeEach
     void start() throws IOException {
-        serve(LONG);
+        startServer(LONG);
     }
 
     @AfterEach
@@ -90,12 +90,12 @@ class ConnectionLimitsTest {
         return socket;
     }
 
-    private static String ask(Socket socket, String request) throws IOException {
+    private static String sendRequest(Socket socket, String request) throws IOException {
         socket.getOutputStream().write(request.getBytes(UTF_8));
-        return firstLine(socket.getInputStream());
+        return readStatusLine(socket.getInputStream());
     }
 
-    private static String firstLine(InputStream in) throws IOException {
+    private static String readStatusLine(InputStream in) throws IOException {
         var line = new StringBuilder();
         for (int next; (next = in.read()) >= 0 && next != '\r'; ) {
             line.append((char) next);
@@ -114,7 +114,7 @@ class ConnectionLimitsTest {
     }
 
     @Test
-    void manyUnusedConnectionsKeepNoClientOut() throws IOException {
+    void manyUnusedConnectionsDoNotBlockOtherClients() throws IOException {
         Socket first = connect(1);
         for (int i = 1; i < 3 * FRESH; i++) {
             connect(1);
@@ -124,44 +124,44 @@ class ConnectionLimitsTest {
             connect(1);
         }
 
-        assertThat(ask(newcomer, HELLO)).isEqualTo("HTTP/1.1 200 OK");
+        assertThat(sendRequest(newcomer, HELLO)).isEqualTo("HTTP/1.1 200 OK");
         assertThat(isClosed(first)).isTrue();
-        assertThat(ask(connect(1), HELLO)).as("from the crowded address").isEqualTo("HTTP/1.1 200 OK");
-        assertThat(throughTheUnixSocket()).isEqualTo("HTTP/1.1 200 OK");
+        assertThat(sendRequest(connect(1), HELLO)).as("from the crowded address").isEqualTo("HTTP/1.1 200 OK");
+        assertThat(requestOverUnixSocket()).isEqualTo("HTTP/1.1 200 OK");
     }
 
-    private String throughTheUnixSocket() throws IOException {
+    private String requestOverUnixSocket() throws IOException {
         try (var channel = SocketChannel.open(StandardProtocolFamily.UNIX)) {
             channel.connect(UnixDomainSocketAddress.of(folder.resolve("api.sock")));
             Channels.newOutputStream(channel).write(HELLO.getBytes(UTF_8));
-            return firstLine(Channels.newInputStream(channel));
+            return readStatusLine(Channels.newInputStream(channel));
         }
     }
 
     @Test
     void anIdleConnectionIsClosedForANewOneAndABusyOneStays() throws IOException {
         Socket idle = connect(1);
-        assertThat(ask(idle, HELLO)).isEqualTo("HTTP/1.1 200 OK");
+        assertThat(sendRequest(idle, HELLO)).isEqualTo("HTTP/1.1 200 OK");
         List<Socket> busy = new ArrayList<>();
         for (int i = 0; i < USED; i++) {
             busy.add(connect(1));
-            assertThat(ask(busy.getLast(), "GET /wait HTTP/1.1\r\nHost: x\r\n\r\n"))
+            assertThat(sendRequest(busy.getLast(), "GET /wait HTTP/1.1\r\nHost: x\r\n\r\n"))
                     .isEqualTo("HTTP/1.1 200 OK");
         }
 
         assertThat(isClosed(idle)).isTrue();
-        assertThat(ask(connect(2), HELLO)).isEqualTo("HTTP/1.1 503 Service Unavailable");
-        assertThat(throughTheUnixSocket()).isEqualTo("HTTP/1.1 200 OK");
+        assertThat(sendRequest(connect(2), HELLO)).isEqualTo("HTTP/1.1 503 Service Unavailable");
+        assertThat(requestOverUnixSocket()).isEqualTo("HTTP/1.1 200 OK");
 
         busy.getFirst().close();
-        assertThat(untilServed()).isEqualTo("HTTP/1.1 200 OK");
+        assertThat(retryUntilServed()).isEqualTo("HTTP/1.1 200 OK");
     }
 
     /// The server learns of a disconnection a moment later.
-    private String untilServed() throws IOException {
+    private String retryUntilServed() throws IOException {
         String response;
         do {
-            response = ask(connect(2), HELLO);
+            response = sendRequest(connect(2), HELLO);
         } while (response.contains("503"));
         return response;
     }
@@ -169,7 +169,7 @@ class ConnectionLimitsTest {
     @Test
     void aConnectionWithoutARequestIsClosedAfterTheTimeLimit() throws IOException {
         server.close();
-        serve(SHORT);
+        startServer(SHORT);
         Socket silent = connect(1);
 
         assertThat(isClosed(silent)).isTrue();

@@ -73,7 +73,7 @@ class HttpServerTest {
                         "/echo",
                         call -> call.exchange()
                                 .respond(200, "text/plain", call.exchange().bodyBytes()))
-                .on("POST", "/count", call -> call.exchange().respond(200, "text/plain", count(call)))
+                .on("POST", "/count", call -> call.exchange().respond(200, "text/plain", countBodyBytes(call)))
                 .on("GET", "/endless", _ -> {
                     throw new StackOverflowError();
                 })
@@ -110,13 +110,13 @@ class HttpServerTest {
                 })
                 .on("GET", "/wait", _ -> awaitInterrupt())
                 .on("GET", "/late", call -> {
-                    call.exchange().outlastInput();
+                    call.exchange().allowHalfClose();
                     try (OutputStream out = call.exchange().stream(200, "text/plain")) {
                         out.write(new byte[20_000_000]);
                     }
                 })
                 .on("GET", "/patient", call -> {
-                    call.exchange().outlastInput();
+                    call.exchange().allowHalfClose();
                     try {
                         boolean _ = new CountDownLatch(1).await(1, TimeUnit.MINUTES);
                     } catch (InterruptedException _) {
@@ -131,7 +131,7 @@ class HttpServerTest {
                 });
     }
 
-    private static byte[] count(Call call) throws IOException {
+    private static byte[] countBodyBytes(Call call) throws IOException {
         return String.valueOf(call.exchange().body().transferTo(OutputStream.nullOutputStream()))
                 .getBytes(UTF_8);
     }
@@ -145,7 +145,7 @@ class HttpServerTest {
         }
     }
 
-    private String talk(String request) throws IOException {
+    private String sendRequest(String request) throws IOException {
         try (var channel = open()) {
             Channels.newOutputStream(channel).write(request.getBytes(UTF_8));
             return new String(Channels.newInputStream(channel).readAllBytes(), UTF_8);
@@ -158,11 +158,11 @@ class HttpServerTest {
         return channel;
     }
 
-    private static String get(String path) {
+    private static String formatGet(String path) {
         return "GET " + path + " HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n";
     }
 
-    private static String post(String path, String body) {
+    private static String formatPost(String path, String body) {
         return "POST %s HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: %d\r\n\r\n%s"
                 .formatted(path, body.length(), body);
     }
@@ -182,8 +182,8 @@ class HttpServerTest {
             /endless                        | 500 | {"message":"internal error, see the daemon's log: StackOverflowError"}
             /broken                         | 500 | {"message":"internal error, see the daemon's log: IllegalStateException"}
             """, quoteCharacter = '`')
-    void answersByPathAndVersion(String path, int status, String body) throws IOException {
-        String response = talk(get(path));
+    void routesByPathAndApiVersion(String path, int status, String body) throws IOException {
+        String response = sendRequest(formatGet(path));
 
         assertThat(response).startsWith("HTTP/1.1 " + status + " ").contains("Api-Version: 1.52");
         assertThat(response.substring(response.indexOf("\r\n\r\n") + 4).strip()).isEqualTo(body);
@@ -201,8 +201,8 @@ class HttpServerTest {
             POST /echo HTTP/1.1~Host: x~Transfer-Encoding: chunked~Content-Length: 1~~0~~ | 400
             POST /echo HTTP/1.0~Host: x~Transfer-Encoding: chunked~~0~~             | 400
             """)
-    void refusesWhatIsNotHttp(String request, int status) throws IOException {
-        String response = talk(request.replace("~", "\r\n") + "\r\n\r\n");
+    void rejectsMalformedRequests(String request, int status) throws IOException {
+        String response = sendRequest(request.replace("~", "\r\n") + "\r\n\r\n");
 
         assertThat(response).startsWith("HTTP/1.1 " + status + " ").contains("{\"message\":\"");
         assertThat(response.split("HTTP/1.1 ", -1)).as("answers").hasSize(2);
@@ -210,15 +210,15 @@ class HttpServerTest {
 
     @Test
     void refusesLongLinesAndHeaders() throws IOException {
-        assertThat(talk(get("/" + "x".repeat(2000)))).startsWith("HTTP/1.1 414 ");
-        assertThat(talk("GET / HTTP/1.1\r\nA: " + "x".repeat(3000) + "\r\n\r\n"))
+        assertThat(sendRequest(formatGet("/" + "x".repeat(2000)))).startsWith("HTTP/1.1 414 ");
+        assertThat(sendRequest("GET / HTTP/1.1\r\nA: " + "x".repeat(3000) + "\r\n\r\n"))
                 .startsWith("HTTP/1.1 431 ");
     }
 
     @Test
     void refusesALargeJsonBodyWithoutReadingIt() throws IOException {
-        assertThat(talk(post("/echo", "x".repeat(1000)))).startsWith("HTTP/1.1 200 ");
-        assertThat(talk(post("/echo", "x".repeat(1001))))
+        assertThat(sendRequest(formatPost("/echo", "x".repeat(1000)))).startsWith("HTTP/1.1 200 ");
+        assertThat(sendRequest(formatPost("/echo", "x".repeat(1001))))
                 .startsWith("HTTP/1.1 413 ")
                 .contains("the limit is 1000 bytes");
         String announced = "POST /echo HTTP/1.1\r\nHost: x\r\nContent-Length: 104857600\r\n\r\n";
@@ -248,43 +248,43 @@ class HttpServerTest {
 
     @Test
     void aSlowClientIsRefused() throws IOException {
-        assertThat(talk("GET /hel")).startsWith("HTTP/1.1 408 ");
-        assertThat(talk("POST /echo HTTP/1.1\r\nHost: x\r\nContent-Length: 10\r\n\r\nabc"))
+        assertThat(sendRequest("GET /hel")).startsWith("HTTP/1.1 408 ");
+        assertThat(sendRequest("POST /echo HTTP/1.1\r\nHost: x\r\nContent-Length: 10\r\n\r\nabc"))
                 .startsWith("HTTP/1.1 408 ");
     }
 
     @Test
     void sendsEachEventInAChunkOfItsOwn() throws IOException {
-        assertThat(talk(get("/events")))
+        assertThat(sendRequest(formatGet("/events")))
                 .containsIgnoringCase("transfer-encoding: chunked")
                 .endsWith("\r\n\r\n3\r\n{}\n\r\n3\r\n{}\n\r\n3\r\n{}\n\r\n0\r\n\r\n");
     }
 
     @Test
     void optionsRequestsGetAnEmptyResponse() throws IOException {
-        assertThat(talk(get("/hello").replace("GET", "OPTIONS")))
+        assertThat(sendRequest(formatGet("/hello").replace("GET", "OPTIONS")))
                 .startsWith("HTTP/1.1 200 ")
                 .contains("content-length: 0");
     }
 
     @Test
     void servesSeveralRequestsOnOneConnection() throws IOException {
-        String two = "GET /hello HTTP/1.1\r\nHost: x\r\n\r\n" + post("/echo", "one");
-        assertThat(talk(two)).contains("hello").endsWith("one");
-        assertThat(talk(two.replace("/echo", "/nothing"))).contains("hello").contains("page not found");
+        String two = "GET /hello HTTP/1.1\r\nHost: x\r\n\r\n" + formatPost("/echo", "one");
+        assertThat(sendRequest(two)).contains("hello").endsWith("one");
+        assertThat(sendRequest(two.replace("/echo", "/nothing"))).contains("hello").contains("page not found");
     }
 
     @Test
     void aDisconnectedClientInterruptsItsHandler() throws Exception {
         try (var channel = open()) {
-            Channels.newOutputStream(channel).write(get("/wait").getBytes(UTF_8));
+            Channels.newOutputStream(channel).write(formatGet("/wait").getBytes(UTF_8));
         }
 
         assertThat(interrupted.await(10, TimeUnit.SECONDS)).isTrue();
     }
 
     @RepeatedTest(20)
-    void anUpgradedStreamOutlivesTheEndOfItsInput() throws IOException {
+    void anUpgradedStreamSurvivesAHalfClose() throws IOException {
         try (var channel = open()) {
             OutputStream out = Channels.newOutputStream(channel);
             InputStream in = Channels.newInputStream(channel);
@@ -303,9 +303,9 @@ class HttpServerTest {
     }
 
     @Test
-    void aClientThatHasEndedItsInputGetsMoreOutputThanItsSocketHolds() throws IOException {
+    void aHalfClosedClientReceivesOutputLargerThanTheSocketBuffer() throws IOException {
         try (var channel = open()) {
-            Channels.newOutputStream(channel).write(post("/print", "").getBytes(UTF_8));
+            Channels.newOutputStream(channel).write(formatPost("/print", "").getBytes(UTF_8));
             InputStream in = Channels.newInputStream(channel);
             readHead(in);
 
@@ -316,9 +316,9 @@ class HttpServerTest {
     }
 
     @Test
-    void aClientThatLeavesAfterEndingItsInputInterruptsItsHandler() throws Exception {
+    void aDisconnectAfterAHalfCloseInterruptsTheHandler() throws Exception {
         try (var channel = open()) {
-            Channels.newOutputStream(channel).write(post("/silent", "").getBytes(UTF_8));
+            Channels.newOutputStream(channel).write(formatPost("/silent", "").getBytes(UTF_8));
             InputStream in = Channels.newInputStream(channel);
             readHead(in);
             channel.shutdownOutput();
@@ -329,16 +329,16 @@ class HttpServerTest {
     }
 
     @Test
-    void onlyAResponseThatOutlastsTheInputGoesOnUntilItsClientLeaves() throws Exception {
+    void onlyAResponseThatAllowsAHalfCloseContinuesUntilTheDisconnect() throws Exception {
         try (var late = open();
                 var patient = open();
                 var waiting = open()) {
             Channels.newOutputStream(late).write("GET /late HTTP/1.0\r\n\r\n".getBytes(UTF_8));
             readHead(Channels.newInputStream(late));
             late.shutdownOutput();
-            Channels.newOutputStream(patient).write(get("/patient").getBytes(UTF_8));
+            Channels.newOutputStream(patient).write(formatGet("/patient").getBytes(UTF_8));
             patient.shutdownOutput();
-            Channels.newOutputStream(waiting).write(get("/wait").getBytes(UTF_8));
+            Channels.newOutputStream(waiting).write(formatGet("/wait").getBytes(UTF_8));
             waiting.shutdownOutput();
 
             assertThat(interrupted.await(10, TimeUnit.SECONDS)).isTrue();
@@ -375,17 +375,17 @@ class HttpServerTest {
     }
 
     @Test
-    void aSecondServerDoesNotTakeTheSocketAway() throws IOException {
+    void aSecondServerCannotReplaceASocketInUse() throws IOException {
         try (var second = new HttpServer(router(), SMALL, Map.of())) {
             assertThatThrownBy(() -> second.listenUnix(socket)).hasMessageContaining("another daemon listens on");
         }
-        assertThat(talk(get("/hello"))).contains("hello");
+        assertThat(sendRequest(formatGet("/hello"))).contains("hello");
     }
 
     @Test
     void aResponseThatFailsMidwayIsNotEndedNormally() throws IOException {
-        assertThat(talk(get("/events"))).endsWith("\r\n0\r\n\r\n");
-        assertThat(talk(get("/midway")))
+        assertThat(sendRequest(formatGet("/events"))).endsWith("\r\n0\r\n\r\n");
+        assertThat(sendRequest(formatGet("/midway")))
                 .startsWith("HTTP/1.1 200 OK")
                 .contains("the first part")
                 .doesNotContain("\r\n0\r\n");

@@ -43,7 +43,7 @@ class MemoryBudgetTest {
             Handler handler = exchange -> exchange.respond(
                     200, "", exchange.path().equals("/read") ? exchange.bodyBytes() : new byte[32 << 10]);
             var any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-            TlsTest.CertificateWithKeys serverKey = TlsTest.signed("server", Optional.empty());
+            TlsTest.CertificateWithKeys serverKey = TlsTest.issueCertificate("server", Optional.empty());
             try (var http = new HttpServer(handler, ClientLimits.standard(), Map.of());
                     var engine = new HttpServer(handler, ClientLimits.ofRoot(), Map.of())) {
                 IO.println(http.listenTcp(any).getPort());
@@ -100,9 +100,9 @@ class MemoryBudgetTest {
             waiting.getOutputStream().write(HEAD.getBytes(US_ASCII));
             for (int i = 0; i < CONNECTIONS; i++) {
                 hostile.add(new Socket(address.getAddress(), address.getPort()));
-                boolean _ = isSent(hostile.getLast(), attack);
+                boolean _ = trySend(hostile.getLast(), attack);
             }
-            awaitLosses(hostile);
+            awaitMostClosed(hostile);
 
             waiting.getOutputStream().write("Connection: close\r\n\r\n".getBytes(US_ASCII));
             assertThat(waiting.getInputStream()).asString(US_ASCII).startsWith("HTTP/1.1 200 OK");
@@ -115,13 +115,13 @@ class MemoryBudgetTest {
 
     @ParameterizedTest
     @MethodSource("attacks")
-    void connectionsThatSendAtTheSameTimeDoNotEndTheProcess(String attack) throws Exception {
+    void simultaneousAttacksDoNotCrashTheProcess(String attack) throws Exception {
         attackAtOnce(SocketFactory.getDefault(), address.getPort(), attack);
     }
 
     @Test
     @Timeout(180)
-    void tinyHeadersAtTheSameTimeByTlsDoNotEndTheProcess() throws Exception {
+    void simultaneousTinyHeadersOverTlsDoNotCrashTheProcess() throws Exception {
         var tls = TlsContexts.of(Optional.empty(), TlsContexts.trustingAnyone()).getSocketFactory();
         attackAtOnce(tls, tlsPort, HEAD + "a:b\r\n".repeat(12_000));
         attackAtOnce(tls, enginePort, HEAD + "a:b\r\n".repeat(100_000));
@@ -134,17 +134,17 @@ class MemoryBudgetTest {
             for (int i = 0; i < CONNECTIONS; i++) {
                 hostile.add(sockets.createSocket(address.getAddress(), port));
                 hostile.getLast().setTcpNoDelay(true);
-                boolean _ = isSent(hostile.getLast(), attack.substring(0, 1));
+                boolean _ = trySend(hostile.getLast(), attack.substring(0, 1));
             }
             int buffered = Math.min(attack.length(), 60_000);
             String rest = attack.substring(buffered);
             signal("STOP");
-            hostile.forEach(socket -> isSent(socket, attack.substring(1, buffered)));
+            hostile.forEach(socket -> trySend(socket, attack.substring(1, buffered)));
             try (var senders = Executors.newVirtualThreadPerTaskExecutor()) {
-                hostile.forEach(socket -> senders.execute(() -> isSent(socket, rest)));
+                hostile.forEach(socket -> senders.execute(() -> trySend(socket, rest)));
                 signal("CONT");
             }
-            awaitLosses(hostile);
+            awaitMostClosed(hostile);
 
             try (Socket next =
                     sockets.createSocket(address.getAddress(), port, InetAddress.ofLiteral("127.0.0.2"), 0)) {
@@ -165,7 +165,7 @@ class MemoryBudgetTest {
                 .isZero();
     }
 
-    private static boolean isSent(Socket socket, String text) {
+    private static boolean trySend(Socket socket, String text) {
         try {
             socket.getOutputStream().write(text.getBytes(US_ASCII));
             return true;
@@ -175,7 +175,7 @@ class MemoryBudgetTest {
     }
 
     /// Waits until the server has closed most connections, or has died.
-    private static void awaitLosses(List<Socket> hostile) {
+    private static void awaitMostClosed(List<Socket> hostile) {
         List<Socket> open = new ArrayList<>(hostile);
         while (open.size() > CONNECTIONS / 4) {
             open.removeIf(MemoryBudgetTest::isClosed);
@@ -192,9 +192,9 @@ class MemoryBudgetTest {
     }
 
     @Test
-    void aClientThatAsksAndNeverReadsIsDisconnected() throws IOException {
+    void aClientThatNeverReadsItsResponsesIsDisconnected() throws IOException {
         try (var hostile = new Socket(address.getAddress(), address.getPort())) {
-            while (isSent(hostile, "GET /large HTTP/1.1\r\nHost: x\r\n\r\n".repeat(100))) {
+            while (trySend(hostile, "GET /large HTTP/1.1\r\nHost: x\r\n\r\n".repeat(100))) {
                 assertThat(server.isAlive()).isTrue();
             }
         }

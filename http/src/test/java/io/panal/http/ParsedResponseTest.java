@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class ParsedResponseTest {
     @Test
-    void chunksThatArrivedTogetherAreAvailableWithoutAPause() throws IOException {
+    void chunksThatArrivedTogetherAreAvailableWithoutBlocking() throws IOException {
         String sent = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n3\r\none\r\n5\r\nthree\r\n";
         try (var response = new ParsedResponse(() -> Optional.of(sent.getBytes(StandardCharsets.US_ASCII)), "GET")) {
             response.skipNBytes(3);

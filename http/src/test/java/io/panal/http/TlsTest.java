@@ -58,12 +58,12 @@ class TlsTest {
 
     @BeforeEach
     void start() throws Exception {
-        authority = signed("authority", Optional.empty());
-        CertificateWithKeys serverKey = signed("server", Optional.of(authority));
+        authority = issueCertificate("authority", Optional.empty());
+        CertificateWithKeys serverKey = issueCertificate("server", Optional.of(authority));
         var tls = new Tls(
-                Optional.of(pem("ca.pem", "CERTIFICATE", authority.certificate().getEncoded())),
-                pem("server.pem", "CERTIFICATE", serverKey.certificate().getEncoded()),
-                pem("key.pem", "PRIVATE KEY", serverKey.keys().getPrivate().getEncoded()));
+                Optional.of(writePem("ca.pem", "CERTIFICATE", authority.certificate().getEncoded())),
+                writePem("server.pem", "CERTIFICATE", serverKey.certificate().getEncoded()),
+                writePem("key.pem", "PRIVATE KEY", serverKey.keys().getPrivate().getEncoded()));
         var router = new Router(Router::notFound)
                 .on("GET", "/hello", call -> call.exchange().respond(200, "text/plain", "hello".getBytes(UTF_8)))
                 .on("POST", "/attach", call -> {
@@ -81,7 +81,7 @@ class TlsTest {
         server.close();
     }
 
-    static CertificateWithKeys signed(String name, Optional<CertificateWithKeys> issuer) throws Exception {
+    static CertificateWithKeys issueCertificate(String name, Optional<CertificateWithKeys> issuer) throws Exception {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(256);
         KeyPair keys = generator.generateKeyPair();
@@ -100,7 +100,7 @@ class TlsTest {
         return new CertificateWithKeys(new JcaX509CertificateConverter().getCertificate(builder.build(signer)), keys);
     }
 
-    private Path pem(String file, String kind, byte[] bytes) throws IOException {
+    private Path writePem(String file, String kind, byte[] bytes) throws IOException {
         var text = new StringWriter();
         text.write("-----BEGIN " + kind + "-----\n");
         text.write(Base64.getMimeEncoder(64, "\n".getBytes(UTF_8)).encodeToString(bytes));
@@ -131,8 +131,8 @@ class TlsTest {
     }
 
     @Test
-    void aClientOfTheAuthorityIsServed() throws Exception {
-        try (SSLSocket socket = connect(Optional.of(signed("client", Optional.of(authority))))) {
+    void aClientWithACertificateOfTheCaIsServed() throws Exception {
+        try (SSLSocket socket = connect(Optional.of(issueCertificate("client", Optional.of(authority))))) {
             socket.getOutputStream()
                     .write("GET /hello HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n".getBytes(UTF_8));
             assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
@@ -142,7 +142,7 @@ class TlsTest {
 
     @Test
     void aClientWithoutATrustedCertificateIsRefused() throws Exception {
-        CertificateWithKeys stranger = signed("stranger", Optional.of(signed("other authority", Optional.empty())));
+        CertificateWithKeys stranger = issueCertificate("stranger", Optional.of(issueCertificate("other authority", Optional.empty())));
         for (Optional<CertificateWithKeys> clientKey : List.of(Optional.<CertificateWithKeys>empty(), Optional.of(stranger))) {
             try (SSLSocket socket = connect(clientKey)) {
                 assertThatThrownBy(() -> {
@@ -158,7 +158,7 @@ class TlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"GET /_ping", "HEAD /_ping", "POST /v1.41/swarm/init", "DELETE /v1.41/services/a"})
-    void plainHttpIsAnsweredWithAHintToUseTls(String request) throws Exception {
+    void plainHttpGetsAResponseWithAHintToUseTls(String request) throws Exception {
         try (var socket = new Socket(address.getAddress(), address.getPort())) {
             socket.setSoTimeout(20_000);
             // Sends the request in two parts, as on a slow network.
@@ -187,8 +187,8 @@ class TlsTest {
     }
 
     @Test
-    void anUpgradedStreamOutlivesTheEndOfItsInput() throws Exception {
-        try (SSLSocket socket = connect(Optional.of(signed("client", Optional.of(authority))))) {
+    void anUpgradedStreamSurvivesAHalfClose() throws Exception {
+        try (SSLSocket socket = connect(Optional.of(issueCertificate("client", Optional.of(authority))))) {
             socket.getOutputStream()
                     .write("POST /attach HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n"
                             .getBytes(UTF_8));

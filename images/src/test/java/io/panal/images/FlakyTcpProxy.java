@@ -32,7 +32,7 @@ public final class FlakyTcpProxy implements AutoCloseable {
     }
 
     /// The number of connections that will still be cut.
-    public int left() {
+    public int remainingCuts() {
         return Math.max(0, cuts.get());
     }
 

@@ -19,7 +19,7 @@ public final class SampleImage {
     /// Puts an image into the store.
     ///
     /// @param layerType media type of its layers, which are `sizes` bytes long
-    public static Manifest.Image in(MemoryContent content, long seed, String layerType, int... sizes)
+    public static Manifest.Image create(MemoryContent content, long seed, String layerType, int... sizes)
             throws IOException {
         Random random = new Random(seed);
         List<Map<String, Object>> layers = new ArrayList<>();
@@ -33,7 +33,7 @@ public final class SampleImage {
         }
         byte[] config =
                 JsonMapper.shared().writeValueAsBytes(Map.of("os", "linux", "architecture", "amd64", "seed", seed));
-        return (Manifest.Image) manifest(
+        return (Manifest.Image) putManifest(
                 content,
                 Map.of(
                         "schemaVersion",
@@ -46,7 +46,7 @@ public final class SampleImage {
                         layers));
     }
 
-    public static Manifest manifest(MemoryContent content, Map<String, Object> json) throws IOException {
+    public static Manifest putManifest(MemoryContent content, Map<String, Object> json) throws IOException {
         byte[] bytes = JsonMapper.shared().writeValueAsBytes(json);
         Manifest manifest = Manifest.parse(bytes, "");
         content.blobs.put(manifest.descriptor().digest(), bytes);

@@ -42,26 +42,26 @@ record GenericHost(MachineSite site, Machine machine, Driver.Generic driver, Mac
 
     @Override
     public Readiness create(StepProgress progress) throws IOException {
-        server().install(driver.software(), DebianPackageFinder.of(site), progress.of(machine.name()));
+        server().install(driver.software(), DebianPackageFinder.of(site), progress.forMachine(machine.name()));
         return new ServerReadiness(server());
     }
 
     @Override
     public Readiness start() throws IOException {
-        throw unsupported("start", "Start the server itself");
+        throw unsupportedAction("start", "Start the server itself");
     }
 
     @Override
     public void stop() throws IOException {
-        throw unsupported("stop", "To shut it down: panal machine ssh %s sudo poweroff");
+        throw unsupportedAction("stop", "To shut it down: panal machine ssh %s sudo poweroff");
     }
 
     @Override
     public void kill() throws IOException {
-        throw unsupported("kill", "To shut it down: panal machine ssh %s sudo poweroff");
+        throw unsupportedAction("kill", "To shut it down: panal machine ssh %s sudo poweroff");
     }
 
-    private MachineFailure unsupported(String what, String instead) {
+    private MachineFailure unsupportedAction(String what, String instead) {
         return new MachineFailure(("generic driver does not support %s: \"%s\" is an existing server.  " + instead)
                 .formatted(what, machine.name(), machine.name()));
     }
@@ -73,8 +73,8 @@ record GenericHost(MachineSite site, Machine machine, Driver.Generic driver, Mac
     }
 
     @Override
-    public void renew() throws IOException {
-        server().renew();
+    public void reloadCertificates() throws IOException {
+        server().renewCertificates();
         new ServerReadiness(server()).await(_ -> {});
     }
 

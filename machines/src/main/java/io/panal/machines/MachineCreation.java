@@ -46,7 +46,7 @@ final class MachineCreation {
     /// Creates several machines at once; they get their addresses in the order of the list.
     ///
     /// @throws MachineFailure after all have finished, with one line for each that failed
-    void all(List<MachinePlan> plans, StepProgress progress) throws IOException {
+    void createAll(List<MachinePlan> plans, StepProgress progress) throws IOException {
         var reasons = new ArrayList<String>();
         var outcomes = new ArrayList<Future<Machine>>();
         try (var threads = CommandThreads.perTask()) {
@@ -57,7 +57,7 @@ final class MachineCreation {
                 outcomes.add(threads.submit(() -> {
                     try {
                         turn.await();
-                        return one(plan, progress, registered::countDown);
+                        return create(plan, progress, registered::countDown);
                     } finally {
                         registered.countDown();
                     }
@@ -65,7 +65,7 @@ final class MachineCreation {
                 before = registered;
             }
             for (var outcome : outcomes) {
-                reason(outcome).ifPresent(reasons::add);
+                awaitFailureMessage(outcome).ifPresent(reasons::add);
             }
         }
         if (!reasons.isEmpty()) {
@@ -73,7 +73,7 @@ final class MachineCreation {
         }
     }
 
-    private static Optional<String> reason(Future<Machine> outcome) throws IOException {
+    private static Optional<String> awaitFailureMessage(Future<Machine> outcome) throws IOException {
         try {
             outcome.get();
             return Optional.empty();
@@ -91,17 +91,17 @@ final class MachineCreation {
     }
 
     /// @param registered called as soon as the machine has its address
-    Machine one(MachinePlan plan, StepProgress progress, Runnable registered) throws IOException {
+    Machine create(MachinePlan plan, StepProgress progress, Runnable registered) throws IOException {
         progress.report(plan.name(), "Running pre-create checks...");
         Requirements.check(storage, plan);
-        storage.prepare();
-        return ExclusiveFileLock.hold(locks.ofMachine(plan.name()), lock -> {
-            var machine = registered(plan, lock);
+        storage.createDirectories();
+        return ExclusiveFileLock.callLocked(locks.ofMachine(plan.name()), lock -> {
+            var machine = registerOrCleanUp(plan, lock);
             registered.run();
             progress.report(plan.name(), "Creating machine...");
             var response = setUp(machine, lock, progress);
             // From here on the machine runs, and stays even if this command fails.
-            var completed = machine.completed();
+            var completed = machine.withCreationComplete();
             storage.save(completed);
             response.await(line -> progress.report(plan.name(), line));
             progress.report(plan.name(), Machines.UP);
@@ -117,25 +117,25 @@ final class MachineCreation {
             progress.report(name, "Checking connection to Docker...");
             return response;
         } catch (IOException | RuntimeException failure) {
-            removal.forget(name, lock);
+            removal.remove(name, lock);
             throw failure;
         }
     }
 
-    private Machine registered(MachinePlan plan, ExclusiveFileLock lock) throws IOException {
+    private Machine registerOrCleanUp(MachinePlan plan, ExclusiveFileLock lock) throws IOException {
         try {
             return register(plan);
         } catch (IOException | RuntimeException failure) {
             if (!storage.names().contains(plan.name())) {
-                lock.lastUse();
-                removal.dropWhatNobodyUses();
+                lock.deleteOnClose();
+                removal.removeUnusedResources();
             }
             throw failure;
         }
     }
 
     private Machine register(MachinePlan plan) throws IOException {
-        return ExclusiveFileLock.hold(locks.shared(), _ -> {
+        return ExclusiveFileLock.callLocked(locks.ofStorage(), _ -> {
             var taken = new HashMap<Address, MachineName>();
             for (var name : storage.names()) {
                 var other = storage.load(name);
@@ -145,7 +145,7 @@ final class MachineCreation {
                     other.ifPresent(machine -> taken.put(machine.address(), name));
                 }
             }
-            var machine = new Machine(plan, address(plan, taken), Instant.now(), false);
+            var machine = new Machine(plan, allocateAddress(plan, taken), Instant.now(), false);
             if (plan.subnet().isPresent()) {
                 LocalHost.ensureNetwork(site, plan.subnet().get());
             }
@@ -154,10 +154,10 @@ final class MachineCreation {
         });
     }
 
-    private static Address address(MachinePlan plan, Map<Address, MachineName> taken) throws MachineFailure {
+    private static Address allocateAddress(MachinePlan plan, Map<Address, MachineName> taken) throws MachineFailure {
         return switch (plan.driver()) {
-            case Driver.Local local -> free(local.subnet(), taken);
-            case Driver.Virtual virtual -> free(virtual.subnet(), taken);
+            case Driver.Local local -> requireFreeAddress(local.subnet(), taken);
+            case Driver.Virtual virtual -> requireFreeAddress(virtual.subnet(), taken);
             case Driver.Generic generic -> {
                 var other = taken.get(generic.address());
                 if (other != null) {
@@ -169,28 +169,28 @@ final class MachineCreation {
         };
     }
 
-    private static Address free(MachineSubnet subnet, Map<Address, MachineName> taken) throws MachineFailure {
-        return subnet.free(taken.keySet())
+    private static Address requireFreeAddress(MachineSubnet subnet, Map<Address, MachineName> taken) throws MachineFailure {
+        return subnet.firstFreeAddress(taken.keySet())
                 .orElseThrow(() -> new MachineFailure("no free address in %s".formatted(subnet.cidr())));
     }
 
     /// The caller holds the machine's lock, so no other command works on it.
     private void clearUnfinished(MachineName name, Optional<Machine> record, MachineName requested) throws IOException {
         if (record.map(Machine::complete).orElse(false) || !name.equals(requested)) {
-            throw MachineFailure.exists(name.text());
+            throw MachineFailure.alreadyExists(name.text());
         }
         host(name).delete();
     }
 
     /// Creates the machine's certificates, and replaces existing ones.
     void certify(Machine machine) throws IOException {
-        var authority = ExclusiveFileLock.hold(locks.shared(), _ -> MachineCa.in(storage.certificates()));
+        var authority = ExclusiveFileLock.callLocked(locks.ofStorage(), _ -> MachineCa.openOrCreate(storage.certificates()));
         var names = new ArrayList<>(
                 List.of(machine.address().toString(), machine.name().text(), "localhost", "127.0.0.1"));
         machine.plan().alternativeNames().stream()
                 .filter(name -> !names.contains(name))
                 .forEach(names::add);
-        authority.certify(folder(machine).path(), machine.name().text(), names);
+        authority.issueServerCertificate(folder(machine).path(), machine.name().text(), names);
     }
 
     private MachineFolder folder(Machine machine) {

@@ -33,7 +33,7 @@ interface MachineHost {
     Readiness restart() throws IOException;
 
     /// Makes the running daemon use the certificates that are now in the machine's folder.
-    void renew() throws IOException;
+    void reloadCertificates() throws IOException;
 
     /// The command of this host that runs a program in the machine.
     ///

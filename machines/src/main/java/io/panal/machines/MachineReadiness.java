@@ -38,7 +38,7 @@ final class MachineReadiness {
         this.machine = machine;
         this.folder = folder;
         this.host = host;
-        this.client = DaemonProbe.with(folder.path());
+        this.client = DaemonProbe.fromCertificates(folder.path());
         this.logBegin = logBegin;
     }
 
@@ -56,28 +56,28 @@ final class MachineReadiness {
         while (true) {
             try {
                 // A machine that is slow to start is also slow to shake hands.
-                client.ask(engine, "/_ping", PING_TIMEOUT.plus(timeout.waited().dividedBy(10)));
+                client.fetch(engine, "/_ping", PING_TIMEOUT.plus(timeout.elapsed().dividedBy(10)));
                 return;
             } catch (IOException notYet) {
-                var log = log();
+                var log = readLogOfThisStart();
                 var ends = log.split("machine: " + InitScript.DAEMON_ENDED, -1).length - 1;
                 if (ends >= FAILED_STARTS) {
-                    throw refusal("ended %d times".formatted(ends), log, notYet);
+                    throw startFailure("ended %d times".formatted(ends), log, notYet);
                 }
                 if (timeout.isOver(cpuSteps())) {
-                    throw refusal("does not respond " + timeout.spent(), log, notYet);
+                    throw startFailure("does not respond " + timeout.describeElapsed(), log, notYet);
                 }
             }
             if (timeout.isReminderDue()) {
                 waiting.accept(reminder(machine, timeout));
             }
-            Polling.pause(POLL_INTERVAL);
+            Polling.sleep(POLL_INTERVAL);
         }
     }
 
     static String reminder(Machine machine, ProgressTimeout timeout) {
         return "%s of \"%s\" to respond (%d s)..."
-                .formatted(Machines.WAITING, machine.name(), timeout.waited().toSeconds());
+                .formatted(Machines.WAITING, machine.name(), timeout.elapsed().toSeconds());
     }
 
     /// A machine whose control group is gone makes no progress.
@@ -89,7 +89,7 @@ final class MachineReadiness {
         }
     }
 
-    private MachineFailure refusal(String what, String log, IOException cause) {
+    private MachineFailure startFailure(String what, String log, IOException cause) {
         var lines = log.lines().toList();
         var tail = lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size());
         return new MachineFailure(
@@ -107,7 +107,7 @@ final class MachineReadiness {
                 cause);
     }
 
-    private String log() throws IOException {
+    private String readLogOfThisStart() throws IOException {
         try (var file = new RandomAccessFile(folder.log().toFile(), "r")) {
             var from = Math.max(Math.min(logBegin, file.length()), file.length() - LONGEST_TAIL);
             file.seek(from);

@@ -26,11 +26,11 @@ final class MachineRemoval {
     }
 
     /// @param lock the machine's lock, which is removed too
-    void forget(MachineName name, ExclusiveFileLock lock) throws IOException {
+    void remove(MachineName name, ExclusiveFileLock lock) throws IOException {
         deleteVirtual(name);
         new LocalHost(site, name, storage.folder(name)).delete();
-        lock.lastUse();
-        dropWhatNobodyUses();
+        lock.deleteOnClose();
+        removeUnusedResources();
     }
 
     /// A hypervisor also has its own machine for this record.
@@ -50,8 +50,8 @@ final class MachineRemoval {
 
     /// Removes networks without machines. Without any machine, also removes certificates, run directory and
     /// storage.
-    void dropWhatNobodyUses() throws IOException {
-        ExclusiveFileLock.during(new StorageLocks(site).shared(), shared -> {
+    void removeUnusedResources() throws IOException {
+        ExclusiveFileLock.runLocked(new StorageLocks(site).ofStorage(), shared -> {
             var names = storage.names();
             var used = new HashSet<MachineSubnet>();
             for (var name : names) {
@@ -69,7 +69,7 @@ final class MachineRemoval {
             if (names.isEmpty()) {
                 LocalHost.removeShared(storage);
                 LocalHost.removeRunDirectory(site);
-                shared.lastUse();
+                shared.deleteOnClose();
             }
         });
     }

@@ -17,11 +17,11 @@ public final class MachineWarmUp {
 
     /// @param directory an empty directory, in which this leaves certificates
     public static void run(Path directory) throws IOException {
-        MachineCa.in(directory).certify(directory, "rehearsal", List.of("127.0.0.1", "localhost"));
-        ExclusiveFileLock.during(directory.resolve("lock"), ExclusiveFileLock::lastUse);
-        LocalHost.rehearse();
+        MachineCa.openOrCreate(directory).issueServerCertificate(directory, "rehearsal", List.of("127.0.0.1", "localhost"));
+        ExclusiveFileLock.runLocked(directory.resolve("lock"), ExclusiveFileLock::deleteOnClose);
+        LocalHost.warmUp();
         try (var server = RehearsalServer.start(directory)) {
-            DaemonProbe.with(directory).ask(server.address(), "/_ping", Duration.ofSeconds(5));
+            DaemonProbe.fromCertificates(directory).fetch(server.address(), "/_ping", Duration.ofSeconds(5));
         }
     }
 }

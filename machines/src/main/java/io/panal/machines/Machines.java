@@ -73,28 +73,28 @@ public final class Machines {
     /// everything of it is removed. If only its daemon does not answer, the machine stays, incomplete, so that the
     /// user can look into it.
     public Machine create(MachinePlan plan, StepProgress progress) throws IOException {
-        return creation.one(plan, progress, () -> {});
+        return creation.create(plan, progress, () -> {});
     }
 
     /// Creates several machines at once; they get their addresses in the order of the list.
     ///
     /// @throws MachineFailure after all have finished, with one line for each that failed
     public void create(List<MachinePlan> plans, StepProgress progress) throws IOException {
-        creation.all(plans, progress);
+        creation.createAll(plans, progress);
     }
 
     /// Starts a stopped machine, with its address and data, and waits until its daemon answers.
     ///
     /// @throws MachineFailure if it is already running
     public void start(MachineName name, StepProgress progress) throws IOException {
-        ExclusiveFileLock.during(locks.ofMachine(name), _ -> {
-            var machine = existing(name);
+        ExclusiveFileLock.runLocked(locks.ofMachine(name), _ -> {
+            var machine = require(name);
             progress.report(name, "Starting \"%s\"...".formatted(name));
             if (hosts.of(machine).isRunning()) {
                 throw new MachineFailure("Machine \"%s\" is already running.".formatted(name));
             }
             hosts.of(machine).start().await(line -> progress.report(name, line));
-            complete(machine);
+            markComplete(machine);
             progress.report(name, "Machine \"%s\" was started.".formatted(name));
         });
     }
@@ -103,11 +103,11 @@ public final class Machines {
     ///
     /// @throws MachineFailure if it is already stopped
     public void stop(MachineName name, StepProgress progress) throws IOException {
-        ExclusiveFileLock.during(locks.ofMachine(name), _ -> {
-            var machine = existing(name);
+        ExclusiveFileLock.runLocked(locks.ofMachine(name), _ -> {
+            var machine = require(name);
             progress.report(name, "Stopping \"%s\"...".formatted(name));
             requireRunning(machine);
-            complete(machine);
+            markComplete(machine);
             hosts.of(machine).stop();
             progress.report(name, "Machine \"%s\" was stopped.".formatted(name));
         });
@@ -117,11 +117,11 @@ public final class Machines {
     ///
     /// @throws MachineFailure if it is already stopped
     public void kill(MachineName name, StepProgress progress) throws IOException {
-        ExclusiveFileLock.during(locks.ofMachine(name), _ -> {
-            var machine = existing(name);
+        ExclusiveFileLock.runLocked(locks.ofMachine(name), _ -> {
+            var machine = require(name);
             progress.report(name, "Killing \"%s\"...".formatted(name));
             requireRunning(machine);
-            complete(machine);
+            markComplete(machine);
             hosts.of(machine).kill();
             progress.report(name, "Machine \"%s\" was killed.".formatted(name));
         });
@@ -129,11 +129,11 @@ public final class Machines {
 
     /// Shuts the machine down if it is running, and starts it.
     public void restart(MachineName name, StepProgress progress) throws IOException {
-        ExclusiveFileLock.during(locks.ofMachine(name), _ -> {
-            var machine = existing(name);
+        ExclusiveFileLock.runLocked(locks.ofMachine(name), _ -> {
+            var machine = require(name);
             progress.report(name, "Restarting \"%s\"...".formatted(name));
             hosts.of(machine).restart().await(line -> progress.report(name, line));
-            complete(machine);
+            markComplete(machine);
             progress.report(name, "Machine \"%s\" was restarted.".formatted(name));
         });
     }
@@ -142,24 +142,24 @@ public final class Machines {
     /// are removed with the last machine.
     public void remove(MachineName name) throws IOException {
         requireExisting(name);
-        ExclusiveFileLock.during(locks.ofMachine(name), lock -> {
+        ExclusiveFileLock.runLocked(locks.ofMachine(name), lock -> {
             requireExisting(name);
-            new MachineRemoval(site, storage).forget(name, lock);
+            new MachineRemoval(site, storage).remove(name, lock);
         });
     }
 
     /// Removes what a creation left that was interrupted before its machine existed. Does nothing while there are
     /// machines.
     public void tidy() throws IOException {
-        new MachineRemoval(site, storage).dropWhatNobodyUses();
+        new MachineRemoval(site, storage).removeUnusedResources();
     }
 
     /// Replaces the certificates of the machine's server, and restarts a running daemon to use them.
     public void renewCertificate(MachineName name) throws IOException {
-        ExclusiveFileLock.during(locks.ofMachine(name), _ -> {
-            var machine = existing(name);
+        ExclusiveFileLock.runLocked(locks.ofMachine(name), _ -> {
+            var machine = require(name);
             creation.certify(machine);
-            hosts.of(machine).renew();
+            hosts.of(machine).reloadCertificates();
         });
     }
 
@@ -180,14 +180,14 @@ public final class Machines {
     /// The machine's record.
     ///
     /// @throws MachineFailure if no machine has this name
-    public Machine existing(MachineName name) throws IOException {
+    public Machine require(MachineName name) throws IOException {
         requireExisting(name);
-        return storage.load(name).orElseThrow(() -> MachineFailure.missing(name.text()));
+        return storage.load(name).orElseThrow(() -> MachineFailure.notFound(name.text()));
     }
 
     /// Whether the machine runs, without asking its engine.
     public MachineState state(MachineName name) throws IOException {
-        return state(existing(name));
+        return state(require(name));
     }
 
     /// The machine as `ls` shows it. A running machine's engine is asked for its version and role.
@@ -209,15 +209,15 @@ public final class Machines {
         }
         if (record.isEmpty()) {
             return new MachineListing(
-                    name, record, MachineState.ERROR, Optional.empty(), unfinished(name), Duration.ZERO);
+                    name, record, MachineState.ERROR, Optional.empty(), unfinishedCreationMessage(name), Duration.ZERO);
         }
         var machine = record.orElseThrow();
         var state = state(machine);
         var engine = Optional.<ReportedEngine>empty();
-        var error = state == MachineState.ERROR ? unfinished(name) : "";
+        var error = state == MachineState.ERROR ? unfinishedCreationMessage(name) : "";
         if (state == MachineState.RUNNING) {
             try {
-                var answered = engine(machine, timeout);
+                var answered = queryEngine(machine, timeout);
                 engine = Optional.of(answered);
                 error = answered.warning();
             } catch (IOException silent) {
@@ -229,13 +229,13 @@ public final class Machines {
 
     /// The output of `inspect`: the record in docker-machine's format.
     public Map<String, Object> inspect(MachineName name) throws IOException {
-        return MachineConfigJson.write(existing(name), storage);
+        return MachineConfigJson.write(require(name), storage);
     }
 
     /// Asks a running machine's engine for its version and role.
-    public ReportedEngine engine(Machine machine, Duration timeout) throws IOException {
+    public ReportedEngine queryEngine(Machine machine, Duration timeout) throws IOException {
         var engine = new InetSocketAddress(machine.address().toString(), Machine.ENGINE_PORT);
-        var response = DaemonProbe.with(folder(machine).path()).ask(engine, "/info", timeout);
+        var response = DaemonProbe.fromCertificates(folder(machine).path()).fetch(engine, "/info", timeout);
         var facts = StoreJson.read(response);
         if (!(facts.get("ServerVersion") instanceof String version)) {
             throw new IOException("the engine reports no version");
@@ -255,7 +255,7 @@ public final class Machines {
     ///
     /// @throws MachineFailure if the machine is not running
     public CommandResult execute(MachineName name, List<String> arguments) throws IOException {
-        return running(name).execute(arguments);
+        return requireRunningHost(name).execute(arguments);
     }
 
     /// The command of this host that runs a program in a running machine: as root, or over SSH as the user given at
@@ -265,7 +265,7 @@ public final class Machines {
     /// @param environment entries of the form `NAME=value`
     public List<String> command(MachineName name, boolean terminal, List<String> environment, List<String> words)
             throws IOException {
-        return running(name).command(terminal, environment, words);
+        return requireRunningHost(name).command(terminal, environment, words);
     }
 
     /// The command of this host that enters a running machine of namespaces as root. Append the program and its
@@ -273,8 +273,8 @@ public final class Machines {
     ///
     /// @param terminal    whether the program gets a terminal, connected to the caller's own
     /// @param environment entries of the form `NAME=value`
-    public List<String> entry(MachineName name, boolean terminal, List<String> environment) throws IOException {
-        return runningHost(name).entry(terminal, environment);
+    public List<String> execPrefix(MachineName name, boolean terminal, List<String> environment) throws IOException {
+        return requireRunningLocalHost(name).execPrefix(terminal, environment);
     }
 
     /// The root directory of a running machine. Its links lead to this host's files unless they are resolved
@@ -282,25 +282,25 @@ public final class Machines {
     ///
     /// @throws MachineFailure if the machine is not running
     public Path root(MachineName name) throws IOException {
-        var process = runningHost(name).process().orElseThrow(() -> stopped(name));
+        var process = requireRunningLocalHost(name).initPid().orElseThrow(() -> notRunningFailure(name));
         return Path.of("/proc", Long.toString(process), "root");
     }
 
     /// @throws MachineFailure if the machine is not running
     public MachineUsage usage(MachineName name) throws IOException {
-        return runningHost(name).usage();
+        return requireRunningLocalHost(name).usage();
     }
 
     /// Causes a fault in a running machine. It lasts until it is undone or the machine stops.
     ///
     /// @throws MachineFailure if the machine is not running or does not support this fault
-    public void bring(MachineName name, Fault fault) throws IOException {
-        ExclusiveFileLock.during(locks.ofMachine(name), _ -> new FaultScript(site, existing(name)).bring(fault));
+    public void injectFault(MachineName name, Fault fault) throws IOException {
+        ExclusiveFileLock.runLocked(locks.ofMachine(name), _ -> new FaultScript(site, require(name)).inject(fault));
     }
 
     /// Undoes a fault; does nothing if the machine does not have it.
-    public void takeBack(MachineName name, Fault fault) throws IOException {
-        ExclusiveFileLock.during(locks.ofMachine(name), _ -> new FaultScript(site, existing(name)).takeBack(fault));
+    public void clearFault(MachineName name, Fault fault) throws IOException {
+        ExclusiveFileLock.runLocked(locks.ofMachine(name), _ -> new FaultScript(site, require(name)).clear(fault));
     }
 
     /// The directory with the ca.pem, cert.pem and key.pem that docker clients need for the machine.
@@ -317,14 +317,14 @@ public final class Machines {
         return isBusy ? MachineState.STARTING : MachineState.ERROR;
     }
 
-    private static String unfinished(MachineName name) {
+    private static String unfinishedCreationMessage(MachineName name) {
         return "its creation was not finished: create it again, or panal machine rm %s".formatted(name);
     }
 
     /// A machine that was running stays, even if the command that created it was interrupted.
-    private void complete(Machine machine) throws IOException {
+    private void markComplete(Machine machine) throws IOException {
         if (!machine.complete()) {
-            storage.save(machine.completed());
+            storage.save(machine.withCreationComplete());
         }
     }
 
@@ -334,32 +334,32 @@ public final class Machines {
         }
     }
 
-    private MachineHost running(MachineName name) throws IOException {
-        var host = hosts.of(existing(name));
+    private MachineHost requireRunningHost(MachineName name) throws IOException {
+        var host = hosts.of(require(name));
         if (!host.isRunning()) {
-            throw stopped(name);
+            throw notRunningFailure(name);
         }
         return host;
     }
 
-    private LocalHost runningHost(MachineName name) throws IOException {
-        if (!(existing(name).plan().driver() instanceof Driver.Local)) {
+    private LocalHost requireRunningLocalHost(MachineName name) throws IOException {
+        if (!(require(name).plan().driver() instanceof Driver.Local)) {
             throw new MachineFailure("Machine \"%s\" does not consist of namespaces on this host.".formatted(name));
         }
         var host = new LocalHost(site, name, storage.folder(name));
-        if (host.process().isEmpty()) {
-            throw stopped(name);
+        if (host.initPid().isEmpty()) {
+            throw notRunningFailure(name);
         }
         return host;
     }
 
-    private static MachineFailure stopped(MachineName name) {
+    private static MachineFailure notRunningFailure(MachineName name) {
         return new MachineFailure("Error: Cannot run SSH command: Host \"%s\" is not running".formatted(name));
     }
 
     private void requireExisting(MachineName name) throws IOException {
         if (!storage.names().contains(name)) {
-            throw MachineFailure.missing(name.text());
+            throw MachineFailure.notFound(name.text());
         }
     }
 

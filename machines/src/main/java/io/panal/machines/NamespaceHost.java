@@ -19,7 +19,7 @@ record NamespaceHost(MachineSite site, Machine machine, MachineFolder folder) im
 
     @Override
     public boolean isRunning() throws IOException {
-        return local().process().isPresent();
+        return local().initPid().isPresent();
     }
 
     /// The machine's network exists since the machine got its address.
@@ -34,8 +34,8 @@ record NamespaceHost(MachineSite site, Machine machine, MachineFolder folder) im
 
     @Override
     public Readiness start() throws IOException {
-        ExclusiveFileLock.during(
-                new StorageLocks(site).shared(),
+        ExclusiveFileLock.runLocked(
+                new StorageLocks(site).ofStorage(),
                 _ -> LocalHost.ensureNetwork(site, machine.plan().subnet().orElseThrow()));
         var readiness = MachineReadiness.of(machine, folder, local());
         local().start(machine);
@@ -56,7 +56,7 @@ record NamespaceHost(MachineSite site, Machine machine, MachineFolder folder) im
             local().cutDiskPower();
         } finally {
             LocalHost.unplug(machine);
-            local().clear();
+            local().killAndCleanUp();
         }
     }
 
@@ -67,7 +67,7 @@ record NamespaceHost(MachineSite site, Machine machine, MachineFolder folder) im
     }
 
     @Override
-    public void renew() throws IOException {
+    public void reloadCertificates() throws IOException {
         if (isRunning()) {
             restart().await(_ -> {});
         }
@@ -75,7 +75,7 @@ record NamespaceHost(MachineSite site, Machine machine, MachineFolder folder) im
 
     @Override
     public List<String> command(boolean terminal, List<String> environment, List<String> words) {
-        var command = new ArrayList<>(local().entry(terminal, environment));
+        var command = new ArrayList<>(local().execPrefix(terminal, environment));
         command.addAll(words);
         return command;
     }

@@ -22,7 +22,7 @@ record ServerReadiness(Server server) implements MachineHost.Readiness {
 
     @Override
     public void await(Consumer<String> waiting) throws IOException {
-        var client = DaemonProbe.with(server.folder().path());
+        var client = DaemonProbe.fromCertificates(server.folder().path());
         var engine = new InetSocketAddress(server.machine().address().toString(), Machine.ENGINE_PORT);
         var timeout = new ProgressTimeout(STALL_TIMEOUT, System::nanoTime);
         var questioned = System.nanoTime();
@@ -30,35 +30,35 @@ record ServerReadiness(Server server) implements MachineHost.Readiness {
         var isListening = false;
         while (true) {
             try {
-                client.ask(engine, "/_ping", PING_TIMEOUT);
+                client.fetch(engine, "/_ping", PING_TIMEOUT);
                 return;
             } catch (IOException notYet) {
                 var now = System.nanoTime();
-                if (isListening && isCutOff(notYet)) {
-                    throw unreachable(notYet);
+                if (isListening && isConnectionFailure(notYet)) {
+                    throw blockedPortFailure(notYet);
                 }
                 if (timeout.isOver(starting)) {
-                    throw silent(notYet, timeout);
+                    throw noResponseFailure(notYet, timeout);
                 }
                 if (now - questioned > QUESTION_INTERVAL.toNanos()) {
                     isListening = server.isListening(Machine.ENGINE_PORT);
-                    starting = server.starting();
+                    starting = server.readStartupProgress();
                     questioned = now;
                 }
             }
             if (timeout.isReminderDue()) {
                 waiting.accept(MachineReadiness.reminder(server.machine(), timeout));
             }
-            Polling.pause(POLL_INTERVAL);
+            Polling.sleep(POLL_INTERVAL);
         }
     }
 
     /// Whether the connection failed; a host that accepted it may just be slow.
-    private static boolean isCutOff(IOException failure) {
+    private static boolean isConnectionFailure(IOException failure) {
         return failure instanceof SocketException || SocketFailure.of(failure) == SocketFailure.UNANSWERED;
     }
 
-    private MachineFailure unreachable(IOException cause) {
+    private MachineFailure blockedPortFailure(IOException cause) {
         return new MachineFailure(
                 ("the daemon at %s is running, but this host cannot reach its port %d (%s). Open this port in the server's"
                                 + " firewall and in its network, for this host")
@@ -66,14 +66,14 @@ record ServerReadiness(Server server) implements MachineHost.Readiness {
                 cause);
     }
 
-    private MachineFailure silent(IOException cause, ProgressTimeout timeout) throws IOException {
+    private MachineFailure noResponseFailure(IOException cause, ProgressTimeout timeout) throws IOException {
         return new MachineFailure(
                 "the daemon at %s does not respond %s (%s). Its log ends with:%n%s"
                         .formatted(
                                 server.machine().address(),
-                                timeout.spent(),
+                                timeout.describeElapsed(),
                                 cause.getMessage(),
-                                server.log().strip()),
+                                server.readLogTail().strip()),
                 cause);
     }
 }

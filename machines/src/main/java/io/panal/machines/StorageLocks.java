@@ -12,7 +12,7 @@ record StorageLocks(MachineSite site) {
     }
 
     /// Held while addresses, networks or certificates are assigned or released.
-    Path shared() {
+    Path ofStorage() {
         return site.runDirectory().resolve("lock");
     }
 }

@@ -30,7 +30,7 @@ record VirtualHost(MachineSite site, Machine machine, Driver.Virtual driver, Mac
 
     private VirtualHardware hardware() {
         return switch (driver.hypervisor()) {
-            case QEMU -> new Qemu(site, driver, identity(), new StorageLocks(site).shared());
+            case QEMU -> new Qemu(site, driver, identity(), new StorageLocks(site).ofStorage());
             case VIRTUALBOX -> new VirtualBox(site, driver, identity(), VirtualBox.PROGRAM);
         };
     }
@@ -52,9 +52,9 @@ record VirtualHost(MachineSite site, Machine machine, Driver.Virtual driver, Mac
 
     @Override
     public Readiness create(StepProgress progress) throws IOException {
-        var steps = progress.of(machine.name());
-        identity().prepare();
-        hardware().make(steps);
+        var steps = progress.forMachine(machine.name());
+        identity().ensureSshKey();
+        hardware().create(steps);
         steps.accept("Starting a virtual machine at %s...".formatted(machine.address()));
         var response = start();
         server().install(driver.software(), DebianPackageFinder.of(site), steps);
@@ -64,18 +64,18 @@ record VirtualHost(MachineSite site, Machine machine, Driver.Virtual driver, Mac
     @Override
     public Readiness start() throws IOException {
         hardware().start();
-        if (!server().awaitEntry(BOOT_TIMEOUT, this::isRunning)) {
+        if (!server().awaitLogin(BOOT_TIMEOUT, this::isRunning)) {
             throw new MachineFailure(
                     "the virtual machine at %s cannot be reached by SSH. The end of its kernel's output:%n%s"
-                            .formatted(machine.address(), hardware().console()));
+                            .formatted(machine.address(), hardware().consoleTail()));
         }
         return new ServerReadiness(server());
     }
 
     @Override
     public void stop() throws IOException {
-        server().root("the machine cannot be shut down", "systemctl --no-block poweroff");
-        if (!hardware().awaitEnd(SHUTDOWN_TIMEOUT)) {
+        server().runAsRoot("the machine cannot be shut down", "systemctl --no-block poweroff");
+        if (!hardware().awaitShutdown(SHUTDOWN_TIMEOUT)) {
             hardware().kill();
         }
     }
@@ -94,13 +94,13 @@ record VirtualHost(MachineSite site, Machine machine, Driver.Virtual driver, Mac
     }
 
     @Override
-    public void renew() throws IOException {
+    public void reloadCertificates() throws IOException {
         if (!isRunning()) {
             throw new MachineFailure(
                     "Machine \"%s\" is stopped: start it first, because its certificates are on its own disk."
                             .formatted(machine.name()));
         }
-        server().renew();
+        server().renewCertificates();
         new ServerReadiness(server()).await(_ -> {});
     }
 

@@ -21,9 +21,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CrashTest {
     @ParameterizedTest(name = "killed at: {0}")
     @ValueSource(strings = {"Creating machine...", "(node1) Starting", "Checking connection"})
-    void aKilledCreationIsShownAndCanBeMadeAgain(String step) throws Exception {
-        try (var lab = Lab.in("10.231.10.1/24")) {
-            killAt(step, lab.storage);
+    void aKilledCreationIsListedWithAnErrorAndCanBeRetried(String step) throws Exception {
+        try (var lab = Lab.open("10.231.10.1/24")) {
+            killCreationAtStep(step, lab.storage);
             var name = MachineName.of("node1");
             var listing = lab.machines.listing(name, Duration.ofSeconds(1));
             assertThat(listing.state()).isIn(MachineState.ERROR, MachineState.RUNNING);
@@ -34,12 +34,12 @@ class CrashTest {
             // Nothing of the creation is left, except the fake daemon's own output.
             assertThat(lab.machines.listing(name, Duration.ofSeconds(5)).error())
                     .isEqualTo("the disk is full");
-            assertThat(lab.machines.existing(name).address()).hasToString("10.231.10.100");
+            assertThat(lab.machines.require(name).address()).hasToString("10.231.10.100");
         }
-        LeakChecks.none("10.231.10.0");
+        LeakChecks.assertNoLeftovers("10.231.10.0");
     }
 
-    private static void killAt(String step, Path storage) throws Exception {
+    private static void killCreationAtStep(String step, Path storage) throws Exception {
         var creation = new ProcessBuilder(
                         System.getProperty("java.home") + "/bin/java",
                         "-cp",
@@ -62,33 +62,33 @@ class CrashTest {
     }
 
     @Test
-    void aDaemonThatDiesIsStartedAgainAndOrphansAreCollected() throws Exception {
-        try (var lab = Lab.in("10.231.11.1/24")) {
+    void aCrashedDaemonIsRestartedAndOrphanProcessesAreReaped() throws Exception {
+        try (var lab = Lab.open("10.231.11.1/24")) {
             var name = lab.create("node1");
             lab.shell(name, "pkill -9 -f StandInDaemon");
-            Eventually.is("2", () -> lab.shell(name, "wc -l </var/lib/panal/starts"));
+            Eventually.assertEquals("2", () -> lab.shell(name, "wc -l </var/lib/panal/starts"));
 
             lab.shell(name, "(sleep 0.05 &) ; (sh -c 'exit 3' &)");
-            Eventually.is("0", () -> lab.shell(name, "ps -eo stat | grep -c '^Z'"));
+            Eventually.assertEquals("0", () -> lab.shell(name, "ps -eo stat | grep -c '^Z'"));
             assertThat(lab.shell(name, "cat /var/log/panal.log")).contains("the daemon ended with status 137");
         }
     }
 
     @Test
     void aDaemonThatCannotStartIsReportedWithItsLogAndTheMachineStays() throws Exception {
-        try (var lab = Lab.in("10.231.12.1/24", List.of("/bin/sh", "-c", "echo no such luck; exit 4"))) {
+        try (var lab = Lab.open("10.231.12.1/24", List.of("/bin/sh", "-c", "echo no such luck; exit 4"))) {
             assertThatThrownBy(() -> lab.create("node1"))
                     .hasMessageContaining("ended 3 times")
                     .hasMessageContaining("no such luck")
                     .hasMessageContaining("panal machine rm node1");
             assertThat(lab.machines.state(MachineName.of("node1"))).isEqualTo(MachineState.RUNNING);
         }
-        LeakChecks.none("10.231.12.0");
+        LeakChecks.assertNoLeftovers("10.231.12.0");
     }
 
     @Test
     void aHostThatLostItsRunDirectoryShowsTheMachineStoppedAndStartsIt() throws Exception {
-        try (var lab = Lab.in("10.231.13.1/24")) {
+        try (var lab = Lab.open("10.231.13.1/24")) {
             var name = lab.create("node1");
             // After a reboot there are files on disk, but no kernel objects, and nothing in /run.
             lab.machines.kill(name, StepProgress.silent());
@@ -104,18 +104,18 @@ class CrashTest {
             lab.machines.start(name, StepProgress.silent());
             assertThat(lab.machines.state(name)).isEqualTo(MachineState.RUNNING);
         }
-        LeakChecks.none("10.231.13.0");
+        LeakChecks.assertNoLeftovers("10.231.13.0");
     }
 
     @Test
-    void anUnreadableRecordIsSaidAndCanBeRemoved() throws Exception {
-        try (var lab = Lab.in("10.231.14.1/24")) {
+    void anUnreadableConfigurationIsReportedAndCanBeRemoved() throws Exception {
+        try (var lab = Lab.open("10.231.14.1/24")) {
             var name = lab.create("node1");
             Files.writeString(lab.storage.resolve("machines/node1/config.json"), "{\"Name\": ");
             var listing = lab.machines.listing(name, Duration.ofSeconds(1));
             assertThat(listing.state()).isEqualTo(MachineState.ERROR);
             assertThat(listing.error()).contains("cannot be read", "panal machine rm -f node1");
         }
-        LeakChecks.none("10.231.14.0");
+        LeakChecks.assertNoLeftovers("10.231.14.0");
     }
 }

@@ -17,7 +17,7 @@ public final class CreateForKill {
         var site = new MachineSite(Path.of(arguments[0]), List.of("/bin/sleep", "1000", "--"), List.of(), Map.of());
         Machines.at(site)
                 .create(
-                        MachinePlan.plain(MachineName.of(arguments[1]), MachineSubnet.parse(arguments[2])),
+                        MachinePlan.ofDefaults(MachineName.of(arguments[1]), MachineSubnet.parse(arguments[2])),
                         (_, step) -> {
                             System.out.println(step);
                             while (step.startsWith(arguments[3])) {

@@ -11,7 +11,7 @@ final class Eventually {
 
     private Eventually() {}
 
-    static void is(String expected, Callable<String> look) throws Exception {
+    static void assertEquals(String expected, Callable<String> look) throws Exception {
         var deadline = System.nanoTime() + TIMEOUT.toNanos();
         var seen = look.call();
         while (!seen.equals(expected) && System.nanoTime() < deadline) {

@@ -17,7 +17,7 @@ final class ExternalHost implements AutoCloseable {
     }
 
     /// @param network three octets; this host gets .1 and the other one .2
-    static ExternalHost at(String network) throws Exception {
+    static ExternalHost start(String network) throws Exception {
         sh("""
                 ip netns add panal-outside
                 ip link add outside0 type veth peer name eth0 netns panal-outside
@@ -50,7 +50,7 @@ final class ExternalHost implements AutoCloseable {
     }
 
     /// The first client that the listener saw.
-    String caller() throws Exception {
+    String awaitClientAddress() throws Exception {
         return CompletableFuture.supplyAsync(() -> {
                     try {
                         return listener.inputReader().readLine();

@@ -30,12 +30,12 @@ class GenericHostTest {
     }
 
     @Test
-    void aHostBecomesAMachineAndOutlivesIt() throws Exception {
-        try (var host = SshHost.at("10.231.21");
-                var lab = Lab.in("10.231.22.1/24")) {
+    void aHostIsProvisionedAsAMachineAndSurvivesItsRemoval() throws Exception {
+        try (var host = SshHost.start("10.231.21");
+                var lab = Lab.open("10.231.22.1/24")) {
             var software = Files.writeString(host.file("panal.deb"), "a package\0of bytes");
             var steps = new ArrayList<String>();
-            lab.machines.create(plan(host, host.key(), software.toString()), (_, step) -> steps.add(step));
+            lab.machines.create(plan(host, host.privateKeyPath(), software.toString()), (_, step) -> steps.add(step));
 
             assertThat(steps)
                     .anyMatch(step -> step.startsWith("(server-1) Copying " + software))
@@ -56,19 +56,19 @@ class GenericHostTest {
             assertThatThrownBy(() -> lab.machines.stop(NAME, StepProgress.silent()))
                     .hasMessageStartingWith(
                             "generic driver does not support stop: \"server-1\" is an existing server.");
-            var known = lab.machines.existing(NAME).plan();
+            var known = lab.machines.require(NAME).plan();
             lab.machines.remove(NAME);
             steps.clear();
-            lab.machines.create(plan(host, host.key(), ""), (_, step) -> steps.add(step));
+            lab.machines.create(plan(host, host.privateKeyPath(), ""), (_, step) -> steps.add(step));
             assertThat(steps).anyMatch(step -> step.startsWith("(server-1) Panal 1.2.3 is already installed"));
-            assertThat(known).isEqualTo(plan(host, host.key(), software.toString()));
+            assertThat(known).isEqualTo(plan(host, host.privateKeyPath(), software.toString()));
         }
     }
 
     @Test
-    void whoIsNotLetInIsToldWhatToDoAndNothingStays() throws Exception {
-        try (var host = SshHost.at("10.231.21");
-                var lab = Lab.in("10.231.22.1/24")) {
+    void aFailedSshLoginReportsARemedyAndLeavesNoMachine() throws Exception {
+        try (var host = SshHost.start("10.231.21");
+                var lab = Lab.open("10.231.22.1/24")) {
             var other = host.file("other").toString();
             new ProcessBuilder("ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-f", other)
                     .start()

@@ -29,24 +29,24 @@ final class Lab implements AutoCloseable {
     }
 
     /// @param network for example `10.231.7.1/24`; must differ between tests that may run at the same time
-    static Lab in(String network) throws IOException {
-        return in(network, daemon());
+    static Lab open(String network) throws IOException {
+        return open(network, daemonCommand());
     }
 
-    static Lab in(String network, List<String> daemon) throws IOException {
-        return in(network, daemon, SiteLimits.none());
+    static Lab open(String network, List<String> daemon) throws IOException {
+        return open(network, daemon, SiteLimits.none());
     }
 
-    static Lab in(String network, SiteLimits limits) throws IOException {
-        return in(network, daemon(), limits);
+    static Lab open(String network, SiteLimits limits) throws IOException {
+        return open(network, daemonCommand(), limits);
     }
 
-    private static Lab in(String network, List<String> daemon, SiteLimits limits) throws IOException {
-        var storage = directory();
+    private static Lab open(String network, List<String> daemon, SiteLimits limits) throws IOException {
+        var storage = createTempDirectory();
         var site = new MachineSite(
                 storage,
                 daemon,
-                List.of(Path.of(System.getProperty("java.home")), classes()),
+                List.of(Path.of(System.getProperty("java.home")), testClassesDirectory()),
                 Map.of("JAVA_HOME", System.getProperty("java.home")),
                 limits);
         return new Lab(storage, site, Machines.at(site), MachineSubnet.parse(network));
@@ -54,23 +54,23 @@ final class Lab implements AutoCloseable {
 
     /// A new directory, which `setup/clean-run` finds by the run's name. It is not in /tmp, because a machine's own
     /// /tmp would hide a storage that should not be visible.
-    static Path directory() throws IOException {
+    static Path createTempDirectory() throws IOException {
         var run = System.getenv().getOrDefault("PANAL_TEST_RUN", "");
         return Files.createTempDirectory(Path.of("/var/tmp"), "panal-machines-test-" + run);
     }
 
-    private static List<String> daemon() {
+    private static List<String> daemonCommand() {
         return List.of(
                 System.getProperty("java.home") + "/bin/java",
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-Xshare:auto",
                 "-cp",
-                classes().toString(),
+                testClassesDirectory().toString(),
                 StandInDaemon.class.getName());
     }
 
-    static Path classes() {
+    static Path testClassesDirectory() {
         return Path.of(StandInDaemon.class
                 .getProtectionDomain()
                 .getCodeSource()
@@ -98,6 +98,6 @@ final class Lab implements AutoCloseable {
             machines.remove(name);
         }
         Files.deleteIfExists(storage);
-        LeakChecks.noGroups(site.key());
+        LeakChecks.assertNoCgroups(site.key());
     }
 }

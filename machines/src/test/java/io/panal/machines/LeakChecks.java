@@ -16,19 +16,19 @@ final class LeakChecks {
     private LeakChecks() {}
 
     /// Nothing of a network and its machines is left. The kernel may need a moment to remove network namespaces.
-    static void none(String network) throws Exception {
+    static void assertNoLeftovers(String network) throws Exception {
         var hex = Address.parse(network).hex().substring(0, 6);
         var deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!links(hex).isEmpty() && System.nanoTime() < deadline) {
             Thread.sleep(10);
         }
         assertThat(links(hex)).isEmpty();
-        assertThat(said("nft", "list", "tables")).doesNotContain("panal_" + hex);
+        assertThat(commandOutput("nft", "list", "tables")).doesNotContain("panal_" + hex);
         assertThat(Files.readString(Path.of("/proc/self/mounts"))).doesNotContain("panal-machines-test-");
     }
 
     /// No control group of a storage is left.
-    static void noGroups(String key) throws IOException {
+    static void assertNoCgroups(String key) throws IOException {
         try (var groups = Files.find(Path.of("/sys/fs/cgroup"), 2, (path, _) -> path.endsWith(key))) {
             assertThat(groups).isEmpty();
         }
@@ -42,7 +42,7 @@ final class LeakChecks {
         }
     }
 
-    private static String said(String... command) throws Exception {
+    private static String commandOutput(String... command) throws Exception {
         var process = new ProcessBuilder(command).redirectErrorStream(true).start();
         return new String(process.getInputStream().readAllBytes());
     }

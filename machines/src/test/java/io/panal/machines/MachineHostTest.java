@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class MachineHostTest {
     @Test
     void memoryCoresAndDiskAreLimited() throws Exception {
-        try (var lab = Lab.in("10.231.15.1/24")) {
+        try (var lab = Lab.open("10.231.15.1/24")) {
             var name = lab.create("node1", MachineLimits.parse("0.5", "512m", "600m"));
             assertThat(lab.shell(
                             name,
@@ -34,24 +34,24 @@ class MachineHostTest {
             assertThat(lab.shell(name, grow)).contains("137");
             assertThat(lab.shell(name, "echo still here")).isEqualTo("still here");
         }
-        LeakChecks.none("10.231.15.0");
+        LeakChecks.assertNoLeftovers("10.231.15.0");
     }
 
     @Test
     void aStoragesLimitsHoldAlsoAfterAllItsMachinesHaveStopped() throws Exception {
-        try (var lab = Lab.in("10.231.41.1/24", new SiteLimits(MachineLimits.parse("1", "700m", ""), 100))) {
+        try (var lab = Lab.open("10.231.41.1/24", new SiteLimits(MachineLimits.parse("1", "700m", ""), 100))) {
             var name = lab.create("node1");
             lab.machines.restart(name, StepProgress.silent());
-            assertThat(setting(lab, "memory", "memory.max", "memory.limit_in_bytes"))
+            assertThat(readCgroupSetting(lab, "memory", "memory.max", "memory.limit_in_bytes"))
                     .isEqualTo("734003200");
-            assertThat(setting(lab, "cpu", "cpu.max", "cpu.cfs_quota_us")).startsWith("100000");
-            assertThat(setting(lab, "pids", "pids.max", "pids.max")).isEqualTo("200");
+            assertThat(readCgroupSetting(lab, "cpu", "cpu.max", "cpu.cfs_quota_us")).startsWith("100000");
+            assertThat(readCgroupSetting(lab, "pids", "pids.max", "pids.max")).isEqualTo("200");
             assertThat(lab.shell(name, "for i in $(seq 120); do sleep 9 >/dev/null 2>&1 & done"))
                     .contains("Cannot fork");
         }
     }
 
-    private static String setting(Lab lab, String controller, String unified, String previous) throws IOException {
+    private static String readCgroupSetting(Lab lab, String controller, String unified, String previous) throws IOException {
         var file = Path.of("/sys/fs/cgroup", lab.site.key(), unified);
         return Files.readString(
                         Files.exists(file) ? file : Path.of("/sys/fs/cgroup", controller, lab.site.key(), previous))
@@ -59,48 +59,48 @@ class MachineHostTest {
     }
 
     @Test
-    void machinesMadeAtOnceReachEachOtherAndWhatLiesBeyondTheHost() throws Exception {
-        try (var lab = Lab.in("10.231.16.1/24");
-                var outside = ExternalHost.at("10.231.17")) {
+    void concurrentlyCreatedMachinesReachEachOtherAndExternalHosts() throws Exception {
+        try (var lab = Lab.open("10.231.16.1/24");
+                var outside = ExternalHost.start("10.231.17")) {
             var plans = Stream.of("node1", "node2", "node3")
-                    .map(name -> MachinePlan.plain(new MachineName(name), lab.subnet))
+                    .map(name -> MachinePlan.ofDefaults(new MachineName(name), lab.subnet))
                     .toList();
             lab.machines.create(plans, StepProgress.silent());
             var first = plans.getFirst().name();
-            var second = lab.machines.existing(plans.getLast().name());
+            var second = lab.machines.require(plans.getLast().name());
             assertThat(second.address()).as("addresses in the order asked").hasToString("10.231.16.102");
-            assertThat(lab.shell(first, connect(second.address().toString(), 2376)))
+            assertThat(lab.shell(first, connectCommand(second.address().toString(), 2376)))
                     .isEqualTo("open");
-            assertThat(lab.shell(first, connect(outside.address(), ExternalHost.PORT)))
+            assertThat(lab.shell(first, connectCommand(outside.address(), ExternalHost.PORT)))
                     .isEqualTo("open");
-            assertThat(outside.caller()).as("source address beyond the host").isEqualTo("10.231.17.1");
+            assertThat(outside.awaitClientAddress()).as("source address beyond the host").isEqualTo("10.231.17.1");
         }
-        LeakChecks.none("10.231.16.0");
+        LeakChecks.assertNoLeftovers("10.231.16.0");
     }
 
-    private static String connect(String address, int port) {
+    private static String connectCommand(String address, int port) {
         return "bash -c '(exec 3<>/dev/tcp/%s/%d) 2>&1 && echo open'".formatted(address, port);
     }
 
     @Test
     void twoStoragesNeverShareANetwork() throws Exception {
-        try (var lab = Lab.in("10.231.18.1/24");
-                var other = Lab.in("10.231.18.1/24")) {
+        try (var lab = Lab.open("10.231.18.1/24");
+                var other = Lab.open("10.231.18.1/24")) {
             lab.create("node1");
             assertThatThrownBy(() -> other.create("node2"))
                     .hasMessageContaining("the network 10.231.18.0/24 is in use by other machines")
                     .hasMessageContaining("--cidr");
             assertThat(other.storage.toFile()).doesNotExist();
         }
-        LeakChecks.none("10.231.18.0");
+        LeakChecks.assertNoLeftovers("10.231.18.0");
     }
 
     @Test
-    void aMachineSeesNoSecretsOfItsHostAndChangesNotItsKernel() throws Exception {
+    void aMachineCannotReadHostSecretsOrChangeTheHostKernel() throws Exception {
         var secret = Files.createTempFile(Path.of("/etc"), "panal-test-", " key");
         var folder = Files.createTempDirectory(Path.of("/var/lib"), "panal-test-");
         var data = Files.writeString(folder.resolve("data"), "marker");
-        try (var lab = Lab.in("10.231.19.1/24")) {
+        try (var lab = Lab.open("10.231.19.1/24")) {
             var name = lab.create("node1");
             // Files that a machine gets from its host, such as its program, are separate mounts.
             assertThat(

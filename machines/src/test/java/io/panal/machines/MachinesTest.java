@@ -18,11 +18,11 @@ import org.junit.jupiter.api.Test;
 class MachinesTest {
     @Test
     void aMachineHasNamespacesAnAddressAndADiskOfItsOwnAndLeavesNothingBehind() throws Exception {
-        try (var lab = Lab.in("10.231.7.1/24")) {
+        try (var lab = Lab.open("10.231.7.1/24")) {
             var name = lab.create("node1");
 
             assertThat(lab.machines.state(name)).isEqualTo(MachineState.RUNNING);
-            assertThat(lab.machines.existing(name).address()).hasToString("10.231.7.100");
+            assertThat(lab.machines.require(name).address()).hasToString("10.231.7.100");
             assertThat(lab.shell(name, "hostname; ip -4 -o address show eth0")).contains("node1", "10.231.7.100/24");
             assertThat(lab.shell(name, "cat /proc/1/comm")).isEqualTo("sh");
             assertThat(lab.shell(name, "ls -A /home /var/tmp " + lab.storage)).doesNotContain("key.pem");
@@ -32,12 +32,12 @@ class MachinesTest {
             lab.machines.remove(name);
             assertThat(lab.storage).doesNotExist();
         }
-        LeakChecks.none("10.231.7.0");
+        LeakChecks.assertNoLeftovers("10.231.7.0");
     }
 
     @Test
-    void theDiskOutlivesAnOrderlyStopAndAPulledPlugAndTheAddressStays() throws Exception {
-        try (var lab = Lab.in("10.231.8.1/24")) {
+    void theDiskAndAddressSurviveAGracefulStopAndAKill() throws Exception {
+        try (var lab = Lab.open("10.231.8.1/24")) {
             var name = lab.create("node1");
             lab.shell(name, "echo root >/root/kept; echo data >/var/lib/panal/kept");
 
@@ -52,14 +52,14 @@ class MachinesTest {
             assertThat(lab.shell(name, "cat /root/kept /var/lib/panal/kept")).isEqualTo("root\ndata");
             assertThat(lab.shell(name, "wc -l </var/lib/panal/starts")).isEqualTo("3");
             assertThat(lab.shell(name, "wc -l </var/lib/panal/ends")).isEqualTo("1");
-            assertThat(lab.machines.existing(name).address()).hasToString("10.231.8.100");
+            assertThat(lab.machines.require(name).address()).hasToString("10.231.8.100");
         }
-        LeakChecks.none("10.231.8.0");
+        LeakChecks.assertNoLeftovers("10.231.8.0");
     }
 
     @Test
-    void theStoragesControlGroupStaysWhileAnotherMachineStarts() throws Exception {
-        try (var lab = Lab.in("10.231.8.1/24")) {
+    void theStoragesCgroupStaysWhileAnotherMachineStarts() throws Exception {
+        try (var lab = Lab.open("10.231.8.1/24")) {
             var name = lab.create("node1");
             // A start that has not made its own group yet.
             var starting = Files.createDirectory(lab.site.runDirectory().resolve("machines/node2"));
@@ -73,8 +73,8 @@ class MachinesTest {
     }
 
     @Test
-    void aNameIsTakenOnceAndAnUnknownOneIsSaidToBe() throws Exception {
-        try (var lab = Lab.in("10.231.9.1/24")) {
+    void duplicateAndUnknownMachineNamesAreRejected() throws Exception {
+        try (var lab = Lab.open("10.231.9.1/24")) {
             var name = lab.create("node1");
             assertThatThrownBy(() -> lab.create("node1")).hasMessage("Docker machine \"node1\" already exists");
             lab.machines.remove(name);

@@ -69,11 +69,11 @@ final class SshHost implements AutoCloseable {
     }
 
     /// @param network three octets; this host gets .1 and the other one .2
-    static SshHost at(String network) throws Exception {
-        var place = Lab.directory();
+    static SshHost start(String network) throws Exception {
+        var place = Lab.createTempDirectory();
         Files.createDirectory(place.resolve("top"));
         Files.createDirectory(place.resolve("root"));
-        sh(filled(BEGIN, place, network));
+        sh(expandPlaceholders(BEGIN, place, network));
         var server = new ProcessBuilder(
                         "ip",
                         "netns",
@@ -89,7 +89,7 @@ final class SshHost implements AutoCloseable {
                         "private",
                         "sh",
                         "-c",
-                        filled(INSIDE, place, network))
+                        expandPlaceholders(INSIDE, place, network))
                 .redirectErrorStream(true)
                 .start();
         var said = server.inputReader();
@@ -101,11 +101,11 @@ final class SshHost implements AutoCloseable {
         return new SshHost(place, network, server);
     }
 
-    private static String filled(String script, Path place, String network) {
+    private static String expandPlaceholders(String script, Path place, String network) {
         return script.replace("{NETWORK}", network)
                 .replace("{PLACE}", place.toString())
                 .replace("{JAVA}", System.getProperty("java.home"))
-                .replace("{CLASSES}", Lab.classes().toString());
+                .replace("{CLASSES}", Lab.testClassesDirectory().toString());
     }
 
     Address address() throws IOException {
@@ -113,7 +113,7 @@ final class SshHost implements AutoCloseable {
     }
 
     /// The private key that it accepts.
-    String key() {
+    String privateKeyPath() {
         return place.resolve("key").toString();
     }
 

@@ -29,13 +29,13 @@ public final class StandInDaemon {
 
     public static void main(String[] arguments) throws Exception {
         var flags = List.of(arguments);
-        var data = Path.of(value(flags, "--data-root"));
-        note(data.resolve("starts"), String.join(" ", flags));
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> note(data.resolve("ends"), "end")));
-        var context = context(
-                Path.of(value(flags, "--tlscacert")),
-                Path.of(value(flags, "--tlscert")),
-                Path.of(value(flags, "--tlskey")));
+        var data = Path.of(flagValue(flags, "--data-root"));
+        appendLine(data.resolve("starts"), String.join(" ", flags));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> appendLine(data.resolve("ends"), "end")));
+        var context = tlsContext(
+                Path.of(flagValue(flags, "--tlscacert")),
+                Path.of(flagValue(flags, "--tlscert")),
+                Path.of(flagValue(flags, "--tlskey")));
         var server = HttpsServer.create(new InetSocketAddress(2376), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(context) {
             @Override
@@ -55,7 +55,7 @@ public final class StandInDaemon {
         server.start();
     }
 
-    private static void note(Path file, String line) {
+    private static void appendLine(Path file, String line) {
         try {
             Files.writeString(file, line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         } catch (java.io.IOException failure) {
@@ -63,7 +63,7 @@ public final class StandInDaemon {
         }
     }
 
-    private static SSLContext context(Path authority, Path certificate, Path key) throws Exception {
+    private static SSLContext tlsContext(Path authority, Path certificate, Path key) throws Exception {
         var trusted = KeyStore.getInstance("PKCS12");
         trusted.load(null, null);
         trusted.setCertificateEntry("ca", certificate(authority));
@@ -71,7 +71,7 @@ public final class StandInDaemon {
         trust.init(trusted);
         var keyStore = KeyStore.getInstance("PKCS12");
         keyStore.load(null, null);
-        var secret = KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(bytes(key)));
+        var secret = KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(readPemBody(key)));
         keyStore.setKeyEntry("server", secret, new char[0], new Certificate[] {certificate(certificate)});
         var keys = KeyManagerFactory.getInstance("PKIX");
         keys.init(keyStore, new char[0]);
@@ -81,15 +81,15 @@ public final class StandInDaemon {
     }
 
     private static Certificate certificate(Path file) throws Exception {
-        return CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(bytes(file)));
+        return CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(readPemBody(file)));
     }
 
-    private static byte[] bytes(Path file) throws Exception {
+    private static byte[] readPemBody(Path file) throws Exception {
         var body = Files.readString(file).replaceAll("-----[A-Z ]+-----", "");
         return Base64.getMimeDecoder().decode(body);
     }
 
-    private static String value(List<String> flags, String name) {
+    private static String flagValue(List<String> flags, String name) {
         return flags.get(flags.indexOf(name) + 1);
     }
 

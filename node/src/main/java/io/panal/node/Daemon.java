@@ -103,7 +103,7 @@ public final class Daemon {
     private final ReloadableSettings settings;
     private final DaemonOptions options;
     private final SystemdNotifier systemd = SystemdNotifier.of(System.getenv());
-    private final SystemdNotifier.StartupProgress start = systemd.starting();
+    private final SystemdNotifier.StartupProgress start = systemd.beginStartup();
     private final CountDownLatch end = new CountDownLatch(1);
     private final AtomicReference<Optional<String>> broken = new AtomicReference<>(Optional.empty());
 
@@ -130,11 +130,11 @@ public final class Daemon {
         ReloadableSettings settings = new ReloadableSettings(asked);
         settings.log().apply();
         checkHost();
-        settings.configuration().withoutMeaning().forEach(line -> LOG.log(INFO, line));
+        settings.configuration().ignoredSettingWarnings().forEach(line -> LOG.log(INFO, line));
         OutboundSettings.override(settings.options().registries().proxies());
         // Nodes talk to each other directly, even if Java's own properties name a proxy, which gRPC would use.
         ProxySelector.setDefault(ProxySelector.of(null));
-        NettyMemory.bound();
+        NettyMemory.limitBufferPools();
         boolean isQuick = OpenSsl.use();
         LOG.log(
                 INFO,
@@ -166,18 +166,18 @@ public final class Daemon {
         // A signal that arrives during the start takes effect afterwards, so that nothing is left half created.
         ProcessSignals.on("TERM", end::countDown);
         ProcessSignals.on("INT", end::countDown);
-        LastingThreads.endProcessBy(this::stopAfterFailure);
-        Stopwatch begin = Stopwatch.started();
-        DaemonDirectories.data(options.directories().data());
-        DaemonDirectories.run(
-                options.directories().run(), SocketGroup.named(options.sockets().group()));
+        LastingThreads.setFatalErrorHandler(this::stopAfterFailure);
+        Stopwatch begin = Stopwatch.start();
+        DaemonDirectories.createDataRoot(options.directories().data());
+        DaemonDirectories.createExecRoot(
+                options.directories().run(), SocketGroup.lookUp(options.sockets().group()));
         writeResolvers();
         try (FileChannel channel = FileChannel.open(
                         options.directories().data().resolve("lock"),
                         StandardOpenOption.CREATE,
                         StandardOpenOption.WRITE);
-                FileLock _ = exclusive(channel);
-                OpenDescriptor _ = network()) {
+                FileLock _ = lockDataRoot(channel);
+                OpenDescriptor _ = reserveHostNetwork()) {
             options.directories()
                     .pidFile()
                     .ifPresent(file ->
@@ -186,27 +186,27 @@ public final class Daemon {
         }
     }
 
-    private FileLock exclusive(FileChannel channel) throws IOException {
+    private FileLock lockDataRoot(FileChannel channel) throws IOException {
         try {
             FileLock lock = channel.tryLock();
             if (lock != null) {
                 return lock;
             }
         } catch (OverlappingFileLockException _) {
-            throw inUse();
+            throw dataRootInUseError();
         }
-        throw inUse();
+        throw dataRootInUseError();
     }
 
     /// Two daemons in one network namespace would each replace the other's kernel rules for ever.
-    private static OpenDescriptor network() throws IOException {
+    private static OpenDescriptor reserveHostNetwork() throws IOException {
         return NetworkNamespace.reserve("panal-daemon")
                 .orElseThrow(
                         () -> new IOException(
                                 "another daemon has this host's network: stop it, or give this one a network namespace of its own (ip netns)"));
     }
 
-    private IOException inUse() {
+    private IOException dataRootInUseError() {
         return new IOException(
                 "another daemon uses %s: stop it, or give this one a --data-root and an --exec-root of its own"
                         .formatted(options.directories().data()));
@@ -225,7 +225,7 @@ public final class Daemon {
         AtomicReference<Optional<SwarmNode>> swarm = new AtomicReference<>(Optional.empty());
         EventFeed events = new EventFeed();
         ContainerEventPublisher watch = new ContainerEventPublisher(events);
-        try (HostRuntime opened = open(swarm, watch);
+        try (HostRuntime opened = openHostRuntime(swarm, watch);
                 RegistryClient registries = new RegistryClient(
                         "panal/" + VERSION,
                         options.registries().insecure(),
@@ -236,7 +236,7 @@ public final class Daemon {
             SwarmAttachments attachments = new SwarmAttachments(opened.dataplane(), networks);
             Volumes volumes = new Volumes(
                     options.directories().data().resolve("volumes"),
-                    DockerPaths.of(options.directories().data(), Listeners.socket(options.sockets())));
+                    DockerPaths.of(options.directories().data(), Listeners.firstUnixSocket(options.sockets())));
             var containerNetworks = new ContainerNetworks(opened.dataplane(), networks, attachments);
             var containers = ContainerServices.of(
                     opened.containers(),
@@ -247,7 +247,7 @@ public final class Daemon {
             int transferPort = TransferPorts.choose(
                     options.swarm().transferPort(), options.directories().data());
             SharedImages shared = new SharedImages(opened.containers().images(), transferPort);
-            opened.dataplane().listeners().listens(NodeListeners.Purpose.TRANSFER, Optional.of(shared.port()));
+            opened.dataplane().listeners().setPort(NodeListeners.Purpose.TRANSFER, Optional.of(shared.port()));
             LocalImages images = new LocalImages(
                     opened.containers().images(),
                     registries,
@@ -266,7 +266,7 @@ public final class Daemon {
                     taskImages,
                     options.directories().run());
             var docker = new DockerHost(options.directories().run(), System.getenv());
-            var carrier = new VolumeCarrier(volumes, docker, keeping::refuseRunning);
+            var carrier = new VolumeCarrier(volumes, docker, keeping::requireNoRunningContainer);
             var usage = new UsageRecorder(opened.containers());
             var proxy = new HttpsProxy(
                     options.directories().run(), options.directories().data(), opened.dataplane());
@@ -302,7 +302,7 @@ public final class Daemon {
                     events,
                     health,
                     () -> {
-                        shared.swarmLeft();
+                        shared.onSwarmLeft();
                         proxy.clear();
                         VolumeCopies.thawAll(volumes);
                         removeSwarm(opened, networks);
@@ -342,8 +342,8 @@ public final class Daemon {
                     HttpServer tasks =
                             new HttpServer(engine.tasksHandler(), ClientLimits.ofRoot(), Engine.headers(VERSION));
                     HttpServer server = new HttpServer(engine, ClientLimits.ofRoot(), Engine.headers(VERSION))) {
-                registries.use(registry);
-                health.watch(engine::conditions, engine.users()::stateChanged);
+                registries.setOwnRegistry(registry);
+                health.watchEngine(engine::conditions, engine.users()::onStateChanged);
                 tasks.listenUnix(tasksSocket());
                 Listeners.open(server, options.sockets());
                 if (options.sockets().metrics().isPresent()) {
@@ -352,20 +352,20 @@ public final class Daemon {
                 LOG.log(INFO, () -> "daemon ready took=" + begin.elapsed());
                 ProcessSignals.on("HUP", () -> reload(registries, node));
                 start.end();
-                systemd.ready();
-                systemd.watch(() -> Listeners.isAnswering(options.sockets()));
+                systemd.notifyReady();
+                systemd.startWatchdog(() -> Listeners.isResponding(options.sockets()));
                 node.restore();
                 collector.start();
                 usage.start();
-                MemoryRelease.watch();
+                MemoryRelease.start();
                 Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(this::stop));
                 end.await();
-                systemd.stopping();
+                systemd.notifyStopping();
                 isHostStopping = HostShutdown.isUnderWay(options.directories().run());
                 LOG.log(INFO, () -> "daemon stopping host=" + (isHostStopping ? "stopping" : "goes on"));
                 if (isHostStopping) {
                     proxy.addresses().clearForShutdown();
-                    ContainerShutdown.handOver(opened.containers(), systemd::stopsWithin);
+                    ContainerShutdown.runPreStopHooks(opened.containers(), systemd::extendStopTimeout);
                     node.announceShutdown();
                 } else {
                     node.announceRestart(broken.get().isPresent());
@@ -375,7 +375,7 @@ public final class Daemon {
                 node.close();
             }
             if (isHostStopping) {
-                ContainerShutdown.of(opened.containers(), systemd::stopsWithin);
+                ContainerShutdown.stopAll(opened.containers(), systemd::extendStopTimeout);
             }
         } finally {
             stopped.countDown();
@@ -397,11 +397,11 @@ public final class Daemon {
     }
 
     private void reload(RegistryClient registries, SwarmNode node) {
-        systemd.reloading();
+        systemd.notifyReloading();
         try {
             ReloadableSettings.Changes changes = settings.reload();
             settings.log().apply();
-            registries.use(
+            registries.reconfigure(
                     settings.options().registries().insecure(),
                     settings.options().registries().mirrors());
             if (changes.now().contains("labels") || changes.now().contains("node-generic-resources")) {
@@ -416,7 +416,7 @@ public final class Daemon {
                     System.Logger.Level.WARNING,
                     () -> "could not reload the settings, the previous ones remain reason=" + refused.getMessage());
         }
-        systemd.ready();
+        systemd.notifyReady();
     }
 
     private final CountDownLatch stopped = new CountDownLatch(1);
@@ -451,11 +451,11 @@ public final class Daemon {
             containers.close();
             client.close();
             dataplane.close();
-            process.release();
+            process.stopSupervising();
         }
     }
 
-    private HostRuntime open(AtomicReference<Optional<SwarmNode>> swarm, ContainerEventPublisher watch)
+    private HostRuntime openHostRuntime(AtomicReference<Optional<SwarmNode>> swarm, ContainerEventPublisher watch)
             throws IOException, InterruptedException {
         try (ExecutorService scope = Executors.newVirtualThreadPerTaskExecutor()) {
             Future<Dataplane> dataplane = scope.submit(() -> Dataplane.open(Dataplane.Environment.ofHost(
@@ -464,14 +464,14 @@ public final class Daemon {
                     options.networks().pools(),
                     options.mayRoute())));
             Future<String> runc = scope.submit(RuncVersion::read);
-            start.awaits("containerd");
+            start.reportWaitingFor("containerd");
             ContainerdProcess process = ContainerdProcess.start(
                     options.directories().data(), options.directories().run());
             Containerd client = process.connect();
-            start.awaits("this host's containers and networks");
+            start.reportWaitingFor("this host's containers and networks");
             Containers containers = Containers.open(client, containerSettings(), (event, container) -> {
                 swarm.get().ifPresent(node -> node.handleEvent(event));
-                watch.happened(event, container);
+                watch.onEvent(event, container);
             });
             return new HostRuntime(process, client, containers, dataplane.get(), runc.get());
         } catch (ExecutionException failed) {
@@ -487,7 +487,7 @@ public final class Daemon {
                 TaskExecutor.removeAll(opened.containers());
             } finally {
                 opened.dataplane().clear();
-                networks.keepTasks(_ -> false);
+                networks.retainTasks(_ -> false);
             }
             return true;
         });
@@ -495,24 +495,24 @@ public final class Daemon {
 
     private EngineFacts facts(HostRuntime opened) throws IOException {
         return new EngineFacts(
-                EngineId.in(options.directories().data()),
+                EngineId.loadOrCreate(options.directories().data()),
                 VERSION,
                 BuildFacts.read(),
                 opened.client().version(),
                 opened.runc(),
                 options.directories().data(),
-                this::settings);
+                this::engineSettings);
     }
 
     private ContainersSettings containerSettings() {
         return new ContainersSettings(
                 options.directories().data(),
                 options.directories().run(),
-                options.directories().controlGroup(),
+                options.directories().cgroupParent(),
                 options.containers());
     }
 
-    private EngineFacts.Settings settings() {
+    private EngineFacts.Settings engineSettings() {
         DaemonOptions.Registries registries = settings.options().registries();
         return new EngineFacts.Settings(
                 settings.options().swarm().labels(),

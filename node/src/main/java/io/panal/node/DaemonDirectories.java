@@ -24,20 +24,20 @@ final class DaemonDirectories {
     /// Creates and restricts the data root.
     ///
     /// @throws IOException if other users need this directory
-    static void data(Path path) throws IOException {
-        close(path, "--data-root");
-        group(path, path.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByGroupName("root"));
+    static void createDataRoot(Path path) throws IOException {
+        createRestricted(path, "--data-root");
+        setGroup(path, path.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByGroupName("root"));
     }
 
     /// Creates and restricts the directory for sockets; the group that may use the API's socket can enter it.
     ///
     /// @throws IOException if other users need this directory
-    static void run(Path path, GroupPrincipal users) throws IOException {
-        close(path, "--exec-root");
-        group(path, users);
+    static void createExecRoot(Path path, GroupPrincipal users) throws IOException {
+        createRestricted(path, "--exec-root");
+        setGroup(path, users);
     }
 
-    private static void close(Path path, String option) throws IOException {
+    private static void createRestricted(Path path, String option) throws IOException {
         Files.createDirectories(path);
         boolean isSticky = ((int) Files.getAttribute(path, "unix:mode") & STICKY) != 0;
         if (isSticky || SHARED.contains(path.toRealPath().toString())) {
@@ -48,7 +48,7 @@ final class DaemonDirectories {
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(ENTERED_BY_GROUP));
     }
 
-    private static void group(Path path, GroupPrincipal group) throws IOException {
+    private static void setGroup(Path path, GroupPrincipal group) throws IOException {
         Files.getFileAttributeView(path, PosixFileAttributeView.class).setGroup(group);
     }
 }

@@ -11,7 +11,7 @@ import java.util.UUID;
 final class EngineId {
     private EngineId() {}
 
-    static String in(Path data) throws IOException {
+    static String loadOrCreate(Path data) throws IOException {
         DurableFile file = new DurableFile(data.resolve("engine-id"));
         Optional<byte[]> kept = file.read();
         if (kept.isPresent()) {

@@ -31,7 +31,7 @@ record Listeners(HttpServer server, DaemonOptions.Sockets sockets, Optional<Tls>
     }
 
     /// The first unix socket.
-    static Optional<Path> socket(DaemonOptions.Sockets sockets) {
+    static Optional<Path> firstUnixSocket(DaemonOptions.Sockets sockets) {
         return sockets.hosts().stream()
                 .filter(host -> host.startsWith(UNIX))
                 .findFirst()
@@ -40,8 +40,8 @@ record Listeners(HttpServer server, DaemonOptions.Sockets sockets, Optional<Tls>
 
     /// Checks that this process answers a request, on its first unix socket, because it has no client certificate
     /// for the others.
-    static boolean isAnswering(DaemonOptions.Sockets sockets) {
-        Optional<Path> socket = socket(sockets);
+    static boolean isResponding(DaemonOptions.Sockets sockets) {
+        Optional<Path> socket = firstUnixSocket(sockets);
         if (socket.isEmpty()) {
             return true;
         }
@@ -59,15 +59,15 @@ record Listeners(HttpServer server, DaemonOptions.Sockets sockets, Optional<Tls>
             int scheme = host.indexOf("://");
             String where = host.substring(scheme + 3);
             switch (host.substring(0, scheme)) {
-                case "unix" -> server.listenUnix(Path.of(where), SocketGroup.named(sockets.group()));
-                case "fd" -> given(where);
-                default -> tcp(where);
+                case "unix" -> server.listenUnix(Path.of(where), SocketGroup.lookUp(sockets.group()));
+                case "fd" -> listenOnInheritedSockets(where);
+                default -> listenOnTcp(where);
             }
         }
     }
 
     /// Opens all sockets that systemd passed, or one by its descriptor, like dockerd.
-    private void given(String which) throws IOException {
+    private void listenOnInheritedSockets(String which) throws IOException {
         List<SystemdSockets.InheritedSocket> sockets = SystemdSockets.of(System.getenv()).stream()
                 .filter(socket -> which.isEmpty() || which.equals("*") || which.equals("" + socket.descriptor()))
                 .toList();
@@ -78,25 +78,25 @@ record Listeners(HttpServer server, DaemonOptions.Sockets sockets, Optional<Tls>
         }
         for (SystemdSockets.InheritedSocket socket : sockets) {
             if (!socket.isUnix()) {
-                warn("fd://" + socket.descriptor());
+                warnIfUnencrypted("fd://" + socket.descriptor());
             }
-            server.listenGiven(socket, tls);
+            server.listenInherited(socket, tls);
         }
     }
 
-    private void tcp(String where) throws IOException {
+    private void listenOnTcp(String where) throws IOException {
         int colon = where.lastIndexOf(':');
         String name = where.substring(0, colon).replaceAll("^\\[|]$", "");
         InetSocketAddress address = new InetSocketAddress(name, Integer.parseInt(where.substring(colon + 1)));
         if (tls.isPresent()) {
             server.listenTls(address, tls.get());
         } else {
-            warn(address.toString());
+            warnIfUnencrypted(address.toString());
             server.listenTcp(address);
         }
     }
 
-    private void warn(String address) {
+    private void warnIfUnencrypted(String address) {
         if (tls.isEmpty()) {
             LOG.log(
                     Level.WARNING,

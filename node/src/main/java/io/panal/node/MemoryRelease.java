@@ -20,12 +20,12 @@ final class MemoryRelease {
     private static final long GARBAGE_BYTES = 64 << 20;
 
     private boolean wasWorking = true;
-    private long used = used();
+    private long used = usedHeapBytes();
     /// Bytes left by the last full collection.
     private long leftByCollection = used;
 
     /// Checks repeatedly until the process ends.
-    static void watch() {
+    static void start() {
         Thread _ = LastingThreads.virtual("memory-release").start(() -> {
             Interrupts.runOrReturn(() -> new MemoryRelease().run());
         });
@@ -34,16 +34,16 @@ final class MemoryRelease {
     private void run() throws InterruptedException {
         while (true) {
             Thread.sleep(PERIOD);
-            long now = used();
+            long now = usedHeapBytes();
             boolean working = isWorking(now);
             boolean isQuiet = wasWorking && !working;
             if (isQuiet || now > 2 * leftByCollection + GARBAGE_BYTES) {
                 System.gc();
                 LibcMemory.trim();
-                leftByCollection = used();
+                leftByCollection = usedHeapBytes();
             }
             wasWorking = working;
-            used = used();
+            used = usedHeapBytes();
         }
     }
 
@@ -54,7 +54,7 @@ final class MemoryRelease {
     }
 
     /// Bytes of the heap in use, including garbage.
-    private static long used() {
+    private static long usedHeapBytes() {
         return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
     }
 }

@@ -45,16 +45,16 @@ record SystemdNotifier(Optional<String> socket, Optional<Duration> watchdog) {
 
     /// The start of the daemon, which systemd lets go on as long as the daemon or one of its children works.
     final class StartupProgress {
-        private final Thread thread = Thread.ofVirtual().name("start-watch").unstarted(this::extend);
+        private final Thread thread = Thread.ofVirtual().name("start-watch").unstarted(this::extendTimeoutWhileActive);
         private volatile String awaited = "its directories";
 
         /// Says what the daemon waits for now, as `systemctl status` shows it.
-        void awaits(String what) {
+        void reportWaitingFor(String what) {
             awaited = what;
             send("STATUS=starting: waits for " + what);
         }
 
-        private void extend() {
+        private void extendTimeoutWhileActive() {
             var timeout = new ProgressTimeout(Duration.ZERO, System::nanoTime);
             try {
                 while (true) {
@@ -76,39 +76,39 @@ record SystemdNotifier(Optional<String> socket, Optional<Duration> watchdog) {
                     .toList();
         }
 
-        /// Call this before [SystemdNotifier#ready].
+        /// Call this before [SystemdNotifier#notifyReady].
         void end() {
             thread.interrupt();
         }
     }
 
-    StartupProgress starting() {
+    StartupProgress beginStartup() {
         StartupProgress start = new StartupProgress();
         start.thread.start();
         return start;
     }
 
-    void ready() {
+    void notifyReady() {
         send("READY=1\nSTATUS=serves the Engine API");
     }
 
-    /// Call [#ready] when the reload has ended.
-    void reloading() {
+    /// Call [#notifyReady] when the reload has ended.
+    void notifyReloading() {
         // Java's nanoseconds come from CLOCK_MONOTONIC, which systemd uses too.
         send("RELOADING=1\nMONOTONIC_USEC=" + System.nanoTime() / 1000);
     }
 
-    void stopping() {
+    void notifyStopping() {
         send("STOPPING=1");
     }
 
     /// Lets the stop take this long, and a minute more, whatever the unit's `TimeoutStopSec` is.
-    void stopsWithin(Duration containers) {
+    void extendStopTimeout(Duration containers) {
         send("EXTEND_TIMEOUT_USEC=" + containers.plusMinutes(1).toMillis() * 1000);
     }
 
     /// Sends signs of life as long as the daemon works; systemd restarts it when they stop.
-    void watch(BooleanSupplier isAlive) {
+    void startWatchdog(BooleanSupplier isAlive) {
         watchdog.ifPresent(within -> LastingThreads.virtual("watchdog").start(() -> {
             try {
                 while (true) {

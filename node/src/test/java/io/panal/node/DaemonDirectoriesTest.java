@@ -28,8 +28,8 @@ class DaemonDirectoriesTest {
                 Files.createDirectories(folder.resolve("before/volumes/web")).getParent();
         Files.setPosixFilePermissions(before.getParent(), PosixFilePermissions.fromString("rwxr-xr-x"));
 
-        DaemonDirectories.data(before.getParent());
-        DaemonDirectories.run(folder.resolve("run"), SocketGroup.find());
+        DaemonDirectories.createDataRoot(before.getParent());
+        DaemonDirectories.createExecRoot(folder.resolve("run"), SocketGroup.find());
 
         assertThat(mode(before.getParent())).isEqualTo("rwx--x---");
         assertThat(mode(folder.resolve("run"))).isEqualTo("rwx--x---");
@@ -44,9 +44,9 @@ class DaemonDirectoriesTest {
         Path shared = Files.createDirectory(folder.resolve("shared"));
         Files.setAttribute(shared, "unix:mode", 01777);
 
-        assertThatThrownBy(() -> DaemonDirectories.run(shared, SocketGroup.find()))
+        assertThatThrownBy(() -> DaemonDirectories.createExecRoot(shared, SocketGroup.find()))
                 .hasMessageContaining("--exec-root " + shared.resolve("panal"));
-        assertThatThrownBy(() -> DaemonDirectories.data(Path.of("/run")))
+        assertThatThrownBy(() -> DaemonDirectories.createDataRoot(Path.of("/run")))
                 .hasMessageContaining("--data-root /run/panal");
         assertThat(mode(shared)).isEqualTo("rwxrwxrwx");
     }

@@ -16,7 +16,7 @@ public final class CommandRehearsal {
         CommandWarmUp.run(Main.commands());
         if (words.length > 0) {
             MachineRehearsal.run();
-            CommandWarmUp.withFiles(Main.commands());
+            CommandWarmUp.runComposeCommands(Main.commands());
         }
     }
 }

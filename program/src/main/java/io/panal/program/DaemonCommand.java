@@ -127,7 +127,7 @@ final class DaemonCommand implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        Configuration.CommandLine asked = asked(arguments);
+        Configuration.CommandLine asked = parseOptions(arguments);
         if (arguments.isOn("validate")) {
             Daemon.check(asked);
             session.out().println("configuration OK");
@@ -141,7 +141,7 @@ final class DaemonCommand implements Subcommand.Action {
         }
     }
 
-    private static Configuration.CommandLine asked(Arguments arguments) {
+    private static Configuration.CommandLine parseOptions(Arguments arguments) {
         Map<String, List<String>> flags = new HashMap<>();
         for (Flag flag : arguments.usage().flags()) {
             if (arguments.has(flag.name())) {

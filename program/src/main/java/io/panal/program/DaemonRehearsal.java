@@ -25,35 +25,35 @@ public final class DaemonRehearsal {
     /// @param words `manager` or `worker`, then the command that runs `panal` and records its classes
     public static void main(String[] words) throws IOException, InterruptedException {
         List<String> program = List.of(words).subList(1, words.length);
-        must("ip", "link", "set", "lo", "up");
+        runOrFail("ip", "link", "set", "lo", "up");
         if (words[0].equals("manager")) {
-            manager(program);
+            rehearseManager(program);
         } else {
-            worker(program);
+            rehearseWorker(program);
         }
     }
 
-    private static void manager(List<String> program) throws IOException {
+    private static void rehearseManager(List<String> program) throws IOException {
         try (var daemon = RehearsedDaemon.start(program)) {
             daemon.awaitStart();
-            daemon.play("version");
-            daemon.play("swarm", "init", "--advertise-addr", "127.0.0.1");
-            daemon.play("info");
-            daemon.play("node", "ls");
-            daemon.play("service", "create", "--detach", "--name", "one", "--publish", "8000:80", IMAGE);
-            daemon.play("service", "ls");
-            daemon.play("service", "ps", "one");
-            daemon.play("service", "scale", "--detach", "one=2");
-            daemon.play("service", "inspect", "one");
-            daemon.play("service", "rm", "one");
-            daemon.play("swarm", "join-token", "worker");
-            daemon.play("node", "inspect", "self");
-            daemon.play("swarm", "leave", "--force");
+            daemon.runCommand("version");
+            daemon.runCommand("swarm", "init", "--advertise-addr", "127.0.0.1");
+            daemon.runCommand("info");
+            daemon.runCommand("node", "ls");
+            daemon.runCommand("service", "create", "--detach", "--name", "one", "--publish", "8000:80", IMAGE);
+            daemon.runCommand("service", "ls");
+            daemon.runCommand("service", "ps", "one");
+            daemon.runCommand("service", "scale", "--detach", "one=2");
+            daemon.runCommand("service", "inspect", "one");
+            daemon.runCommand("service", "rm", "one");
+            daemon.runCommand("swarm", "join-token", "worker");
+            daemon.runCommand("node", "inspect", "self");
+            daemon.runCommand("swarm", "leave", "--force");
         }
     }
 
     /// A worker gets its orders from a manager, which is another process in another network.
-    private static void worker(List<String> program) throws IOException, InterruptedException {
+    private static void rehearseWorker(List<String> program) throws IOException, InterruptedException {
         List<String> other = new ArrayList<>(List.of("unshare", "--net", "--"));
         program.stream().filter(word -> !word.startsWith(LEARNS)).forEach(other::add);
         try (var manager = RehearsedDaemon.start(other);
@@ -61,12 +61,12 @@ public final class DaemonRehearsal {
             manager.awaitStart();
             worker.awaitStart();
             connect(Long.toString(manager.pid()));
-            manager.play("swarm", "init", "--advertise-addr", MANAGER_ADDRESS);
-            String token = manager.play("swarm", "join-token", "-q", "worker").strip();
-            worker.play("version");
-            worker.play("swarm", "join", "--token", token, "--advertise-addr", WORKER_ADDRESS, MANAGER_ADDRESS);
-            worker.play("info");
-            manager.play(
+            manager.runCommand("swarm", "init", "--advertise-addr", MANAGER_ADDRESS);
+            String token = manager.runCommand("swarm", "join-token", "-q", "worker").strip();
+            worker.runCommand("version");
+            worker.runCommand("swarm", "join", "--token", token, "--advertise-addr", WORKER_ADDRESS, MANAGER_ADDRESS);
+            worker.runCommand("info");
+            manager.runCommand(
                     "service",
                     "create",
                     "--detach",
@@ -77,31 +77,31 @@ public final class DaemonRehearsal {
                     "--constraint",
                     "node.role==worker",
                     IMAGE);
-            boolean _ = RehearsedDaemon.holds(
-                    TIMEOUT, () -> manager.play("service", "ps", "one").contains("Rejected"));
-            manager.play("service", "rm", "one");
-            worker.play("swarm", "leave");
+            boolean _ = RehearsedDaemon.pollUntil(
+                    TIMEOUT, () -> manager.runCommand("service", "ps", "one").contains("Rejected"));
+            manager.runCommand("service", "rm", "one");
+            worker.runCommand("swarm", "leave");
             worker.stop();
-            manager.play("swarm", "leave", "--force");
+            manager.runCommand("swarm", "leave", "--force");
             manager.stop();
         }
     }
 
     /// Creates two network namespaces connected by a veth pair.
     private static void connect(String process) throws IOException, InterruptedException {
-        must("ip", "link", "add", CABLE, "type", "veth", "peer", "name", CABLE, "netns", process);
-        must("ip", "address", "add", WORKER_ADDRESS + "/24", "dev", CABLE);
-        must("ip", "link", "set", CABLE, "up");
+        runOrFail("ip", "link", "add", CABLE, "type", "veth", "peer", "name", CABLE, "netns", process);
+        runOrFail("ip", "address", "add", WORKER_ADDRESS + "/24", "dev", CABLE);
+        runOrFail("ip", "link", "set", CABLE, "up");
         for (List<String> there : List.of(
                 List.of("link", "set", "lo", "up"),
                 List.of("address", "add", MANAGER_ADDRESS + "/24", "dev", CABLE),
                 List.of("link", "set", CABLE, "up"))) {
-            must(Stream.concat(Stream.of("nsenter", "--target", process, "--net", "ip"), there.stream())
+            runOrFail(Stream.concat(Stream.of("nsenter", "--target", process, "--net", "ip"), there.stream())
                     .toArray(String[]::new));
         }
     }
 
-    private static void must(String... words) throws IOException, InterruptedException {
+    private static void runOrFail(String... words) throws IOException, InterruptedException {
         int exit = new ProcessBuilder(words).inheritIO().start().waitFor();
         if (exit != 0) {
             throw new IOException("%s: exit code %d".formatted(String.join(" ", words), exit));

@@ -36,7 +36,7 @@ public final class LocalHostLookup extends InetAddressResolverProvider {
     }
 
     /// The name alone does not tell, because a user may give it too, as that of a registry.
-    private static boolean isAskedByManagement() {
+    private static boolean isCalledByManagementBeans() {
         return StackWalker.getInstance()
                 .walk(frames -> frames.anyMatch(frame -> frame.getClassName().startsWith("sun.management.")));
     }
@@ -44,7 +44,7 @@ public final class LocalHostLookup extends InetAddressResolverProvider {
     private record Resolver(InetAddressResolver system) implements InetAddressResolver {
         @Override
         public Stream<InetAddress> lookupByName(String host, LookupPolicy policy) throws UnknownHostException {
-            if (!isAskedByManagement()) {
+            if (!isCalledByManagementBeans()) {
                 return Thread.currentThread().isVirtual()
                         ? lookUpOnPlatformThread(host, policy)
                         : system.lookupByName(host, policy);

@@ -59,7 +59,7 @@ final class RehearsedDaemon implements AutoCloseable {
     }
 
     void awaitStart() {
-        boolean _ = holds(START_TIMEOUT, () -> Files.exists(socket(place)) || !process.isAlive());
+        boolean _ = pollUntil(START_TIMEOUT, () -> Files.exists(socket(place)) || !process.isAlive());
     }
 
     private static Path socket(Path place) {
@@ -79,7 +79,7 @@ final class RehearsedDaemon implements AutoCloseable {
     }
 
     /// Runs a docker command on this daemon and returns its output; failures do not matter here.
-    String play(String... words) {
+    String runCommand(String... words) {
         var bytes = new ByteArrayOutputStream();
         var print = new PrintStream(bytes, true, StandardCharsets.UTF_8);
         int _ = new Cli(List.of())
@@ -93,7 +93,7 @@ final class RehearsedDaemon implements AutoCloseable {
     /// Checks a condition repeatedly.
     ///
     /// @return false if it did not become true in time
-    static boolean holds(Duration timeout, BooleanSupplier condition) {
+    static boolean pollUntil(Duration timeout, BooleanSupplier condition) {
         Deadline deadline = Deadline.after(timeout);
         boolean holds = condition.getAsBoolean();
         while (!holds && !deadline.isOver()) {
@@ -114,17 +114,17 @@ final class RehearsedDaemon implements AutoCloseable {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
-        endContainerd(place.resolve("run").resolve("containerd").resolve("containerd.pid"));
+        killContainerd(place.resolve("run").resolve("containerd").resolve("containerd.pid"));
         FileTrees.delete(place);
     }
 
-    private static void endContainerd(Path pidFile) throws IOException {
+    private static void killContainerd(Path pidFile) throws IOException {
         if (Files.exists(pidFile)) {
             Optional<ProcessHandle> containerd =
                     ProcessHandle.of(Long.parseLong(Files.readString(pidFile).strip()));
             if (containerd.isPresent() && containerd.get().destroyForcibly()) {
                 // An orphan counts as alive until the host's first process collects it, which can take seconds.
-                boolean _ = holds(
+                boolean _ = pollUntil(
                         START_TIMEOUT, () -> CommandLines.of(containerd.get()).isEmpty());
             }
         }

@@ -34,10 +34,10 @@ final class SimulateCommand implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure {
-        int steps = (int) number(arguments, "steps", "25", MOST_STEPS);
+        int steps = (int) parsePositiveFlag(arguments, "steps", "25", MOST_STEPS);
         if (arguments.has("seed")) {
             return new Simulation(session, steps, arguments.isOn("roles"))
-                    .tell(number(arguments, "seed", "", Long.MAX_VALUE));
+                    .printHistory(parsePositiveFlag(arguments, "seed", "", Long.MAX_VALUE));
         }
         String seeds = arguments.text("seeds", "100");
         Matcher range = SEEDS.matcher(seeds);
@@ -52,7 +52,7 @@ final class SimulateCommand implements Subcommand.Action {
         return new Simulation(session, steps, arguments.isOn("roles")).run(first, last);
     }
 
-    private static long number(Arguments arguments, String flag, String otherwise, long most) throws CommandFailure {
+    private static long parsePositiveFlag(Arguments arguments, String flag, String otherwise, long most) throws CommandFailure {
         String text = arguments.text(flag, otherwise);
         long number = Long.parseLong(text);
         if (number < 1 || number > most) {

@@ -27,33 +27,33 @@ final class Simulation {
 
     /// @return the exit code: 1 if a rule was broken
     int run(long first, long last) {
-        Duration begin = session.elapsed();
+        Duration begin = session.monotonicTime();
         // This runs if the user stops the simulation; a complete run ends without it.
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> sumUp(begin), "interrupted"));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> printSummary(begin), "interrupted"));
         LongStream.rangeClosed(first, last).parallel().forEach(seed -> {
             check(seed);
-            show(last - first + 1);
+            printProgress(last - first + 1);
         });
-        sumUp(begin);
+        printSummary(begin);
         return broken.sum() == 0 ? 0 : 1;
     }
 
-    private void sumUp(Duration begin) {
+    private void printSummary(Duration begin) {
         clearLine();
         String verdict = broken.sum() == 0 ? "no rule was broken" : broken.sum() + " broke a rule";
         session.out()
                 .printf(
                         "%d swarms in %d s: %s%n",
-                        done.sum(), session.elapsed().minus(begin).toSeconds(), verdict);
+                        done.sum(), session.monotonicTime().minus(begin).toSeconds(), verdict);
         session.out().flush();
     }
 
     /// Prints the history of one swarm, to find the cause of a failure.
     ///
     /// @return the exit code: 1 if a rule was broken
-    int tell(long seed) {
+    int printHistory(long seed) {
         try {
-            story(seed).forEach(session.out()::println);
+            simulate(seed).forEach(session.out()::println);
             return 0;
         } catch (InvariantViolation violation) {
             session.out().println(violation.getMessage());
@@ -63,7 +63,7 @@ final class Simulation {
 
     private void check(long seed) {
         try {
-            story(seed);
+            simulate(seed);
         } catch (InvariantViolation violation) {
             broken.increment();
             clearLine();
@@ -82,7 +82,7 @@ final class Simulation {
         done.increment();
     }
 
-    private synchronized void show(long all) {
+    private synchronized void printProgress(long all) {
         if (session.isTerminal() && (done.sum() % SHOWN_EACH == 0)) {
             session.out().printf("\r%d of %d swarms", done.sum(), all);
             session.out().flush();
@@ -95,7 +95,7 @@ final class Simulation {
         }
     }
 
-    private List<String> story(long seed) {
-        return isOfRoles ? RoleChaos.run(seed, steps) : Chaos.runVoting(seed, steps);
+    private List<String> simulate(long seed) {
+        return isOfRoles ? RoleChaos.run(seed, steps) : Chaos.runWithRaft(seed, steps);
     }
 }

@@ -46,7 +46,7 @@ class CleanRunTest {
                     .redirectError(ProcessBuilder.Redirect.INHERIT)
                     .start();
             Path storage = Path.of(process.inputReader().readLine());
-            MachineSite site = MachineSite.installed(storage, storage);
+            MachineSite site = MachineSite.forInstallation(storage, storage);
             process.getOutputStream().write((site.key() + "\n").getBytes(StandardCharsets.UTF_8));
             process.getOutputStream().flush();
             String[] made = process.inputReader().readLine().split(" ");
@@ -59,7 +59,7 @@ class CleanRunTest {
             return new Run(process, hex, made[1], files);
         }
 
-        List<String> traces() {
+        List<String> leftovers() {
             return Stream.concat(
                             files.stream().filter(Files::exists).map(Path::toString),
                             shell("nft list tables").lines().filter(table -> table.endsWith(hex)))
@@ -76,7 +76,7 @@ class CleanRunTest {
     static void anEndedRunLeavesNothingAndHasItsCommandsStatus() throws Exception {
         other.process().getOutputStream().close();
         assertThat(other.process().waitFor()).isEqualTo(1);
-        assertThat(other.traces()).isEmpty();
+        assertThat(other.leftovers()).isEmpty();
     }
 
     @ParameterizedTest
@@ -89,16 +89,16 @@ class CleanRunTest {
             })
     void aKilledRunLeavesNothingAndSparesOtherRuns(String kill) throws Exception {
         Run run = Run.start("c6120100");
-        assertThat(run.traces()).hasSize(6);
+        assertThat(run.leftovers()).hasSize(6);
 
         shell(kill.replace("SCRIPT", Long.toString(run.process().pid()))
                 .replace("KEEPER", run.keeper())
                 .replace("LOCK", run.files().getFirst().toString().replaceFirst("\\w+$", "lock")));
 
-        assertThat(DaemonProcess.holds(() -> run.traces().isEmpty()))
-                .as(() -> "left: " + run.traces())
+        assertThat(DaemonProcess.awaitCondition(() -> run.leftovers().isEmpty()))
+                .as(() -> "left: " + run.leftovers())
                 .isTrue();
-        assertThat(other.traces()).hasSize(6);
+        assertThat(other.leftovers()).hasSize(6);
     }
 
     private static String shell(String script) {

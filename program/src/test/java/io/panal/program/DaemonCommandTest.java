@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class DaemonCommandTest {
     @Test
-    void eachKeyOfTheFileHasItsFlag() {
+    void eachDaemonJsonKeyHasAFlag() {
         List<String> expected = new ArrayList<>(List.of("config-file string", "validate "));
         for (Key key : Keys.ALL) {
             expected.add(key.flag() + " " + key.form().flagType());

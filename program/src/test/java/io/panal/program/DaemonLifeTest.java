@@ -44,7 +44,7 @@ class DaemonLifeTest {
     @TempDir
     private Path place;
 
-    private String told() {
+    private String readNotifications() {
         try {
             return Files.readString(place.resolve("told"));
         } catch (IOException failed) {
@@ -52,59 +52,59 @@ class DaemonLifeTest {
         }
     }
 
-    private void awaitTold(String pattern) throws InterruptedException {
-        assertThat(DaemonProcess.holds(() -> told().matches("(?s).*" + pattern + ".*")))
-                .as(told())
+    private void awaitNotification(String pattern) throws InterruptedException {
+        assertThat(DaemonProcess.awaitCondition(() -> readNotifications().matches("(?s).*" + pattern + ".*")))
+                .as(readNotifications())
                 .isTrue();
     }
 
     /// With this personality, uname(2) reports Linux 2.6.
     @Test
-    void itRefusesAKernelThatIsTooOld() throws Exception {
+    void theDaemonRejectsAKernelThatIsTooOld() throws Exception {
         try (var daemon = new DaemonProcess(place, Map.of(), List.of("setarch", "--uname-2.6"), List.of())) {
-            assertThat(daemon.exitCode()).contains(1);
-            assertThat(daemon.logged()).contains("is too old: Panal needs 5.10 or later");
+            assertThat(daemon.awaitExitCode()).contains(1);
+            assertThat(daemon.readLog()).contains("is too old: Panal needs 5.10 or later");
         }
     }
 
     @Test
-    void itWarnsOfAKernelBelowTheTestedOnes() throws Exception {
+    void theDaemonWarnsOfAKernelOlderThanTheTestedVersions() throws Exception {
         var environment = Map.of("JAVA_TOOL_OPTIONS", "-Dos.version=5.15.0-91-generic");
         try (var daemon = new DaemonProcess(place, environment, List.of(), List.of())) {
             String warning = "Linux 5.15.0-91-generic is older than 6.1";
 
-            assertThat(DaemonProcess.holds(() -> daemon.docker("info").contains(warning)))
+            assertThat(DaemonProcess.awaitCondition(() -> daemon.docker("info").contains(warning)))
                     .isTrue();
-            assertThat(daemon.logged()).contains(warning);
+            assertThat(daemon.readLog()).contains(warning);
         }
     }
 
     @Test
-    void systemdHearsOfEachStepAndHupReadsTheFileAgain() throws Exception {
+    void systemdIsNotifiedOfEachStepAndSighupReloadsTheConfiguration() throws Exception {
         String socket = place.resolve("notify").toString();
         Path file =
                 Files.writeString(place.resolve("daemon.json"), "{\"labels\": [\"zone=a\"], \"live-restore\": true}");
         Process systemd = new ProcessBuilder("python3", "-c", SYSTEMD, socket)
                 .redirectOutput(place.resolve("told").toFile())
                 .start();
-        assertThat(DaemonProcess.holds(() -> Files.exists(Path.of(socket)))).isTrue();
+        assertThat(DaemonProcess.awaitCondition(() -> Files.exists(Path.of(socket)))).isTrue();
         try (var daemon = new DaemonProcess(
                 place,
                 Map.of("NOTIFY_SOCKET", socket, "WATCHDOG_USEC", "3000000"),
                 List.of(),
                 List.of("--config-file", file.toString()))) {
-            awaitTold("READY=1");
-            awaitTold("WATCHDOG=1");
-            assertThat(daemon.ask(daemon.socket(), "info", "--format", "{{.Labels}}"))
+            awaitNotification("READY=1");
+            awaitNotification("WATCHDOG=1");
+            assertThat(daemon.runCli(daemon.socket(), "info", "--format", "{{.Labels}}"))
                     .contains("[zone=a]");
-            assertThat(daemon.logged()).contains("setting ignored live-restore=true");
+            assertThat(daemon.readLog()).contains("setting ignored live-restore=true");
 
             var _ = Files.writeString(file, "{\"labels\": [\"zone=b\"], \"mtu\": 1400}");
             daemon.signal("HUP");
-            awaitTold("RELOADING=1 MONOTONIC_USEC=[0-9]+\n.*READY=1");
-            assertThat(daemon.ask(daemon.socket(), "info", "--format", "{{.Labels}}"))
+            awaitNotification("RELOADING=1 MONOTONIC_USEC=[0-9]+\n.*READY=1");
+            assertThat(daemon.runCli(daemon.socket(), "info", "--format", "{{.Labels}}"))
                     .contains("[zone=b]");
-            assertThat(daemon.logged()).contains("changed=[labels] waiting for a restart=[mtu]");
+            assertThat(daemon.readLog()).contains("changed=[labels] waiting for a restart=[mtu]");
 
             assertThat(daemon.send("POST", "/images/create?fromSrc=-&repo=empty", "\0".repeat(1024)))
                     .contains("sha256:");
@@ -113,8 +113,8 @@ class DaemonLifeTest {
             assertThat(daemon.send("POST", "/containers/slow/start", "")).startsWith("HTTP/1.1 204");
             Files.createFile(place.resolve("run/host-stopping"));
             daemon.signal("TERM");
-            awaitTold("STOPPING=1\n.*EXTEND_TIMEOUT_USEC=300000000\n");
-            assertThat(daemon.exitCode()).contains(0);
+            awaitNotification("STOPPING=1\n.*EXTEND_TIMEOUT_USEC=300000000\n");
+            assertThat(daemon.awaitExitCode()).contains(0);
         } finally {
             systemd.destroy();
         }
@@ -133,7 +133,7 @@ class DaemonLifeTest {
             """;
 
     @Test
-    void aSlowStartGoesOnWhileItMakesProgressAndSaysWhatItAwaits() throws Exception {
+    void aSlowStartContinuesWhileMakingProgressAndReportsItsStatus() throws Exception {
         String socket = place.resolve("notify").toString();
         Path programs = Files.createDirectory(place.resolve("bin"));
         assertThat(Files.writeString(programs.resolve("containerd"), SLOW_CONTAINERD)
@@ -143,47 +143,47 @@ class DaemonLifeTest {
         Process systemd = new ProcessBuilder("python3", "-c", SYSTEMD, socket)
                 .redirectOutput(place.resolve("told").toFile())
                 .start();
-        assertThat(DaemonProcess.holds(() -> Files.exists(Path.of(socket)))).isTrue();
+        assertThat(DaemonProcess.awaitCondition(() -> Files.exists(Path.of(socket)))).isTrue();
         Map<String, String> environment =
                 Map.of("NOTIFY_SOCKET", socket, "PATH", programs + ":" + System.getenv("PATH"));
         try (var daemon = new DaemonProcess(place, environment, List.of(), List.of())) {
-            awaitTold("STATUS=starting: waits for containerd\n.*EXTEND_TIMEOUT_USEC=180000000\n.*READY=1");
-            assertThat(daemon.logged()).contains("waiting for containerd to respond");
+            awaitNotification("STATUS=starting: waits for containerd\n.*EXTEND_TIMEOUT_USEC=180000000\n.*READY=1");
+            assertThat(daemon.readLog()).contains("waiting for containerd to respond");
         } finally {
             systemd.destroy();
         }
     }
 
     @Test
-    void aSocketOfSystemdIsAnsweredAndStays() throws Exception {
+    void aSystemdActivatedSocketIsServedAndNotDeleted() throws Exception {
         Path given = place.resolve("given.sock");
         try (var daemon = new DaemonProcess(
                 place,
                 Map.of(),
                 List.of("python3", "-c", SOCKET_UNIT, given.toString()),
                 List.of("-H", "fd://", "--log-format", "json"))) {
-            assertThat(DaemonProcess.holds(() -> daemon.ask(given, "version", "--format", "{{.Server.Os}}")
+            assertThat(DaemonProcess.awaitCondition(() -> daemon.runCli(given, "version", "--format", "{{.Server.Os}}")
                             .equals("linux\n")))
                     .isTrue();
             assertThat(daemon.socket()).doesNotExist();
-            assertThat(daemon.logged()).contains("{\"level\":\"info\",\"msg\":\"daemon ready");
+            assertThat(daemon.readLog()).contains("{\"level\":\"info\",\"msg\":\"daemon ready");
 
             daemon.signal("INT");
-            assertThat(daemon.exitCode()).contains(0);
+            assertThat(daemon.awaitExitCode()).contains(0);
             assertThat(given).exists();
         }
     }
 
     /// The expected names are those of dockerd 28.5 on a swarm's manager.
     @Test
-    void whatAManagerTellsPrometheusIsWhatThePageSays() throws Exception {
+    void aManagersMetricsMatchTheReferencePage() throws Exception {
         try (var daemon = new DaemonProcess(place, Map.of(), List.of(), List.of("--metrics-addr", "127.0.0.1:9323"))) {
-            assertThat(DaemonProcess.holds(() -> Files.exists(daemon.socket()))).isTrue();
-            assertThat(daemon.ask(daemon.socket(), "swarm", "init", "--advertise-addr", "127.0.0.1"))
+            assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket()))).isTrue();
+            assertThat(daemon.runCli(daemon.socket(), "swarm", "init", "--advertise-addr", "127.0.0.1"))
                     .contains("is now a manager");
 
             // The node joins its own swarm a moment later.
-            assertThat(DaemonProcess.holds(
+            assertThat(DaemonProcess.awaitCondition(
                             () -> daemon.get("/metrics").contains("\nswarm_manager_nodes{state=\"ready\"} 1\n")))
                     .isTrue();
             String metrics = daemon.get("/metrics");
@@ -223,9 +223,9 @@ class DaemonLifeTest {
                 place.resolve("resolv.conf"), "nameserver 127.0.0.1\noptions timeout:30 attempts:5\n");
         List<String> before = List.of("unshare", "--uts", "python3", "-c", SILENT_NAME_SERVER, settings.toString());
         try (var daemon = new DaemonProcess(place, Map.of(), before, List.of())) {
-            assertThat(DaemonProcess.holds(() -> Files.exists(daemon.socket()))).isTrue();
+            assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket()))).isTrue();
 
-            assertThat(daemon.ask(daemon.socket(), "swarm", "init", "--advertise-addr", "127.0.0.1"))
+            assertThat(daemon.runCli(daemon.socket(), "swarm", "init", "--advertise-addr", "127.0.0.1"))
                     .contains("is now a manager");
 
             assertThat(Files.readAllLines(Path.of("/proc/%d/net/udp".formatted(daemon.pid()))))
@@ -252,7 +252,7 @@ class DaemonLifeTest {
             """;
 
     @Test
-    void whatTheFileSaysHoldsInContainers() throws Exception {
+    void daemonJsonSettingsApplyToContainers() throws Exception {
         Path file = Files.writeString(place.resolve("daemon.json"), """
                 {
                   "default-ulimits": {"nofile": {"Name": "nofile", "Soft": 1234, "Hard": 2345}},
@@ -266,7 +266,7 @@ class DaemonLifeTest {
                 }
                 """);
         try (var daemon = new DaemonProcess(place, Map.of(), List.of(), List.of("--config-file", file.toString()))) {
-            assertThat(DaemonProcess.holds(() -> Files.exists(daemon.socket()))).isTrue();
+            assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket()))).isTrue();
             ProcessBuilder client = new ProcessBuilder("sh", "-ec", SEEN, "sh", "", place.toString());
             client.environment().put("DOCKER_HOST", "unix://" + daemon.socket());
             Process seen = client.redirectErrorStream(true).start();
@@ -286,16 +286,16 @@ class DaemonLifeTest {
 
     /// Follows docs/reference/nodes.md.
     @Test
-    void aSwarmComesBackFromItsManagersBackup() throws Exception {
+    void aSwarmIsRestoredFromAManagersBackup() throws Exception {
         Path first = Files.createDirectory(place.resolve("first"));
         Path second = Files.createDirectory(place.resolve("second"));
         Path content = Files.writeString(place.resolve("content"), "kept");
         try (var daemon = new DaemonProcess(first, Map.of(), List.of(), List.of())) {
-            assertThat(DaemonProcess.holds(() -> Files.exists(daemon.socket()))).isTrue();
-            daemon.ask(daemon.socket(), "swarm", "init", "--advertise-addr", "127.0.0.1");
-            daemon.ask(daemon.socket(), "config", "create", "site", content.toString());
+            assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket()))).isTrue();
+            daemon.runCli(daemon.socket(), "swarm", "init", "--advertise-addr", "127.0.0.1");
+            daemon.runCli(daemon.socket(), "config", "create", "site", content.toString());
             daemon.signal("TERM");
-            assertThat(daemon.exitCode()).contains(0);
+            assertThat(daemon.awaitExitCode()).contains(0);
         }
 
         Files.createDirectory(second.resolve("data"));
@@ -310,9 +310,9 @@ class DaemonLifeTest {
 
         assertThat(copied).isZero();
         try (var daemon = new DaemonProcess(second, Map.of(), List.of(), List.of())) {
-            assertThat(DaemonProcess.holds(() -> Files.exists(daemon.socket()))).isTrue();
-            daemon.ask(daemon.socket(), "swarm", "init", "--force-new-cluster", "--advertise-addr", "127.0.0.1");
-            assertThat(daemon.ask(daemon.socket(), "config", "ls", "--format", "{{.Name}}"))
+            assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket()))).isTrue();
+            daemon.runCli(daemon.socket(), "swarm", "init", "--force-new-cluster", "--advertise-addr", "127.0.0.1");
+            assertThat(daemon.runCli(daemon.socket(), "config", "ls", "--format", "{{.Name}}"))
                     .isEqualTo("site\n");
         }
     }
@@ -327,14 +327,14 @@ class DaemonLifeTest {
                 System.getProperty("java.class.path"),
                 ThrowingDaemon.class.getName());
         try (var daemon = new DaemonProcess(directory, Map.of(), java, List.of())) {
-            assertThat(DaemonProcess.holds(() -> daemon.docker("ps").startsWith("CONTAINER")))
-                    .as(daemon.logged())
+            assertThat(DaemonProcess.awaitCondition(() -> daemon.docker("ps").startsWith("CONTAINER")))
+                    .as(daemon.readLog())
                     .isTrue();
 
             daemon.signal("WINCH");
 
-            assertThat(daemon.exitCode()).contains(70);
-            assertThat(daemon.logged())
+            assertThat(daemon.awaitExitCode()).contains(70);
+            assertThat(daemon.readLog())
                     .contains("daemon cannot continue reason=thread doomed: java.lang.IllegalStateException: a bug");
         }
     }

@@ -83,7 +83,7 @@ public final class DaemonProcess implements AutoCloseable {
         return place.resolve("log");
     }
 
-    String logged() throws IOException {
+    String readLog() throws IOException {
         return Files.readString(log());
     }
 
@@ -92,7 +92,7 @@ public final class DaemonProcess implements AutoCloseable {
     }
 
     /// The output of a docker command on this daemon.
-    String ask(Path socket, String... words) {
+    String runCli(Path socket, String... words) {
         var bytes = new ByteArrayOutputStream();
         var print = new PrintStream(bytes, true, StandardCharsets.UTF_8);
         int _ = new Cli(List.of())
@@ -134,12 +134,12 @@ public final class DaemonProcess implements AutoCloseable {
     }
 
     /// Words before a command that shall run in the daemon's network.
-    public List<String> inItsNetwork() {
+    public List<String> networkNamespacePrefix() {
         return List.of("nsenter", "--net=/proc/%d/ns/net".formatted(process.pid()));
     }
 
     /// Words before a command that shall see the daemon's network and mounts.
-    List<String> onItsHost() {
+    List<String> hostNamespacesPrefix() {
         return List.of("nsenter", "--net", "--mount", "--target", Long.toString(process.pid()));
     }
 
@@ -151,14 +151,14 @@ public final class DaemonProcess implements AutoCloseable {
     }
 
     /// @return empty if it is still running
-    Optional<Integer> exitCode() throws InterruptedException {
+    Optional<Integer> awaitExitCode() throws InterruptedException {
         return process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 ? Optional.of(process.exitValue())
                 : Optional.empty();
     }
 
     /// Whether the condition becomes true in time.
-    static boolean holds(BooleanSupplier condition) throws InterruptedException {
+    static boolean awaitCondition(BooleanSupplier condition) throws InterruptedException {
         Deadline deadline = Deadline.after(TIMEOUT);
         while (!condition.getAsBoolean() && !deadline.isOver()) {
             Thread.sleep(50);

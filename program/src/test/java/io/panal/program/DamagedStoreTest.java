@@ -34,24 +34,24 @@ class DamagedStoreTest {
         return said.strip();
     }
 
-    private DaemonProcess started() throws Exception {
+    private DaemonProcess startDaemon() throws Exception {
         Files.deleteIfExists(place.resolve("run/docker.sock"));
         return new DaemonProcess(place, Map.of(), List.of(), List.of());
     }
 
-    private DaemonProcess ready() throws Exception {
-        var daemon = started();
-        boolean _ = DaemonProcess.holds(() -> Files.exists(daemon.socket()));
+    private DaemonProcess startAndAwaitDaemon() throws Exception {
+        var daemon = startDaemon();
+        boolean _ = DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket()));
         return daemon;
     }
 
     private void prepare() throws Exception {
-        try (var _ = ready()) {
+        try (var _ = startAndAwaitDaemon()) {
             run(PREPARE);
         }
     }
 
-    private void listsAndRemoves() throws Exception {
+    private void assertContainerListedAndImageRemovable() throws Exception {
         assertThat(run("docker ps -a --format '{{.Names}}'")).isEqualTo("keep");
         assertThat(run("docker inspect --format '{{.Name}}' keep")).isEqualTo("/keep");
         run("docker system df; docker stop keep");
@@ -65,8 +65,8 @@ class DamagedStoreTest {
         prepare();
         run("truncate -s 0 data/containerd/io.containerd.content.v1.content/blobs/sha256/*");
 
-        try (var _ = ready()) {
-            listsAndRemoves();
+        try (var _ = startAndAwaitDaemon()) {
+            assertContainerListedAndImageRemovable();
             assertThat(run(IMPORT + RUN)).endsWith("again");
         }
     }
@@ -76,8 +76,8 @@ class DamagedStoreTest {
         prepare();
         run("truncate -s 0 data/containerd/io.containerd.snapshotter.v1.overlayfs/metadata.db");
 
-        try (var _ = ready()) {
-            listsAndRemoves();
+        try (var _ = startAndAwaitDaemon()) {
+            assertContainerListedAndImageRemovable();
         }
     }
 
@@ -87,15 +87,15 @@ class DamagedStoreTest {
         Path database = place.resolve("data/containerd/io.containerd.metadata.v1.bolt/meta.db");
         run("for at in 16 4112; do printf XXXX | dd of=%s bs=1 seek=$at conv=notrunc; done".formatted(database));
 
-        try (var refused = started()) {
-            assertThat(refused.exitCode()).contains(1);
-            assertThat(refused.logged()).contains(database + ": invalid database", "move the whole directory");
+        try (var refused = startDaemon()) {
+            assertThat(refused.awaitExitCode()).contains(1);
+            assertThat(refused.readLog()).contains(database + ": invalid database", "move the whole directory");
             Files.move(place.resolve("data/containerd"), place.resolve("moved"));
 
-            try (var repaired = ready()) {
+            try (var repaired = startAndAwaitDaemon()) {
                 assertThat(run("docker volume ls -q")).isEqualTo("kept");
                 assertThat(run("cat data/containers/*/*-json.log")).contains("hello");
-                assertThat(repaired.logged()).containsOnlyOnce("set aside directories of unknown containers");
+                assertThat(repaired.readLog()).containsOnlyOnce("set aside directories of unknown containers");
                 assertThat(run(IMPORT + RUN)).endsWith("again");
             }
         }

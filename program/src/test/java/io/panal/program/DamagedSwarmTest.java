@@ -18,26 +18,26 @@ class DamagedSwarmTest {
     @TempDir
     private Path place;
 
-    private DaemonProcess started() throws IOException {
+    private DaemonProcess startDaemon() throws IOException {
         return new DaemonProcess(place, Map.of(), List.of(), List.of());
     }
 
-    private static String ask(DaemonProcess daemon, String... words) {
-        return daemon.ask(daemon.socket(), words);
+    private static String runCli(DaemonProcess daemon, String... words) {
+        return daemon.runCli(daemon.socket(), words);
     }
 
     private static void assertExplainedAndRepaired(DaemonProcess daemon, Path named) throws Exception {
-        boolean isUp = DaemonProcess.holds(() -> ask(daemon, "info").contains("Swarm: error"));
-        assertThat(isUp).as(daemon.logged()).isTrue();
+        boolean isUp = DaemonProcess.awaitCondition(() -> runCli(daemon, "info").contains("Swarm: error"));
+        assertThat(isUp).as(daemon.readLog()).isTrue();
         for (String command :
                 List.of("info", "doctor", "service ls", "swarm leave", "swarm init --force-new-cluster")) {
-            assertThat(ask(daemon, command.split(" "))).as(command).contains(named + " ", "docker swarm leave --force");
+            assertThat(runCli(daemon, command.split(" "))).as(command).contains(named + " ", "docker swarm leave --force");
         }
         assertThat(daemon.docker("ps")).startsWith("CONTAINER ID");
 
-        assertThat(ask(daemon, "swarm", "leave", "--force")).contains("Node left the swarm.");
-        assertThat(ask(daemon, "info")).contains("Swarm: inactive");
-        assertThat(ask(daemon, "swarm", "init", "--advertise-addr", "127.0.0.1"))
+        assertThat(runCli(daemon, "swarm", "leave", "--force")).contains("Node left the swarm.");
+        assertThat(runCli(daemon, "info")).contains("Swarm: inactive");
+        assertThat(runCli(daemon, "swarm", "init", "--advertise-addr", "127.0.0.1"))
                 .contains("Swarm initialized");
     }
 
@@ -55,13 +55,13 @@ class DamagedSwarmTest {
         }
         Files.write(file, bytes);
 
-        try (var daemon = started()) {
+        try (var daemon = startDaemon()) {
             assertExplainedAndRepaired(daemon, file);
         }
     }
 
     @Test
-    void nothingOfDockersSwarmIsLost() throws Exception {
+    void dockersSwarmFilesArePreserved() throws Exception {
         Path swarm = place.resolve("data/swarm");
         List<String> files = List.of("docker-state.json", "certificates/swarm-node.key", "raft/wal-v3-encrypted/0.wal");
         for (String name : files) {
@@ -69,7 +69,7 @@ class DamagedSwarmTest {
             Files.writeString(swarm.resolve(name), name);
         }
 
-        try (var daemon = started()) {
+        try (var daemon = startDaemon()) {
             assertExplainedAndRepaired(daemon, swarm);
         }
 

@@ -32,7 +32,7 @@ class ForeignLabelsTest {
         client.environment().put("DOCKER_HOST", "unix://" + daemon.socket());
         Process process = client.redirectErrorStream(true).start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(said + daemon.logged()).isZero();
+        assertThat(process.waitFor()).as(said + daemon.readLog()).isZero();
         return said;
     }
 
@@ -41,18 +41,18 @@ class ForeignLabelsTest {
     }
 
     @Test
-    void theNextDaemonTakesNoLabelForItsOwnRecord() throws Exception {
+    void aRestartedDaemonDoesNotTrustLabelsAsOwnershipRecords() throws Exception {
         try (var first = new DaemonProcess(place, Map.of(), List.of(), List.of())) {
-            assertThat(DaemonProcess.holds(() -> Files.exists(first.socket()))).isTrue();
+            assertThat(DaemonProcess.awaitCondition(() -> Files.exists(first.socket()))).isTrue();
             run(first, CREATE);
-            assertThat(DaemonProcess.holds(() -> !runningTasks(first).isEmpty()))
+            assertThat(DaemonProcess.awaitCondition(() -> !runningTasks(first).isEmpty()))
                     .isTrue();
             String task = runningTasks(first);
             first.signal("TERM");
-            assertThat(first.exitCode()).contains(0);
+            assertThat(first.awaitExitCode()).contains(0);
 
             try (var next = new DaemonProcess(place, Map.of(), List.of(), List.of())) {
-                assertThat(DaemonProcess.holds(() -> Files.exists(next.socket())))
+                assertThat(DaemonProcess.awaitCondition(() -> Files.exists(next.socket())))
                         .isTrue();
                 // A new task runs only after the agent has dealt with what it found.
                 run(next, """

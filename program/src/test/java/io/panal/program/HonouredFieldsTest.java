@@ -106,11 +106,11 @@ class HonouredFieldsTest {
                 // As on a host with systemd.
                 List.of("sh", "-c", "mount --make-rshared / && exec \"$@\"", "sh"),
                 List.of("--cdi-spec-dir", place + "/cdi", "--add-runtime", "other=" + place + "/other-runtime"));
-        assertThat(DaemonProcess.holds(() -> Files.exists(daemon.socket()))).isTrue();
-        String disk = onHost("", "set -e\n" + resource("honoured-host.sh")).strip();
+        assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket()))).isTrue();
+        String disk = runOnHost("", "set -e\n" + resource("honoured-host.sh")).strip();
         assertThat(disk).matches("/dev/\\S+");
-        create("plain", "{\"Image\":\"usual\",\"HostConfig\":{\"CgroupnsMode\":\"host\"}}");
-        SEEN_WITHOUT.putAll(inside("plain", rows()));
+        createAndStart("plain", "{\"Image\":\"usual\",\"HostConfig\":{\"CgroupnsMode\":\"host\"}}");
+        SEEN_WITHOUT.putAll(runInContainer("plain", rows()));
         var requests =
                 rows().stream().collect(Collectors.groupingBy(Row::request, LinkedHashMap::new, Collectors.toList()));
         for (List<Row> rows : requests.values()) {
@@ -124,31 +124,31 @@ class HonouredFieldsTest {
         if (!first.isUpdate()) {
             request.put("Image", "usual");
         }
-        rows.forEach(row -> join(request, row.json()));
+        rows.forEach(row -> mergeJson(request, row.json()));
         String body = request.toString().replace("$PLACE", place.toString()).replace("$DISK", disk);
         String responses = first.isUpdate()
                 ? daemon.send("POST", "/containers/%s/update".formatted(first.container()), body)
-                : create(first.container(), body);
-        Map<Row, String> said = inside(first.container(), rows);
+                : createAndStart(first.container(), body);
+        Map<Row, String> said = runInContainer(first.container(), rows);
         for (Row row : rows) {
             String output = row.isInside()
                     ? said.get(row)
-                    : onHost(row.container(), row.command().substring(ON_HOST.length()));
+                    : runOnHost(row.container(), row.command().substring(ON_HOST.length()));
             SEEN.put(row, output + "\n" + responses);
         }
     }
 
     /// @return the bodies of the answers
-    private static String create(String name, String body) {
+    private static String createAndStart(String name, String body) {
         String responses = daemon.send("POST", "/containers/create?name=" + name, body)
                 + daemon.send("POST", "/containers/%s/start".formatted(name), "");
         return responses.lines().filter(line -> line.startsWith("{")).collect(Collectors.joining("\n"));
     }
 
-    private static void join(ObjectNode into, ObjectNode part) {
+    private static void mergeJson(ObjectNode into, ObjectNode part) {
         for (Map.Entry<String, JsonNode> field : part.properties()) {
             switch (field.getValue()) {
-                case ObjectNode object -> join(into.withObjectProperty(field.getKey()), object);
+                case ObjectNode object -> mergeJson(into.withObjectProperty(field.getKey()), object);
                 case ArrayNode list -> into.withArrayProperty(field.getKey()).addAll(list);
                 default -> into.set(field.getKey(), field.getValue());
             }
@@ -156,13 +156,13 @@ class HonouredFieldsTest {
     }
 
     /// Runs the commands that belong inside a container, all in one process.
-    private static Map<Row, String> inside(String container, List<Row> all) throws IOException {
+    private static Map<Row, String> runInContainer(String container, List<Row> all) throws IOException {
         List<Row> rows = all.stream().filter(Row::isInside).toList();
         Map<Row, String> said = new HashMap<>();
         if (!rows.isEmpty()) {
             String commands = rows.stream().map(Row::command).collect(Collectors.joining("\necho " + BETWEEN + "\n"));
             Files.writeString(place.resolve("commands"), "exec 2>&1\n" + IN_CONTAINER + commands);
-            String[] outputs = onHost(container, "docker exec $C sh -c \"$(cat commands)\"")
+            String[] outputs = runOnHost(container, "docker exec $C sh -c \"$(cat commands)\"")
                     .split(BETWEEN + "\n", -1);
             for (int i = 0; i < rows.size(); i++) {
                 said.put(rows.get(i), outputs[Math.min(i, outputs.length - 1)]);
@@ -171,8 +171,8 @@ class HonouredFieldsTest {
         return said;
     }
 
-    private static String onHost(String container, String script) throws IOException {
-        List<String> line = new ArrayList<>(daemon.onItsHost());
+    private static String runOnHost(String container, String script) throws IOException {
+        List<String> line = new ArrayList<>(daemon.hostNamespacesPrefix());
         line.addAll(List.of("timeout", "60", "sh", "-c", "cd %s\n%s%s".formatted(place, FUNCTIONS, script)));
         var builder = new ProcessBuilder(line).redirectErrorStream(true);
         builder.environment().putAll(Map.of("DOCKER_HOST", "unix://" + daemon.socket(), "C", container));
@@ -183,7 +183,7 @@ class HonouredFieldsTest {
     @AfterAll
     static void stop() throws IOException {
         try {
-            onHost(
+            runOnHost(
                     "",
                     "docker ps -aq | xargs -r docker rm -f; rmdir /sys/fs/cgroup/panal-honoured /sys/fs/cgroup/*/panal-honoured");
         } finally {
@@ -225,7 +225,7 @@ class HonouredFieldsTest {
                 .toList();
         List<String> tried = rows().stream()
                 .filter(row -> row.isUpdate() == isUpdate)
-                .flatMap(row -> fields("", row.json()))
+                .flatMap(row -> fieldPaths("", row.json()))
                 .toList();
 
         assertThat(honoured).isNotEmpty();
@@ -235,24 +235,24 @@ class HonouredFieldsTest {
     }
 
     /// The paths of a request's fields as the page writes them, without the keys of maps.
-    private static Stream<String> fields(String path, JsonNode node) {
+    private static Stream<String> fieldPaths(String path, JsonNode node) {
         Stream<String> below = node.isArray() || path.matches(".*(EndpointsConfig|PortBindings)")
-                ? node.valueStream().flatMap(element -> named(path, element))
-                : named(path, node);
+                ? node.valueStream().flatMap(element -> childFieldPaths(path, element))
+                : childFieldPaths(path, node);
         return Stream.concat(Stream.of(path), below);
     }
 
-    private static Stream<String> named(String path, JsonNode node) {
+    private static Stream<String> childFieldPaths(String path, JsonNode node) {
         return node.isArray()
-                ? node.valueStream().flatMap(element -> named(path, element))
+                ? node.valueStream().flatMap(element -> childFieldPaths(path, element))
                 : node.propertyStream()
                         .flatMap(
-                                field -> fields((path.isEmpty() ? "" : path + ".") + field.getKey(), field.getValue()));
+                                field -> fieldPaths((path.isEmpty() ? "" : path + ".") + field.getKey(), field.getValue()));
     }
 
     @Test
     void portsOfARangeAreChosenAtTheStart() throws IOException {
-        String said = onHost("", """
+        String said = runOnHost("", """
                 for C in r1 r2 r3 r4; do docker create --name $C -p 6005-6007:80 usual >/dev/null; done
                 for C in r2 r3 r4; do docker start $C >/dev/null & done; wait
                 for C in r2 r3 r4; do port 80; done | sort | xargs
@@ -272,7 +272,7 @@ class HonouredFieldsTest {
 
     @Test
     void aLinkIsANameThatSurvivesRenamesAndCanBeRemoved() throws IOException {
-        String said = onHost("app", """
+        String said = runOnHost("app", """
                 { docker run -d --name db usual; docker create --name web --link db:store usual; } >/dev/null
                 docker rename db base; docker rename web app; docker start app
                 show .HostConfig.Links; docker ps --no-trunc --filter name=base --format '{{.Names}}'
@@ -285,8 +285,8 @@ class HonouredFieldsTest {
     }
 
     @Test
-    void propagationThatTheHostCannotGiveFailsTheStart() throws IOException {
-        String said = onHost("", """
+    void mountPropagationThatTheHostDoesNotSupportFailsTheStart() throws IOException {
+        String said = runOnHost("", """
                 mkdir alone; mount -t tmpfs none alone; mount --make-private alone
                 docker create --name alone -v $PWD/alone:/alone:rshared usual >/dev/null && docker start alone
                 """);

@@ -68,7 +68,7 @@ class JdkDownloadTest {
     void twoCommandsAtOnceFetchOneJdkAndUseIt() throws IOException {
         List<Process> both = List.of(start("/whole", checksum), start("/whole", checksum));
 
-        assertThat(List.of(said(both.getFirst()), said(both.getLast())))
+        assertThat(List.of(readOutput(both.getFirst()), readOutput(both.getLast())))
                 .allMatch(said -> said.endsWith("uses /usr/lib/jvm/temurin-25\n"))
                 .anyMatch(said -> said.contains("fetching a JDK 25") && said.contains("SHA-256 is right"));
         assertThat(downloads).hasValue(1);
@@ -81,7 +81,7 @@ class JdkDownloadTest {
             throws Exception {
         Process process = start(path, "");
 
-        assertThat(said(process)).contains(reason, "Paste these lines");
+        assertThat(readOutput(process)).contains(reason, "Paste these lines");
         assertThat(process.waitFor()).isOne();
         assertThat(place.resolve("jvm")).isEmptyDirectory();
     }
@@ -98,7 +98,7 @@ class JdkDownloadTest {
         return builder.redirectErrorStream(true).start();
     }
 
-    private static String said(Process process) throws IOException {
+    private static String readOutput(Process process) throws IOException {
         return process.inputReader().readAllAsString();
     }
 }

@@ -79,8 +79,8 @@ class LabelTableTest {
     @BeforeAll
     static void start() throws Exception {
         daemon = new DaemonProcess(place, Map.of(), List.of(), List.of());
-        assertThat(DaemonProcess.holds(
-                        () -> daemon.ask(daemon.socket(), "version").contains("Server")))
+        assertThat(DaemonProcess.awaitCondition(
+                        () -> daemon.runCli(daemon.socket(), "version").contains("Server")))
                 .isTrue();
         for (String command : List.of(
                 "swarm init --advertise-addr 127.0.0.1",
@@ -102,29 +102,29 @@ class LabelTableTest {
                 .map(setting -> dynamicTest(setting.key(), () -> {
                     for (LabelTemplate way : WAYS) {
                         for (String client : way.text().startsWith("docker ") ? List.of("docker") : CLIENTS) {
-                            tryMistakes(setting, way, client);
+                            assertMistakesRejected(setting, way, client);
                         }
                     }
                 }));
     }
 
-    private static void tryMistakes(Setting<?> setting, LabelTemplate way, String client) throws Exception {
+    private static void assertMistakesRejected(Setting<?> setting, LabelTemplate way, String client) throws Exception {
         String key = setting.keyFor("example.com");
         String value = setting.type().example();
         if (!setting.places().contains(way.place())) {
-            send(client, way, key, value).assertRefused(key, "no effect here", setting.directions());
+            setLabel(client, way, key, value).assertRefused(key, "no effect here", setting.directions());
             return;
         }
         String misspelt =
                 new StringBuilder(key).deleteCharAt(Setting.PREFIX.length() + 1).toString();
-        send(client, way, misspelt, value).assertRefused(misspelt, "did you mean %s?".formatted(key));
+        setLabel(client, way, misspelt, value).assertRefused(misspelt, "did you mean %s?".formatted(key));
         if (!setting.type().pattern().equals(ValueType.ANYTHING)) {
             String reason = Settings.of(Map.of(key, "x\ty"), way.place())
                     .errors()
                     .getFirst()
                     .reason();
             assertThat(reason).doesNotContain("needs the label");
-            send(client, way, key, "x\ty").assertRefused(key, reason);
+            setLabel(client, way, key, "x\ty").assertRefused(key, reason);
         }
     }
 
@@ -143,12 +143,12 @@ class LabelTableTest {
     @ParameterizedTest
     @FieldSource("CLIENTS")
     void theTypoBackupsIsRefused(String client) throws Exception {
-        send(client, WAYS.get(3), "io.panal.backups.to", "offsite").assertRefused("did you mean io.panal.backup.to?");
+        setLabel(client, WAYS.get(3), "io.panal.backups.to", "offsite").assertRefused("did you mean io.panal.backup.to?");
     }
 
     @ParameterizedTest
     @FieldSource("CLIENTS")
-    void aReaderCannotContradictTheDumpButOneFileCanChangeBoth(String client) throws Exception {
+    void aReadOnlyMountCannotContradictTheDumpLabelButOneFileCanChangeBothMounts(String client) throws Exception {
         String file = """
                 services: {db: {%1$s, volumes: ['rows:/a']}, reader: {%1$s, volumes: ['same:/a:ro']}}
                 volumes:
@@ -186,7 +186,7 @@ class LabelTableTest {
         assertThat(result.output()).contains("x-panal", "io.panal.*");
     }
 
-    private static Result send(String client, LabelTemplate way, String key, String value) throws Exception {
+    private static Result setLabel(String client, LabelTemplate way, String key, String value) throws Exception {
         if (way.place() == LabelPlace.SWARM) {
             JsonNode swarm = body(daemon.get("/swarm"));
             ((ObjectNode) swarm.get("Spec")).putObject("Labels").put(key, value);

@@ -46,11 +46,11 @@ class LauncherTest {
     @BeforeEach
     void makeTree() throws IOException {
         Files.createDirectories(source().getParent());
-        Files.createDirectories(tree().resolve("setup"));
-        Files.createDirectories(tree().resolve("examples"));
-        Files.copy(Path.of("..", "panal"), tree().resolve("panal"));
+        Files.createDirectories(sourceTree().resolve("setup"));
+        Files.createDirectories(sourceTree().resolve("examples"));
+        Files.copy(Path.of("..", "panal"), sourceTree().resolve("panal"));
         for (String script : List.of("setup/host.sh", "setup/compile.sh", "setup/caches.sh", "setup/build.sh")) {
-            Files.copy(Path.of("..", script), tree().resolve(script));
+            Files.copy(Path.of("..", script), sourceTree().resolve(script));
         }
         Path maven = Files.createDirectory(place.resolve("bin")).resolve("mvn");
         assertThat(Files.writeString(maven, MAVEN).toFile().setExecutable(true)).isTrue();
@@ -61,20 +61,20 @@ class LauncherTest {
     }
 
     @AfterEach
-    void end() {
+    void killProcesses() {
         started.forEach(Process::destroyForcibly);
     }
 
     @Test
-    void aBuildChangesNothingUnderThoseWhoRun() throws IOException, InterruptedException {
-        Path first = built("one");
-        Process daemon = daemon();
+    void aBuildDoesNotChangeTheFilesOfRunningProcesses() throws IOException, InterruptedException {
+        Path first = build("one");
+        Process daemon = startDaemon();
 
-        Path second = built("two");
+        Path second = build("two");
 
         assertThat(second).isNotEqualTo(first);
         assertThat(first.resolve("lib").resolve("panal-program.jar")).hasContent("one");
-        assertThat(built("three")).isNotEqualTo(second);
+        assertThat(build("three")).isNotEqualTo(second);
         assertThat(first).as("what the daemon runs from").exists();
         assertThat(second)
                 .as("the one before, for a command that is just being started")
@@ -82,17 +82,17 @@ class LauncherTest {
 
         daemon.getOutputStream().close();
         assertThat(daemon.waitFor(30, TimeUnit.SECONDS)).isTrue();
-        Path last = built("four");
+        Path last = build("four");
         assertThat(first).doesNotExist();
         assertThat(second).doesNotExist();
         assertThat(last.resolve("lib").resolve("panal-program.jar")).hasContent("four");
     }
 
     @Test
-    void aBuildOfTheSameContentIsTheSameProgram() throws IOException, InterruptedException {
-        Path first = built("one");
+    void aBuildOfTheSameContentReusesTheStoredProgram() throws IOException, InterruptedException {
+        Path first = build("one");
         Files.createFile(first.resolve("seen"));
-        assertThat(built("one")).isEqualTo(first);
+        assertThat(build("one")).isEqualTo(first);
         assertThat(first.resolve("seen")).exists();
     }
 
@@ -100,20 +100,20 @@ class LauncherTest {
     void aBuildShowsItsProgressAndCompilesOnlyAfterAChange() throws IOException {
         Files.writeString(source(), "one");
         Path other = Files.createFile(source().resolveSibling("other"));
-        assertThat(buildSays()).contains("module  1 of 21: core").doesNotContain("\033");
-        assertThat(buildSays()).isEmpty();
+        assertThat(buildAndReadStderr()).contains("module  1 of 21: core").doesNotContain("\033");
+        assertThat(buildAndReadStderr()).isEmpty();
         Files.delete(other);
-        assertThat(buildSays()).contains("core");
+        assertThat(buildAndReadStderr()).contains("core");
         Files.setLastModifiedTime(source(), FileTime.fromMillis(0));
-        assertThat(buildSays()).as("an older file has taken its place").contains("core");
+        assertThat(buildAndReadStderr()).as("an older file has taken its place").contains("core");
     }
 
     @Test
-    void aFailedBuildShowsItsErrorsEachTimeAndKeepsTheFormerProgram() throws IOException, InterruptedException {
-        Path first = built("one");
+    void aFailedBuildShowsItsErrorsEachTimeAndKeepsThePreviousProgram() throws IOException, InterruptedException {
+        Path first = build("one");
         Files.writeString(source(), "[ERROR] cannot find symbol\n");
         assertThat(launch("build").waitFor()).isOne();
-        assertThat(buildSays())
+        assertThat(buildAndReadStderr())
                 .contains("cannot find symbol", "the build failed")
                 .doesNotContain("\033");
         assertThat(target().resolve("panal").toRealPath()).isEqualTo(first);
@@ -121,14 +121,14 @@ class LauncherTest {
 
     @Test
     void theLauncherBuildsNoTestsAndNeitherBuildUndoesTheOther() throws IOException, InterruptedException {
-        Path calls = tree().resolve("target/maven-calls");
-        Path first = built("one");
+        Path calls = sourceTree().resolve("target/maven-calls");
+        Path first = build("one");
         compileTests();
-        assertThat(buildSays()).isEmpty();
+        assertThat(buildAndReadStderr()).isEmpty();
         compileTests();
         Files.createFile(
-                Files.createDirectories(tree().resolve("program/src/test")).resolve("source"));
-        assertThat(buildSays()).isEmpty();
+                Files.createDirectories(sourceTree().resolve("program/src/test")).resolve("source"));
+        assertThat(buildAndReadStderr()).isEmpty();
 
         assertThat(Files.readAllLines(calls))
                 .map(call -> call.contains("maven.test.skip"))
@@ -142,7 +142,7 @@ class LauncherTest {
                 Files.createDirectories(target().resolve("test-classes")).resolve("A.class"));
         Files.setLastModifiedTime(test, FileTime.fromMillis(0));
         Files.createFile(Files.createDirectories(target().resolve("classes")).resolve("B.class"));
-        Path _ = built("one");
+        Path _ = build("one");
         assertThat(test).exists();
 
         compileTests();
@@ -152,18 +152,18 @@ class LauncherTest {
 
     private void compileTests() throws IOException, InterruptedException {
         String script = "cd \"$0\" && . setup/host.sh && . setup/compile.sh && panal_compile tests";
-        assertThat(start("/bin/sh", "-c", script, tree().toString()).waitFor()).isZero();
+        assertThat(start("/bin/sh", "-c", script, sourceTree().toString()).waitFor()).isZero();
     }
 
-    private String buildSays() throws IOException {
+    private String buildAndReadStderr() throws IOException {
         return new String(launch("build").getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 
     @Test
-    void aProgramInThePlaceOfTheLinkIsKeptForThoseWhoRunIt() throws IOException, InterruptedException {
+    void aProgramDirectoryAtTheSymlinksPathIsKeptForRunningProcesses() throws IOException, InterruptedException {
         Path before = Files.createDirectories(target().resolve("panal").resolve("lib"));
         Files.writeString(before.resolve("panal-program.jar"), "old");
-        Path first = built("one");
+        Path first = build("one");
         assertThat(target().resolve("panal")).isSymbolicLink();
         assertThat(first.resolve("lib").resolve("panal-program.jar")).hasContent("one");
         assertThat(target().resolve("panal-before").resolve("lib").resolve("panal-program.jar"))
@@ -172,19 +172,19 @@ class LauncherTest {
 
     @Test
     void aDaemonStartsFromBothOfItsCaches() throws IOException, InterruptedException {
-        Path program = built("one");
+        Path program = build("one");
         Files.createFile(program.resolve("daemon.aot"));
-        assertThat(words(launch("daemon"))).contains("-XX:AOTCache=").contains("/daemon.aot ");
+        assertThat(readJavaArguments(launch("daemon"))).contains("-XX:AOTCache=").contains("/daemon.aot ");
         Files.createFile(program.resolve("manager.jsa"));
-        assertThat(words(launch("daemon"))).contains("/daemon.aot:").contains("/manager.jsa ");
+        assertThat(readJavaArguments(launch("daemon"))).contains("/daemon.aot:").contains("/manager.jsa ");
     }
 
     @Test
     void imageIsDockersCommandUnlessItHasTheLaunchersOptions() throws IOException, InterruptedException {
-        Path program = built("one");
-        assertThat(words(launch("image", "ls"))).endsWith(" image ls");
-        assertThat(words(launch("image", "--help"))).endsWith(" image --help");
-        assertThat(words(start(program.resolve("panal").toString(), "image")))
+        Path program = build("one");
+        assertThat(readJavaArguments(launch("image", "ls"))).endsWith(" image ls");
+        assertThat(readJavaArguments(launch("image", "--help"))).endsWith(" image --help");
+        assertThat(readJavaArguments(start(program.resolve("panal").toString(), "image")))
                 .as("an installed Panal")
                 .endsWith(" image");
 
@@ -194,49 +194,49 @@ class LauncherTest {
     }
 
     @Test
-    void underItsSecondNameItIsDockerMachine() throws IOException, InterruptedException {
-        Path _ = built("one");
-        Path _ = Files.createSymbolicLink(tree().resolve("docker-machine"), Path.of("panal"));
-        assertThat(words(start("docker-machine", "ls", "-q"))).endsWith(" machine ls -q");
+    void invokedAsDockerMachineTheLauncherRunsTheMachineCommand() throws IOException, InterruptedException {
+        Path _ = build("one");
+        Path _ = Files.createSymbolicLink(sourceTree().resolve("docker-machine"), Path.of("panal"));
+        assertThat(readJavaArguments(start("docker-machine", "ls", "-q"))).endsWith(" machine ls -q");
     }
 
     @Test
-    void whoWantsAnImageBuiltIsSentToDocker() throws IOException, InterruptedException {
+    void buildWithImageArgumentsSuggestsDockerBuild() throws IOException, InterruptedException {
         Process build = launch("build", "-t", "app", ".");
         assertThat(build.errorReader().readLine()).endsWith("docker build -t app .");
         assertThat(build.waitFor()).isEqualTo(1);
     }
 
     @Test
-    void onlyALargeHeapGetsBothCompilersAndAWrongSizeIsRefused() throws IOException, InterruptedException {
-        Path _ = built("one");
+    void onlyALargeHeapEnablesTheC2CompilerAndAnInvalidSizeIsRejected() throws IOException, InterruptedException {
+        Path _ = build("one");
         heap = "1500m";
-        assertThat(words(launch("daemon"))).contains("-Xmx1500m").doesNotContain("TieredStopAtLevel=4");
+        assertThat(readJavaArguments(launch("daemon"))).contains("-Xmx1500m").doesNotContain("TieredStopAtLevel=4");
         heap = "4g";
-        assertThat(words(launch("daemon"))).contains("-Xmx4g", "TieredStopAtLevel=4");
+        assertThat(readJavaArguments(launch("daemon"))).contains("-Xmx4g", "TieredStopAtLevel=4");
         heap = "4 GB";
         assertThat(launch("daemon").errorReader().readLine()).contains("must be a size such as 512m or 4g");
     }
 
     /// The arguments with which the launcher calls Java.
-    private static String words(Process process) throws IOException {
+    private static String readJavaArguments(Process process) throws IOException {
         return process.inputReader().readLine();
     }
 
     /// Contains a blank, because users' paths may.
-    private Path tree() {
+    private Path sourceTree() {
         return place.resolve("a tree");
     }
 
     private Path target() {
-        return tree().resolve("program").resolve("target");
+        return sourceTree().resolve("program").resolve("target");
     }
 
     private Path source() {
-        return tree().resolve("program/src/main/source");
+        return sourceTree().resolve("program/src/main/source");
     }
 
-    private Path built(String content) throws IOException, InterruptedException {
+    private Path build(String content) throws IOException, InterruptedException {
         Files.writeString(source(), content);
         Process build = launch("build");
         String said = new String(build.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -247,7 +247,7 @@ class LauncherTest {
         return target().resolve("panal").toRealPath();
     }
 
-    private Process daemon() throws IOException {
+    private Process startDaemon() throws IOException {
         Process daemon = launch("daemon");
         assertThat(daemon.getInputStream().read()).isEqualTo('r');
         return daemon;
@@ -258,7 +258,7 @@ class LauncherTest {
     }
 
     private Process start(String name, String... words) throws IOException {
-        List<String> line = new ArrayList<>(List.of(tree().resolve(name).toString()));
+        List<String> line = new ArrayList<>(List.of(sourceTree().resolve(name).toString()));
         line.addAll(List.of(words));
         ProcessBuilder builder = new ProcessBuilder(line);
         builder.environment().put("JAVA_HOME", place.resolve("jdk").toString());

@@ -15,22 +15,22 @@ class LongListTest {
     @Test
     void aLongListIsStreamedAndArrivesWhole() throws Exception {
         try (var daemon = new DaemonProcess(place, Map.of(), List.of(), List.of())) {
-            assertThat(DaemonProcess.holds(() -> ask(daemon, "info").contains("Swarm: inactive")))
+            assertThat(DaemonProcess.awaitCondition(() -> runCli(daemon, "info").contains("Swarm: inactive")))
                     .isTrue();
-            assertThat(ask(daemon, "swarm init --advertise-addr 127.0.0.1 --availability drain"))
+            assertThat(runCli(daemon, "swarm init --advertise-addr 127.0.0.1 --availability drain"))
                     .contains("Swarm initialized");
             assertThat(daemon.get("/tasks"))
                     .containsIgnoringCase("content-length: 3\n")
                     .endsWith("[]\n");
 
-            ask(daemon, "service create -d --no-resolve-image --name web --replicas 700 web:1");
+            runCli(daemon, "service create -d --no-resolve-image --name web --replicas 700 web:1");
 
             assertThat(daemon.get("/tasks")).containsIgnoringCase("transfer-encoding: chunked");
-            assertThat(ask(daemon, "service ps -q web").lines().distinct()).hasSize(700);
+            assertThat(runCli(daemon, "service ps -q web").lines().distinct()).hasSize(700);
         }
     }
 
-    private static String ask(DaemonProcess daemon, String line) {
-        return daemon.ask(daemon.socket(), line.split(" "));
+    private static String runCli(DaemonProcess daemon, String line) {
+        return daemon.runCli(daemon.socket(), line.split(" "));
     }
 }

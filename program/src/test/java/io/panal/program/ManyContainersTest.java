@@ -54,7 +54,7 @@ class ManyContainersTest {
         client.environment().put("DOCKER_HOST", "unix://" + daemon.socket());
         Process process = client.redirectErrorStream(true).start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(said + daemon.logged()).isZero();
+        assertThat(process.waitFor()).as(said + daemon.readLog()).isZero();
         return said.strip();
     }
 
@@ -68,14 +68,14 @@ class ManyContainersTest {
         }
     }
 
-    private DaemonProcess ready() throws Exception {
+    private DaemonProcess startAndAwaitDaemon() throws Exception {
         var daemon = new DaemonProcess(place, SMALL_HEAP, List.of(), List.of());
-        boolean _ = DaemonProcess.holds(() -> Files.exists(daemon.socket()));
+        boolean _ = DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket()));
         return daemon;
     }
 
     /// Gives the containers that never ran the state of a stopped one; a new daemon has more work with those.
-    private void endAll() throws IOException {
+    private void markAllStopped() throws IOException {
         Path containers = place.resolve("data/containers");
         String stopped = Files.readString(place.resolve("stopped.id")).strip();
         try (var all = Files.list(containers)) {
@@ -88,8 +88,8 @@ class ManyContainersTest {
     }
 
     @Test
-    void theNextDaemonStartsAndListsEverythingThatIsWhole() throws Exception {
-        try (var first = ready()) {
+    void aRestartedDaemonListsEverythingThatIsIntact() throws Exception {
+        try (var first = startAndAwaitDaemon()) {
             run(first, PREPARE + LABEL);
             try (var clients = Executors.newFixedThreadPool(8)) {
                 Callable<String> create = () -> create(first);
@@ -98,13 +98,13 @@ class ManyContainersTest {
                 }
             }
             first.signal("TERM");
-            assertThat(first.exitCode()).contains(0);
-            endAll();
+            assertThat(first.awaitExitCode()).contains(0);
+            markAllStopped();
             String network = Files.readString(place.resolve("damaged.id")).strip();
             Files.writeString(place.resolve("data/networks").resolve(network + ".json"), "damaged");
             Files.writeString(place.resolve("data/volumes/damaged/about.json"), "{\"dam");
 
-            try (var next = ready()) {
+            try (var next = startAndAwaitDaemon()) {
                 assertThat(run(next, "docker ps -aq | wc -l")).isEqualTo(String.valueOf(MANY + 5));
                 assertThat(run(next, "docker images --format '{{.Repository}}' | sort"))
                         .isEqualTo("large\nplain");
@@ -112,8 +112,8 @@ class ManyContainersTest {
                 assertThat(run(next, "docker network ls --format '{{.Name}}'"))
                         .contains("kept")
                         .doesNotContain("damaged");
-                assertThat(next.logged()).contains("set aside a network", "set aside a volume");
-                assertThat(DaemonProcess.holds(() -> next.docker("ps", "--format", "{{.Names}} {{.State}}")
+                assertThat(next.readLog()).contains("set aside a network", "set aside a volume");
+                assertThat(DaemonProcess.awaitCondition(() -> next.docker("ps", "--format", "{{.Names}} {{.State}}")
                                 .equals("always running\n")))
                         .isTrue();
                 run(

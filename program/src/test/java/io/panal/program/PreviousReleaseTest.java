@@ -60,42 +60,42 @@ class PreviousReleaseTest {
 
     @ParameterizedTest(name = "of {0}")
     @MethodSource("releases")
-    void aSwarmIsFoundAsItWasLeft(String release) throws Exception {
+    void aSwarmOfAPreviousReleaseIsRestoredUnchanged(String release) throws Exception {
         try (var manager = start(release, "manager", MANAGER)) {
-            await(manager, () -> ask(manager, "service ls"), "web");
-            try (var worker = start(release, "worker", WORKER.formatted(String.join(" ", manager.inItsNetwork())))) {
+            await(manager, () -> runCli(manager, "service ls"), "web");
+            try (var worker = start(release, "worker", WORKER.formatted(String.join(" ", manager.networkNamespacePrefix())))) {
                 try {
                     assertObjects(manager);
                     assertContainers(worker);
                     // The worker connects with its certificate, and starts a task with secret, config and volume.
-                    await(worker, () -> ask(manager, "service logs --raw web"), "hiddena=1start start");
-                    assertThat(ask(manager, "service update --detach --no-resolve-image --label-add a=b web"))
+                    await(worker, () -> runCli(manager, "service logs --raw web"), "hiddena=1start start");
+                    assertThat(runCli(manager, "service update --detach --no-resolve-image --label-add a=b web"))
                             .isEqualTo("web\n");
                 } finally {
                     // As at a shutdown, it ends its containers.
                     Files.createFile(place.resolve("worker/run/host-stopping"));
                     worker.signal("TERM");
-                    var _ = worker.exitCode();
+                    var _ = worker.awaitExitCode();
                 }
             }
         }
     }
 
     private static void assertObjects(DaemonProcess manager) {
-        assertThat(ask(manager, "service ls --format {{.Name}},{{.Mode}},{{.Ports}}"))
+        assertThat(runCli(manager, "service ls --format {{.Name}},{{.Mode}},{{.Ports}}"))
                 .contains("each,global", "once,replicated job", "web,replicated,*:8080->80/tcp");
         assertThat(
-                        ask(
+                        runCli(
                                 manager,
                                 "service inspect web -f {{.Spec.Labels}}{{.Spec.TaskTemplate.ContainerSpec.Env}}{{.PreviousSpec.Name}}"))
                 .isEqualTo("map[team:blue][A=1]web\n");
-        assertThat(ask(manager, "network inspect inner -f {{.IPAM.Config}}")).contains("10.30.0.0/24");
-        assertThat(ask(manager, "node inspect self -f {{.Spec.Labels}}")).isEqualTo("map[rack:7]\n");
-        assertThat(ask(manager, "volume ls")).contains("pinned");
+        assertThat(runCli(manager, "network inspect inner -f {{.IPAM.Config}}")).contains("10.30.0.0/24");
+        assertThat(runCli(manager, "node inspect self -f {{.Spec.Labels}}")).isEqualTo("map[rack:7]\n");
+        assertThat(runCli(manager, "volume ls")).contains("pinned");
     }
 
     private static void assertContainers(DaemonProcess worker) throws Exception {
-        await(worker, () -> ask(worker, "version"), "Server");
+        await(worker, () -> runCli(worker, "version"), "Server");
         assertThat(worker.get("/volumes/notes")).contains("\"team\":\"red\"");
         assertThat(worker.get("/networks/own")).contains("\"team\":\"red\"", "10.31.0.0/24");
         assertThat(worker.get("/containers/ended/json")).contains("\"ExitCode\":3", "\"Memory\":67108864");
@@ -108,13 +108,13 @@ class PreviousReleaseTest {
                 .contains("\"IPAddress\":\"10.31.0.9\"", "\"HostPort\":\"8081\"");
     }
 
-    private static String ask(DaemonProcess daemon, String words) {
-        return daemon.ask(daemon.socket(), words.split(" "));
+    private static String runCli(DaemonProcess daemon, String words) {
+        return daemon.runCli(daemon.socket(), words.split(" "));
     }
 
     private static void await(DaemonProcess daemon, Supplier<String> response, String part) throws Exception {
-        boolean _ = DaemonProcess.holds(() -> response.get().contains(part));
-        assertThat(response.get()).as(daemon.logged()).contains(part);
+        boolean _ = DaemonProcess.awaitCondition(() -> response.get().contains(part));
+        assertThat(response.get()).as(daemon.readLog()).contains(part);
     }
 
     /// Containers' records name the daemon's directories, so these are mounted where they were.

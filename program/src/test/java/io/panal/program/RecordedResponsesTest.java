@@ -47,7 +47,7 @@ class RecordedResponsesTest {
                 List.of(),
                 List.of("--default-runtime", runtime));
         run(List.of("../setup/docker-buildx.sh", CLIENT.toString()));
-        assertThat(DaemonProcess.holds(() -> Files.exists(daemon.socket()))).isTrue();
+        assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket()))).isTrue();
     }
 
     @AfterParameterizedClassInvocation
@@ -69,8 +69,8 @@ class RecordedResponsesTest {
 
     @ParameterizedTest
     @MethodSource("files")
-    void commandsGetDockersAnswers(String file) throws Exception {
-        List<String> words = new ArrayList<>(daemon.inItsNetwork());
+    void commandsGetDockersResponses(String file) throws Exception {
+        List<String> words = new ArrayList<>(daemon.networkNamespacePrefix());
         words.addAll(List.of("python3", BENCH.resolve("compare.py").toString(), "--replay", "--only", file));
         words.addAll(List.of("--panal", "unix://" + daemon.socket()));
         words.addAll(List.of("--client", CLIENT.resolve("usr/bin/docker").toString()));

@@ -103,7 +103,7 @@ class RunAndServiceTest {
     @BeforeAll
     static void start() throws Exception {
         daemon = new DaemonProcess(place, Map.of(), List.of(), List.of());
-        assertThat(DaemonProcess.holds(() -> Files.exists(daemon.socket()))).isTrue();
+        assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket()))).isTrue();
         Files.writeString(place.resolve("probe"), PROBE);
         run(IMAGES);
     }
@@ -132,7 +132,7 @@ class RunAndServiceTest {
     }
 
     private static String await(Supplier<String> text, String expected) throws InterruptedException {
-        assertThat(DaemonProcess.holds(() -> text.get().contains(expected)))
+        assertThat(DaemonProcess.awaitCondition(() -> text.get().contains(expected)))
                 .as(expected)
                 .isTrue();
         return text.get();
@@ -147,7 +147,7 @@ class RunAndServiceTest {
         return rows(OPTIONS);
     }
 
-    static Stream<List<String>> refused() {
+    static Stream<List<String>> invalidOptions() {
         return rows(REFUSED);
     }
 
@@ -156,7 +156,7 @@ class RunAndServiceTest {
     }
 
     /// Creates a container, lets it report, removes it, and returns all that was seen without names and ids.
-    private static String life(String name, String create, String remove) throws InterruptedException {
+    private static String observeLifecycle(String name, String create, String remove) throws InterruptedException {
         String since = run("date +%s.%N; " + create.replace("@", name) + " >/dev/null 2>&1");
         String id = await(() -> daemon.docker("ps", "-q", "--no-trunc"), "\n").strip();
         await(() -> daemon.get("/containers/%s/logs?stdout=1".formatted(id)), "reported");
@@ -198,16 +198,16 @@ class RunAndServiceTest {
                 ? OWN_CLIENT + asService(row).substring("docker".length())
                 : asService(row);
 
-        String byRun = life("by-run", "docker run --detach --name @ " + row.get(0) + image, "docker rm -f -v @");
-        String byService = life("by-service", create + image, "docker service rm @");
+        String byRun = observeLifecycle("by-run", "docker run --detach --name @ " + row.get(0) + image, "docker rm -f -v @");
+        String byService = observeLifecycle("by-service", create + image, "docker service rm @");
 
         assertThat(byRun).contains(row.get(3), "container create", "container destroy");
         assertThat(byService.lines()).containsExactlyElementsOf(byRun.lines().toList());
     }
 
     @ParameterizedTest
-    @MethodSource("refused")
-    void aMistakeIsRefusedInTheSameWordsAndLeavesNoVolume(List<String> row) throws InterruptedException {
+    @MethodSource("invalidOptions")
+    void anInvalidOptionIsRejectedWithTheSameMessageAndLeavesNoVolume(List<String> row) throws InterruptedException {
         String byRun = run("! docker create %s stores".formatted(row.get(0)));
         run(asService(row).replace("@", "refused") + " stores");
         String byService = await(() -> run("docker service ps --no-trunc refused"), "Rejected");

@@ -63,12 +63,12 @@ class SilentServersTest {
     }
 
     @Test
-    void onlyTheContainersOfASilentShareWaitAndTheyStartWhenItReturns() throws Exception {
+    void onlyContainersOnAnUnresponsiveShareWaitAndStartOnRecovery() throws Exception {
         for (String name : List.of("waiting", "stopped", "removed")) {
-            run(name, "-v share:/data");
+            runContainer(name, "-v share:/data");
         }
-        run("bound", "-v %s/share/a:/data".formatted(place));
-        run("local", "-v plain:/data");
+        runContainer("bound", "-v %s/share/a:/data".formatted(place));
+        runContainer("local", "-v plain:/data");
 
         cutPower();
         boot("STOP");
@@ -78,8 +78,8 @@ class SilentServersTest {
         assertThat(docker("rm -f removed")).isEqualTo("removed");
         assertThat(docker("start stopped")).contains("share/_data does not respond");
         assertThat(docker("ps -f status=running --format {{.Names}}")).isEqualTo("local");
-        assertThat(DaemonProcess.holds(
-                        () -> daemon.ask(daemon.socket(), "doctor").contains("share/_data does not respond")))
+        assertThat(DaemonProcess.awaitCondition(
+                        () -> daemon.runCli(daemon.socket(), "doctor").contains("share/_data does not respond")))
                 .isTrue();
 
         signalFileServer("CONT");
@@ -92,7 +92,7 @@ class SilentServersTest {
     @Test
     void otherTasksStartAndTheHostShutsDownWhileAMountHangs() throws Exception {
         docker("swarm init --advertise-addr 127.0.0.1");
-        run("waiting", "-v share:/data");
+        runContainer("waiting", "-v share:/data");
         signalFileServer("STOP");
         docker("volume create -o type=ext4 -o device=%s/share/disk disk".formatted(place));
         String create =
@@ -109,13 +109,13 @@ class SilentServersTest {
         awaitOutput("volume rm disk", ".*is still being mounted.*");
         Files.createFile(place.resolve("run/host-stopping"));
         daemon.signal("TERM");
-        assertThat(daemon.exitCode()).contains(0);
+        assertThat(daemon.awaitExitCode()).contains(0);
     }
 
     @Test
-    void lookupsOfLogReceiversAndOfSharesHoldNoOtherWork() throws Exception {
+    void dnsLookupsOfLogReceiversAndSharesBlockNoOtherWork() throws Exception {
         for (String name : List.of("one", "two", "three")) {
-            run(name, "--log-driver syslog --log-opt syslog-address=tcp://%s.test:514".formatted(name));
+            runContainer(name, "--log-driver syslog --log-opt syslog-address=tcp://%s.test:514".formatted(name));
         }
 
         cutPower();
@@ -127,7 +127,7 @@ class SilentServersTest {
                 .contains("does not respond");
         assertThat(threadsInLookups()).hasSize(4).noneMatch(thread -> thread.contains("\" virtual "));
         daemon.signal("TERM");
-        assertThat(daemon.exitCode()).contains(0);
+        assertThat(daemon.awaitExitCode()).contains(0);
     }
 
     private List<String> threadsInLookups() throws Exception {
@@ -160,7 +160,7 @@ class SilentServersTest {
     }
 
     /// Runs a container that writes one line to its log, and returns after a power cut.
-    private void run(String name, String options) {
+    private void runContainer(String name, String options) {
         String command =
                 "run -d --network none --restart always --stop-signal KILL --name %s %s %s tail -f /etc/hostname";
         assertThat(docker(command.formatted(name, options, BUSYBOX))).matches("\\w{64}");
@@ -171,8 +171,8 @@ class SilentServersTest {
     }
 
     private void awaitOutput(String line, String pattern) throws IOException, InterruptedException {
-        if (!DaemonProcess.holds(() -> docker(line).matches(pattern))) {
-            throw new AssertionError("docker %s still prints: %s%n%s".formatted(line, docker(line), daemon.logged()));
+        if (!DaemonProcess.awaitCondition(() -> docker(line).matches(pattern))) {
+            throw new AssertionError("docker %s still prints: %s%n%s".formatted(line, docker(line), daemon.readLog()));
         }
     }
 }

@@ -88,7 +88,7 @@ class SuitesTest {
             true  | -Dsample=flaky  | 0 | FLAKE, passed only at its second try: QuickTest#works.*1 passed, 0 failed
             true  | -Dsample=broken | 1 | a second time.*FAILED: QuickTest#works.*0 passed, 1 failed
             """)
-    void theStatusAndTheClosingLinesSayWhatHappened(String ci, String word, int status, String said) throws Exception {
+    void theExitStatusAndTheSummaryReportTheOutcome(String ci, String word, int status, String said) throws Exception {
         Files.deleteIfExists(tree.resolve("sample/tried"));
 
         assertThat(shell("PANAL_TEST_PACE=1 CI=%s python3 setup/suites.py '%s'".formatted(ci, word), status))
@@ -110,13 +110,13 @@ class SuitesTest {
             1  | --plan slow         | about 1. minutes on this host.*root absent-command:slow-package$
             10 | --plan slow         | about 1.. minutes on this host
             """)
-    void theHostsPaceDecidesWhatIsAnnouncedAndWhatFits(int pace, String words, String said) throws Exception {
+    void theHostsSpeedDeterminesTheEstimateAndWhichSuitesFit(int pace, String words, String said) throws Exception {
         assertThat(shell("PANAL_TEST_PACE=%d python3 setup/suites.py %s".formatted(pace, words), 0))
                 .containsPattern("(?s)" + said);
     }
 
     @Test
-    void touchedSuitesComeFirstAndTheOthersTakeTurns() throws Exception {
+    void suitesAffectedByAChangeRunFirstAndTheOthersRotate() throws Exception {
         String commit = "git add -A; git -c user.name=a -c user.email=a@example.com commit -qm a --allow-empty; ";
         String choice = "PANAL_TEST_PACE=1 python3 setup/suites.py rest --minutes 13 --dry-run";
         shell("git init -q; export GIT_COMMITTER_DATE=2020-01-01T00:00:00; " + commit, 0);
@@ -139,7 +139,7 @@ class SuitesTest {
             kernels          | oldest-kernel unstable-kernel
             all              | oldest-kernel unstable-kernel
             """)
-    void everyBudgetHasTheFirstKernelAndNoOther(String words, String kernels) throws Exception {
+    void everyTimeBudgetBootsOnlyTheFirstKernel(String words, String kernels) throws Exception {
         write("setup/suites.txt", SUITES + "kernels emulated\n 9 check oldest-kernel\n 9 check unstable-kernel\n");
         write("setup/check", "#!/bin/sh\necho $1 >>booted");
         write("booted", "");

@@ -19,7 +19,7 @@ class SwarmPortsTest {
     private Path place;
 
     private Process start(DaemonProcess daemon, String command) throws IOException {
-        List<String> words = new ArrayList<>(daemon.inItsNetwork());
+        List<String> words = new ArrayList<>(daemon.networkNamespacePrefix());
         words.addAll(List.of("sh", "-ec", command));
         others.add(new ProcessBuilder(words).inheritIO().start());
         return others.getLast();
@@ -33,14 +33,14 @@ class SwarmPortsTest {
     }
 
     private static String docker(DaemonProcess daemon, String line) {
-        return daemon.ask(daemon.socket(), line.split(" "));
+        return daemon.runCli(daemon.socket(), line.split(" "));
     }
 
     @Test
     void portsInUseAreNamedBeforeAnythingChangesAndOthersCanBeChosen() throws Exception {
         var daemon = new DaemonProcess(place, Map.of(), List.of(), List.of("--swarm-transfer-port", "7947"));
         try {
-            assertThat(DaemonProcess.holds(() -> Files.exists(daemon.socket()))).isTrue();
+            assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket()))).isTrue();
             long managers = listen(daemon, 2377);
             long transfers = listen(daemon, 7947);
             start(daemon, "ip link add other up type vxlan id 7 dstport 4789").waitFor();
@@ -65,7 +65,7 @@ class SwarmPortsTest {
             String taken = "in use on this node by busybox (process %d)".formatted(managers);
             assertThat(docker(daemon, "service create -d --no-resolve-image --replicas 0 -p 2377:80 web"))
                     .contains(taken);
-            assertThat(DaemonProcess.holds(() -> daemon.get("/info").contains(taken)))
+            assertThat(DaemonProcess.awaitCondition(() -> daemon.get("/info").contains(taken)))
                     .isTrue();
         } finally {
             others.forEach(Process::destroyForcibly);

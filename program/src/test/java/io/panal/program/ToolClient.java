@@ -35,7 +35,7 @@ record ToolClient(DaemonProcess daemon, Path place, String version) {
     }
 
     /// @param json may have apostrophes in place of quotation marks
-    static ObjectNode object(String json) {
+    static ObjectNode jsonObject(String json) {
         return (ObjectNode) Codec.JSON.parse(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
     }
 
@@ -45,13 +45,13 @@ record ToolClient(DaemonProcess daemon, Path place, String version) {
 
     Response post(String path, JsonNode body, String... headers) {
         List<String> options = new ArrayList<>(List.of("-H", "Content-Type: application/json"));
-        options.addAll(List.of("--data-binary", "@" + written(body.toString())));
+        options.addAll(List.of("--data-binary", "@" + writeBodyFile(body.toString())));
         Stream.of(headers).forEach(header -> options.addAll(List.of("-H", header)));
         return send(path, options);
     }
 
     /// dockerode sends the options of most requests twice: as the query and as the body.
-    Response postTwice(String path, ObjectNode options, String... headers) {
+    Response postAsQueryAndBody(String path, ObjectNode options, String... headers) {
         return post(path + query(options), options, headers);
     }
 
@@ -78,7 +78,7 @@ record ToolClient(DaemonProcess daemon, Path place, String version) {
         return query.toString();
     }
 
-    static String login(JsonNode credentials) {
+    static String registryAuthHeader(JsonNode credentials) {
         return "X-Registry-Auth: "
                 + Base64.getUrlEncoder().encodeToString(credentials.toString().getBytes(StandardCharsets.UTF_8));
     }
@@ -93,7 +93,7 @@ record ToolClient(DaemonProcess daemon, Path place, String version) {
         return new Response(Integer.parseInt(said.substring(end)), said.substring(0, end));
     }
 
-    private Path written(String text) {
+    private Path writeBodyFile(String text) {
         try {
             return Files.writeString(place.resolve("body"), text);
         } catch (IOException failed) {
@@ -103,7 +103,7 @@ record ToolClient(DaemonProcess daemon, Path place, String version) {
 
     /// Runs a script in the daemon's network; it must succeed.
     String shell(String script) {
-        return run(Stream.concat(daemon.inItsNetwork().stream(), Stream.of("sh", "-ec", script))
+        return run(Stream.concat(daemon.networkNamespacePrefix().stream(), Stream.of("sh", "-ec", script))
                         .toList())
                 .strip();
     }
@@ -126,9 +126,9 @@ record ToolClient(DaemonProcess daemon, Path place, String version) {
     /// Waits until the service's only wanted task runs.
     ///
     /// @return the task's container
-    String container(String service) throws InterruptedException {
+    String awaitContainer(String service) throws InterruptedException {
         String path = "/tasks"
-                + query(object("{'filters': {'service': ['%s'], 'desired-state': ['running']}}".formatted(service)));
+                + query(jsonObject("{'filters': {'service': ['%s'], 'desired-state': ['running']}}".formatted(service)));
         await(
                 () -> {
                     JsonNode tasks = get(path).json();
@@ -139,7 +139,7 @@ record ToolClient(DaemonProcess daemon, Path place, String version) {
     }
 
     static void await(Supplier<String> text, String expected) throws InterruptedException {
-        if (!DaemonProcess.holds(() -> text.get().contains(expected))) {
+        if (!DaemonProcess.awaitCondition(() -> text.get().contains(expected))) {
             assertThat(text.get()).contains(expected);
         }
     }

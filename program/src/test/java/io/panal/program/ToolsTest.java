@@ -1,8 +1,8 @@
 package io.panal.program;
 
 import static io.panal.program.ToolClient.await;
-import static io.panal.program.ToolClient.login;
-import static io.panal.program.ToolClient.object;
+import static io.panal.program.ToolClient.registryAuthHeader;
+import static io.panal.program.ToolClient.jsonObject;
 import static io.panal.program.ToolClient.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -44,16 +44,16 @@ class ToolsTest {
     @BeforeAll
     static void start() throws Exception {
         daemon = new DaemonProcess(place, Map.of(), List.of(), List.of());
-        assertThat(DaemonProcess.holds(() -> Files.exists(daemon.socket()))).isTrue();
+        assertThat(DaemonProcess.awaitCondition(() -> Files.exists(daemon.socket()))).isTrue();
         host = new ToolClient(daemon, place, "");
         host.shell(IMAGE);
         var serve = new ProcessBuilder("docker-registry", "serve", "registry.yml");
-        serve.command().addAll(0, daemon.inItsNetwork());
+        serve.command().addAll(0, daemon.networkNamespacePrefix());
         registry = serve.directory(place.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .start();
-        await(() -> page("5077/v2/"), "{}");
+        await(() -> fetchPage("5077/v2/"), "{}");
         host.shell("docker push %1$s; docker rmi %1$s".formatted(STAND_IN));
     }
 
@@ -71,31 +71,31 @@ class ToolsTest {
         }
     }
 
-    private static String page(String portAndPath) {
+    private static String fetchPage(String portAndPath) {
         return host.shell("curl -s -m 10 http://127.0.0.1:%s || :".formatted(portAndPath));
     }
 
     /// Runs a script in a container, as CapRover does.
-    private static String inside(String container, String script) {
-        ObjectNode exec = object("{'AttachStdin': false, 'AttachStdout': true, 'AttachStderr': true, 'Tty': true}");
+    private static String execInContainer(String container, String script) {
+        ObjectNode exec = jsonObject("{'AttachStdin': false, 'AttachStdout': true, 'AttachStderr': true, 'Tty': true}");
         exec.putArray("Cmd").add("sh").add("-c").add(script);
         String id = host.post("/containers/%s/exec".formatted(container), exec)
                 .json()
                 .path("Id")
                 .asString();
-        return host.post("/exec/%s/start".formatted(id), object("{'Detach': false, 'Tty': true}"))
+        return host.post("/exec/%s/start".formatted(id), jsonObject("{'Detach': false, 'Tty': true}"))
                 .text();
     }
 
     private static void pull(ToolClient tool) {
-        assertThat(tool.postTwice("/images/create", object("{'fromImage': '127.0.0.1:5077/stand-in', 'tag': '1'}"))
+        assertThat(tool.postAsQueryAndBody("/images/create", jsonObject("{'fromImage': '127.0.0.1:5077/stand-in', 'tag': '1'}"))
                         .text())
                 .contains("Digest: sha256:")
                 .doesNotContain("errorDetail");
     }
 
     /// A context whose image serves the build argument WORD.
-    private static void writeApp() {
+    private static void writeBuildContext() {
         host.shell("""
                 mkdir -p app; printf 'FROM %s\\nARG WORD\\nRUN echo $WORD >/www/index.html\\n' >app/Dockerfile
                 tar -C app -cf app.tar .
@@ -103,13 +103,13 @@ class ToolsTest {
     }
 
     /// dockerode takes a service's options for its login too.
-    private static void create(ToolClient tool, ObjectNode service) {
-        assertThat(tool.post("/services/create", service, login(service)).json().has("ID"))
+    private static void createService(ToolClient tool, ObjectNode service) {
+        assertThat(tool.post("/services/create", service, registryAuthHeader(service)).json().has("ID"))
                 .isTrue();
     }
 
     private static ObjectNode capRoverService(String name, String node, String ports) {
-        return object("""
+        return jsonObject("""
                 {'name': '%s', 'Labels': {'com.caprover.managed': 'true'},
                  'TaskTemplate': {
                    'ContainerSpec': {'Image': '%s'},
@@ -127,14 +127,14 @@ class ToolsTest {
         spec.set("version", service.at("/Version/Index"));
         spec.withObject("/TaskTemplate/ContainerSpec/Labels").set("randomLabelForceUpdate", service.path("UpdatedAt"));
         change.accept(spec);
-        String nobody = login(object("{'username': '', 'password': '', 'serveraddress': 'docker.io/v1'}"));
-        tool.postTwice("/services/%s/update".formatted(name), spec, nobody).json();
+        String nobody = registryAuthHeader(jsonObject("{'username': '', 'password': '', 'serveraddress': 'docker.io/v1'}"));
+        tool.postAsQueryAndBody("/services/%s/update".formatted(name), spec, nobody).json();
     }
 
     /// Waits until a task has replaced the one with this container.
-    private static String successor(ToolClient tool, String service, String previous) throws InterruptedException {
+    private static String awaitReplacementContainer(ToolClient tool, String service, String previous) throws InterruptedException {
         await(() -> host.get("/containers/%s/json".formatted(previous)).body(), "\"Status\":\"exited\"");
-        return tool.container(service);
+        return tool.awaitContainer(service);
     }
 
     @Test
@@ -145,7 +145,7 @@ class ToolsTest {
         pull(tool);
         tool.post(
                         "/swarm/init",
-                        object(
+                        jsonObject(
                                 "{'ListenAddr': '0.0.0.0:2377', 'AdvertiseAddr': '127.0.0.1:2377', 'ForceNewCluster': false}"))
                 .json();
         JsonNode leader = tool.get("/nodes").json().get(0);
@@ -156,52 +156,52 @@ class ToolsTest {
                 node,
                 "{'Protocol': 'tcp', 'TargetPort': 80, 'PublishedPort': 3000, 'PublishMode': 'host'}");
         captain.withArray("/TaskTemplate/ContainerSpec/Mounts")
-                .add(object(
+                .add(jsonObject(
                         "{'Source': '%s', 'Target': '/var/run/docker.sock', 'Type': 'bind', 'ReadOnly': false, 'Consistency': 'default'}"
                                 .formatted(daemon.socket())));
-        create(tool, captain);
-        String first = tool.container("captain-captain");
-        await(() -> page("3000"), "stand-in");
+        createService(tool, captain);
+        String first = tool.awaitContainer("captain-captain");
+        await(() -> fetchPage("3000"), "stand-in");
 
         assertThat(tool.get("/networks/captain-overlay-network").status()).isEqualTo(404);
-        ObjectNode overlay = object(
+        ObjectNode overlay = jsonObject(
                 "{'Name': 'captain-overlay-network', 'CheckDuplicate': true, 'Driver': 'overlay', 'Attachable': true}");
         String network =
-                tool.postTwice("/networks/create", overlay).json().path("Id").asString();
-        tool.postTwice("/secrets/create", object("{'Name': 'captain-salt', 'Labels': {}, 'Data': 'c2FsdHk='}"))
+                tool.postAsQueryAndBody("/networks/create", overlay).json().path("Id").asString();
+        tool.postAsQueryAndBody("/secrets/create", jsonObject("{'Name': 'captain-salt', 'Labels': {}, 'Data': 'c2FsdHk='}"))
                 .json();
         String salt = tool.get("/secrets?name=captain-salt").json().at("/0/ID").asString();
         capRoverUpdate(tool, "captain-captain", spec -> {
             spec.withArray("/TaskTemplate/Networks").addObject().put("Target", network);
-            spec.withArray("/TaskTemplate/ContainerSpec/Secrets").add(object("""
+            spec.withArray("/TaskTemplate/ContainerSpec/Secrets").add(jsonObject("""
                     {'File': {'Name': 'captain-salt', 'UID': '0', 'GID': '0', 'Mode': 292},
                      'SecretID': '%s', 'SecretName': 'captain-salt'}
                     """.formatted(salt)));
         });
-        String installed = successor(tool, "captain-captain", first);
-        assertThat(inside(installed, "test -S /var/run/docker.sock && cat /run/secrets/captain-salt"))
+        String installed = awaitReplacementContainer(tool, "captain-captain", first);
+        assertThat(execInContainer(installed, "test -S /var/run/docker.sock && cat /run/secrets/captain-salt"))
                 .isEqualTo("salty");
 
         ObjectNode app = capRoverService("shop", node, "");
         app.withObject("/TaskTemplate").remove("Resources");
-        create(tool, app);
-        String placeholder = tool.container("shop");
-        writeApp();
+        createService(tool, app);
+        String placeholder = tool.awaitContainer("shop");
+        writeBuildContext();
         String build =
-                "/build" + query(object("{'t': 'img-captain-shop', 'buildargs': {'WORD': 'built'}, 'version': '2'}"));
+                "/build" + query(jsonObject("{'t': 'img-captain-shop', 'buildargs': {'WORD': 'built'}, 'version': '2'}"));
         assertThat(tool.postArchive(build, place.resolve("app.tar")).text()).doesNotContain("errorDetail");
-        tool.postTwice("/images/img-captain-shop/tag", object("{'tag': '1', 'repo': 'img-captain-shop'}"))
+        tool.postAsQueryAndBody("/images/img-captain-shop/tag", jsonObject("{'tag': '1', 'repo': 'img-captain-shop'}"))
                 .json();
         capRoverUpdate(tool, "shop", spec -> {
             spec.withObject("/TaskTemplate/ContainerSpec").put("Image", "img-captain-shop:1");
             spec.withArray("/TaskTemplate/Networks")
-                    .add(object("{'Target': 'captain-overlay-network', 'Aliases': ['srv-captain--shop']}"));
+                    .add(jsonObject("{'Target': 'captain-overlay-network', 'Aliases': ['srv-captain--shop']}"));
             spec.withArray("/EndpointSpec/Ports");
             spec.withObject("/UpdateConfig").put("Order", "start-first");
         });
-        successor(tool, "shop", placeholder);
-        await(() -> inside(installed, "wget -qO - http://srv-captain--shop/"), "built");
-        tool.post("/containers/prune", object("{}")).json();
+        awaitReplacementContainer(tool, "shop", placeholder);
+        await(() -> execInContainer(installed, "wget -qO - http://srv-captain--shop/"), "built");
+        tool.post("/containers/prune", jsonObject("{}")).json();
         assertThat(tool.get("/containers/%s/json".formatted(placeholder)).status())
                 .isEqualTo(404);
         tool.get("/services/shop/logs?tail=500&follow=false&timestamps=true&stdout=true&stderr=true")
@@ -211,7 +211,7 @@ class ToolsTest {
     /// Dokploy sends the whole spec anew, by the same tag. It repeats the spec in its query or as its login.
     private static void dokployDeploy(ToolClient tool, String word) {
         host.shell("docker build -q -t blog -f app/Dockerfile --build-arg WORD=%s app".formatted(word));
-        ObjectNode spec = object("""
+        ObjectNode spec = jsonObject("""
                 {'Name': 'blog',
                  'TaskTemplate': {
                    'ContainerSpec': {'Image': 'blog:latest', 'Env': ['LONG=%s'], 'Mounts': [],
@@ -225,7 +225,7 @@ class ToolsTest {
                 """.formatted("x".repeat(60_000)));
         ToolClient.Response present = tool.get("/services/blog");
         if (present.status() == 404) {
-            create(tool, spec);
+            createService(tool, spec);
             return;
         }
         spec.set("version", present.json().at("/Version/Index"));
@@ -233,7 +233,7 @@ class ToolsTest {
                 .put(
                         "ForceUpdate",
                         present.json().at("/Spec/TaskTemplate/ForceUpdate").asInt() + 1);
-        assertThat(tool.postTwice("/services/blog/update", spec)
+        assertThat(tool.postAsQueryAndBody("/services/blog/update", spec)
                         .json()
                         .path("Warnings")
                         .toString())
@@ -244,14 +244,14 @@ class ToolsTest {
     void dokployInstallsItselfAndDeploysEachBuildOfOneTag() throws Exception {
         ToolClient tool = host;
         assertThat(tool.get("/swarm").status()).isEqualTo(503);
-        tool.post("/swarm/init", object("{'AdvertiseAddr': '127.0.0.1', 'ListenAddr': '0.0.0.0'}"))
+        tool.post("/swarm/init", jsonObject("{'AdvertiseAddr': '127.0.0.1', 'ListenAddr': '0.0.0.0'}"))
                 .json();
-        tool.postTwice(
+        tool.postAsQueryAndBody(
                         "/networks/create",
-                        object("{'Attachable': true, 'Name': 'dokploy-network', 'Driver': 'overlay'}"))
+                        jsonObject("{'Attachable': true, 'Name': 'dokploy-network', 'Driver': 'overlay'}"))
                 .json();
         pull(tool);
-        create(tool, object("""
+        createService(tool, jsonObject("""
                 {'Name': 'dokploy-postgres',
                  'TaskTemplate': {
                    'ContainerSpec': {'Image': '%s', 'Env': ['POSTGRES_USER=dokploy'],
@@ -259,7 +259,7 @@ class ToolsTest {
                    'Networks': [{'Target': 'dokploy-network'}], 'Placement': {'Constraints': ['node.role==manager']}},
                  'Mode': {'Replicated': {'Replicas': 1}}}
                 """.formatted(STAND_IN)));
-        tool.postTwice("/containers/create", object("""
+        tool.postAsQueryAndBody("/containers/create", jsonObject("""
                 {'name': 'dokploy-traefik', 'Image': '%s',
                  'NetworkingConfig': {'EndpointsConfig': {'dokploy-network': {}}},
                  'ExposedPorts': {'80/tcp': {}, '443/udp': {}},
@@ -267,14 +267,14 @@ class ToolsTest {
                                 'PortBindings': {'80/tcp': [{'HostPort': '80'}], '443/udp': [{'HostPort': '443'}]}}}
                 """.formatted(STAND_IN, daemon.socket())))
                 .json();
-        tool.post("/containers/dokploy-traefik/start", object("{}")).json();
-        await(() -> page("80"), "stand-in");
-        await(() -> inside("dokploy-traefik", "wget -qO - http://dokploy-postgres/"), "stand-in");
+        tool.post("/containers/dokploy-traefik/start", jsonObject("{}")).json();
+        await(() -> fetchPage("80"), "stand-in");
+        await(() -> execInContainer("dokploy-traefik", "wget -qO - http://dokploy-postgres/"), "stand-in");
 
-        writeApp();
+        writeBuildContext();
         for (String word : List.of("first", "second")) {
             dokployDeploy(tool, word);
-            await(() -> inside("dokploy-traefik", "wget -qO - http://blog/"), word);
+            await(() -> execInContainer("dokploy-traefik", "wget -qO - http://blog/"), word);
         }
 
         assertThat(tool.get("/services/blog")
@@ -285,7 +285,7 @@ class ToolsTest {
         assertThat(tool.get("/tasks").text()).doesNotContain("ImageDigest");
         // The tag still means the second build.
         host.shell("docker service rollback --detach blog");
-        await(() -> inside("dokploy-traefik", "wget -qO - http://blog/"), "first");
+        await(() -> execInContainer("dokploy-traefik", "wget -qO - http://blog/"), "first");
     }
 
     @Test
@@ -298,10 +298,10 @@ class ToolsTest {
                     --mount type=bind,src=/%s,dst=/var/run/docker.sock --mount type=bind,src=//,dst=/host %s
                 """.formatted(daemon.socket(), STAND_IN));
         var tool = new ToolClient(daemon, place, "/v1.45");
-        String agent = tool.container("portainer_agent");
-        await(() -> page("9001"), "stand-in");
+        String agent = tool.awaitContainer("portainer_agent");
+        await(() -> fetchPage("9001"), "stand-in");
         await(
-                () -> inside(
+                () -> execInContainer(
                         agent,
                         "test -S /var/run/docker.sock -a -d /host/etc && wget -qO - http://tasks.portainer_agent/"),
                 "stand-in");
@@ -312,7 +312,7 @@ class ToolsTest {
         }
 
         // The form names networks beside the template, and sends a volume's empty settings as null.
-        tool.post("/services/create", object("""
+        tool.post("/services/create", jsonObject("""
                 {'Name': 'form',
                  'TaskTemplate': {
                    'ContainerSpec': {
@@ -325,12 +325,12 @@ class ToolsTest {
                  'EndpointSpec': {'Ports': [{'Protocol': 'tcp', 'PublishMode': 'ingress', 'TargetPort': 80, 'PublishedPort': 8080}]},
                  'Networks': [{'Target': 'portainer_agent_network'}],
                  'UpdateConfig': {'Parallelism': 1, 'Delay': 0, 'FailureAction': 'pause', 'Order': 'stop-first'}}
-                """.formatted(STAND_IN)), login(object("{}")))
+                """.formatted(STAND_IN)), registryAuthHeader(jsonObject("{}")))
                 .json();
-        String first = tool.container("form");
-        await(() -> page("8080"), "stand-in");
-        await(() -> inside(agent, "wget -qO - http://form/"), "stand-in");
-        inside(first, "echo kept >/data/file");
+        String first = tool.awaitContainer("form");
+        await(() -> fetchPage("8080"), "stand-in");
+        await(() -> execInContainer(agent, "wget -qO - http://form/"), "stand-in");
+        execInContainer(first, "echo kept >/data/file");
 
         // Its webhook sends back the spec with Docker's defaults, and with the digest that Go's client has asked for.
         JsonNode service = tool.get("/services/form?insertDefaults=true").json();
@@ -344,15 +344,15 @@ class ToolsTest {
                                 .formatted(service.path("ID").asString(), service.at("/Version/Index")),
                         spec)
                 .json();
-        assertThat(inside(successor(tool, "form", first), "cat /data/file /etc/hosts"))
+        assertThat(execInContainer(awaitReplacementContainer(tool, "form", first), "cat /data/file /etc/hosts"))
                 .contains("kept", "192.0.2.7");
 
         Files.writeString(place.resolve("stack.yml"), "services: {web: {image: '%s'}}".formatted(STAND_IN));
         host.shell("docker stack deploy --with-registry-auth --resolve-image=never --compose-file stack.yml shop");
-        String task = tool.container("shop_web");
+        String task = tool.awaitContainer("shop_web");
         host.shell("docker stack deploy --prune --with-registry-auth --compose-file stack.yml shop");
         assertThat(tool.get("/services/shop_web").text()).contains(STAND_IN + "@sha256:");
-        assertThat(tool.container("shop_web"))
+        assertThat(tool.awaitContainer("shop_web"))
                 .as("the digest of what a task runs does not replace it")
                 .isEqualTo(task);
     }
@@ -378,7 +378,7 @@ class ToolsTest {
     /// @param certificate name of a file, or empty
     /// @param key name of a file, or empty
     private static ToolClient.Response initWith(String certificate, String key, boolean isForced) {
-        ObjectNode init = object("{'AdvertiseAddr': '127.0.0.1', 'ListenAddr': '0.0.0.0:2377'}");
+        ObjectNode init = jsonObject("{'AdvertiseAddr': '127.0.0.1', 'ListenAddr': '0.0.0.0:2377'}");
         init.put("ForceNewCluster", isForced)
                 .withObject("/Spec/CAConfig")
                 .put("SigningCACert", host.shell("cat /dev/null " + certificate))
@@ -387,7 +387,7 @@ class ToolsTest {
     }
 
     @Test
-    void ansibleCreatesASwarmWithItsOwnAuthority() {
+    void ansibleCreatesASwarmWithACustomCa() {
         host.shell("""
                 root() { name=$1; shift; openssl req -x509 -nodes -subj /CN=own -keyout $name.key -out $name.pem "$@" 2>&1; }
                 curve='-newkey ec -pkeyopt ec_paramgen_curve:P-256'

@@ -24,10 +24,10 @@ class UnconfinedTasksTest {
     void doctorNamesTheParsersErrorAndTheRemedy(@TempDir Path place) throws Exception {
         List<String> host = List.of("sh", "-ec", WITH_BROKEN_PARSER, place.toString());
         try (var daemon = new DaemonProcess(place, Map.of(), host, List.of())) {
-            boolean _ = DaemonProcess.holds(
-                    () -> daemon.ask(daemon.socket(), "doctor").contains("unconfined"));
+            boolean _ = DaemonProcess.awaitCondition(
+                    () -> daemon.runCli(daemon.socket(), "doctor").contains("unconfined"));
 
-            assertThat(daemon.ask(daemon.socket(), "doctor"))
+            assertThat(daemon.runCli(daemon.socket(), "doctor"))
                     .contains(
                             "containers run unconfined, because apparmor_parser failed: Could not open tunables/global")
                     .contains("repair the package apparmor");

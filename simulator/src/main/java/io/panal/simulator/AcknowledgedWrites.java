@@ -18,7 +18,7 @@ final class AcknowledgedWrites {
     private long newest;
 
     /// A removal may be done even if nobody was told.
-    void asked(Command command, View view) {
+    void recordRequest(Command command, View view) {
         if (command instanceof Command.RollBackStack back) {
             view.servicesOfStack(back.stack()).forEach(service -> asked.add(service.id()));
         }
@@ -29,7 +29,7 @@ final class AcknowledgedWrites {
 
     /// @param view the newest committed state
     /// @throws InvariantViolation if the state is older than the answer
-    void add(Command command, Response response, View view) {
+    void recordResponse(Command command, Response response, View view) {
         if (!(response instanceof Response.Done done)) {
             return;
         }
@@ -48,7 +48,7 @@ final class AcknowledgedWrites {
     }
 
     /// The version of the newest state that was mentioned in an answer.
-    long newest() {
+    long newestVersion() {
         return newest;
     }
 

@@ -22,19 +22,19 @@ record AppendRequest(
     /// The message for a member with this many entries.
     ///
     /// @param snapshot replaces missing entries that the leader no longer has
-    static AppendRequest after(int length, Optional<LogEncryption.Snapshot> snapshot, Replica by) {
-        ReplicaLog copy = by.copy();
+    static AppendRequest forFollower(int length, Optional<LogEncryption.Snapshot> snapshot, Replica by) {
+        ReplicaLog copy = by.log();
         int after = snapshot.map(LogEncryption.Snapshot::length).orElse(length);
         List<RaftEntry> next = copy.between(after, Math.min(copy.length(), after + AT_ONCE));
         return new AppendRequest(by.term(), after, copy.termOf(after), next, copy.committed(), snapshot);
     }
 
     /// Where to look for the last common entry, if it is not the one before these.
-    int before() {
+    int backtrackIndex() {
         return Math.max(0, after - AT_ONCE);
     }
 
-    /// @param matched the number of common entries; an estimate if `isWell` is false
+    /// @param matched the number of common entries; an estimate if `isSuccess` is false
     /// @param committed the number of entries that the answering member knows to be committed
-    record Response(long term, boolean isWell, int matched, int committed) {}
+    record Response(long term, boolean isSuccess, int matched, int committed) {}
 }

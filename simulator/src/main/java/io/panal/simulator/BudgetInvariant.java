@@ -25,18 +25,18 @@ final class BudgetInvariant {
                 continue;
             }
             for (Task task : after.tasksOf(service.id())) {
-                if (isTaken(task, before, after) && missingBeside(task, service, batch, after) >= limit.get()) {
+                if (isDisrupted(task, before, after) && countOtherUnavailable(task, service, batch, after) >= limit.get()) {
                     throw new InvariantViolation("the budget holds: %s.%s was taken away at %s"
-                            .formatted(service.spec().name(), task.place(), batch.at()));
+                            .formatted(service.spec().name(), task.slotName(), batch.at()));
                 }
             }
         }
     }
 
     /// A task of a slot that a user has scaled away is not taken, nor is one whose successor is ready.
-    private static boolean isTaken(Task task, View before, View after) {
+    private static boolean isDisrupted(Task task, View before, View after) {
         Optional<Task> previous = before.tasks().find(task.id()).filter(Task::isDesired);
-        if (previous.isEmpty() || !runs(task, after)) {
+        if (previous.isEmpty() || !isReadyOnLiveNode(task, after)) {
             return false;
         }
         if (task.isDesired()) {
@@ -45,31 +45,31 @@ final class BudgetInvariant {
         return task.desiredState() == TaskState.SHUTDOWN
                 && after.tasksOf(task.serviceId()).stream()
                         .noneMatch(
-                                other -> other.place().equals(task.place()) && other.isDesired() && runs(other, after));
+                                other -> other.slotName().equals(task.slotName()) && other.isDesired() && isReadyOnLiveNode(other, after));
     }
 
-    private static long missingBeside(Task taken, Service service, Batch batch, View view) {
+    private static long countOtherUnavailable(Task taken, Service service, Batch batch, View view) {
         Duration monitor = service.spec()
                 .updateConfig()
                 .flatMap(ServiceSpec.UpdateConfig::monitor)
                 .orElse(Duration.ofSeconds(5));
         List<Task> others = view.tasksOf(service.id()).stream()
-                .filter(task -> !task.place().equals(taken.place()))
+                .filter(task -> !task.slotName().equals(taken.slotName()))
                 .toList();
         long ready = others.stream()
-                .filter(task -> task.isDesired() && runs(task, view) && !mayBePaused(task, view))
+                .filter(task -> task.isDesired() && isReadyOnLiveNode(task, view) && !mayBePaused(task, view))
                 .filter(task ->
                         !task.pace().runningSince().orElseThrow().plus(monitor).isAfter(batch.at()))
-                .map(Task::place)
+                .map(Task::slotName)
                 .distinct()
                 .count();
         long desired = taken.isGlobal()
-                ? others.stream().map(Task::place).distinct().count()
+                ? others.stream().map(Task::slotName).distinct().count()
                 : service.spec().replicas() - 1;
         return desired - ready;
     }
 
-    private static boolean runs(Task task, View view) {
+    private static boolean isReadyOnLiveNode(Task task, View view) {
         return task.status().isReady()
                 && task.nodeId()
                         .flatMap(view.nodes()::find)

@@ -56,9 +56,9 @@ public final class Chaos {
         int managers = 1 + 2 * chance.nextInt(3);
         int workers = 1 + chance.nextInt(4);
         this.swarm = isVoting
-                ? SimulatedSwarm.voting(world, managers, workers)
+                ? SimulatedSwarm.withRaft(world, managers, workers)
                 : SimulatedSwarm.of(world, managers, workers);
-        swarm.images().say("done", new ImageBehaviour.Script.Exits(0, Duration.ofSeconds(2)));
+        swarm.images().configure("done", new ImageBehaviour.Script.Exits(0, Duration.ofSeconds(2)));
     }
 
     /// @param steps number of events before the faults end
@@ -70,62 +70,62 @@ public final class Chaos {
 
     /// A run with a separate log for each manager and real elections. Daemons are killed too, messages arrive
     /// twice, logs are damaged and replaced, and reads must return everything that was acknowledged.
-    public static List<String> runVoting(long seed, int steps) {
+    public static List<String> runWithRaft(long seed, int steps) {
         return run(new Chaos(seed, true), steps);
     }
 
     private static List<String> run(Chaos chaos, int steps) {
         try {
-            chaos.rage(steps);
-            chaos.calmDown();
+            chaos.runRandomSteps(steps);
+            chaos.healAndAwaitConvergence();
             if (chaos.isVoting) {
-                chaos.disturbMinority();
+                chaos.checkMinorityFaults();
             }
             return List.copyOf(chaos.story);
         } catch (RuntimeException broken) {
             List<String> last = chaos.story.subList(Math.max(0, chaos.story.size() - 12), chaos.story.size());
             InvariantViolation told =
-                    new InvariantViolation("%s\nafter %s".formatted(reason(broken), String.join("; ", last)));
+                    new InvariantViolation("%s\nafter %s".formatted(describeFailure(broken), String.join("; ", last)));
             told.initCause(broken);
             throw told;
         }
     }
 
-    private static String reason(RuntimeException broken) {
+    private static String describeFailure(RuntimeException broken) {
         return broken instanceof InvariantViolation ? String.valueOf(broken.getMessage()) : broken.toString();
     }
 
-    private void rage(int steps) {
-        swarm.log().calm(false);
+    private void runRandomSteps(int steps) {
+        swarm.log().setFaultFree(false);
         for (int step = 0; step < steps; step++) {
             if (chance.nextInt(5) < 3) {
-                actAsUser();
+                submitRandomCommand();
             } else {
-                befall();
+                injectFault();
             }
             if (isVoting) {
-                befallManagers();
+                injectManagerFault();
             }
             world.advance(Duration.ofMillis(chance.nextLong(LONGEST_PAUSE_MILLIS)));
             EndpointInvariants.check(swarm);
         }
     }
 
-    private void calmDown() {
-        tell("calm");
+    private void healAndAwaitConvergence() {
+        recordEvent("calm");
         swarm.heal();
-        swarm.log().calm(true);
+        swarm.log().setFaultFree(true);
         for (SimulatedMachine machine : swarm.machines()) {
             machine.slowDown(1);
-            machine.misadjust(Duration.ZERO);
+            machine.skewClock(Duration.ZERO);
             if (!machine.isUp()) {
                 swarm.restart(machine);
             }
         }
         for (String image : List.of("web", "api", "bad", "gone")) {
-            swarm.images().forget(image);
+            swarm.images().reset(image);
         }
-        if (!world.until(() -> swarm.log().leader().isPresent(), LEADER_TIMEOUT)) {
+        if (!world.runUntil(() -> swarm.log().leader().isPresent(), LEADER_TIMEOUT)) {
             throw new InvariantViolation("without faults managers soon have a leader: not within %s; the log is %s"
                     .formatted(LEADER_TIMEOUT, swarm.log()));
         }
@@ -134,19 +134,19 @@ public final class Chaos {
         for (int i = 0; i < nodes.size(); i++) {
             boolean isLeftOut = i > 0 && i == nodes.size() - 1 && chance.nextBoolean();
             Id<Node> id = nodes.get(i).id();
-            insist(() -> availability(id, isLeftOut ? Node.Availability.DRAIN : Node.Availability.ACTIVE));
+            retryUntilDone(() -> buildNodeUpdate(id, isLeftOut ? Node.Availability.DRAIN : Node.Availability.ACTIVE));
         }
         // What was restlessly wanted would close circles.
         for (Service service : List.copyOf(swarm.view().services().all())) {
-            insist(() -> update(service.id(), spec(service.spec().name(), SpecChoices.NONE, "")));
+            retryUntilDone(() -> buildServiceUpdate(service.id(), spec(service.spec().name(), SpecChoices.NONE, "")));
         }
         for (Service service : List.copyOf(swarm.view().services().all())) {
-            insist(() -> update(service.id(), spec(service.spec().name(), SpecChoices.NONE, calmly(service))));
+            retryUntilDone(() -> buildServiceUpdate(service.id(), spec(service.spec().name(), SpecChoices.NONE, chainDependencyLabels(service))));
         }
         List<String> open = List.of("nothing was looked at");
         for (int look = 0; look < TIMEOUT.toSeconds() / 10 && !open.isEmpty(); look++) {
             world.advance(Duration.ofSeconds(10));
-            open = Stream.concat(ConvergenceChecks.open(swarm).stream(), swarm.log().open().stream())
+            open = Stream.concat(ConvergenceChecks.findDifferences(swarm).stream(), swarm.log().findDifferences().stream())
                     .toList();
         }
         swarm.checkAcknowledged();
@@ -156,57 +156,57 @@ public final class Chaos {
         }
     }
 
-    private void disturbMinority() {
+    private void checkMinorityFaults() {
         MajorityInvariant invariant = new MajorityInvariant(swarm);
         for (SimulatedMachine follower : invariant.minority(chance.nextInt(4))) {
-            disturb(follower);
+            injectHostFault(follower);
         }
-        invariant.checkThrough(Duration.ofMillis(chance.nextLong(LONGEST_FAULT_MILLIS)));
+        invariant.checkDuringAndAfterFaults(Duration.ofMillis(chance.nextLong(LONGEST_FAULT_MILLIS)));
     }
 
-    private void disturb(SimulatedMachine machine) {
+    private void injectHostFault(SimulatedMachine machine) {
         HostFault[] all = HostFault.values();
         HostFault fault = all[chance.nextInt(all.length)];
-        tell(machine + " " + fault);
+        recordEvent(machine + " " + fault);
         fault.apply(swarm, machine);
     }
 
-    private void tell(String what) {
+    private void recordEvent(String what) {
         story.add(Duration.between(World.BEGINNING, world.now()).toMillis() + " ms " + what);
     }
 
-    private void actAsUser() {
+    private void submitRandomCommand() {
         List<Service> services = List.copyOf(swarm.view().services().all());
         Optional<Service> some =
                 services.isEmpty() ? Optional.empty() : Optional.of(services.get(chance.nextInt(services.size())));
         switch (chance.nextInt(7)) {
-            case 6 -> guest();
-            case 0, 1 -> create(services);
+            case 6 -> changeRandomGuest();
+            case 0, 1 -> createRandomService(services);
             case 2, 3 ->
-                some.flatMap(service -> update(service.id(), spec(service.spec().name(), whim(), restlessly(services))))
-                        .ifPresent(this::ask);
+                some.flatMap(service -> buildServiceUpdate(service.id(), spec(service.spec().name(), randomChoices(), randomDependencyLabels(services))))
+                        .ifPresent(this::submitToRandomManager);
             case 4 -> {
                 if (services.size() > 2) {
                     some.ifPresent(service -> {
-                        tell("rm " + service.spec().name());
-                        ask(new Command.RemoveService(service.id()));
+                        recordEvent("rm " + service.spec().name());
+                        submitToRandomManager(new Command.RemoveService(service.id()));
                     });
                 }
             }
             default -> {
                 Node.Availability[] all = Node.Availability.values();
-                availability(machine().id(), all[chance.nextInt(all.length)]).ifPresent(this::ask);
+                buildNodeUpdate(randomMachine().id(), all[chance.nextInt(all.length)]).ifPresent(this::submitToRandomManager);
             }
         }
     }
 
     /// Adds users' own containers to a small network and removes them. The network is removed when possible, and
     /// created again.
-    private void guest() {
+    private void changeRandomGuest() {
         Optional<Network> yard = swarm.view().networkNamed("yard");
         List<Guest> there = List.copyOf(swarm.view().guests().all());
         if (yard.isEmpty()) {
-            tell("network yard");
+            recordEvent("network yard");
             var yardSpec = new Network.NetworkSpec(
                     "yard",
                     Map.of(),
@@ -217,21 +217,21 @@ public final class Chaos {
                     false,
                     false,
                     Optional.of(new Network.Ipam("", Map.of(), List.of(Network.Subnet.of("10.77.0.0/29", "", "")))));
-            ask(new Command.CreateNetwork(new Id<>(world.freshName()), yardSpec));
+            submitToRandomManager(new Command.CreateNetwork(new Id<>(world.freshName()), yardSpec));
         } else if (there.isEmpty() || chance.nextInt(3) > 0) {
             String container = "run-" + chance.nextInt(9);
-            tell("host " + container);
-            ask(new Command.HostGuest(
-                    new Id<>(world.freshName()), machine().id(), container, "yard", List.of(container), ""));
+            recordEvent("host " + container);
+            submitToRandomManager(new Command.HostGuest(
+                    new Id<>(world.freshName()), randomMachine().id(), container, "yard", List.of(container), ""));
         } else {
             Guest gone = there.get(chance.nextInt(there.size()));
-            tell("drop " + gone.container());
-            ask(new Command.DropGuests(gone.node(), List.of(gone.id())));
-            ask(new Command.RemoveNetwork(yard.get().id()));
+            recordEvent("drop " + gone.container());
+            submitToRandomManager(new Command.DropGuests(gone.node(), List.of(gone.id())));
+            submitToRandomManager(new Command.RemoveNetwork(yard.get().id()));
         }
     }
 
-    private String image() {
+    private String randomImage() {
         return switch (chance.nextInt(6)) {
             case 0 -> "bad:" + chance.nextInt(3);
             case 1 -> "gone:" + chance.nextInt(3);
@@ -240,19 +240,19 @@ public final class Chaos {
         };
     }
 
-    private void create(List<Service> present) {
+    private void createRandomService(List<Service> present) {
         if (present.size() < MOST_SERVICES) {
             names++;
             String kind = List.of("global", "some", "some", "some", "job").get(chance.nextInt(5));
             String name = (chance.nextBoolean() ? "first" : "stop") + "-" + kind + names;
-            tell("create " + name);
-            ask(new Command.CreateService(new Id<>(world.freshName()), spec(name, whim(), restlessly(present)), ""));
+            recordEvent("create " + name);
+            submitToRandomManager(new Command.CreateService(new Id<>(world.freshName()), spec(name, randomChoices(), randomDependencyLabels(present)), ""));
         }
     }
 
-    private Optional<Command> update(Id<Service> id, ServiceSpec spec) {
+    private Optional<Command> buildServiceUpdate(Id<Service> id, ServiceSpec spec) {
         return swarm.view().services().find(id).map(service -> {
-            tell("update %s to %s %s"
+            recordEvent("update %s to %s %s"
                     .formatted(
                             spec.name(),
                             spec.mode(),
@@ -261,9 +261,9 @@ public final class Chaos {
         });
     }
 
-    private Optional<Command> availability(Id<Node> id, Node.Availability availability) {
+    private Optional<Command> buildNodeUpdate(Id<Node> id, Node.Availability availability) {
         return swarm.view().nodes().find(id).map(node -> {
-            tell("node %s %s".formatted(node.hostname(), availability));
+            recordEvent("node %s %s".formatted(node.hostname(), availability));
             return new Command.UpdateNode(
                     id,
                     node.meta().version().index(),
@@ -276,7 +276,7 @@ public final class Chaos {
     }
 
     /// Repeats the request until it succeeds, because its data may be outdated when it arrives.
-    private void insist(Supplier<Optional<Command>> request) {
+    private void retryUntilDone(Supplier<Optional<Command>> request) {
         Optional<Command> open = request.get();
         for (int attempt = 0; attempt < ATTEMPTS && open.isPresent(); attempt++) {
             Response response = swarm.await(swarm.managers().getFirst(), open.get());
@@ -288,7 +288,7 @@ public final class Chaos {
         });
     }
 
-    private void ask(Command command) {
+    private void submitToRandomManager(Command command) {
         List<SimulatedManagerRole> up = swarm.managers().stream()
                 .filter(manager -> manager.machine().isUp())
                 .toList();
@@ -298,38 +298,38 @@ public final class Chaos {
     }
 
     /// A random change of a service.
-    private record SpecChoices(String image, int replicas, boolean publishes, boolean isPicky, String afterFailure) {
+    private record SpecChoices(String image, int replicas, boolean publishes, boolean hasConstraint, String failureAction) {
         static final SpecChoices NONE = new SpecChoices("web:9", 2, false, false, "continue");
     }
 
-    private SpecChoices whim() {
+    private SpecChoices randomChoices() {
         String afterFailure = List.of("continue", "pause", "rollback").get(chance.nextInt(3));
-        return new SpecChoices(image(), chance.nextInt(6), chance.nextBoolean(), chance.nextInt(4) == 0, afterFailure);
+        return new SpecChoices(randomImage(), chance.nextInt(6), chance.nextBoolean(), chance.nextInt(4) == 0, afterFailure);
     }
 
     /// Sometimes a service is to wait for another one, though that may never run. One that closes a circle is
     /// refused.
-    private String restlessly(List<Service> others) {
+    private String randomDependencyLabels(List<Service> others) {
         return others.isEmpty() || chance.nextInt(3) > 0
                 ? ""
-                : dependsOn(others.get(chance.nextInt(others.size())).spec().name(), chance.nextBoolean());
+                : dependencyLabels(others.get(chance.nextInt(others.size())).spec().name(), chance.nextBoolean());
     }
 
     /// In calm times each waits for the one before it.
-    private String calmly(Service service) {
+    private String chainDependencyLabels(Service service) {
         return swarm.view().services().all().stream()
                 .map(other -> other.spec().name())
-                .filter(name -> number(name) < number(service.spec().name()) && !name.contains("job"))
-                .max(Comparator.comparingInt(Chaos::number))
-                .map(name -> dependsOn(name, true))
+                .filter(name -> serviceNumber(name) < serviceNumber(service.spec().name()) && !name.contains("job"))
+                .max(Comparator.comparingInt(Chaos::serviceNumber))
+                .map(name -> dependencyLabels(name, true))
                 .orElse("");
     }
 
-    private static int number(String name) {
+    private static int serviceNumber(String name) {
         return Integer.parseInt(name.replaceAll("[^0-9]", ""));
     }
 
-    private static String dependsOn(String name, boolean required) {
+    private static String dependencyLabels(String name, boolean required) {
         return new ServiceExtensions(
                         Map.of(name, new Dependency(Condition.SERVICE_HEALTHY, Optional.of(required), false)),
                         ServiceExtensions.Hooks.NONE,
@@ -341,7 +341,7 @@ public final class Chaos {
     }
 
     /// The spec of a job that runs every minute.
-    private static ServiceSpec job(String name) {
+    private static ServiceSpec jobSpec(String name) {
         return Codec.JSON.read(
                 """
                 {"Name": "%s", "Mode": {"ReplicatedJob": {"MaxConcurrent": 1, "TotalCompletions": 2}},
@@ -355,60 +355,60 @@ public final class Chaos {
     /// @param labels the labels as members of a JSON object
     private static ServiceSpec spec(String name, SpecChoices whim, String labels) {
         if (name.contains("job")) {
-            return job(name);
+            return jobSpec(name);
         }
         String order = name.startsWith("first") ? "start-first" : "stop-first";
         String mode = name.contains("global")
                 ? "{\"Global\": {}}"
                 : "{\"Replicated\": {\"Replicas\": %d}}".formatted(whim.replicas());
-        String constraints = whim.isPicky() ? "\"node.labels.disk==ssd\"" : "";
+        String constraints = whim.hasConstraint() ? "\"node.labels.disk==ssd\"" : "";
         String ports = whim.publishes() ? "{\"TargetPort\": 80}" : "";
         String json = """
                 {"Name": "%s", "Labels": {%s}, "Mode": %s,
                  "TaskTemplate": {"ContainerSpec": {"Image": "%s"}, "Placement": {"Constraints": [%s]}},
                  "UpdateConfig": {"Parallelism": 2, "Order": "%s", "FailureAction": "%s", "Monitor": 1000000000},
                  "EndpointSpec": {"Ports": [%s]}}
-                """.formatted(name, labels, mode, whim.image(), constraints, order, whim.afterFailure(), ports);
+                """.formatted(name, labels, mode, whim.image(), constraints, order, whim.failureAction(), ports);
         return Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), ServiceSpec.class);
     }
 
-    private SimulatedMachine machine() {
+    private SimulatedMachine randomMachine() {
         List<SimulatedMachine> machines = swarm.machines();
         return machines.get(chance.nextInt(machines.size()));
     }
 
-    private void befallManagers() {
+    private void injectManagerFault() {
         List<SimulatedManagerRole> managers = swarm.managers();
         SimulatedManagerRole one = managers.get(chance.nextInt(managers.size()));
         switch (chance.nextInt(9)) {
             case 0 -> {
-                tell("kill the daemon of " + one.machine());
+                recordEvent("kill the daemon of " + one.machine());
                 swarm.stopDaemon(one.machine());
-                world.after(Duration.ofMillis(chance.nextLong(300, 4_000)), () -> {
+                world.schedule(Duration.ofMillis(chance.nextLong(300, 4_000)), () -> {
                     if (!one.machine().isUp()) {
                         swarm.restart(one.machine());
                     }
                 });
             }
             case 1 -> {
-                tell("kill all managers' daemons");
+                recordEvent("kill all managers' daemons");
                 managers.forEach(manager -> swarm.stopDaemon(manager.machine()));
-                managers.forEach(manager -> world.after(
+                managers.forEach(manager -> world.schedule(
                         Duration.ofMillis(chance.nextLong(500, 2_000)), () -> swarm.restart(manager.machine())));
             }
             case 2 -> {
-                tell("damage the log of " + one.machine());
+                recordEvent("damage the log of " + one.machine());
                 swarm.damageLog(one.machine());
             }
             case 3 -> {
                 Optional<String> key = chance.nextInt(4) > 0 ? Optional.of(world.freshName()) : Optional.empty();
-                tell(key.isPresent() ? "another unlock key" : "autolock off");
+                recordEvent(key.isPresent() ? "another unlock key" : "autolock off");
                 swarm.view()
                         .cluster()
-                        .map(cluster -> LockSettings.locked(cluster, key))
-                        .ifPresent(this::ask);
+                        .map(cluster -> LockSettings.autolockCommand(cluster, key))
+                        .ifPresent(this::submitToRandomManager);
             }
-            case 4 -> disturb(one.machine());
+            case 4 -> injectHostFault(one.machine());
             default -> {
                 if (one.machine().isUp()) {
                     swarm.read(one, Duration.ofSeconds(10), _ -> {});
@@ -417,31 +417,31 @@ public final class Chaos {
         }
     }
 
-    private void befall() {
-        SimulatedMachine machine = machine();
+    private void injectFault() {
+        SimulatedMachine machine = randomMachine();
         switch (chance.nextInt(12)) {
             case 0, 1 -> {
-                tell("crash " + machine);
+                recordEvent("crash " + machine);
                 swarm.crash(machine);
             }
             case 2, 3, 4 -> {
-                tell("restart " + machine);
+                recordEvent("restart " + machine);
                 swarm.restart(machine);
             }
             case 5 -> {
-                tell("cut off " + machine);
-                swarm.partition(List.of(List.of(machine, machine())));
+                recordEvent("cut off " + machine);
+                swarm.partition(List.of(List.of(machine, randomMachine())));
             }
             case 6 -> {
-                tell("heal");
+                recordEvent("heal");
                 swarm.heal();
             }
             case 7 -> {
-                tell("bad network");
-                swarm.network().disturb(chance.nextLong(5, 800), chance.nextInt(30));
+                recordEvent("bad network");
+                swarm.network().degrade(chance.nextLong(5, 800), chance.nextInt(30));
             }
             case 8 -> {
-                tell("slow disk on " + machine);
+                recordEvent("slow disk on " + machine);
                 machine.slowDown(1 + chance.nextInt(40));
             }
             case 9 -> {
@@ -449,31 +449,31 @@ public final class Chaos {
                         chance.nextBoolean() ? machine : swarm.machine("leader").orElse(machine);
                 long most = chance.nextBoolean() ? LARGE_SKEW_MILLIS : SMALL_SKEW_MILLIS;
                 Duration off = Duration.ofMillis(chance.nextLong(-most, most));
-                tell("clock of %s off by %s".formatted(whose, off));
-                whose.misadjust(off);
+                recordEvent("clock of %s off by %s".formatted(whose, off));
+                whose.skewClock(off);
             }
             case 10 -> {
-                tell("another leader");
-                swarm.log().transfer();
+                recordEvent("another leader");
+                swarm.log().transferLeadership();
             }
-            default -> imagesAndProcesses();
+            default -> injectContainerFaults();
         }
     }
 
-    private void imagesAndProcesses() {
+    private void injectContainerFaults() {
         swarm.images()
-                .say("bad", new ImageBehaviour.Script.Exits(chance.nextInt(3), Duration.ofMillis(chance.nextInt(4_000))));
-        swarm.images().say("gone", new ImageBehaviour.Script.PullFails("No such image"));
+                .configure("bad", new ImageBehaviour.Script.Exits(chance.nextInt(3), Duration.ofMillis(chance.nextInt(4_000))));
+        swarm.images().configure("gone", new ImageBehaviour.Script.PullFails("No such image"));
         Duration well = Duration.ofMillis(chance.nextInt(6_000));
         Optional<Duration> ill =
                 chance.nextBoolean() ? Optional.of(Duration.ofMillis(chance.nextInt(20_000))) : Optional.empty();
-        swarm.images().say("api", new ImageBehaviour.Script.HealthCheck(Optional.of(well), ill));
+        swarm.images().configure("api", new ImageBehaviour.Script.HealthCheck(Optional.of(well), ill));
         List<Task> running = swarm.view().tasks().all().stream()
-                .filter(task -> swarm.running().contains(task.id()))
+                .filter(task -> swarm.runningTasks().contains(task.id()))
                 .toList();
         if (!running.isEmpty()) {
             Task task = running.get(chance.nextInt(running.size()));
-            tell("kill a task of service " + task.serviceId());
+            recordEvent("kill a task of service " + task.serviceId());
             swarm.kill(task);
         }
     }

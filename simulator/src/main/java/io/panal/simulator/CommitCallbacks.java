@@ -18,12 +18,12 @@ final class CommitCallbacks {
         vain.put(length, lost);
     }
 
-    void applied(int length) {
+    void onApplied(int length) {
         vain.remove(length);
         Optional.ofNullable(waiting.remove(length)).ifPresent(Runnable::run);
     }
 
-    void lose() {
+    void onLeadershipLost() {
         waiting.clear();
         List<Runnable> lost = List.copyOf(vain.values());
         vain.clear();
@@ -31,7 +31,7 @@ final class CommitCallbacks {
     }
 
     /// The process has ended, so no callback runs.
-    void forget() {
+    void clear() {
         waiting.clear();
         vain.clear();
     }

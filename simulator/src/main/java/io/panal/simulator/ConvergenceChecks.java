@@ -16,12 +16,12 @@ final class ConvergenceChecks {
     private ConvergenceChecks() {}
 
     /// @return the differences; empty if there are none
-    static List<String> open(SimulatedSwarm swarm) {
-        return open(swarm, swarm.view());
+    static List<String> findDifferences(SimulatedSwarm swarm) {
+        return findDifferences(swarm, swarm.view());
     }
 
     /// @param view the state to compare with the machines
-    static List<String> open(SimulatedSwarm swarm, View view) {
+    static List<String> findDifferences(SimulatedSwarm swarm, View view) {
         List<String> open = new ArrayList<>();
         for (Node node : view.nodes().all()) {
             if (node.status().state() != Node.State.READY) {
@@ -31,17 +31,17 @@ final class ConvergenceChecks {
         }
         TreeSet<Id<Task>> desired = new TreeSet<>();
         for (Service service : view.services().all()) {
-            List<Task> running = running(service, view);
+            List<Task> running = runningTasks(service, view);
             running.forEach(task -> desired.add(task.id()));
-            check(service, running, view, open);
+            checkService(service, running, view, open);
         }
-        drained(view, open);
+        checkDrainedNodes(view, open);
         for (Task task : view.tasks().all()) {
             if (view.services().find(task.serviceId()).isEmpty()) {
                 open.add("task %s belongs to a removed service".formatted(task.id()));
             }
         }
-        TreeSet<Id<Task>> really = new TreeSet<>(swarm.running());
+        TreeSet<Id<Task>> really = new TreeSet<>(swarm.runningTasks());
         if (!really.equals(desired)) {
             open.add("containers run for %s, the state says %s".formatted(really, desired));
         }
@@ -52,12 +52,12 @@ final class ConvergenceChecks {
                                 manager.machine(), manager.index(), swarm.log().length()));
             }
         }
-        open.addAll(swarm.disagreements());
-        open.addAll(EndpointInvariants.outliving(swarm, view));
+        open.addAll(swarm.findRoleMismatches());
+        open.addAll(EndpointInvariants.findStaleEndpoints(swarm, view));
         return open;
     }
 
-    private static void drained(View view, List<String> open) {
+    private static void checkDrainedNodes(View view, List<String> open) {
         for (Node node : view.nodes().all()) {
             if (node.spec().availability() == Node.Availability.DRAIN) {
                 view.tasksOn(node.id()).stream()
@@ -67,13 +67,13 @@ final class ConvergenceChecks {
         }
     }
 
-    private static List<Task> running(Service service, View view) {
+    private static List<Task> runningTasks(Service service, View view) {
         return view.tasksOf(service.id()).stream()
                 .filter(task -> task.isLive() && task.status().state() == TaskState.RUNNING)
                 .toList();
     }
 
-    private static void check(Service service, List<Task> running, View view, List<String> open) {
+    private static void checkService(Service service, List<Task> running, View view, List<String> open) {
         long count = switch (service.spec().mode()) {
             case Mode.Replicated replicated -> replicated.count();
             case Mode.Global _ ->

@@ -16,19 +16,19 @@ final class EndpointInvariants {
 
     /// Endpoints whose lease has ended but which a kernel still has. These may exist while changes are on their
     /// way, but not at rest.
-    static List<String> outliving(SimulatedSwarm swarm, View view) {
+    static List<String> findStaleEndpoints(SimulatedSwarm swarm, View view) {
         List<String> outliving = new ArrayList<>();
         for (SimulatedMachine machine : swarm.machines()) {
             for (NetworkOrders.Overlay overlay : overlays(swarm, machine)) {
                 for (NetworkOrders.Peer peer : overlay.peers()) {
-                    if (!view.leases().isTaken(overlay.id(), Ipv4Addresses.number(peer.ip()))) {
+                    if (!view.leases().isTaken(overlay.id(), Ipv4Addresses.parse(peer.ip()))) {
                         outliving.add(
                                 "%s sends to %s of %s, which nobody has".formatted(machine, peer.ip(), overlay.name()));
                     }
                 }
                 for (NetworkOrders.BalancedService service : overlay.services()) {
                     for (NetworkOrders.Backend backend : service.backends()) {
-                        if (!isOf(service.id(), overlay.id(), backend.ip(), view)) {
+                        if (!isAddressOfService(service.id(), overlay.id(), backend.ip(), view)) {
                             outliving.add("%s sends to %s for %s, which has no such task"
                                     .formatted(machine, backend.ip(), service.name()));
                         }
@@ -46,7 +46,7 @@ final class EndpointInvariants {
             for (NetworkOrders.Overlay overlay : overlays(swarm, machine)) {
                 for (NetworkOrders.BalancedService service : overlay.services()) {
                     for (NetworkOrders.Backend backend : service.backends()) {
-                        boolean isAnothers = owners(overlay.id(), backend.ip(), view).stream()
+                        boolean isAnothers = tasksWithAddress(overlay.id(), backend.ip(), view).stream()
                                 .anyMatch(task -> !task.serviceId().equals(service.id()));
                         if (isAnothers) {
                             throw new InvariantViolation(
@@ -61,15 +61,15 @@ final class EndpointInvariants {
 
     /// A machine without power has no endpoints in its kernel.
     private static List<NetworkOrders.Overlay> overlays(SimulatedSwarm swarm, SimulatedMachine machine) {
-        return machine.isUp() ? swarm.agentOn(machine).containers().kernel().overlays() : List.of();
+        return machine.isUp() ? swarm.agentOn(machine).containers().appliedNetwork().overlays() : List.of();
     }
 
-    private static boolean isOf(Id<Service> service, Id<Network> network, String ip, View view) {
-        return owners(network, ip, view).stream()
+    private static boolean isAddressOfService(Id<Service> service, Id<Network> network, String ip, View view) {
+        return tasksWithAddress(network, ip, view).stream()
                 .anyMatch(task -> task.serviceId().equals(service));
     }
 
-    private static List<Task> owners(Id<Network> network, String ip, View view) {
+    private static List<Task> tasksWithAddress(Id<Network> network, String ip, View view) {
         return view.tasksIn(network).stream()
                 .filter(task -> task.networksAttachments().stream()
                         .filter(attachment -> attachment.network().equals(network))

@@ -21,7 +21,7 @@ final class ExtensionInvariants {
 
     /// The first task of a revision is given a node once every replica has reached the condition, in each service
     /// that it cannot do without.
-    static void whatATaskDependsOnRunsFirst(View before, Task now, View after) {
+    static void checkDependenciesRunFirst(View before, Task now, View after) {
         boolean isFirst = now.status().state() == TaskState.ASSIGNED
                 && before.tasksFrom(now.origin().revision()).stream().noneMatch(Task::isAssigned);
         if (!isFirst) {
@@ -32,7 +32,7 @@ final class ExtensionInvariants {
                 .map(service -> service.spec().extensions().dependsOn())
                 .orElse(Map.of());
         desired.forEach((name, dependency) -> {
-            if (dependency.isRequired() && !runs(name, dependency.condition(), after)) {
+            if (dependency.isRequired() && !isDependencySatisfied(name, dependency.condition(), after)) {
                 throw new InvariantViolation(
                         "what a task depends on runs first: task %s of %s has a node, and %s does not run"
                                 .formatted(now.id(), now.serviceId(), name));
@@ -40,19 +40,19 @@ final class ExtensionInvariants {
         });
     }
 
-    private static boolean runs(String name, Condition condition, View view) {
+    private static boolean isDependencySatisfied(String name, Condition condition, View view) {
         Optional<Service> service = view.serviceNamed(name);
         long desired = service.map(Service::spec)
                 .map(spec -> spec.mode() instanceof Mode.Replicated replicated ? replicated.count() : 1L)
                 .orElse(Long.MAX_VALUE);
         return service.stream()
                         .flatMap(parent -> view.tasksOf(parent.id()).stream())
-                        .filter(task -> meets(task.status(), condition))
+                        .filter(task -> satisfies(task.status(), condition))
                         .count()
                 >= desired;
     }
 
-    private static boolean meets(TaskStatus status, Condition condition) {
+    private static boolean satisfies(TaskStatus status, Condition condition) {
         TaskState state = status.state();
         return switch (condition) {
             case SERVICE_STARTED ->
@@ -65,15 +65,15 @@ final class ExtensionInvariants {
     }
 
     /// A job with a schedule begins anew only after one of its times, and once for it.
-    static void aScheduledRunHasItsTime(Service then, Service now) {
+    static void checkScheduledRunIsDue(Service then, Service now) {
         Optional<Schedule> schedule = now.spec().extensions().schedule();
         boolean isForced = then.spec().taskTemplate().forceUpdate()
                 != now.spec().taskTemplate().forceUpdate();
         if (schedule.isEmpty() || isForced || iteration(then) == iteration(now)) {
             return;
         }
-        Instant from = settled(then);
-        Instant to = settled(now);
+        Instant from = scheduleHandledUntil(then);
+        Instant to = scheduleHandledUntil(now);
         Cron cron = Cron.of(schedule.get().cron(), schedule.get().timeZone());
         if (iteration(now) != iteration(then) + 1
                 || cron.next(from).filter(time -> !time.isAfter(to)).isEmpty()) {
@@ -87,7 +87,7 @@ final class ExtensionInvariants {
         return service.jobStatus().map(JobStatus::jobIteration).orElse(0L);
     }
 
-    private static Instant settled(Service service) {
+    private static Instant scheduleHandledUntil(Service service) {
         return service.jobStatus().flatMap(JobStatus::settledUntil).orElse(Instant.EPOCH);
     }
 }

@@ -77,7 +77,7 @@ final class FailoverInvariants {
         for (Instant end = now().plus(duration); now().isBefore(end); ) {
             View before = swarm.view();
             boolean _ = swarm.world()
-                    .until(
+                    .runUntil(
                             () -> swarm.view().version() != before.version(),
                             Collections.min(List.of(POLL_INTERVAL, Duration.between(now(), end))));
             Volume next = swarm.view().volumeNamed(name).orElseThrow();

@@ -22,11 +22,11 @@ final class FenceInvariant {
     }
 
     /// A service that is not always fenced may have a second task from the time without.
-    void excuse(String service) {
+    void exempt(String service) {
         relabelled.add(service);
     }
 
-    void started(Assignment order, SimulatedMachine machine) {
+    void onTaskStarted(Assignment order, SimulatedMachine machine) {
         if (order.fence() == 0 || relabelled.contains(order.service().name())) {
             return;
         }
@@ -40,10 +40,10 @@ final class FenceInvariant {
     }
 
     /// The task has run until now.
-    void ended(Id<Task> id) {
+    void onTaskEnded(Id<Task> id) {
         acting.values().remove(id);
         View view = state.get();
-        if (view.tasks().find(id).filter(task -> Fences.isSilenced(task, view)).isPresent()) {
+        if (view.tasks().find(id).filter(task -> Fences.isCertainlyStopped(task, view)).isPresent()) {
             throw new InvariantViolation("a silenced task does not act: %s does".formatted(id));
         }
     }

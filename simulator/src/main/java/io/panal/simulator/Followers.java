@@ -36,20 +36,20 @@ final class Followers {
         this.replica = replica;
     }
 
-    void forget() {
+    void clear() {
         known.clear();
     }
 
-    private Progress of(MemberId member) {
-        return known.computeIfAbsent(member, _ -> new Progress(replica.copy().length(), replica.now()));
+    private Progress progressOf(MemberId member) {
+        return known.computeIfAbsent(member, _ -> new Progress(replica.log().length(), replica.now()));
     }
 
-    boolean isAnswering(MemberId member) {
+    boolean isResponsive(MemberId member) {
         Progress other = known.get(member);
         return other != null && other.answered.plus(Replica.LONGEST_SILENCE).isAfter(replica.now());
     }
 
-    /// Unlike [#isAnswering], false until its first answer.
+    /// Unlike [#isResponsive], false until its first answer.
     boolean isReachable(MemberId member) {
         Progress other = known.get(member);
         return other != null
@@ -58,80 +58,80 @@ final class Followers {
     }
 
     /// The number of entries that a member certainly has.
-    int matched(MemberId member) {
+    int matchIndex(MemberId member) {
         Progress other = known.get(member);
         return other == null ? 0 : other.matched;
     }
 
-    void has(MemberId member, int length) {
-        Progress other = of(member);
+    void advanceMatchIndex(MemberId member, int length) {
+        Progress other = progressOf(member);
         other.matched = Math.max(other.matched, length);
     }
 
-    void send(boolean isHeartbeat) {
-        receivers().filter(member -> !member.equals(replica.id())).forEach(member -> send(member, isHeartbeat));
+    void replicate(boolean isHeartbeat) {
+        receivers().filter(member -> !member.equals(replica.id())).forEach(member -> replicateTo(member, isHeartbeat));
     }
 
     private Stream<MemberId> receivers() {
-        return Stream.concat(replica.members().stream(), replica.leaderState().replacement().staged().stream())
+        return Stream.concat(replica.members().stream(), replica.leaderState().reconfiguration().staged().stream())
                 .distinct();
     }
 
-    private void send(MemberId to, boolean isHeartbeat) {
-        Progress other = of(to);
+    private void replicateTo(MemberId to, boolean isHeartbeat) {
+        Progress other = progressOf(to);
         Optional<Replica> called = all.of(to.node()).filter(found -> found.id().equals(to));
         if (replica.role() != Role.LEADER
                 || other.isAsked
                 || called.isEmpty()
-                || (!isHeartbeat && other.next >= replica.copy().length())) {
+                || (!isHeartbeat && other.next >= replica.log().length())) {
             return;
         }
-        Optional<LogEncryption.Snapshot> snapshot = replica.sealing().missing(other.next);
+        Optional<LogEncryption.Snapshot> snapshot = replica.encryption().snapshotFor(other.next);
         if (snapshot.isPresent() && receivers().noneMatch(to::equals)) {
             // The stream has ended because the receiver is no longer a member, or was given up.
             return;
         }
         other.isAsked = true;
-        call(to, called.get(), AppendRequest.after(other.next, snapshot, replica));
+        sendAppendRequest(to, called.get(), AppendRequest.forFollower(other.next, snapshot, replica));
     }
 
-    private void call(MemberId to, Replica called, AppendRequest sent) {
+    private void sendAppendRequest(MemberId to, Replica called, AppendRequest sent) {
         all.network()
                 .<AppendRequest.Response>call(
                         replica.manager().machine(),
                         called.manager().machine(),
-                        reply -> called.entrance()
-                                .called(
+                        reply -> called.admission()
+                                .onCall(
                                         replica.id().node(),
                                         () -> reply.accept(
-                                                called.take(replica.id().node(), sent))),
-                        response -> answered(to, sent.term(), response),
-                        _ -> replica.later(RESEND_DELAY, () -> {
+                                                called.onAppendRequest(replica.id().node(), sent))),
+                        response -> onAppendResponse(to, sent.term(), response),
+                        _ -> replica.schedule(RESEND_DELAY, () -> {
                             if (replica.leads(sent.term())) {
-                                of(to).isAsked = false;
-                                send(to, true);
+                                progressOf(to).isAsked = false;
+                                replicateTo(to, true);
                             }
                         }));
     }
 
-    private void answered(MemberId by, long inTerm, AppendRequest.Response response) {
+    private void onAppendResponse(MemberId by, long inTerm, AppendRequest.Response response) {
         if (!replica.leads(inTerm)) {
             return;
         }
-        Progress other = of(by);
+        Progress other = progressOf(by);
         other.isAsked = false;
         other.answered = replica.now();
         other.hasAnswered = true;
-        replica.sealing().committed(by, response.committed());
+        replica.encryption().recordCommitIndex(by, response.committed());
         if (response.term() > replica.term()) {
-            replica.follow(response.term(), Optional.empty());
+            replica.becomeFollower(response.term(), Optional.empty());
             return;
         }
-        other.next = Math.min(response.matched(), replica.copy().length());
-        if (response.isWell()) {
+        other.next = Math.min(response.matched(), replica.log().length());
+        if (response.isSuccess()) {
             other.matched = Math.max(other.matched, response.matched());
-            replica.leaderState().commit();
+            replica.leaderState().advanceCommitIndex();
         }
-        send(by, !response.isWell());
+        replicateTo(by, !response.isSuccess());
     }
 }

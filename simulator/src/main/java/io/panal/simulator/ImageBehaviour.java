@@ -21,24 +21,24 @@ public final class ImageBehaviour {
 
         /// Has a health check.
         ///
-        /// @param well time from its start until it is healthy; empty if it never is
-        /// @param ill time from its start until it becomes unhealthy; empty if it stays healthy
-        record HealthCheck(Optional<Duration> well, Optional<Duration> ill) implements Script {}
+        /// @param healthyAfter time from its start until it is healthy; empty if it never is
+        /// @param unhealthyAfter time from its start until it becomes unhealthy; empty if it stays healthy
+        record HealthCheck(Optional<Duration> healthyAfter, Optional<Duration> unhealthyAfter) implements Script {}
     }
 
     /// @param name the name without tag
-    public void say(String name, Script fate) {
+    public void configure(String name, Script fate) {
         fates.put(name, fate);
     }
 
-    public void forget(String name) {
+    public void reset(String name) {
         fates.remove(name);
     }
 
     /// The reason why an image is not available; empty if it is.
     ///
     /// @param reference the image's name with tag and digest, as in a task
-    Optional<String> refusalOf(String reference) {
+    Optional<String> pullErrorOf(String reference) {
         return Optional.ofNullable(fates.get(ImageNames.repository(reference)))
                 .flatMap(fate -> fate instanceof Script.PullFails(String reason) ? Optional.of(reason) : Optional.empty());
     }

@@ -37,43 +37,43 @@ final class Invariants {
                 if (object instanceof Task task) {
                     touched.add(task.serviceId());
                     after.tasks().find(task.id()).ifPresent(now -> {
-                        before.tasks().find(task.id()).ifPresent(then -> statesOnlyAdvance(then, now));
-                        onlyAnActiveNodeIsGivenTasks(before.tasks().find(task.id()), now, after);
-                        ExtensionInvariants.whatATaskDependsOnRunsFirst(before, now, after);
+                        before.tasks().find(task.id()).ifPresent(then -> checkStatesOnlyAdvance(then, now));
+                        checkAssignedNodeIsActive(before.tasks().find(task.id()), now, after);
+                        ExtensionInvariants.checkDependenciesRunFirst(before, now, after);
                     });
                 } else if (object instanceof Service service) {
                     touched.add(service.id());
-                    remember(service);
+                    recordIfStartFirst(service);
                     before.services()
                             .find(service.id())
-                            .ifPresent(then -> ExtensionInvariants.aScheduledRunHasItsTime(then, service));
+                            .ifPresent(then -> ExtensionInvariants.checkScheduledRunIsDue(then, service));
                 }
             }
         }
-        touched.forEach(service -> noSlotIsFilledTwice(service, after));
+        touched.forEach(service -> checkLiveTasksPerSlot(service, after));
         BudgetInvariant.check(before, batch, after);
-        noAddressIsGivenTwice(after);
-        noPortIsGivenTwice(after);
-        everyLeaseHasALivingOwner(after);
-        whatIsLeasedIsWhatTheOwnersHave(after);
+        checkAddressesAreUnique(after);
+        checkPortsAreUnique(after);
+        checkLeasesHaveOwners(after);
+        checkLeasesMatchOwners(after);
     }
 
     /// Compares the index of leases with the objects that own them.
-    private static void whatIsLeasedIsWhatTheOwnersHave(View view) {
+    private static void checkLeasesMatchOwners(View view) {
         Map<Id<Network>, Set<Long>> owned = new TreeMap<>();
         for (Task task : view.tasks().all()) {
             if (!task.isReleased()) {
-                task.networksAttachments().forEach(attachment -> claim(attachment, owned));
+                task.networksAttachments().forEach(attachment -> collectAddresses(attachment, owned));
             }
         }
-        view.nodes().all().forEach(node -> node.attachments().forEach(attachment -> claim(attachment, owned)));
-        view.guests().all().forEach(guest -> claim(guest.attachment(), owned));
+        view.nodes().all().forEach(node -> node.attachments().forEach(attachment -> collectAddresses(attachment, owned)));
+        view.guests().all().forEach(guest -> collectAddresses(guest.attachment(), owned));
         view.volumes()
                 .all()
-                .forEach(volume -> volume.addresses().forEach(reserved -> claim(reserved.attachment(), owned)));
+                .forEach(volume -> volume.addresses().forEach(reserved -> collectAddresses(reserved.attachment(), owned)));
         for (Service service : view.services().all()) {
             for (Service.VirtualIp vip : service.endpoint().virtualIps()) {
-                claim(new Task.Attachment(vip.networkId(), List.of(vip.addr()), List.of()), owned);
+                collectAddresses(new Task.Attachment(vip.networkId(), List.of(vip.addr()), List.of()), owned);
             }
         }
         for (Network network : view.networks().all()) {
@@ -87,9 +87,9 @@ final class Invariants {
         }
     }
 
-    private static void claim(Task.Attachment attachment, Map<Id<Network>, Set<Long>> owned) {
+    private static void collectAddresses(Task.Attachment attachment, Map<Id<Network>, Set<Long>> owned) {
         for (String text : attachment.addresses()) {
-            long address = Ipv4Addresses.number(text);
+            long address = Ipv4Addresses.parse(text);
             if (address != Ipv4Addresses.NOTHING) {
                 owned.computeIfAbsent(attachment.network(), _ -> new TreeSet<>())
                         .add(address);
@@ -98,18 +98,18 @@ final class Invariants {
     }
 
     /// Nobody has an address in a removed network, and a removed network stays only while somebody uses it.
-    private static void everyLeaseHasALivingOwner(View view) {
+    private static void checkLeasesHaveOwners(View view) {
         for (Task task : view.tasks().all()) {
             if (!task.isReleased()) {
                 task.networksAttachments()
-                        .forEach(attachment -> leasedIn(attachment.network(), "task " + task.id(), view));
+                        .forEach(attachment -> requireNetworkExists(attachment.network(), "task " + task.id(), view));
             }
         }
         for (Node node : view.nodes().all()) {
-            node.attachments().forEach(attachment -> leasedIn(attachment.network(), "node " + node.hostname(), view));
+            node.attachments().forEach(attachment -> requireNetworkExists(attachment.network(), "node " + node.hostname(), view));
         }
         for (Guest guest : view.guests().all()) {
-            leasedIn(guest.network(), "container " + guest.container(), view);
+            requireNetworkExists(guest.network(), "container " + guest.container(), view);
             if (view.nodes().find(guest.node()).isEmpty()) {
                 throw new InvariantViolation(
                         "every lease has an owner: container %s has an address, but its node is gone"
@@ -119,7 +119,7 @@ final class Invariants {
         for (Service service : view.services().all()) {
             service.endpoint()
                     .virtualIps()
-                    .forEach(vip -> leasedIn(
+                    .forEach(vip -> requireNetworkExists(
                             vip.networkId(), "service " + service.spec().name(), view));
         }
         for (Network network : view.networks().all()) {
@@ -131,14 +131,14 @@ final class Invariants {
         }
     }
 
-    private static void leasedIn(Id<Network> network, String owner, View view) {
+    private static void requireNetworkExists(Id<Network> network, String owner, View view) {
         if (view.networks().find(network).isEmpty()) {
             throw new InvariantViolation("every lease has an owner: %s has an address in network %s, which is gone"
                     .formatted(owner, network));
         }
     }
 
-    private void remember(Service service) {
+    private void recordIfStartFirst(Service service) {
         boolean isStartFirst = isStartFirst(service.spec())
                 || service.previousSpec().filter(Invariants::isStartFirst).isPresent();
         if (isStartFirst) {
@@ -155,7 +155,7 @@ final class Invariants {
                         .isPresent();
     }
 
-    private static void statesOnlyAdvance(Task then, Task now) {
+    private static void checkStatesOnlyAdvance(Task then, Task now) {
         boolean goesBack = now.status().state().compareTo(then.status().state()) < 0
                 || now.desiredState().compareTo(then.desiredState()) < 0;
         if (goesBack) {
@@ -174,7 +174,7 @@ final class Invariants {
         }
     }
 
-    private static void onlyAnActiveNodeIsGivenTasks(Optional<Task> then, Task now, View after) {
+    private static void checkAssignedNodeIsActive(Optional<Task> then, Task now, View after) {
         boolean isGiven = now.status().state() == TaskState.ASSIGNED
                 && then.filter(Task::isAssigned).isEmpty();
         Optional<Node> node = now.nodeId().flatMap(after.nodes()::find);
@@ -189,7 +189,7 @@ final class Invariants {
         }
     }
 
-    private void noSlotIsFilledTwice(Id<Service> service, View view) {
+    private void checkLiveTasksPerSlot(Id<Service> service, View view) {
         int most = everStartFirst.contains(service) ? 2 : 1;
         Map<String, Integer> filled = new TreeMap<>();
         for (Task task : view.tasksOf(service)) {
@@ -208,7 +208,7 @@ final class Invariants {
     }
 
     /// Only the tasks of one slot with a volume share an address, and at most one of them is live.
-    private static void giveAddressesOfTasks(View view, Set<String> given) {
+    private static void addUniqueTaskAddresses(View view, Set<String> given) {
         Set<SlotAddress> ofSlots = new LinkedHashSet<>();
         view.volumes().all().forEach(volume -> ofSlots.addAll(volume.addresses()));
         Set<String> ofLiveTasks = new TreeSet<>();
@@ -216,7 +216,7 @@ final class Invariants {
             for (Task.Attachment attachment :
                     task.isReleased() ? List.<Task.Attachment>of() : task.networksAttachments()) {
                 if (view.revisionOf(task).spec().mounts().isEmpty()) {
-                    giveAddresses(attachment, given);
+                    addUniqueAddresses(attachment, given);
                     continue;
                 }
                 attachment
@@ -224,40 +224,40 @@ final class Invariants {
                         .forEach(address -> ofSlots.add(new SlotAddress(
                                 task.serviceId(), task.origin().slot(), attachment.network(), address)));
                 if (task.isLive()) {
-                    giveAddresses(attachment, ofLiveTasks);
+                    addUniqueAddresses(attachment, ofLiveTasks);
                 }
             }
         }
-        ofSlots.forEach(address -> giveAddresses(address.attachment(), given));
+        ofSlots.forEach(address -> addUniqueAddresses(address.attachment(), given));
     }
 
-    private static void noAddressIsGivenTwice(View view) {
+    private static void checkAddressesAreUnique(View view) {
         TreeSet<String> given = new TreeSet<>();
-        giveAddressesOfTasks(view, given);
-        view.guests().all().forEach(guest -> giveAddresses(guest.attachment(), given));
+        addUniqueTaskAddresses(view, given);
+        view.guests().all().forEach(guest -> addUniqueAddresses(guest.attachment(), given));
         for (Node node : view.nodes().all()) {
-            node.attachments().forEach(attachment -> giveAddresses(attachment, given));
+            node.attachments().forEach(attachment -> addUniqueAddresses(attachment, given));
         }
         for (Service service : view.services().all()) {
             for (Service.VirtualIp address : service.endpoint().virtualIps()) {
                 if (!address.addr().isEmpty()) {
-                    give("address", address.networkId() + " " + withoutPrefix(address.addr()), given);
+                    addUnique("address", address.networkId() + " " + withoutPrefix(address.addr()), given);
                 }
             }
         }
         for (Network network : view.networks().all()) {
             network.allocation().ifPresent(allocation -> {
-                give("VXLAN id", "vxlan " + allocation.vxlanId(), given);
+                addUnique("VXLAN id", "vxlan " + allocation.vxlanId(), given);
                 if (!network.departing()) {
-                    allocation.subnets().forEach(subnet -> give("subnet", subnet.subnet(), given));
+                    allocation.subnets().forEach(subnet -> addUnique("subnet", subnet.subnet(), given));
                 }
             });
         }
     }
 
-    private static void giveAddresses(Task.Attachment attachment, Set<String> given) {
+    private static void addUniqueAddresses(Task.Attachment attachment, Set<String> given) {
         for (String address : attachment.addresses()) {
-            give("address", attachment.network() + " " + withoutPrefix(address), given);
+            addUnique("address", attachment.network() + " " + withoutPrefix(address), given);
         }
     }
 
@@ -266,12 +266,12 @@ final class Invariants {
         return slash < 0 ? address : address.substring(0, slash);
     }
 
-    private static void noPortIsGivenTwice(View view) {
+    private static void checkPortsAreUnique(View view) {
         TreeSet<String> given = new TreeSet<>();
         for (Service service : view.services().all()) {
             for (PortConfig port : service.endpoint().ports()) {
                 if (port.publishMode() == PortConfig.PublishMode.INGRESS) {
-                    give("published port", port.protocol() + " " + port.publishedPort() + on(port), given);
+                    addUnique("published port", port.protocol() + " " + port.publishedPort() + bindAddressSuffix(port), given);
                 }
             }
         }
@@ -281,18 +281,18 @@ final class Invariants {
                 for (PortConfig port : view.revisionOf(task).hostPorts()) {
                     if (port.publishedPort() != 0) {
                         String place = task.nodeId().map(Id::value).orElse("");
-                        give("host port", place + " " + port.protocol() + " " + port.publishedPort() + on(port), given);
+                        addUnique("host port", place + " " + port.protocol() + " " + port.publishedPort() + bindAddressSuffix(port), given);
                     }
                 }
             }
         }
     }
 
-    private static String on(PortConfig port) {
+    private static String bindAddressSuffix(PortConfig port) {
         return port.address().isEmpty() ? "" : " on " + port.address();
     }
 
-    private static void give(String what, String value, Set<String> given) {
+    private static void addUnique(String what, String value, Set<String> given) {
         if (!given.add(value)) {
             throw new InvariantViolation("no %s is given twice: %s is".formatted(what, value));
         }

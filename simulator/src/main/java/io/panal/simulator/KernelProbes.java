@@ -25,26 +25,26 @@ final class KernelProbes {
         this.manager = manager;
     }
 
-    void ask() {
+    void probePeriodically() {
         Instant now = swarm.world().now();
         swarm.machines().stream()
                 .filter(machine -> !machine.equals(manager.machine()))
-                .forEach(machine -> ask(machine, now));
+                .forEach(machine -> probe(machine, now));
         answered.values().removeIf(at -> at.plus(CLOSE_AFTER).isBefore(now));
         if (manager.isLeading()
                 && answered.values().stream()
                         .anyMatch(at -> !at.plus(QUIET_PERIOD).isAfter(now))) {
             Map<Id<Node>, Duration> ago = new TreeMap<>();
             answered.forEach((node, at) -> ago.put(node, Duration.between(at, now)));
-            manager.hear(new ManagerEvent.KernelsAnswered(ago));
+            manager.onEvent(new ManagerEvent.KernelsAnswered(ago));
         }
-        swarm.world().after(PAUSE, this::ask);
+        swarm.world().schedule(PAUSE, this::probePeriodically);
     }
 
-    private void ask(SimulatedMachine machine, Instant now) {
+    private void probe(SimulatedMachine machine, Instant now) {
         if (!manager.machine().isUp()) {
             answered.clear();
-        } else if (swarm.network().carries(manager.machine(), machine)) {
+        } else if (swarm.network().isHostReachable(manager.machine(), machine)) {
             if (isConnected(machine)) {
                 answered.put(machine.id(), now);
             } else {

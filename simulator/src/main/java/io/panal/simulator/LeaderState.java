@@ -45,7 +45,7 @@ final class LeaderState {
         return followers;
     }
 
-    Reconfiguration replacement() {
+    Reconfiguration reconfiguration() {
         return replacement;
     }
 
@@ -54,136 +54,136 @@ final class LeaderState {
         return isReady;
     }
 
-    void begin() {
-        followers.forget();
-        first = replica.copy().length();
+    void beginTerm() {
+        followers.clear();
+        first = replica.log().length();
         // A change of members that a former leader began ends with its leadership, as in Ratis.
-        write(replica.copy().members());
+        append(replica.log().members());
         beat = replica.now();
-        followers.send(true);
+        followers.replicate(true);
     }
 
     /// @param next the next leader, if this manager knows it
-    void end(Optional<Id<Node>> next) {
+    void stepDown(Optional<Id<Node>> next) {
         isReady = false;
-        replica.manager().deposed();
-        followers.forget();
-        awaited.lose();
-        replacement.end(next);
+        replica.manager().onLeadershipLost();
+        followers.clear();
+        awaited.onLeadershipLost();
+        replacement.onLeadershipLost(next);
     }
 
     /// The process has ended, so no callback runs.
-    void forget() {
+    void clear() {
         isReady = false;
-        awaited.forget();
-        followers.forget();
-        replacement.forget();
+        awaited.clear();
+        followers.clear();
+        replacement.clear();
     }
 
     /// @return false if it has lost the majority
-    boolean goesOn() {
-        if (!replica.isMajority(member -> member.equals(replica.id()) || followers.isAnswering(member))) {
+    boolean maintainLeadership() {
+        if (!replica.isMajority(member -> member.equals(replica.id()) || followers.isResponsive(member))) {
             return false;
         }
         if (!beat.plus(HEARTBEAT).isAfter(replica.now())) {
             beat = replica.now();
-            followers.send(true);
+            followers.replicate(true);
         }
         return true;
     }
 
-    void write(RaftEntry.Content content) {
+    void append(RaftEntry.Content content) {
         boolean isOwn = isReady && !(content instanceof RaftEntry.Content.Members);
-        replica.copy()
+        replica.log()
                 .add(new RaftEntry(
                         replica.term(),
                         content,
-                        isOwn ? Optional.of(replica.sealing().keys().seal()) : Optional.empty()));
-        int written = replica.copy().length();
+                        isOwn ? Optional.of(replica.encryption().keys().currentKeyTag()) : Optional.empty()));
+        int written = replica.log().length();
         long inTerm = replica.term();
-        replica.whenWritten(() -> {
+        replica.afterFsync(() -> {
             if (replica.leads(inTerm)) {
-                followers.has(replica.id(), written);
-                commit();
+                followers.advanceMatchIndex(replica.id(), written);
+                advanceCommitIndex();
             }
         });
-        followers.send(false);
+        followers.replicate(false);
     }
 
-    void commit() {
-        int majority = replica.copy().committed();
-        for (int length = replica.copy().committed() + 1;
-                length <= replica.copy().length();
+    void advanceCommitIndex() {
+        int majority = replica.log().committed();
+        for (int length = replica.log().committed() + 1;
+                length <= replica.log().length();
                 length++) {
             int desired = length;
-            majority = replica.isMajority(member -> followers.matched(member) >= desired) ? length : majority;
+            majority = replica.isMajority(member -> followers.matchIndex(member) >= desired) ? length : majority;
         }
-        if (majority > replica.copy().committed() && replica.copy().termOf(majority) == replica.term()) {
-            replica.copy().commit(majority);
-            followers.send(false);
+        if (majority > replica.log().committed() && replica.log().termOf(majority) == replica.term()) {
+            replica.log().commit(majority);
+            followers.replicate(false);
         }
     }
 
     /// An entry with members was applied.
-    void named(RaftEntry.Content.Members members) {
-        replacement.applied(members);
+    void onMembershipApplied(RaftEntry.Content.Members members) {
+        replacement.onMembershipApplied(members);
     }
 
-    void applied(int length) {
-        awaited.applied(length);
+    void onApplied(int length) {
+        awaited.onApplied(length);
     }
 
-    void look() {
-        if (replica.role() == Role.LEADER && !isReady && replica.copy().applied() > first) {
+    void becomeReadyIfCaughtUp() {
+        if (replica.role() == Role.LEADER && !isReady && replica.log().applied() > first) {
             isReady = true;
-            replica.manager().led(replica.term());
+            replica.manager().onLeadershipGained(replica.term());
         }
     }
 
     void propose(long inTerm, long number, Batch changes) {
         SimulatedManagerRole manager = replica.manager();
-        Runnable lost = () -> replica.later(
-                Replica.TICK, () -> manager.hear(new ManagerEvent.Abandoned(number, "the lead was lost")));
+        Runnable lost = () -> replica.schedule(
+                Replica.TICK, () -> manager.onEvent(new ManagerEvent.Abandoned(number, "the lead was lost")));
         if (!isReady || !replica.leads(inTerm)) {
             lost.run();
             return;
         }
         awaited.add(
-                replica.copy().length() + 1,
-                () -> manager.hear(new ManagerEvent.Committed(number, manager.view())),
+                replica.log().length() + 1,
+                () -> manager.onEvent(new ManagerEvent.Committed(number, manager.view())),
                 lost);
-        write(new RaftEntry.Content.Changes(changes));
+        append(new RaftEntry.Content.Changes(changes));
     }
 
     /// Replaces the data keys.
     ///
     /// @param over runs when this is done, or the leadership is lost
     void propose(RaftEntry.Content.Keys step, Runnable over) {
-        awaited.add(replica.copy().length() + 1, over, over);
-        write(step);
+        awaited.add(replica.log().length() + 1, over, over);
+        append(step);
     }
 
     /// @param answered gets whether this manager still leads, with everything that was acknowledged before
-    void confirm(Consumer<Boolean> answered) {
+    void confirmLeadership(Consumer<Boolean> answered) {
         if (!isReady) {
             answered.accept(false);
             return;
         }
-        awaited.add(replica.copy().length() + 1, () -> answered.accept(true), () -> answered.accept(false));
-        write(new RaftEntry.Content.NoOp());
+        awaited.add(replica.log().length() + 1, () -> answered.accept(true), () -> answered.accept(false));
+        append(new RaftEntry.Content.NoOp());
     }
 
     /// Transfers the leadership to the member with the most entries.
     void handOver(Predicate<Id<Node>> isEligible) {
         replica.members().stream()
                 .filter(member -> !member.equals(replica.id()) && isEligible.test(member.node()))
-                .max((one, other) -> Integer.compare(followers.matched(one), followers.matched(other)))
+                .max((one, other) -> Integer.compare(followers.matchIndex(one), followers.matchIndex(other)))
                 .map(MemberId::node)
                 .flatMap(all::of)
                 .filter(next -> all.network()
                         .reaches(replica.manager().machine(), next.manager().machine()))
                 .ifPresent(next -> all.world()
-                        .after(all.network().delay(), () -> next.standing().stand(true)));
+                        .schedule(all.network().randomDelay(), () -> next.candidate().startElection(true)));
     }
 
     Voters voters() {
@@ -191,29 +191,29 @@ final class LeaderState {
             return Voters.UNKNOWN;
         }
         Map<Id<Node>, String> members = new TreeMap<>();
-        replica.copy().members().members().forEach(member -> members.put(member.node(), member.toString()));
+        replica.log().members().members().forEach(member -> members.put(member.node(), member.toString()));
         return new Voters(
                 1,
                 members,
-                nodes(member -> member.equals(replica.id()) || followers.isReachable(member)),
-                replica.copy().isSettled() && replacement.staged().isEmpty());
+                memberNodesMatching(member -> member.equals(replica.id()) || followers.isReachable(member)),
+                replica.log().isMembershipStable() && replacement.staged().isEmpty());
     }
 
-    private Set<Id<Node>> nodes(Predicate<MemberId> counts) {
+    private Set<Id<Node>> memberNodesMatching(Predicate<MemberId> counts) {
         return replica.members().stream().filter(counts).map(MemberId::node).collect(Collectors.toSet());
     }
 
-    void change(ManagerEffect.OfMembers order) {
+    void executeMembershipEffect(ManagerEffect.OfMembers order) {
         Consumer<MembershipChange.Event> ended =
                 outcome -> respond(new ManagerEvent.ChangeEnded(outcome instanceof MembershipChange.Done));
         switch (order) {
             case ManagerEffect.CallRoll(List<Id<Node>> members) -> {
-                confirm(_ -> {});
-                callRoll(members, replica.copy().length(), replica.now().plus(ROLL_CALL_TIMEOUT));
+                confirmLeadership(_ -> {});
+                awaitRollCall(members, replica.log().length(), replica.now().plus(ROLL_CALL_TIMEOUT));
             }
             case ManagerEffect.AddMember add ->
-                replacement.make(MembershipChange.adding(MemberId.parse(add.member())), ended);
-            case ManagerEffect.RemoveMember(Id<Node> node) -> replacement.make(MembershipChange.removing(node), ended);
+                replacement.execute(MembershipChange.forAddition(MemberId.parse(add.member())), ended);
+            case ManagerEffect.RemoveMember(Id<Node> node) -> replacement.execute(MembershipChange.forRemoval(node), ended);
             case ManagerEffect.HandOver(Id<Node> to) -> {
                 handOver(to::equals);
                 respond(new ManagerEvent.ChangeEnded(false));
@@ -221,19 +221,19 @@ final class LeaderState {
         }
     }
 
-    private void callRoll(List<Id<Node>> members, int length, Instant end) {
-        Set<Id<Node>> present = nodes(member -> followers.matched(member) >= length);
+    private void awaitRollCall(List<Id<Node>> members, int length, Instant end) {
+        Set<Id<Node>> present = memberNodesMatching(member -> followers.matchIndex(member) >= length);
         if (Voters.isMajority(present, members) || !isReady || end.isBefore(replica.now())) {
             respond(new ManagerEvent.RollCalled(present));
         } else {
-            replica.later(Replica.TICK, () -> callRoll(members, length, end));
+            replica.schedule(Replica.TICK, () -> awaitRollCall(members, length, end));
         }
     }
 
     private void respond(ManagerEvent event) {
-        replica.later(Duration.ZERO, () -> {
-            replica.manager().observe();
-            replica.manager().hear(event);
+        replica.schedule(Duration.ZERO, () -> {
+            replica.manager().reportVotersIfChanged();
+            replica.manager().onEvent(event);
         });
     }
 }

@@ -11,7 +11,7 @@ final class LockSettings {
     private LockSettings() {}
 
     /// @param key the new unlock key; empty turns autolock off
-    static Command locked(Cluster cluster, Optional<String> key) {
+    static Command autolockCommand(Cluster cluster, Optional<String> key) {
         Cluster.ClusterSpec spec = cluster.spec();
         return new Command.UpdateCluster(
                 cluster.meta().version().index(),

@@ -58,21 +58,21 @@ final class LogEncryption {
     }
 
     /// The keys that a joining member gets, or those of a new log.
-    void learn(ManagerKeys told) {
-        keys = keys.and(told);
+    void addKeys(ManagerKeys told) {
+        keys = keys.merge(told);
     }
 
     /// The daemon starts with what is on its disk.
-    void begin() {
+    void onDaemonStart() {
         commits.clear();
         desired = 0;
         isUnderway = false;
-        snapshot.seal().ifPresent(seal -> open(seal, "the snapshot on its own disk"));
+        snapshot.seal().ifPresent(seal -> requireKey(seal, "the snapshot on its own disk"));
     }
 
     /// @throws InvariantViolation if this member does not have the key
-    void open(ManagerKeys.KeyTag seal, String what) {
-        if (!keys.opens(seal)) {
+    void requireKey(ManagerKeys.KeyTag seal, String what) {
+        if (!keys.canDecrypt(seal)) {
             throw new InvariantViolation("a manager can read everything that it gets: %s lacks data key %d of %s"
                     .formatted(replica.manager().machine(), seal.number(), what));
         }
@@ -80,7 +80,7 @@ final class LogEncryption {
 
     /// @param place the number of entries including this one
     void apply(RaftEntry.Content.Keys change, int place) {
-        keys = keys.after(change.step(), change.secret());
+        keys = keys.withStep(change.step(), change.secret());
         switch (change.step()) {
             case KeyRotation.Step.Know _ -> knownAt = place;
             case KeyRotation.Step.Use _ -> {}
@@ -93,55 +93,55 @@ final class LogEncryption {
         ManagerKeys before = keys;
         for (RaftEntry entry : skipped) {
             if (entry.content() instanceof RaftEntry.Content.Keys(KeyRotation.Step.Know step, long secret)) {
-                keys = keys.after(step, secret);
+                keys = keys.withStep(step, secret);
             }
         }
-        given.seal().ifPresent(seal -> open(seal, "a snapshot of %d entries".formatted(given.length())));
-        keys = before.and(given.keys());
+        given.seal().ifPresent(seal -> requireKey(seal, "a snapshot of %d entries".formatted(given.length())));
+        keys = before.merge(given.keys());
         knownAt = given.length();
         snapshot = given;
         purged = given.length();
     }
 
     /// The snapshot for a member with this many entries; empty if the log still contains the next one.
-    Optional<Snapshot> missing(int length) {
+    Optional<Snapshot> snapshotFor(int length) {
         return length < purged ? Optional.of(snapshot) : Optional.empty();
     }
 
-    void committed(MemberId member, int length) {
+    void recordCommitIndex(MemberId member, int length) {
         commits.merge(member, length, Math::max);
     }
 
-    void look(int applied, int batches) {
+    void tick(int applied, int batches) {
         if (settledAt > snapshot.length()) {
-            take(applied, batches, applied);
+            takeSnapshot(applied, batches, applied);
         } else if (applied - snapshot.length() >= SNAPSHOT_ENTRIES) {
-            take(applied, batches, applied - KEPT_FOR_SLOW_FOLLOWERS);
+            takeSnapshot(applied, batches, applied - KEPT_FOR_SLOW_FOLLOWERS);
         }
         if (!looked.plus(POLL_INTERVAL).isAfter(replica.now())) {
             looked = replica.now();
-            rotate();
+            proposeNextRotationStep();
         }
     }
 
-    private void take(int applied, int batches, int purgedUntil) {
-        snapshot = new Snapshot(replica.copy().between(0, applied), batches, keys, Optional.of(keys.seal()));
+    private void takeSnapshot(int applied, int batches, int purgedUntil) {
+        snapshot = new Snapshot(replica.log().between(0, applied), batches, keys, Optional.of(keys.currentKeyTag()));
         purged = Math.max(purged, purgedUntil);
     }
 
-    private void rotate() {
+    private void proposeNextRotationStep() {
         long known = desired;
         // The member learns the state's new settings a moment later.
-        desired = purpose();
+        desired = currentKeyPurpose();
         if (replica.isReady() && !isUnderway) {
-            KeyRotation.next(keys.present(isKnownToAll()), known).ifPresent(step -> {
+            KeyRotation.next(keys.toRotationState(isNewestKeyKnownToAll()), known).ifPresent(step -> {
                 isUnderway = true;
-                replica.leaderState().propose(new RaftEntry.Content.Keys(step, replica.chance()), () -> isUnderway = false);
+                replica.leaderState().propose(new RaftEntry.Content.Keys(step, replica.randomLong()), () -> isUnderway = false);
             });
         }
     }
 
-    private long purpose() {
+    private long currentKeyPurpose() {
         return replica.manager()
                 .view()
                 .cluster()
@@ -150,20 +150,20 @@ final class LogEncryption {
                 .orElse(0L);
     }
 
-    private boolean isKnownToAll() {
-        return KeyRotation.mayJoin(replica.leaderState().replacement().joinerKnows(), keys.newest())
+    private boolean isNewestKeyKnownToAll() {
+        return KeyRotation.mayJoin(replica.leaderState().reconfiguration().joinerNewestKey(), keys.newest())
                 && replica.members().stream()
                         .allMatch(member -> member.equals(replica.id()) || commits.getOrDefault(member, -1) >= knownAt);
     }
 
     /// Whether old keys can no longer open anything on this disk, as the swarm wants.
-    boolean isSettled() {
-        long purpose = purpose();
+    boolean isRotationComplete() {
+        long purpose = currentKeyPurpose();
         return keys.used() == keys.newest()
                 && keys.settled() == keys.used()
-                && (purpose == 0 || keys.present(true).purpose() == purpose)
+                && (purpose == 0 || keys.toRotationState(true).purpose() == purpose)
                 && snapshot.seal().stream().allMatch(seal -> seal.number() >= keys.settled())
-                && replica.copy().between(purged, replica.copy().length()).stream()
+                && replica.log().between(purged, replica.log().length()).stream()
                         .flatMap(entry -> entry.seal().stream())
                         .allMatch(seal -> seal.number() >= keys.settled());
     }

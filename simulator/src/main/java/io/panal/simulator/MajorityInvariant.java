@@ -40,7 +40,7 @@ final class MajorityInvariant {
     /// Lets the present faults last, ends them, and waits for their consequences.
     ///
     /// @throws InvariantViolation if the leader changes or does not answer
-    void checkThrough(Duration faults) {
+    void checkDuringAndAfterFaults(Duration faults) {
         swarm.world().advance(faults);
         check();
         swarm.heal();
@@ -52,7 +52,7 @@ final class MajorityInvariant {
     private void check() {
         List<Response> responses = new ArrayList<>();
         swarm.read(leader, TIMEOUT, responses::add);
-        boolean _ = swarm.world().until(() -> !responses.isEmpty(), TIMEOUT);
+        boolean _ = swarm.world().runUntil(() -> !responses.isEmpty(), TIMEOUT);
         if (!swarm.log().leader().equals(Optional.of(leader))
                 || leader.term() != term
                 || responses.stream().noneMatch(Response.Done.class::isInstance)) {

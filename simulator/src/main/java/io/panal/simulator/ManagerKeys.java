@@ -33,7 +33,7 @@ record ManagerKeys(NavigableMap<Integer, Key> held, int used, int settled) {
         return held.isEmpty() ? 0 : held.lastKey();
     }
 
-    KeyTag seal() {
+    KeyTag currentKeyTag() {
         Key key = held.get(used);
         if (key == null) {
             throw new IllegalStateException("data key %d is missing".formatted(used));
@@ -41,12 +41,12 @@ record ManagerKeys(NavigableMap<Integer, Key> held, int used, int settled) {
         return new KeyTag(used, key);
     }
 
-    boolean opens(KeyTag seal) {
+    boolean canDecrypt(KeyTag seal) {
         return seal.key().equals(held.get(seal.number()));
     }
 
     /// As in the daemon, the first of two keys with the same number counts.
-    ManagerKeys after(KeyRotation.Step step, long secret) {
+    ManagerKeys withStep(KeyRotation.Step step, long secret) {
         return switch (step) {
             case KeyRotation.Step.Know(int id, long purpose) -> {
                 NavigableMap<Integer, Key> more = new TreeMap<>(held);
@@ -60,13 +60,13 @@ record ManagerKeys(NavigableMap<Integer, Key> held, int used, int settled) {
     }
 
     /// All keys of both, with the progress of the further one.
-    ManagerKeys and(ManagerKeys others) {
+    ManagerKeys merge(ManagerKeys others) {
         NavigableMap<Integer, Key> all = new TreeMap<>(held);
         all.putAll(others.held);
         return new ManagerKeys(all, Math.max(used, others.used), Math.max(settled, others.settled));
     }
 
-    KeyRotation.Keys present(boolean isKnownToAll) {
+    KeyRotation.Keys toRotationState(boolean isKnownToAll) {
         return new KeyRotation.Keys(
                 newest(), used, settled, held.lastEntry().getValue().purpose(), isKnownToAll);
     }

@@ -28,7 +28,7 @@ final class PendingRequest {
         this.swarm = swarm;
         this.world = swarm.world();
         this.by = by;
-        this.life = by.machine().life();
+        this.life = by.machine().incarnation();
         this.request = request;
         this.answered = answered;
     }
@@ -36,17 +36,17 @@ final class PendingRequest {
     /// @param answered gets the answer, or is never called if the manager dies
     static void begin(
             SimulatedSwarm swarm, SimulatedManagerRole by, LeaderRequest request, Consumer<Response> answered) {
-        new PendingRequest(swarm, by, request, answered).hear(0, new LeaderRequest.Begun());
+        new PendingRequest(swarm, by, request, answered).onEvent(0, new LeaderRequest.Begun());
     }
 
-    private void hear(int ofStep, LeaderRequest.Event event) {
-        if (ofStep != step || !by.machine().isInLife(life)) {
+    private void onEvent(int ofStep, LeaderRequest.Event event) {
+        if (ofStep != step || !by.machine().isRunningIncarnation(life)) {
             return;
         }
         step++;
         int now = step;
         switch (request.on(event, world.now()).getFirst()) {
-            case LeaderRequest.SendToLeader(Optional<Command> command) -> ask(now, command);
+            case LeaderRequest.SendToLeader(Optional<Command> command) -> sendToLeader(now, command);
             case LeaderRequest.AwaitView(long version, Instant until) ->
                 await(now, () -> by.view().version() >= version, until, () -> new LeaderRequest.ViewWaitEnded(by.view()));
             case LeaderRequest.AwaitLeader(Instant until) -> {
@@ -59,30 +59,30 @@ final class PendingRequest {
 
     private void await(int ofStep, BooleanSupplier condition, Instant until, Supplier<LeaderRequest.Event> event) {
         if (condition.getAsBoolean() || !until.isAfter(world.now())) {
-            hear(ofStep, event.get());
-        } else if (ofStep == step && by.machine().isInLife(life)) {
+            onEvent(ofStep, event.get());
+        } else if (ofStep == step && by.machine().isRunningIncarnation(life)) {
             Duration left = Duration.between(world.now(), until);
-            world.after(
+            world.schedule(
                     left.compareTo(POLL_INTERVAL) < 0 ? left : POLL_INTERVAL,
                     () -> await(ofStep, condition, until, event));
         }
     }
 
-    private void ask(int ofStep, Optional<Command> command) {
+    private void sendToLeader(int ofStep, Optional<Command> command) {
         Optional<SimulatedManagerRole> leader = swarm.log().leaderSeenBy(by);
         if (by.isLeading()) {
-            respond(by, command, event -> hear(ofStep, event));
+            respond(by, command, event -> onEvent(ofStep, event));
         } else if (leader.isEmpty() || leader.get().equals(by)) {
-            hear(ofStep, new LeaderRequest.LeaderNotReached(leader.isPresent()));
+            onEvent(ofStep, new LeaderRequest.LeaderNotReached(leader.isPresent()));
         } else {
             swarm.network()
                     .<LeaderRequest.Event>call(
                             by.machine(),
                             leader.get().machine(),
                             reply -> respond(leader.get(), command, reply),
-                            event -> hear(ofStep, event),
+                            event -> onEvent(ofStep, event),
                             refused ->
-                                    hear(ofStep, refused ? new LeaderRequest.LeaderNotReached(true) : new LeaderRequest.ResponseLost()));
+                                    onEvent(ofStep, refused ? new LeaderRequest.LeaderNotReached(true) : new LeaderRequest.ResponseLost()));
         }
     }
 
@@ -91,10 +91,10 @@ final class PendingRequest {
             reply.accept(
                     new LeaderRequest.LeaderNotReached(swarm.log().leaderSeenBy(leader).isPresent()));
         } else if (command.isPresent()) {
-            leader.ask(command.get(), response -> reply.accept(new LeaderRequest.Responded(response)));
+            leader.submit(command.get(), response -> reply.accept(new LeaderRequest.Responded(response)));
         } else {
             swarm.log()
-                    .confirm(
+                    .confirmLeadership(
                             leader,
                             isLeader -> reply.accept(
                                     isLeader

@@ -16,16 +16,16 @@ record RaftEntry(long term, Content content, Optional<ManagerKeys.KeyTag> seal) 
     sealed interface Content {
         record Changes(Batch batch) implements Content {}
 
-        /// @param former the previous members while they change; a majority of these must agree too
-        record Members(List<MemberId> members, List<MemberId> former) implements Content {
+        /// @param previous the previous members while they change; a majority of these must agree too
+        record Members(List<MemberId> members, List<MemberId> previous) implements Content {
             List<MemberId> all() {
-                return Stream.concat(members.stream(), former.stream())
+                return Stream.concat(members.stream(), previous.stream())
                         .distinct()
                         .toList();
             }
 
             boolean isMajority(Predicate<MemberId> agrees) {
-                return isMajorityOf(members, agrees) && (former.isEmpty() || isMajorityOf(former, agrees));
+                return isMajorityOf(members, agrees) && (previous.isEmpty() || isMajorityOf(previous, agrees));
             }
 
             private static boolean isMajorityOf(List<MemberId> members, Predicate<MemberId> agrees) {
@@ -41,14 +41,14 @@ record RaftEntry(long term, Content content, Optional<ManagerKeys.KeyTag> seal) 
 
     /// The newest entry that names members counts, committed or not.
     static Content.Members members(List<RaftEntry> log) {
-        int place = placeOfMembers(log);
+        int place = indexOfMembers(log);
         return place >= 0 && log.get(place).content() instanceof Content.Members named
                 ? named
                 : new Content.Members(List.of(), List.of());
     }
 
     /// @return -1 if there is none
-    static int placeOfMembers(List<RaftEntry> log) {
+    static int indexOfMembers(List<RaftEntry> log) {
         for (int i = log.size() - 1; i >= 0; i--) {
             if (log.get(i).content() instanceof Content.Members) {
                 return i;

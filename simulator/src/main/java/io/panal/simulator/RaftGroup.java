@@ -55,7 +55,7 @@ final class RaftGroup extends SimulatedLog {
     }
 
     @Override
-    void calm(boolean isSo) {
+    void setFaultFree(boolean isSo) {
         // Only hosts and network cause delays.
     }
 
@@ -79,7 +79,7 @@ final class RaftGroup extends SimulatedLog {
     }
 
     @Override
-    void transfer() {
+    void transferLeadership() {
         leader().ifPresent(manager -> of(manager).leaderState().handOver(_ -> true));
     }
 
@@ -89,7 +89,7 @@ final class RaftGroup extends SimulatedLog {
         leader().map(this::of)
                 .or(() -> replicas.values().stream()
                         .max((one, other) -> Integer.compare(
-                                one.copy().length(), other.copy().length())))
+                                one.log().length(), other.log().length())))
                 .ifPresent(replica -> replica.members().forEach(member -> members.add(member.node())));
         return members;
     }
@@ -104,7 +104,7 @@ final class RaftGroup extends SimulatedLog {
     }
 
     /// A member has applied an entry that names the members.
-    void committed(int length, RaftEntry.Content.Members named) {
+    void onMembershipApplied(int length, RaftEntry.Content.Members named) {
         if (length > namedAt) {
             namedAt = length;
             committedMembers = named.all();
@@ -126,11 +126,11 @@ final class RaftGroup extends SimulatedLog {
     /// Takes a copy out of use, also a damaged one that still has a vote.
     void drop(Replica replica) {
         replicas.values().remove(replica);
-        int length = replica.copy().committed();
+        int length = replica.log().committed();
         if (replicas.values().stream()
-                .map(Replica::copy)
+                .map(Replica::log)
                 .noneMatch(other -> other.length() >= length
-                        && other.termOf(length) == replica.copy().termOf(length))) {
+                        && other.termOf(length) == replica.log().termOf(length))) {
             throw new InvariantViolation("no acknowledged entry loses its last copy: " + replica);
         }
     }
@@ -141,8 +141,8 @@ final class RaftGroup extends SimulatedLog {
     }
 
     @Override
-    void change(SimulatedManagerRole leader, ManagerEffect.OfMembers order) {
-        of(leader).later(SHORTEST_DELAY, () -> of(leader).leaderState().change(order));
+    void executeMembershipEffect(SimulatedManagerRole leader, ManagerEffect.OfMembers order) {
+        of(leader).schedule(SHORTEST_DELAY, () -> of(leader).leaderState().executeMembershipEffect(order));
     }
 
     @Override
@@ -151,28 +151,28 @@ final class RaftGroup extends SimulatedLog {
     }
 
     @Override
-    void confirm(SimulatedManagerRole leader, Consumer<Boolean> answered) {
+    void confirmLeadership(SimulatedManagerRole leader, Consumer<Boolean> answered) {
         of(leader.machine().id())
-                .ifPresentOrElse(replica -> replica.leaderState().confirm(answered), () -> answered.accept(false));
+                .ifPresentOrElse(replica -> replica.leaderState().confirmLeadership(answered), () -> answered.accept(false));
     }
 
     /// The others notice that its connections end.
     void close(SimulatedManagerRole manager) {
-        of(manager.machine().id()).ifPresent(Replica::die);
+        of(manager.machine().id()).ifPresent(Replica::close);
         for (Replica other : replicas.values()) {
-            if (network.carries(manager.machine(), other.manager().machine())) {
-                world.after(
-                        network.delay(),
-                        () -> other.standing().streamEnded(manager.machine().id()));
+            if (network.isHostReachable(manager.machine(), other.manager().machine())) {
+                world.schedule(
+                        network.randomDelay(),
+                        () -> other.candidate().onStreamClosed(manager.machine().id()));
             }
         }
     }
 
     @Override
-    List<String> open() {
+    List<String> findDifferences() {
         return replicas.values().stream()
                 .filter(replica -> replica.members().contains(replica.id())
-                        && !replica.sealing().isSettled())
+                        && !replica.encryption().isRotationComplete())
                 .map("old data keys can still open something: %s"::formatted)
                 .toList();
     }

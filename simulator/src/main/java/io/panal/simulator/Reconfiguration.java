@@ -40,78 +40,78 @@ final class Reconfiguration {
     }
 
     /// The newest data key that the joining node knows.
-    int joinerKnows() {
+    int joinerNewestKey() {
         return staged.isEmpty() ? Integer.MAX_VALUE : joinerKnows;
     }
 
-    void forget() {
+    void clear() {
         staged = List.of();
         asker = Optional.empty();
     }
 
     /// The leadership is lost.
-    void end(Optional<Id<Node>> next) {
+    void onLeadershipLost(Optional<Id<Node>> next) {
         staged = List.of();
         respond(new MembershipChange.NotLeader(next));
     }
 
     /// Makes a change while this manager leads.
-    void make(MembershipChange change, Consumer<MembershipChange.Event> done) {
-        hear(change, new MembershipChange.PauseEnded(), done);
+    void execute(MembershipChange change, Consumer<MembershipChange.Event> done) {
+        onEvent(change, new MembershipChange.PauseEnded(), done);
     }
 
-    private void hear(MembershipChange change, MembershipChange.Event event, Consumer<MembershipChange.Event> done) {
+    private void onEvent(MembershipChange change, MembershipChange.Event event, Consumer<MembershipChange.Event> done) {
         switch (change.on(event, replica.now()).getFirst()) {
-            case MembershipChange.ListMembers _ -> hear(change, seen(), done);
+            case MembershipChange.ListMembers _ -> onEvent(change, readMembership(), done);
             case MembershipChange.Replace(List<MemberId> present, List<MemberId> desired) ->
-                replace(present, desired, outcome -> hear(change, outcome, done));
+                replaceMembers(present, desired, outcome -> onEvent(change, outcome, done));
             case MembershipChange.Pause(Duration pause) ->
-                replica.later(pause, () -> hear(change, new MembershipChange.PauseEnded(), done));
+                replica.schedule(pause, () -> onEvent(change, new MembershipChange.PauseEnded(), done));
             case MembershipChange.End(MembershipChange.Event outcome) -> done.accept(outcome);
         }
     }
 
-    private MembershipChange.Event seen() {
-        if (replica.copy().isSettled()) {
+    private MembershipChange.Event readMembership() {
+        if (replica.log().isMembershipStable()) {
             return new MembershipChange.MembersListed(replica.members());
         }
         return replica.role() == Role.LEADER ? ANOTHER : new MembershipChange.NotLeader(replica.leader());
     }
 
-    private void replace(List<MemberId> present, List<MemberId> desired, Consumer<MembershipChange.Event> told) {
+    private void replaceMembers(List<MemberId> present, List<MemberId> desired, Consumer<MembershipChange.Event> told) {
         if (!replica.leaderState().isReady()) {
             told.accept(new MembershipChange.NotLeader(replica.leader()));
-        } else if (!replica.copy().isSettled() || !replica.members().equals(present)) {
+        } else if (!replica.log().isMembershipStable() || !replica.members().equals(present)) {
             told.accept(ANOTHER);
         } else if (desired.stream().anyMatch(member -> !present.contains(member) && !isCaughtUp(member))) {
             stage(present, desired, told);
         } else {
             staged = List.of();
             asker = Optional.of(told);
-            replica.leaderState().write(new RaftEntry.Content.Members(desired, present));
+            replica.leaderState().append(new RaftEntry.Content.Members(desired, present));
         }
     }
 
     private boolean isCaughtUp(MemberId member) {
-        return replica.leaderState().followers().matched(member)
-                >= replica.copy().committed();
+        return replica.leaderState().followers().matchIndex(member)
+                >= replica.log().committed();
     }
 
     private void stage(List<MemberId> present, List<MemberId> desired, Consumer<MembershipChange.Event> told) {
         if (!staged.equals(desired)) {
             stagedUntil = replica.now().plus(LONGEST_STAGING);
             joinerKnows = newestKeyOf(desired);
-            if (!KeyRotation.mayJoin(joinerKnows, replica.sealing().keys().newest())) {
+            if (!KeyRotation.mayJoin(joinerKnows, replica.encryption().keys().newest())) {
                 told.accept(new MembershipChange.KeyMissing());
                 return;
             }
         }
         staged = stagedUntil.isAfter(replica.now()) ? desired : List.of();
-        replica.leaderState().followers().send(false);
+        replica.leaderState().followers().replicate(false);
         long inTerm = replica.term();
-        replica.later(Replica.TICK, () -> {
+        replica.schedule(Replica.TICK, () -> {
             if (replica.term() == inTerm && staged.equals(desired)) {
-                replace(present, desired, told);
+                replaceMembers(present, desired, told);
             } else {
                 told.accept(new MembershipChange.Failed("it was given up"));
             }
@@ -123,19 +123,19 @@ final class Reconfiguration {
         return joining.stream()
                 .filter(member -> !replica.members().contains(member))
                 .flatMap(member -> all.of(member.node()).stream())
-                .mapToInt(joiner -> joiner.sealing().keys().newest())
+                .mapToInt(joiner -> joiner.encryption().keys().newest())
                 .min()
                 .orElse(Integer.MAX_VALUE);
     }
 
     /// A change has two entries. After the second, former members no longer count, and the requester gets its
     /// answer.
-    void applied(RaftEntry.Content.Members named) {
-        if (named.former().isEmpty()) {
+    void onMembershipApplied(RaftEntry.Content.Members named) {
+        if (named.previous().isEmpty()) {
             respond(new MembershipChange.Done());
         } else if (replica.role() == Role.LEADER
-                && replica.copy().applied() == replica.copy().placeOfMembers() + 1) {
-            replica.leaderState().write(new RaftEntry.Content.Members(named.members(), List.of()));
+                && replica.log().applied() == replica.log().indexOfMembers() + 1) {
+            replica.leaderState().append(new RaftEntry.Content.Members(named.members(), List.of()));
         }
     }
 

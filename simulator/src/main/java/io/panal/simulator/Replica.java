@@ -55,8 +55,8 @@ final class Replica {
         this.entrance = new SimulatedLogAdmission(all, this);
         this.leaderState = new LeaderState(all, this);
         if (!founders.isEmpty()) {
-            sealing.learn(ManagerKeys.first(chance()));
-            copy.found(founders);
+            sealing.addKeys(ManagerKeys.first(randomLong()));
+            copy.bootstrap(founders);
         }
     }
 
@@ -68,19 +68,19 @@ final class Replica {
         return id;
     }
 
-    ReplicaLog copy() {
+    ReplicaLog log() {
         return copy;
     }
 
-    SimulatedCandidate standing() {
+    SimulatedCandidate candidate() {
         return standing;
     }
 
-    LogEncryption sealing() {
+    LogEncryption encryption() {
         return sealing;
     }
 
-    SimulatedLogAdmission entrance() {
+    SimulatedLogAdmission admission() {
         return entrance;
     }
 
@@ -100,8 +100,8 @@ final class Replica {
         return world.now();
     }
 
-    long chance() {
-        return world.chance().nextLong();
+    long randomLong() {
+        return world.random().nextLong();
     }
 
     boolean isReady() {
@@ -116,7 +116,7 @@ final class Replica {
         return manager.machine().isUp() ? leader : Optional.empty();
     }
 
-    Duration silence() {
+    Duration timeSinceLeaderContact() {
         return leader.isPresent() && role != Role.LEADER ? Duration.between(heard, world.now()) : Duration.ZERO;
     }
 
@@ -130,16 +130,16 @@ final class Replica {
     }
 
     /// The daemon starts with what is on its disk.
-    void rise() {
+    void open() {
         isOpen = true;
         wasMember = false;
         missingSince = Instant.MAX;
         role = Role.FOLLOWER;
         leader = Optional.empty();
         heard = world.now();
-        standing.begin();
-        sealing.begin();
-        later(TICK, this::tick);
+        standing.onDaemonStart();
+        sealing.onDaemonStart();
+        schedule(TICK, this::tick);
     }
 
     boolean isOpen() {
@@ -151,19 +151,19 @@ final class Replica {
         return missingSince.isBefore(world.now().minus(REMOVED_AFTER));
     }
 
-    void die() {
+    void close() {
         isOpen = false;
         epoch++;
         role = Role.FOLLOWER;
         leader = Optional.empty();
-        leaderState.forget();
-        entrance.forget();
+        leaderState.clear();
+        entrance.reset();
     }
 
     /// Runs only until this member is closed.
-    void later(Duration delay, Runnable deed) {
+    void schedule(Duration delay, Runnable deed) {
         int began = epoch;
-        world.after(delay, () -> {
+        world.schedule(delay, () -> {
             if (isOpen && epoch == began) {
                 deed.run();
             }
@@ -171,18 +171,18 @@ final class Replica {
     }
 
     /// Runs when the disk has written everything so far.
-    void whenWritten(Runnable deed) {
-        later(Duration.ofMillis(2).multipliedBy(manager.machine().slowness()), deed);
+    void afterFsync(Runnable deed) {
+        schedule(Duration.ofMillis(2).multipliedBy(manager.machine().slowness()), deed);
     }
 
     private void tick() {
-        later(TICK, this::tick);
-        standing.look(role == Role.FOLLOWER && !heard.plus(standing.timeout()).isAfter(world.now()));
-        if (role == Role.LEADER && !leaderState.goesOn()) {
-            follow(term, Optional.empty());
+        schedule(TICK, this::tick);
+        standing.tick(role == Role.FOLLOWER && !heard.plus(standing.electionTimeout()).isAfter(world.now()));
+        if (role == Role.LEADER && !leaderState.maintainLeadership()) {
+            becomeFollower(term, Optional.empty());
         }
         if (!sealing.keys().equals(ManagerKeys.NONE)) {
-            sealing.look(copy.applied(), copy.batches());
+            sealing.tick(copy.applied(), copy.batches());
         }
         boolean isMember = copy.members().members().contains(id);
         wasMember |= isMember;
@@ -191,25 +191,25 @@ final class Replica {
     }
 
     /// A new term, or a new leader in this term.
-    void follow(long newTerm, Optional<Id<Node>> newLeader) {
+    void becomeFollower(long newTerm, Optional<Id<Node>> newLeader) {
         if (newTerm > term) {
             term = newTerm;
             vote = Optional.empty();
         }
         if (role == Role.LEADER) {
-            leaderState.end(newLeader);
+            leaderState.stepDown(newLeader);
         }
         role = Role.FOLLOWER;
         leader = newLeader;
         heard = world.now();
     }
 
-    void forget(Id<Node> gone) {
+    void forgetLeader(Id<Node> gone) {
         leader = leader.filter(node -> role == Role.LEADER || !node.equals(gone));
     }
 
     /// Stands for election: first asks whether it would be elected, unless it has already begun another term.
-    void stand(boolean certain) {
+    void becomeCandidate(boolean certain) {
         role = Role.CANDIDATE;
         leader = Optional.empty();
         if (certain) {
@@ -218,27 +218,27 @@ final class Replica {
         }
     }
 
-    void elected() {
+    void becomeLeader() {
         role = Role.LEADER;
         leader = Optional.of(id.node());
-        leaderState.begin();
+        leaderState.beginTerm();
     }
 
-    SimulatedCandidate.Vote voted(SimulatedCandidate.VoteRequest ballot) {
-        boolean isGiven = votes(ballot);
+    SimulatedCandidate.Vote onVoteRequest(SimulatedCandidate.VoteRequest ballot) {
+        boolean isGiven = decideVote(ballot);
         return new SimulatedCandidate.Vote(term, isGiven);
     }
 
     /// @return whether this member gives its vote, or would give it
-    private boolean votes(SimulatedCandidate.VoteRequest ballot) {
+    private boolean decideVote(SimulatedCandidate.VoteRequest ballot) {
         boolean isMember = members().contains(ballot.candidate());
-        boolean isAsking = ballot.isQuestion();
+        boolean isAsking = ballot.isPreVote();
         boolean hasVoted = ballot.term() == term
                 && vote.filter(given -> !given.equals(ballot.candidate())).isPresent();
         boolean isLed = role == Role.LEADER
                 || (leader.isPresent()
                         && !leader.get().equals(ballot.candidate().node())
-                        && silence().compareTo(SHORTEST_SILENCE) < 0);
+                        && timeSinceLeaderContact().compareTo(SHORTEST_SILENCE) < 0);
         if (!isMember
                 || (!isAsking && (ballot.term() < term || hasVoted))
                 || ((isAsking || ballot.term() == term) && isLed)) {
@@ -247,26 +247,26 @@ final class Replica {
         boolean isBehind = ballot.lastTerm() < copy.lastTerm()
                 || (ballot.lastTerm() == copy.lastTerm() && ballot.length() < copy.length());
         if (!isAsking) {
-            follow(ballot.term(), Optional.empty());
+            becomeFollower(ballot.term(), Optional.empty());
             vote = isBehind ? vote : Optional.of(ballot.candidate());
         }
         return !isBehind;
     }
 
-    AppendRequest.Response take(Id<Node> from, AppendRequest sent) {
+    AppendRequest.Response onAppendRequest(Id<Node> from, AppendRequest sent) {
         if (sent.term() < term) {
             return new AppendRequest.Response(term, false, 0, copy.committed());
         }
         boolean isNew = !leader.equals(Optional.of(from));
-        follow(sent.term(), Optional.of(from));
+        becomeFollower(sent.term(), Optional.of(from));
         if (isNew) {
-            standing.streamBegan(from);
+            standing.onLeaderStreamOpened(from);
         }
-        OptionalInt taken = copy.take(sent);
+        OptionalInt taken = copy.appendFromLeader(sent);
         if (taken.isEmpty()) {
-            return new AppendRequest.Response(term, false, Math.min(copy.length(), sent.before()), copy.committed());
+            return new AppendRequest.Response(term, false, Math.min(copy.length(), sent.backtrackIndex()), copy.committed());
         }
-        whenWritten(copy::apply);
+        afterFsync(copy::applyCommitted);
         return new AppendRequest.Response(term, true, taken.getAsInt(), copy.committed());
     }
 

@@ -24,7 +24,7 @@ final class ReplicaLog {
     }
 
     /// A log begins with its first members.
-    void found(List<MemberId> founders) {
+    void bootstrap(List<MemberId> founders) {
         entries.add(new RaftEntry(0, new RaftEntry.Content.Members(founders, List.of()), Optional.empty()));
         committed = 1;
         applied = 1;
@@ -65,14 +65,14 @@ final class ReplicaLog {
     }
 
     /// The number of entries before the one that names the members; -1 without one.
-    int placeOfMembers() {
-        return RaftEntry.placeOfMembers(entries);
+    int indexOfMembers() {
+        return RaftEntry.indexOfMembers(entries);
     }
 
     /// Whether the current members are committed, and no change of them is in progress.
-    boolean isSettled() {
-        int place = placeOfMembers();
-        return place >= 0 && place < committed && members().former().isEmpty();
+    boolean isMembershipStable() {
+        int place = indexOfMembers();
+        return place >= 0 && place < committed && members().previous().isEmpty();
     }
 
     void add(RaftEntry entry) {
@@ -83,7 +83,7 @@ final class ReplicaLog {
     ///
     /// @return the number of entries that now match the leader's; empty if some before these are missing
     /// @throws InvariantViolation if the leader lacks a committed entry
-    OptionalInt take(AppendRequest sent) {
+    OptionalInt appendFromLeader(AppendRequest sent) {
         sent.snapshot().filter(given -> given.length() > committed).ifPresent(this::install);
         if (sent.after() > entries.size() || (sent.after() > 0 && termOf(sent.after()) != sent.termBefore())) {
             return OptionalInt.empty();
@@ -91,7 +91,7 @@ final class ReplicaLog {
         int at = sent.after();
         for (RaftEntry entry : sent.entries()) {
             if (at < entries.size() && entries.get(at).term() != entry.term()) {
-                dropFrom(at);
+                truncateFrom(at);
             }
             if (at == entries.size()) {
                 entries.add(entry);
@@ -102,7 +102,7 @@ final class ReplicaLog {
         return OptionalInt.of(at);
     }
 
-    private void dropFrom(int place) {
+    private void truncateFrom(int place) {
         if (place < committed) {
             throw new InvariantViolation("committed entries stay: %s must drop entry %d"
                     .formatted(replica.manager().machine(), place));
@@ -112,7 +112,7 @@ final class ReplicaLog {
 
     /// Later entries stay if they match, because other members may count on them.
     private void install(LogEncryption.Snapshot snapshot) {
-        replica.sealing().install(snapshot, between(applied, entries.size()));
+        replica.encryption().install(snapshot, between(applied, entries.size()));
         int length = snapshot.length();
         boolean isFollowed = entries.size() >= length && termOf(length) == snapshot.lastTerm();
         if (!isFollowed) {
@@ -122,43 +122,43 @@ final class ReplicaLog {
         committed = length;
         applied = length;
         batches = snapshot.batches();
-        replica.manager().applyTo(batches);
-        tell(RaftEntry.members(snapshot.entries()));
+        replica.manager().applyUpTo(batches);
+        notifyMembershipChange(RaftEntry.members(snapshot.entries()));
     }
 
     /// The leader says that this many entries are committed.
     void commit(int length) {
         committed = length;
-        apply();
+        applyCommitted();
     }
 
-    void apply() {
+    void applyCommitted() {
         while (applied < committed) {
             RaftEntry entry = entries.get(applied);
             applied++;
-            entry.seal().ifPresent(seal -> replica.sealing().open(seal, "entry " + applied));
+            entry.seal().ifPresent(seal -> replica.encryption().requireKey(seal, "entry " + applied));
             switch (entry.content()) {
                 case RaftEntry.Content.Changes(Batch batch) -> {
                     all.commit(batches, batch);
                     batches++;
-                    replica.manager().applyTo(batches);
+                    replica.manager().applyUpTo(batches);
                 }
                 case RaftEntry.Content.Members named -> {
-                    all.committed(applied, named);
-                    tell(named);
-                    replica.leaderState().named(named);
+                    all.onMembershipApplied(applied, named);
+                    notifyMembershipChange(named);
+                    replica.leaderState().onMembershipApplied(named);
                 }
-                case RaftEntry.Content.Keys keys -> replica.sealing().apply(keys, applied);
+                case RaftEntry.Content.Keys keys -> replica.encryption().apply(keys, applied);
                 case RaftEntry.Content.NoOp _ -> {}
             }
-            replica.leaderState().applied(applied);
+            replica.leaderState().onApplied(applied);
         }
-        replica.leaderState().look();
+        replica.leaderState().becomeReadyIfCaughtUp();
     }
 
-    private void tell(RaftEntry.Content.Members named) {
-        if (named.former().isEmpty()) {
-            replica.later(Duration.ZERO, replica.manager()::observe);
+    private void notifyMembershipChange(RaftEntry.Content.Members named) {
+        if (named.previous().isEmpty()) {
+            replica.schedule(Duration.ZERO, replica.manager()::reportVotersIfChanged);
         }
     }
 }

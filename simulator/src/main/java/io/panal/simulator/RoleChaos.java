@@ -24,7 +24,7 @@ public final class RoleChaos {
         world = new World(seed);
         chance = new SplittableRandom(seed ^ 0x5EED);
         int managers = 1 + chance.nextInt(5);
-        swarm = SimulatedSwarm.voting(world, managers, 5 - managers);
+        swarm = SimulatedSwarm.withRaft(world, managers, 5 - managers);
     }
 
     /// @return the events in their order
@@ -32,10 +32,10 @@ public final class RoleChaos {
     public static List<String> run(long seed, int steps) {
         var chaos = new RoleChaos(seed);
         try {
-            chaos.rage(steps);
-            chaos.calmDown();
-            chaos.commandBesideAFailedMinority();
-            chaos.calmDown();
+            chaos.runRandomSteps(steps);
+            chaos.healAndAwaitAgreement();
+            chaos.checkRoleChangesKeepQuorum();
+            chaos.healAndAwaitAgreement();
             return chaos.story;
         } catch (RuntimeException broken) {
             var told = new InvariantViolation("%s\nafter %s"
@@ -45,120 +45,120 @@ public final class RoleChaos {
         }
     }
 
-    private void rage(int steps) {
+    private void runRandomSteps(int steps) {
         for (SimulatedMember member : swarm.members()) {
-            member.certify(world.now());
+            member.issueCertificate(world.now());
             member.afterEachStep(step -> {
                 if (world.happens(CRASHES_PER_MILLE)) {
-                    tell("crash after " + step, member.machine());
+                    recordEvent("crash after " + step, member.machine());
                     swarm.stopDaemon(member.machine());
-                    world.after(world.between(100, 3_000), () -> start(member.machine()));
+                    world.schedule(world.randomDuration(100, 3_000), () -> startIfDown(member.machine()));
                 }
             });
         }
         for (int step = 0; step < steps; step++) {
             if (chance.nextBoolean()) {
-                changeRole();
+                toggleRandomRole();
             } else {
-                befall(any(swarm.members()));
+                injectFault(pickRandom(swarm.members()));
             }
             world.advance(Duration.ofMillis(chance.nextLong(chance.nextBoolean() ? 300 : 6_000)));
         }
     }
 
-    private void changeRole() {
-        SimulatedMachine machine = any(swarm.machines());
+    private void toggleRandomRole() {
+        SimulatedMachine machine = pickRandom(swarm.machines());
         Node.Role role = swarm.view().nodes().require(machine.id()).isManager() ? Node.Role.WORKER : Node.Role.MANAGER;
         swarm.log()
                 .leader()
-                .ifPresent(leader -> leader.ask(
+                .ifPresent(leader -> leader.submit(
                         swarm.roleChange(machine, role),
-                        response -> tell(response.getClass().getSimpleName() + " " + role, machine)));
+                        response -> recordEvent(response.getClass().getSimpleName() + " " + role, machine)));
     }
 
-    private void befall(SimulatedMember member) {
+    private void injectFault(SimulatedMember member) {
         SimulatedMachine machine = member.machine();
         switch (chance.nextInt(12)) {
-            case 0, 1 -> fail(member);
+            case 0, 1 -> injectHostOrDiskFault(member);
             case 2 -> {
-                tell("cut off", machine);
-                swarm.partition(List.of(List.of(machine, any(swarm.machines()))));
+                recordEvent("cut off", machine);
+                swarm.partition(List.of(List.of(machine, pickRandom(swarm.machines()))));
             }
             case 3 -> {
-                machine.misadjust(Duration.ofDays(any(WRONG_DAYS)));
-                tell("clock off by " + machine.skew(), machine);
+                machine.skewClock(Duration.ofDays(pickRandom(WRONG_DAYS)));
+                recordEvent("clock off by " + machine.skew(), machine);
             }
             case 4 -> {
-                tell("damage", machine);
+                recordEvent("damage", machine);
                 swarm.damageLog(machine);
             }
             case 5 ->
                 swarm.log().leader().ifPresent(leader -> {
-                    tell("restart the leader", leader.machine());
+                    recordEvent("restart the leader", leader.machine());
                     swarm.restart(leader.machine());
                 });
-            case 6 -> swarm.network().disturb(chance.nextLong(5, 400), chance.nextInt(30));
+            case 6 -> swarm.network().degrade(chance.nextLong(5, 400), chance.nextInt(30));
             case 7 ->
                 swarm.log()
                         .leader()
-                        .ifPresent(leader -> leader.ask(
-                                LockSettings.locked(
+                        .ifPresent(leader -> leader.submit(
+                                LockSettings.autolockCommand(
                                         swarm.view().cluster().orElseThrow(), Optional.of(world.freshName())),
                                 _ -> {}));
             default -> heal();
         }
     }
 
-    private void fail(SimulatedMember member) {
+    private void injectHostOrDiskFault(SimulatedMember member) {
         if (chance.nextInt(3) == 0) {
-            tell("full disk", member.machine());
+            recordEvent("full disk", member.machine());
             member.fillDisk(true);
         } else {
-            HostFault fault = any(List.of(HostFault.values()));
-            tell(fault.name(), member.machine());
+            HostFault fault = pickRandom(List.of(HostFault.values()));
+            recordEvent(fault.name(), member.machine());
             fault.apply(swarm, member.machine());
         }
     }
 
     private void heal() {
-        tell("heal", "all");
+        recordEvent("heal", "all");
         swarm.heal();
         for (SimulatedMember member : swarm.members()) {
             member.fillDisk(false);
-            member.machine().misadjust(Duration.ZERO);
-            start(member.machine());
+            member.machine().skewClock(Duration.ZERO);
+            startIfDown(member.machine());
         }
     }
 
-    private void start(SimulatedMachine machine) {
+    private void startIfDown(SimulatedMachine machine) {
         if (!machine.isUp()) {
             swarm.restart(machine);
         }
     }
 
     /// A node whose certificate comes from a wrong clock may ask for a token. Its user brings it at once.
-    private void calmDown() {
+    private void healAndAwaitAgreement() {
         swarm.members().forEach(member -> member.afterEachStep(_ -> {}));
         heal();
         for (int second = 0; second < AGREEMENT.toSeconds(); second++) {
             world.advance(Duration.ofSeconds(1));
             for (SimulatedMember member : swarm.members()) {
                 if (member.next() == Wait.TOKEN && swarm.log().leader().isPresent()) {
-                    tell("join again", member.machine());
-                    member.certify(world.now());
+                    recordEvent("join again", member.machine());
+                    member.issueCertificate(world.now());
                 }
             }
         }
-        if (!swarm.disagreements().isEmpty()) {
+        if (!swarm.findRoleMismatches().isEmpty()) {
             throw new InvariantViolation("30 s after the last fault all six places agree: %s; the log is %s"
-                    .formatted(swarm.disagreements(), swarm.log()));
+                    .formatted(swarm.findRoleMismatches(), swarm.log()));
         }
     }
 
     /// The first commands come before the leader has missed a heartbeat.
-    private void commandBesideAFailedMinority() {
+    private void checkRoleChangesKeepQuorum() {
         for (SimulatedMachine machine : new MajorityInvariant(swarm).minority(chance.nextInt(4))) {
-            tell("fail", machine);
+            recordEvent("fail", machine);
             if (chance.nextBoolean()) {
                 swarm.memberOn(machine).orElseThrow().fillDisk(true);
             } else {
@@ -166,21 +166,21 @@ public final class RoleChaos {
             }
         }
         for (int command = 0; command < 4; command++) {
-            changeRole();
+            toggleRandomRole();
             world.advance(Duration.ofMillis(chance.nextLong(3_000)));
         }
         world.advance(Duration.ofSeconds(10));
-        if (!world.until(() -> swarm.log().leader().isPresent(), AGREEMENT)
+        if (!world.runUntil(() -> swarm.log().leader().isPresent(), AGREEMENT)
                 || !swarm.catchUp(swarm.log().leader().orElseThrow())) {
             throw new InvariantViolation("no command costs the majority: the log is " + swarm.log());
         }
     }
 
-    private <T> T any(List<T> all) {
+    private <T> T pickRandom(List<T> all) {
         return all.get(chance.nextInt(all.size()));
     }
 
-    private void tell(String what, Object where) {
+    private void recordEvent(String what, Object where) {
         story.add("%d ms %s: %s"
                 .formatted(Duration.between(World.BEGINNING, world.now()).toMillis(), where, what));
     }

@@ -36,7 +36,7 @@ final class SharedLog extends SimulatedLog {
     private long pulses;
     private boolean isCalm = true;
 
-    private record Proposal(SimulatedManagerRole by, int life, long term, long number, Batch changes) {}
+    private record Proposal(SimulatedManagerRole proposer, int incarnation, long term, long number, Batch changes) {}
 
     SharedLog(World world, SimulatedNetwork network) {
         this.world = world;
@@ -45,11 +45,11 @@ final class SharedLog extends SimulatedLog {
 
     @Override
     void start() {
-        world.after(PULSE, this::pulse);
+        world.schedule(PULSE, this::tick);
     }
 
     @Override
-    void calm(boolean isSo) {
+    void setFaultFree(boolean isSo) {
         isCalm = isSo;
     }
 
@@ -60,7 +60,7 @@ final class SharedLog extends SimulatedLog {
 
     void join(SimulatedManagerRole manager) {
         voters.add(manager);
-        tellMembers();
+        reportMembershipToLeader();
     }
 
     @Override
@@ -74,8 +74,8 @@ final class SharedLog extends SimulatedLog {
     }
 
     @Override
-    void change(SimulatedManagerRole by, ManagerEffect.OfMembers order) {
-        world.afterWork(network.delay(), () -> {
+    void executeMembershipEffect(SimulatedManagerRole by, ManagerEffect.OfMembers order) {
+        world.scheduleWork(network.randomDelay(), () -> {
             switch (order) {
                 case ManagerEffect.CallRoll _ -> {}
                 case ManagerEffect.AddMember _ ->
@@ -84,8 +84,8 @@ final class SharedLog extends SimulatedLog {
                     voters.removeIf(manager -> manager.machine().id().equals(node));
                 case ManagerEffect.HandOver(Id<Node> to) -> elect(to::equals);
             }
-            by.observe();
-            by.hear(
+            by.reportVotersIfChanged();
+            by.onEvent(
                     order instanceof ManagerEffect.CallRoll
                             ? new ManagerEvent.RollCalled(voters(by).answering())
                             : new ManagerEvent.ChangeEnded(true));
@@ -93,18 +93,18 @@ final class SharedLog extends SimulatedLog {
     }
 
     /// Starts a new swarm with one member and that member's entries.
-    void beginAnew(SimulatedManagerRole survivor) {
-        leader.ifPresent(SimulatedManagerRole::deposed);
+    void forceNewCluster(SimulatedManagerRole survivor) {
+        leader.ifPresent(SimulatedManagerRole::onLeadershipLost);
         leader = Optional.empty();
         open.clear();
         voters.clear();
         voters.add(survivor);
-        forgetAfter(survivor.index(), survivor.view());
-        tellMembers();
+        truncateTo(survivor.index(), survivor.view());
+        reportMembershipToLeader();
     }
 
-    private void tellMembers() {
-        leader.filter(SimulatedManagerRole::isLeading).ifPresent(SimulatedManagerRole::observe);
+    private void reportMembershipToLeader() {
+        leader.filter(SimulatedManagerRole::isLeading).ifPresent(SimulatedManagerRole::reportVotersIfChanged);
     }
 
     @Override
@@ -116,67 +116,67 @@ final class SharedLog extends SimulatedLog {
 
     @Override
     void propose(SimulatedManagerRole by, long inTerm, long number, Batch changes) {
-        var proposal = new Proposal(by, by.machine().life(), inTerm, number, changes);
+        var proposal = new Proposal(by, by.machine().incarnation(), inTerm, number, changes);
         if (inTerm == term) {
             // Entries of a former leader that does not know of the new one are overwritten.
             open.add(proposal);
         }
         Duration disk = Duration.ofMillis(2).multipliedBy(by.machine().slowness());
         // Leases are renewed for ever, like heartbeats.
-        if (isRenewal(changes)) {
-            world.after(network.delay().plus(disk), () -> decide(proposal));
+        if (isLeaseRenewal(changes)) {
+            world.schedule(network.randomDelay().plus(disk), () -> tryCommit(proposal));
         } else {
-            world.afterWork(network.delay().plus(disk), () -> decide(proposal));
+            world.scheduleWork(network.randomDelay().plus(disk), () -> tryCommit(proposal));
         }
     }
 
-    private boolean isRenewal(Batch batch) {
+    private boolean isLeaseRenewal(Batch batch) {
         return batch.changes().isEmpty() && !view().tasksFenced().isEmpty();
     }
 
-    private void decide(Proposal proposal) {
-        boolean leads = leader.filter(proposal.by()::equals).isPresent() && proposal.term() == term;
+    private void tryCommit(Proposal proposal) {
+        boolean leads = leader.filter(proposal.proposer()::equals).isPresent() && proposal.term() == term;
         if (!open.contains(proposal) || !leads) {
             return;
         }
-        if (!hasMajority(proposal.by())) {
+        if (!hasMajority(proposal.proposer())) {
             // It tries again until it learns that it is no longer the leader.
-            world.after(PULSE, () -> decide(proposal));
+            world.schedule(PULSE, () -> tryCommit(proposal));
             return;
         }
         open.remove(proposal);
         boolean isHeard = isCalm || !world.happens(10);
         if (isHeard || world.happens(500)) {
-            commitAndStir(proposal.changes());
+            commitAndMarkActivity(proposal.changes());
         }
-        proposal.by().applyTo(length());
-        proposal.by()
-                .hear(
+        proposal.proposer().applyUpTo(length());
+        proposal.proposer()
+                .onEvent(
                         isHeard
                                 ? new ManagerEvent.Committed(
-                                        proposal.number(), proposal.by().view())
+                                        proposal.number(), proposal.proposer().view())
                                 : new ManagerEvent.Abandoned(proposal.number(), "the log did not respond in time"));
-        spread();
+        replicate();
     }
 
-    private void commitAndStir(Batch changes) {
+    private void commitAndMarkActivity(Batch changes) {
         commit(changes);
-        if (!isRenewal(changes)) {
-            world.stir();
+        if (!isLeaseRenewal(changes)) {
+            world.markActivity();
         }
     }
 
     /// Sends the followers their missing entries.
-    private void spread() {
+    private void replicate() {
         leader.ifPresent(from -> {
             for (SimulatedManagerRole manager : List.copyOf(voters)) {
                 if (manager.index() < length()
                         && network.reaches(from.machine(), manager.machine())
-                        && !network.loses()) {
+                        && !network.losesMessage()) {
                     int upTo = length();
-                    world.after(network.delay().multipliedBy(manager.machine().slowness()), () -> {
+                    world.schedule(network.randomDelay().multipliedBy(manager.machine().slowness()), () -> {
                         if (network.reaches(from.machine(), manager.machine())) {
-                            manager.applyTo(upTo);
+                            manager.applyUpTo(upTo);
                         }
                     });
                 }
@@ -191,12 +191,12 @@ final class SharedLog extends SimulatedLog {
         return reached * 2 > voters.size();
     }
 
-    private void pulse() {
-        world.after(PULSE, this::pulse);
+    private void tick() {
+        world.schedule(PULSE, this::tick);
         for (SimulatedManagerRole manager : voters) {
             if (manager.isLeading() && !mayLead(manager)) {
                 // It notices this after its own timeout.
-                world.after(world.between(200, 2_000), () -> stepDown(manager));
+                world.schedule(world.randomDuration(200, 2_000), () -> stepDown(manager));
             }
         }
         boolean isVacant = leader.filter(
@@ -205,11 +205,11 @@ final class SharedLog extends SimulatedLog {
         if (!isVacant) {
             vacantFrom = Optional.empty();
             if (++pulses % PULSES_PER_LOOK == 0) {
-                tellMembers();
+                reportMembershipToLeader();
             }
-            spread();
+            replicate();
         } else if (vacantFrom.isEmpty()) {
-            vacantFrom = Optional.of(world.now().plus(world.between(300, 1_500)));
+            vacantFrom = Optional.of(world.now().plus(world.randomDuration(300, 1_500)));
         } else if (!vacantFrom.get().isAfter(world.now())) {
             elect(_ -> true);
         }
@@ -217,7 +217,7 @@ final class SharedLog extends SimulatedLog {
 
     private void stepDown(SimulatedManagerRole manager) {
         if (manager.isLeading() && !mayLead(manager)) {
-            manager.deposed();
+            manager.onLeadershipLost();
         }
     }
 
@@ -236,14 +236,14 @@ final class SharedLog extends SimulatedLog {
     }
 
     @Override
-    void confirm(SimulatedManagerRole manager, Consumer<Boolean> answered) {
+    void confirmLeadership(SimulatedManagerRole manager, Consumer<Boolean> answered) {
         answered.accept(mayLead(manager));
     }
 
     @Override
-    void transfer() {
+    void transferLeadership() {
         leader.ifPresent(manager -> {
-            manager.deposed();
+            manager.onLeadershipLost();
             elect(_ -> true);
         });
     }
@@ -260,21 +260,21 @@ final class SharedLog extends SimulatedLog {
             return;
         }
         SimulatedManagerRole elected =
-                candidates.get(isCalm ? 0 : world.chance().nextInt(candidates.size()));
+                candidates.get(isCalm ? 0 : world.random().nextInt(candidates.size()));
         leader.filter(previous -> !previous.equals(elected) && network.reaches(previous.machine(), elected.machine()))
-                .ifPresent(SimulatedManagerRole::deposed);
+                .ifPresent(SimulatedManagerRole::onLeadershipLost);
         term++;
         for (Proposal lost : List.copyOf(open)) {
             if (!isCalm && world.happens(500)) {
-                commitAndStir(lost.changes());
+                commitAndMarkActivity(lost.changes());
             }
         }
         open.clear();
         leader = Optional.of(elected);
         vacantFrom = Optional.empty();
-        elected.deposed();
-        elected.applyTo(length());
-        elected.led(term);
-        spread();
+        elected.onLeadershipLost();
+        elected.applyUpTo(length());
+        elected.onLeadershipGained(term);
+        replicate();
     }
 }

@@ -76,9 +76,9 @@ final class SimulatedAgent {
                 network,
                 machine,
                 invariants,
-                reports -> link.ifPresent(open -> open.up(new Upward.OfVolumes(reports))));
+                reports -> link.ifPresent(open -> open.sendToManager(new Upward.OfVolumes(reports))));
         this.containers = new SimulatedContainers(
-                world, machine, images, volumes, fenced, event -> unlessHung(() -> hear(event)));
+                world, machine, images, volumes, fenced, event -> runOrDefer(() -> onEvent(event)));
     }
 
     SimulatedMachine machine() {
@@ -98,19 +98,19 @@ final class SimulatedAgent {
     }
 
     /// Tells the leader if the report is new.
-    void report(Optional<Membership.LogId> log, String managerAddress) {
+    void reportMembership(Optional<Membership.LogId> log, String managerAddress) {
         var next = new Membership.Report(machine.name(), Optional.empty(), log, managerAddress, "")
                 .withConditions(report.conditions());
         if (!next.equals(report) && lastWord.isEmpty()) {
             report = next;
-            link.ifPresent(open -> open.up(new Upward.OfMembership(next.withHostChecks(hostChecks))));
+            link.ifPresent(open -> open.sendToManager(new Upward.OfMembership(next.withHostChecks(hostChecks))));
         }
     }
 
     /// Tells the leader what the host's checks have found.
     void reportConditions(List<Condition> conditions) {
         report = report.withConditions(conditions);
-        link.ifPresent(open -> open.up(new Upward.OfMembership(report.withHostChecks(hostChecks))));
+        link.ifPresent(open -> open.sendToManager(new Upward.OfMembership(report.withHostChecks(hostChecks))));
     }
 
     /// Announces a stop, and runs the world until the leader has confirmed it, as long as the daemon would wait.
@@ -118,28 +118,28 @@ final class SimulatedAgent {
     /// @return whether the leader has confirmed it
     boolean announceStop(Upward announcement) {
         lastWord = Optional.of(announcement);
-        link.ifPresent(open -> open.up(announcement));
-        if (!world.until(() -> isReleased, STOP_TIMEOUT)) {
+        link.ifPresent(open -> open.sendToManager(announcement));
+        if (!world.runUntil(() -> isReleased, STOP_TIMEOUT)) {
             return false;
         }
         if (announcement instanceof Upward.Pausing) {
             NodeLeases leases = containers.fence().leases();
             leases.beginStop(machine.uptime());
             requestLeases();
-            boolean _ = world.until(leases::isReadyToStop, STOP_TIMEOUT);
+            boolean _ = world.runUntil(leases::isReadyToStop, STOP_TIMEOUT);
         }
         return true;
     }
 
     /// Compares the state with the host's containers, then looks for a manager.
-    void rise() {
-        hear(new AgentEvent.Found(containers.found()));
-        look();
+    void onDaemonStart() {
+        onEvent(new AgentEvent.Found(containers.listContainers()));
+        seekLeader();
     }
 
-    void die() {
-        volumes.daemonEnded();
-        containers.fence().daemonEnded();
+    void onDaemonExit() {
+        volumes.onDaemonExit();
+        containers.fence().onDaemonExit();
         backlog = Optional.empty();
         isRenewing = false;
         checklist = HostChecklist.NONE;
@@ -159,9 +159,9 @@ final class SimulatedAgent {
         }
         List<Runnable> waiting = new ArrayList<>();
         backlog = Optional.of(waiting);
-        int life = machine.life();
-        world.after(time, () -> {
-            if (machine.isInLife(life)) {
+        int life = machine.incarnation();
+        world.schedule(time, () -> {
+            if (machine.isRunningIncarnation(life)) {
                 backlog = Optional.empty();
                 waiting.forEach(Runnable::run);
             }
@@ -172,60 +172,60 @@ final class SimulatedAgent {
         return backlog.isPresent();
     }
 
-    private void unlessHung(Runnable deed) {
+    private void runOrDefer(Runnable deed) {
         backlog.ifPresentOrElse(waiting -> waiting.add(deed), deed);
     }
 
     private void requestLeases() {
         Optional<LeaseRequest> request = containers.fence().leases().request(machine.uptime(), _ -> true);
-        request.ifPresent(asked -> link.ifPresent(open -> open.up(new Upward.OfLeases(asked))));
+        request.ifPresent(asked -> link.ifPresent(open -> open.sendToManager(new Upward.OfLeases(asked))));
         if (request.isPresent() && !isRenewing) {
             isRenewing = true;
-            inThisLife(Fences.RENEWAL_INTERVAL, () -> {
+            schedule(Fences.RENEWAL_INTERVAL, () -> {
                 isRenewing = false;
                 requestLeases();
             });
         }
     }
 
-    private void look() {
+    private void seekLeader() {
         if (link.isPresent() || isLooking) {
             return;
         }
         isLooking = true;
-        inThisLife(world.between(20, 400), () -> {
+        schedule(world.randomDuration(20, 400), () -> {
             isLooking = false;
             List<SimulatedManagerRole> known = managers.get();
             Optional<SimulatedManagerRole> leader = known.isEmpty()
                     ? Optional.empty()
-                    : leaderBy(known.get(world.chance().nextInt(known.size())));
-            leader.ifPresentOrElse(this::dial, this::look);
+                    : queryLeader(known.get(world.random().nextInt(known.size())));
+            leader.ifPresentOrElse(this::dial, this::seekLeader);
         });
     }
 
     /// The leader, as the asked manager knows it.
-    private Optional<SimulatedManagerRole> leaderBy(SimulatedManagerRole asked) {
-        return network.reaches(machine, asked.machine()) ? asked.leaderSeen() : Optional.empty();
+    private Optional<SimulatedManagerRole> queryLeader(SimulatedManagerRole asked) {
+        return network.reaches(machine, asked.machine()) ? asked.knownLeader() : Optional.empty();
     }
 
     private void dial(SimulatedManagerRole manager) {
         if (!network.reaches(machine, manager.machine())) {
-            look();
+            seekLeader();
             return;
         }
         SimulatedLink opened = new SimulatedLink(world, network, this, manager);
         link = Optional.of(opened);
-        opened.up(new Upward.Hello(description(), machine.address(), report.withHostChecks(hostChecks)));
-        lastWord.ifPresent(opened::up);
-        beat(opened);
+        opened.sendToManager(new Upward.Hello(description(), machine.address(), report.withHostChecks(hostChecks)));
+        lastWord.ifPresent(opened::sendToManager);
+        scheduleHeartbeat(opened);
     }
 
-    private void beat(SimulatedLink on) {
-        inThisLife(period, () -> {
+    private void scheduleHeartbeat(SimulatedLink on) {
+        schedule(period, () -> {
             if (link.filter(on::equals).isPresent()) {
-                on.up(new Upward.Heartbeat());
+                on.sendToManager(new Upward.Heartbeat());
                 checkHost();
-                beat(on);
+                scheduleHeartbeat(on);
             }
         });
     }
@@ -240,56 +240,56 @@ final class SimulatedAgent {
         HostCheckResults next = checklist.report(isMet);
         if (!next.equals(hostChecks) && lastWord.isEmpty()) {
             hostChecks = next;
-            link.ifPresent(open -> open.up(new Upward.OfMembership(report.withHostChecks(next))));
+            link.ifPresent(open -> open.sendToManager(new Upward.OfMembership(report.withHostChecks(next))));
         }
     }
 
-    private void inThisLife(Duration delay, Runnable deed) {
-        int life = machine.life();
-        world.after(delay, () -> {
-            if (machine.isInLife(life)) {
-                unlessHung(deed);
+    private void schedule(Duration delay, Runnable deed) {
+        int life = machine.incarnation();
+        world.schedule(delay, () -> {
+            if (machine.isRunningIncarnation(life)) {
+                runOrDefer(deed);
             }
         });
     }
 
-    void told(SimulatedLink by, Downward message) {
-        unlessHung(() -> read(by, message));
+    void onMessage(SimulatedLink by, Downward message) {
+        runOrDefer(() -> handleMessage(by, message));
     }
 
-    private void read(SimulatedLink by, Downward message) {
+    private void handleMessage(SimulatedLink by, Downward message) {
         if (link.filter(by::equals).isEmpty()) {
             return;
         }
         switch (message) {
             case Downward.Welcome(String session) -> {
-                volumes.sessionOpened();
-                hear(new AgentEvent.SessionOpened(session));
+                volumes.onSessionOpened();
+                onEvent(new AgentEvent.SessionOpened(session));
             }
-            case Downward.Orders whole -> ordered(whole.session(), by.heard().heard(whole));
-            case Downward.Changes news -> ordered(news.session(), by.heard().heard(news));
-            case Downward.OfLeases(var grant) -> containers.fence().leases().granted(grant);
+            case Downward.Orders whole -> onOrders(whole.session(), by.receivedOrders().decode(whole));
+            case Downward.Changes news -> onOrders(news.session(), by.receivedOrders().decode(news));
+            case Downward.OfLeases(var grant) -> containers.fence().leases().onGrant(grant);
             case Downward.Released _ -> isReleased = true;
             case Downward.Hosted _, Downward.OfImages _, Downward.Taken _, Downward.Surroundings _ -> {}
         }
     }
 
-    private void ordered(String session, Assignments assignments) {
+    private void onOrders(String session, Assignments assignments) {
         period = assignments.heartbeat();
-        if (containers.fence().leases().ordered(assignments.tasks(), machine.uptime()) || !isRenewing) {
+        if (containers.fence().leases().onOrders(assignments.tasks(), machine.uptime()) || !isRenewing) {
             containers.fence().watch();
             requestLeases();
         }
         checklist = assignments.checklist().orElse(HostChecklist.NONE);
         checkHost();
-        volumes.ordered(assignments.volumes());
-        hear(new AgentEvent.Ordered(session, assignments));
+        volumes.onOrders(assignments.volumes());
+        onEvent(new AgentEvent.Ordered(session, assignments));
         assignments.membership().ifPresent(member);
-        follow(assignments.trust());
+        applyTrust(assignments.trust());
     }
 
     /// Uses another certificate or trusts another authority from now on, and reports this in a new session.
-    private void follow(Assignments.Trust desired) {
+    private void applyTrust(Assignments.Trust desired) {
         boolean isOthers = !desired.issuer().equals(tls.certIssuerPublicKey());
         Node.TlsInfo next =
                 new Node.TlsInfo(isOthers ? tls.trustRoot() : desired.roots(), SimulatedKeys.SUBJECT, desired.issuer());
@@ -297,25 +297,25 @@ final class SimulatedAgent {
             tls = next;
             link.ifPresent(SimulatedLink::cut);
             link = Optional.empty();
-            look();
+            seekLeader();
         }
     }
 
     private Node.Description description() {
         Node.Description host = machine.description();
-        return host.certified(tls);
+        return host.withTlsInfo(tls);
     }
 
-    void ended(SimulatedLink which) {
-        unlessHung(() -> {
+    void onLinkClosed(SimulatedLink which) {
+        runOrDefer(() -> {
             if (link.filter(which::equals).isPresent()) {
                 link = Optional.empty();
-                look();
+                seekLeader();
             }
         });
     }
 
-    private void hear(AgentEvent event) {
+    private void onEvent(AgentEvent event) {
         Duration jump = machine.skew().minus(skew);
         skew = machine.skew();
         if (!jump.isZero()) {
@@ -325,9 +325,9 @@ final class SimulatedAgent {
         wakings++;
         long waking = wakings;
         agent.wakeAt()
-                .ifPresent(at -> inThisLife(delayTo(at), () -> {
+                .ifPresent(at -> schedule(delayTo(at), () -> {
                     if (waking == wakings) {
-                        hear(new AgentEvent.Woken());
+                        onEvent(new AgentEvent.Woken());
                     }
                 }));
     }
@@ -336,11 +336,11 @@ final class SimulatedAgent {
         switch (effect) {
             case AgentEffect.SendReports(String _, var reports) ->
                 link.ifPresent(open -> {
-                    world.stir();
-                    open.up(new Upward.Reports(reports));
+                    world.markActivity();
+                    open.sendToManager(new Upward.Reports(reports));
                 });
             case AgentEffect.Acknowledge(String _, long generation) ->
-                link.ifPresent(open -> open.up(new Upward.Connected(generation)));
+                link.ifPresent(open -> open.sendToManager(new Upward.Connected(generation)));
             case AgentEffect.Connect _,
                     AgentEffect.Prepare _,
                     AgentEffect.Pull _,

@@ -31,10 +31,10 @@ final class SimulatedCandidate {
     private long wakings;
 
     /// Requests a vote, or asks whether it would be given.
-    record VoteRequest(MemberId candidate, boolean isQuestion, long term, long lastTerm, int length) {}
+    record VoteRequest(MemberId candidate, boolean isPreVote, long term, long lastTerm, int length) {}
 
     /// @param term the term of the answering member
-    record Vote(long term, boolean isGiven) {}
+    record Vote(long term, boolean isGranted) {}
 
     SimulatedCandidate(RaftGroup all, Replica replica) {
         this.all = all;
@@ -43,12 +43,12 @@ final class SimulatedCandidate {
         this.candidacy = new Candidacy(replica.id().node());
     }
 
-    void begin() {
+    void onDaemonStart() {
         candidacy = new Candidacy(replica.id().node());
         preVotes.clear();
         rounds++;
-        hear(seen());
-        replica.later(
+        onEvent(observeRaftState());
+        replica.schedule(
                 GREETS_AFTER,
                 () -> replica.members().stream()
                         .filter(member -> !member.equals(replica.id()))
@@ -57,60 +57,60 @@ final class SimulatedCandidate {
                                         .reaches(
                                                 replica.manager().machine(),
                                                 other.manager().machine()))
-                                .ifPresent(other -> world.after(
-                                        all.network().delay(),
-                                        () -> other.standing()
-                                                .greeted(replica.id().node())))));
+                                .ifPresent(other -> world.schedule(
+                                        all.network().randomDelay(),
+                                        () -> other.candidate()
+                                                .onGreeting(replica.id().node())))));
     }
 
     /// The log's timeout without a leader.
-    Duration timeout() {
+    Duration electionTimeout() {
         return timeout;
     }
 
     /// @param isOver whether the log's timeout has passed
-    void look(boolean isOver) {
+    void tick(boolean isOver) {
         if (isOver) {
-            stand(false);
+            startElection(false);
         } else if (!looked.plus(POLL_INTERVAL).isAfter(world.now())) {
             looked = world.now();
-            replica.manager().observe();
-            hear(seen());
+            replica.manager().reportVotersIfChanged();
+            onEvent(observeRaftState());
         }
     }
 
-    private Candidacy.RaftStatus seen() {
+    private Candidacy.RaftStatus observeRaftState() {
         return new Candidacy.RaftStatus(
                 replica.role(),
                 replica.leader(),
-                replica.silence(),
+                replica.timeSinceLeaderContact(),
                 replica.members().stream().map(MemberId::node).sorted().toList());
     }
 
-    void greeted(Id<Node> by) {
-        hear(new Candidacy.PeerStarted(by));
+    void onGreeting(Id<Node> by) {
+        onEvent(new Candidacy.PeerStarted(by));
     }
 
-    private void asked(VoteRequest ballot, Consumer<Vote> reply) {
-        Runnable response = () -> reply.accept(replica.voted(ballot));
-        if (ballot.isQuestion()) {
+    private void onVoteRequest(VoteRequest ballot, Consumer<Vote> reply) {
+        Runnable response = () -> reply.accept(replica.onVoteRequest(ballot));
+        if (ballot.isPreVote()) {
             preVotes.add(response);
-            hear(new Candidacy.PreVoteRequested(ballot.candidate().node()));
+            onEvent(new Candidacy.PreVoteRequested(ballot.candidate().node()));
         } else {
-            hear(new Candidacy.VoteRequested(ballot.candidate().node()));
+            onEvent(new Candidacy.VoteRequested(ballot.candidate().node()));
             response.run();
         }
     }
 
-    void streamBegan(Id<Node> from) {
-        hear(new Candidacy.StreamBegan(from));
+    void onLeaderStreamOpened(Id<Node> from) {
+        onEvent(new Candidacy.StreamBegan(from));
     }
 
-    void streamEnded(Id<Node> from) {
-        hear(new Candidacy.StreamEnded(from));
+    void onStreamClosed(Id<Node> from) {
+        onEvent(new Candidacy.StreamEnded(from));
     }
 
-    private void hear(Candidacy.Event event) {
+    private void onEvent(Candidacy.Event event) {
         if (!replica.isOpen()) {
             return;
         }
@@ -119,9 +119,9 @@ final class SimulatedCandidate {
         long waking = wakings;
         candidacy.wakeAt().ifPresent(at -> {
             Duration left = Duration.between(world.now(), at);
-            replica.later(left.isPositive() ? left : Duration.ofMillis(1), () -> {
+            replica.schedule(left.isPositive() ? left : Duration.ofMillis(1), () -> {
                 if (waking == wakings) {
-                    hear(new Candidacy.Woken());
+                    onEvent(new Candidacy.Woken());
                 }
             });
         });
@@ -129,23 +129,23 @@ final class SimulatedCandidate {
 
     private void perform(Candidacy.Effect effect) {
         switch (effect) {
-            case Candidacy.QueryRaftStatus _ -> replica.later(Duration.ZERO, () -> hear(seen()));
-            case Candidacy.ProbeLeader(Id<Node> node) -> probe(node);
-            case Candidacy.ForgetLeader(Id<Node> leader) -> replica.forget(leader);
+            case Candidacy.QueryRaftStatus _ -> replica.schedule(Duration.ZERO, () -> onEvent(observeRaftState()));
+            case Candidacy.ProbeLeader(Id<Node> node) -> probeLeader(node);
+            case Candidacy.ForgetLeader(Id<Node> leader) -> replica.forgetLeader(leader);
             case Candidacy.RespondToPreVotes _ -> {
-                preVotes.forEach(response -> replica.later(Duration.ZERO, response));
+                preVotes.forEach(response -> replica.schedule(Duration.ZERO, response));
                 preVotes.clear();
             }
             case Candidacy.StartElection _ ->
-                replica.later(Duration.ZERO, () -> {
+                replica.schedule(Duration.ZERO, () -> {
                     if (replica.leader().isEmpty()) {
-                        stand(false);
+                        startElection(false);
                     }
                 });
         }
     }
 
-    private void probe(Id<Node> node) {
+    private void probeLeader(Id<Node> node) {
         Optional<SimulatedMachine> host =
                 all.of(node).map(other -> other.manager().machine());
         SimulatedMachine machine = replica.manager().machine();
@@ -155,37 +155,37 @@ final class SimulatedCandidate {
         Candidacy.ProbeResult response = !isCarried
                 ? Candidacy.ProbeResult.SILENT
                 : all.of(node).orElseThrow().isOpen() ? Candidacy.ProbeResult.LISTENS : Candidacy.ProbeResult.REFUSES;
-        replica.later(
-                isCarried ? all.network().delay() : RESPONSE_TIMEOUT,
-                () -> hear(new Candidacy.LeaderProbed(node, response)));
+        replica.schedule(
+                isCarried ? all.network().randomDelay() : RESPONSE_TIMEOUT,
+                () -> onEvent(new Candidacy.LeaderProbed(node, response)));
     }
 
     /// @param certain whether to request votes at once
-    void stand(boolean certain) {
+    void startElection(boolean certain) {
         if (!replica.isOpen()
                 || replica.role() != Role.FOLLOWER
                 || !replica.members().contains(replica.id())) {
             return;
         }
-        timeout = world.between(Replica.SHORTEST_SILENCE.toMillis(), Replica.LONGEST_SILENCE.toMillis());
+        timeout = world.randomDuration(Replica.SHORTEST_SILENCE.toMillis(), Replica.LONGEST_SILENCE.toMillis());
         rounds++;
-        ask(!certain);
+        requestVotes(!certain);
     }
 
-    private void ask(boolean isQuestion) {
-        replica.stand(!isQuestion);
+    private void requestVotes(boolean isQuestion) {
+        replica.becomeCandidate(!isQuestion);
         int round = rounds;
         VoteRequest ballot = new VoteRequest(
                 replica.id(),
                 isQuestion,
                 replica.term(),
-                replica.copy().lastTerm(),
-                replica.copy().length());
+                replica.log().lastTerm(),
+                replica.log().length());
         List<MemberId> members = replica.members();
         Set<MemberId> given = new TreeSet<>(Set.of(replica.id()));
         Set<MemberId> answered = new TreeSet<>(Set.of(replica.id()));
         if (members.size() == 1) {
-            counted(round, ballot, given, answered);
+            tallyVotes(round, ballot, given, answered);
         }
         for (MemberId member : members) {
             Optional<Replica> other =
@@ -197,55 +197,55 @@ final class SimulatedCandidate {
                     .<Vote>call(
                             replica.manager().machine(),
                             asked.manager().machine(),
-                            reply -> asked.entrance()
-                                    .called(
+                            reply -> asked.admission()
+                                    .onCall(
                                             replica.id().node(),
-                                            () -> asked.standing().asked(ballot, reply)),
+                                            () -> asked.candidate().onVoteRequest(ballot, reply)),
                             vote -> {
                                 answered.add(member);
-                                if (vote.isGiven()) {
+                                if (vote.isGranted()) {
                                     given.add(member);
                                 }
-                                heard(round, ballot, vote);
-                                counted(round, ballot, given, answered);
+                                stepDownOnNewerTerm(round, ballot, vote);
+                                tallyVotes(round, ballot, given, answered);
                             },
                             _ -> {
                                 answered.add(member);
-                                counted(round, ballot, given, answered);
+                                tallyVotes(round, ballot, given, answered);
                             }));
         }
         // The timeout for the votes of one round.
-        replica.later(timeout, () -> {
-            if (isOpen(round, ballot)) {
-                replica.follow(replica.term(), Optional.empty());
+        replica.schedule(timeout, () -> {
+            if (isRoundCurrent(round, ballot)) {
+                replica.becomeFollower(replica.term(), Optional.empty());
             }
         });
     }
 
-    private boolean isOpen(int round, VoteRequest ballot) {
+    private boolean isRoundCurrent(int round, VoteRequest ballot) {
         return round == rounds && replica.role() == Role.CANDIDATE && replica.term() == ballot.term();
     }
 
-    private void heard(int round, VoteRequest ballot, Vote vote) {
-        if (isOpen(round, ballot) && vote.term() > replica.term()) {
-            replica.follow(vote.term(), Optional.empty());
+    private void stepDownOnNewerTerm(int round, VoteRequest ballot, Vote vote) {
+        if (isRoundCurrent(round, ballot) && vote.term() > replica.term()) {
+            replica.becomeFollower(vote.term(), Optional.empty());
         }
     }
 
-    private void counted(int round, VoteRequest ballot, Set<MemberId> given, Set<MemberId> answered) {
-        if (!isOpen(round, ballot)) {
+    private void tallyVotes(int round, VoteRequest ballot, Set<MemberId> given, Set<MemberId> answered) {
+        if (!isRoundCurrent(round, ballot)) {
             return;
         }
         if (replica.isMajority(given::contains)) {
             rounds++;
-            if (ballot.isQuestion()) {
-                ask(false);
+            if (ballot.isPreVote()) {
+                requestVotes(false);
             } else {
-                replica.elected();
+                replica.becomeLeader();
             }
         } else if (!replica.isMajority(member -> given.contains(member) || !answered.contains(member))) {
             rounds++;
-            replica.follow(replica.term(), Optional.empty());
+            replica.becomeFollower(replica.term(), Optional.empty());
         }
     }
 }

@@ -46,7 +46,7 @@ final class SimulatedContainers {
     private long pids = 1000;
 
     private record Container(Assignment order, String id, Condition condition, long pid, int exitCode) {
-        Container in(Condition next, long process, int code) {
+        Container withState(Condition next, long process, int code) {
             return new Container(order, id, next, process, code);
         }
 
@@ -58,7 +58,7 @@ final class SimulatedContainers {
         List<PortConfig> ports() {
             return order.hostPorts().stream()
                     .map(port -> port.publishedPort() == 0
-                            ? port.publishedAt(
+                            ? port.withPublishedPort(
                                     FIRST_OPEN_PORT + Math.floorMod(id.hashCode() + port.targetPort(), OPEN_PORTS))
                             : port)
                     .toList();
@@ -91,7 +91,7 @@ final class SimulatedContainers {
     }
 
     /// What a new daemon finds.
-    List<AgentEvent.FoundTask> found() {
+    List<AgentEvent.FoundTask> listContainers() {
         List<AgentEvent.FoundTask> found = new ArrayList<>();
         containers.forEach((task, container) -> found.add(new AgentEvent.FoundTask(
                 task,
@@ -104,7 +104,7 @@ final class SimulatedContainers {
     }
 
     /// Tasks with running containers.
-    List<Id<Task>> running() {
+    List<Id<Task>> runningTasks() {
         return containers.entrySet().stream()
                 .filter(entry -> entry.getValue().isRunning())
                 .map(Map.Entry::getKey)
@@ -112,17 +112,17 @@ final class SimulatedContainers {
     }
 
     /// Tasks that were ever asked to stop.
-    Set<Id<Task>> toldToStop() {
+    Set<Id<Task>> stopRequests() {
         return Collections.unmodifiableSet(toldToStop);
     }
 
     /// The machine loses its power.
     void losePower() {
-        running().forEach(fenced::ended);
-        containers.keySet().forEach(volumes::ended);
+        runningTasks().forEach(fenced::onTaskEnded);
+        containers.keySet().forEach(volumes::onTaskEnded);
         kernel = NetworkOrders.NONE;
         containers.replaceAll(
-                (_, container) -> container.isRunning() ? container.in(Condition.EXITED, 0, POWER_LOST) : container);
+                (_, container) -> container.isRunning() ? container.withState(Condition.EXITED, 0, POWER_LOST) : container);
     }
 
     /// A container's process ends unexpectedly.
@@ -137,15 +137,15 @@ final class SimulatedContainers {
     private void exit(Id<Task> task, int code, Condition end) {
         Container container = containers.get(task);
         if (container != null && container.isRunning()) {
-            containers.put(task, container.in(end, 0, code));
-            volumes.ended(task);
-            fenced.ended(task);
-            fence.leases().ended(task);
-            tell(end == Condition.LAPSED ? new AgentEvent.Lapsed(task) : new AgentEvent.Exited(task, code));
+            containers.put(task, container.withState(end, 0, code));
+            volumes.onTaskEnded(task);
+            fenced.onTaskEnded(task);
+            fence.leases().onTaskExited(task);
+            notifyAgent(end == Condition.LAPSED ? new AgentEvent.Lapsed(task) : new AgentEvent.Exited(task, code));
         }
     }
 
-    private void tell(AgentEvent event) {
+    private void notifyAgent(AgentEvent event) {
         if (machine.isUp()) {
             told.accept(event);
         }
@@ -153,23 +153,23 @@ final class SimulatedContainers {
 
     void perform(AgentEffect effect) {
         switch (effect) {
-            case AgentEffect.Prepare(Assignment order) -> work(world.between(50, 300), () -> prepare(order));
-            case AgentEffect.Pull pull -> work(Duration.ofMillis(100), () -> pull(pull));
-            case AgentEffect.Start(Id<Task> task, String _) -> work(world.between(10, 60), () -> startWithLease(task));
+            case AgentEffect.Prepare(Assignment order) -> scheduleWork(world.randomDuration(50, 300), () -> prepare(order));
+            case AgentEffect.Pull pull -> scheduleWork(Duration.ofMillis(100), () -> pull(pull));
+            case AgentEffect.Start(Id<Task> task, String _) -> scheduleWork(world.randomDuration(10, 60), () -> startWithLease(task));
             // Simulated starts end by themselves.
             case AgentEffect.Abandon _ -> {}
             case AgentEffect.Stop(Id<Task> task, String _, String _, Duration _, boolean _) -> {
                 toldToStop.add(task);
-                work(world.between(10, 150), () -> stop(task));
+                scheduleWork(world.randomDuration(10, 150), () -> stop(task));
             }
             case AgentEffect.Remove(Id<Task> task, String _) ->
-                work(world.between(5, 50), () -> {
+                scheduleWork(world.randomDuration(5, 50), () -> {
                     containers.remove(task);
-                    fence.leases().removed(task);
-                    tell(new AgentEvent.Removed(task));
+                    fence.leases().onTaskRemoved(task);
+                    notifyAgent(new AgentEvent.Removed(task));
                 });
             case AgentEffect.Connect(String session, long generation, NetworkOrders orders) ->
-                work(world.between(1, 30), () -> connect(session, generation, orders));
+                scheduleWork(world.randomDuration(1, 30), () -> connect(session, generation, orders));
             case AgentEffect.SendReports _, AgentEffect.Acknowledge _ ->
                 throw new IllegalStateException("this work is for the leader, not for the host");
         }
@@ -182,11 +182,11 @@ final class SimulatedContainers {
         kernel = orders;
         kernelSession = session;
         kernelGeneration = generation;
-        tell(new AgentEvent.Connected(session, generation));
+        notifyAgent(new AgentEvent.Connected(session, generation));
     }
 
     /// The network configuration in the kernel.
-    NetworkOrders kernel() {
+    NetworkOrders appliedNetwork() {
         return kernel;
     }
 
@@ -198,10 +198,10 @@ final class SimulatedContainers {
                 .anyMatch(backend -> backend.ip().equals(ip));
     }
 
-    private void work(Duration usual, Runnable deed) {
-        int life = machine.life();
-        world.afterWork(usual.multipliedBy(machine.slowness()), () -> {
-            if (machine.isInLife(life)) {
+    private void scheduleWork(Duration usual, Runnable deed) {
+        int life = machine.incarnation();
+        world.scheduleWork(usual.multipliedBy(machine.slowness()), () -> {
+            if (machine.isRunningIncarnation(life)) {
                 deed.run();
             }
         });
@@ -209,10 +209,10 @@ final class SimulatedContainers {
 
     private void pull(AgentEffect.Pull pull) {
         String error = pull.request().images().stream()
-                .flatMap(image -> images.refusalOf(image.reference()).stream())
+                .flatMap(image -> images.pullErrorOf(image.reference()).stream())
                 .findFirst()
                 .orElse("");
-        tell(new AgentEvent.Pulled(
+        notifyAgent(new AgentEvent.Pulled(
                 pull.task(), new TaskStatus.Pull(pull.request().id(), error)));
     }
 
@@ -220,9 +220,9 @@ final class SimulatedContainers {
         Id<Task> task = order.task();
         String image = order.spec().image();
         Optional<String> refusal =
-                images.refusalOf(image).or(() -> volumes.refusal(order)).or(() -> missingBindSource(order));
+                images.pullErrorOf(image).or(() -> volumes.findMountError(order)).or(() -> missingBindSource(order));
         if (refusal.isPresent()) {
-            tell(new AgentEvent.Failed(task, refusal.get()));
+            notifyAgent(new AgentEvent.Failed(task, refusal.get()));
             return;
         }
         if (containers.containsKey(task)) {
@@ -231,7 +231,7 @@ final class SimulatedContainers {
         }
         var made = new Container(order, world.freshName() + world.freshName(), Condition.CREATED, 0, 0);
         containers.put(task, made);
-        tell(new AgentEvent.Prepared(task, made.id(), made.ports()));
+        notifyAgent(new AgentEvent.Prepared(task, made.id(), made.ports()));
     }
 
     private Optional<String> missingBindSource(Assignment order) {
@@ -244,55 +244,55 @@ final class SimulatedContainers {
     }
 
     private void startWithLease(Id<Task> task) {
-        switch (fence.leases().toStart(task, machine.uptime())) {
+        switch (fence.leases().startPermission(task, machine.uptime())) {
             case GIVEN -> start(task);
-            case AWAITED -> work(Duration.ofMillis(200), () -> startWithLease(task));
-            case REFUSED -> tell(new AgentEvent.Lapsed(task));
+            case AWAITED -> scheduleWork(Duration.ofMillis(200), () -> startWithLease(task));
+            case REFUSED -> notifyAgent(new AgentEvent.Lapsed(task));
         }
     }
 
     private void start(Id<Task> task) {
         Container container = containers.get(task);
         if (container == null) {
-            tell(new AgentEvent.Failed(task, "No such container: " + task));
+            notifyAgent(new AgentEvent.Failed(task, "No such container: " + task));
             return;
         }
-        Optional<String> refusal = volumes.refusal(container.order());
+        Optional<String> refusal = volumes.findMountError(container.order());
         if (refusal.isPresent()) {
-            tell(new AgentEvent.Failed(task, refusal.get()));
+            notifyAgent(new AgentEvent.Failed(task, refusal.get()));
             return;
         }
         if (!started.add(task)) {
             throw new InvariantViolation("a task runs once: task %s is started again on %s".formatted(task, machine));
         }
-        volumes.started(container.order());
-        fenced.started(container.order(), machine);
+        volumes.onTaskStarted(container.order());
+        fenced.onTaskStarted(container.order(), machine);
         pids++;
         Optional<ImageBehaviour.Script.HealthCheck> health = images.healthOf(container.image());
-        containers.put(task, container.in(health.isPresent() ? Condition.WARMING : Condition.RUNNING, pids, 0));
-        tell(health.isPresent() ? new AgentEvent.Warming(task, pids) : new AgentEvent.Started(task, pids));
+        containers.put(task, container.withState(health.isPresent() ? Condition.WARMING : Condition.RUNNING, pids, 0));
+        notifyAgent(health.isPresent() ? new AgentEvent.Warming(task, pids) : new AgentEvent.Started(task, pids));
         health.ifPresent(check -> {
-            check.well().ifPresent(after -> world.after(after, () -> find(task, Condition.RUNNING)));
-            check.ill().ifPresent(after -> world.after(after, () -> find(task, Condition.UNHEALTHY)));
+            check.healthyAfter().ifPresent(after -> world.schedule(after, () -> reportHealth(task, Condition.RUNNING)));
+            check.unhealthyAfter().ifPresent(after -> world.schedule(after, () -> reportHealth(task, Condition.UNHEALTHY)));
         });
-        images.exitOf(container.image()).ifPresent(end -> world.after(end.after(), () -> exit(task, end.code())));
+        images.exitOf(container.image()).ifPresent(end -> world.schedule(end.after(), () -> exit(task, end.code())));
     }
 
     /// A health check succeeds or fails.
-    private void find(Id<Task> task, Condition found) {
+    private void reportHealth(Id<Task> task, Condition found) {
         Container container = containers.get(task);
         if (container != null && container.isRunning() && container.condition() != found) {
-            containers.put(task, container.in(found, container.pid(), 0));
-            tell(found == Condition.RUNNING ? new AgentEvent.Healthy(task) : new AgentEvent.Unhealthy(task, ""));
+            containers.put(task, container.withState(found, container.pid(), 0));
+            notifyAgent(found == Condition.RUNNING ? new AgentEvent.Healthy(task) : new AgentEvent.Unhealthy(task, ""));
         }
     }
 
     private void stop(Id<Task> task) {
         Container container = containers.get(task);
         if (container == null) {
-            tell(new AgentEvent.Exited(task, KILLED));
+            notifyAgent(new AgentEvent.Exited(task, KILLED));
         } else if (container.isRunning() && machine.disk() == DiskState.FROZEN) {
-            work(Duration.ofSeconds(1), () -> stop(task));
+            scheduleWork(Duration.ofSeconds(1), () -> stop(task));
         } else if (container.isRunning()) {
             exit(task, 0);
         }

@@ -67,30 +67,30 @@ final class SimulatedEngine implements EngineTransport {
             return json(200, info());
         }
         if (request.path().startsWith("/distribution/")) {
-            return distribution(request.path().substring("/distribution/".length()));
+            return inspectDistribution(request.path().substring("/distribution/".length()));
         }
         Optional<SimulatedManagerRole> manager = swarm.managerOn(machine);
         if (manager.isEmpty()) {
             return response(api.handle(request, View.EMPTY, new SwarmStanding.Worker()));
         }
         if (request.path().equals("/swarm/init")) {
-            return begun(request, manager.get());
+            return handleSwarmInit(request, manager.get());
         }
         if (!swarm.catchUp(manager.get())) {
             return json(500, Map.of("message", NO_LEADER));
         }
         ApiResult result = api.handle(request, manager.get().view(), swarm.standing(manager.get()));
         return result instanceof ApiResult.Submit submit
-                ? response(submit.outcome(swarm.await(manager.get(), submit.command())))
+                ? response(submit.toHttpResult(swarm.await(manager.get(), submit.command())))
                 : response(result);
     }
 
-    private Response begun(ApiRequest request, SimulatedManagerRole manager) {
+    private Response handleSwarmInit(ApiRequest request, SimulatedManagerRole manager) {
         boolean isForced = Codec.JSON
                 .parse(request.body().getBytes(StandardCharsets.UTF_8))
                 .path("ForceNewCluster")
                 .asBoolean();
-        return isForced && swarm.beginAnew(manager) instanceof Done(String id, long _, List<String> _)
+        return isForced && swarm.forceNewCluster(manager) instanceof Done(String id, long _, List<String> _)
                 ? json(200, id)
                 : json(503, Map.of("message", "This node is already part of a swarm."));
     }
@@ -112,10 +112,10 @@ final class SimulatedEngine implements EngineTransport {
     }
 
     /// The digest from the image's registry.
-    private Response distribution(String name) {
+    private Response inspectDistribution(String name) {
         String image = name.substring(0, Math.max(0, name.lastIndexOf("/json")));
         return swarm.images()
-                .refusalOf(image)
+                .pullErrorOf(image)
                 .map(reason -> json(404, Map.of("message", reason)))
                 .orElseGet(() -> json(
                         200,
@@ -126,7 +126,7 @@ final class SimulatedEngine implements EngineTransport {
         return switch (result) {
             case ApiResult.HttpResult(int status, var body) ->
                 body.map(tree -> json(status, tree)).orElseGet(() -> response(status, ""));
-            case ApiResult.StreamedList listed -> response(listed.collected());
+            case ApiResult.StreamedList listed -> response(listed.collect());
             case ApiResult.Costly costly ->
                 response(costly.response().apply(swarm.world().now()));
             case ApiResult.ForHost _ -> json(404, Map.of("message", "page not found"));

@@ -29,7 +29,7 @@ final class SimulatedFence {
     }
 
     /// The next daemon knows only the watcher's files, which a power cut deletes.
-    void daemonEnded() {
+    void onDaemonExit() {
         Map<Id<Task>, NodeLeases.Lease> files = machine.hasPower() ? leases.all() : Map.of();
         leases = new NodeLeases();
         files.forEach((task, lease) -> leases.adopt(task, lease.fence(), lease.end()));
@@ -41,14 +41,14 @@ final class SimulatedFence {
             return;
         }
         isWatching = true;
-        world.after(POLL_INTERVAL, () -> {
+        world.schedule(POLL_INTERVAL, () -> {
             isWatching = false;
             for (Id<Task> task : List.copyOf(leases.all().keySet())) {
-                if (!leases.mayAct(task, machine.uptime())) {
+                if (!leases.mayContinueStart(task, machine.uptime())) {
                     kill.accept(task);
                 }
             }
-            leases.abandoned(machine.uptime()).forEach(leases::ended);
+            leases.findAbandonedTasks(machine.uptime()).forEach(leases::onTaskExited);
             watch();
         });
     }

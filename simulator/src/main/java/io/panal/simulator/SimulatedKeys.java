@@ -12,7 +12,7 @@ record SimulatedKeys(Supplier<String> freshName) implements KeyMaker {
     static final String SUBJECT = "CN=swarm-ca";
 
     @Override
-    public Cluster.Rotation rotation(
+    public Cluster.Rotation prepareRotation(
             Cluster.RootCa present, String certificate, String key, List<ExternalCa> externals) {
         String name = freshName.get();
         return new Cluster.Rotation(

@@ -29,8 +29,8 @@ final class SimulatedLink {
         this.network = network;
         this.agent = agent;
         this.manager = manager;
-        this.agentLife = agent.machine().life();
-        this.managerLife = manager.machine().life();
+        this.agentLife = agent.machine().incarnation();
+        this.managerLife = manager.machine().incarnation();
     }
 
     SimulatedAgent agent() {
@@ -45,43 +45,43 @@ final class SimulatedLink {
         return session;
     }
 
-    void named(String given) {
+    void assignSession(String given) {
         session = given;
     }
 
-    void up(Upward message) {
+    void sendToManager(Upward message) {
         byte[] bytes = Codec.BINARY.write(message);
-        Instant arrival = arrival(lastUp);
+        Instant arrival = nextArrivalTime(lastUp);
         lastUp = arrival;
-        carry(arrival, () -> manager.said(this, Codec.BINARY.read(bytes, Upward.class)));
+        deliverAt(arrival, () -> manager.onMessage(this, Codec.BINARY.read(bytes, Upward.class)));
     }
 
-    void down(Downward message) {
+    void sendToAgent(Downward message) {
         byte[] bytes = Codec.BINARY.write(message);
-        Instant arrival = arrival(lastDown);
+        Instant arrival = nextArrivalTime(lastDown);
         lastDown = arrival;
-        carry(arrival, () -> agent.told(this, Codec.BINARY.read(bytes, Downward.class)));
+        deliverAt(arrival, () -> agent.onMessage(this, Codec.BINARY.read(bytes, Downward.class)));
     }
 
-    void order(Assignments assignments) {
-        down(told.told(session, assignments));
+    void sendOrders(Assignments assignments) {
+        sendToAgent(told.encode(session, assignments));
     }
 
-    LastOrders heard() {
+    LastOrders receivedOrders() {
         return heard;
     }
 
-    private Instant arrival(Instant after) {
-        Instant soonest = world.now().plus(network.delay());
+    private Instant nextArrivalTime(Instant after) {
+        Instant soonest = world.now().plus(network.randomDelay());
         return soonest.isAfter(after) ? soonest : after;
     }
 
-    private void carry(Instant arrival, Runnable heard) {
-        if (isOpen && network.loses()) {
+    private void deliverAt(Instant arrival, Runnable heard) {
+        if (isOpen && network.losesMessage()) {
             cut();
         }
-        world.after(Duration.between(world.now(), arrival), () -> {
-            if (isOpen && !isDoomed && isWhole()) {
+        world.schedule(Duration.between(world.now(), arrival), () -> {
+            if (isOpen && !isDoomed && isIntact()) {
                 heard.run();
             } else {
                 cut();
@@ -89,23 +89,23 @@ final class SimulatedLink {
         });
     }
 
-    private boolean isWhole() {
-        return network.reaches(agent.machine(), manager.machine()) && isAgentThere() && isManagerThere();
+    private boolean isIntact() {
+        return network.reaches(agent.machine(), manager.machine()) && isAgentAlive() && isManagerAlive();
     }
 
-    private boolean isAgentThere() {
-        return agent.machine().isInLife(agentLife);
+    private boolean isAgentAlive() {
+        return agent.machine().isRunningIncarnation(agentLife);
     }
 
-    private boolean isManagerThere() {
-        return manager.machine().isInLife(managerLife);
+    private boolean isManagerAlive() {
+        return manager.machine().isRunningIncarnation(managerLife);
     }
 
     /// One side closes the connection; the other learns of it soon.
     void close() {
         if (isOpen) {
             isOpen = false;
-            world.after(network.delay(), this::tellBoth);
+            world.schedule(network.randomDelay(), this::notifyClosed);
         }
     }
 
@@ -113,19 +113,19 @@ final class SimulatedLink {
     void cut() {
         if (isOpen && !isDoomed) {
             isDoomed = true;
-            world.after(world.between(100, 8_000), () -> {
+            world.schedule(world.randomDuration(100, 8_000), () -> {
                 isOpen = false;
-                tellBoth();
+                notifyClosed();
             });
         }
     }
 
-    private void tellBoth() {
-        if (isAgentThere()) {
-            agent.ended(this);
+    private void notifyClosed() {
+        if (isAgentAlive()) {
+            agent.onLinkClosed(this);
         }
-        if (isManagerThere()) {
-            manager.ended(this);
+        if (isManagerAlive()) {
+            manager.onLinkClosed(this);
         }
     }
 }

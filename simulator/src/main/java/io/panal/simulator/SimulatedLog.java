@@ -30,7 +30,7 @@ abstract class SimulatedLog {
     abstract void start();
 
     /// Without faults, the first manager in order is elected, and the log has no delays.
-    abstract void calm(boolean isSo);
+    abstract void setFaultFree(boolean isSo);
 
     /// The leader, even if no manager knows it.
     abstract Optional<SimulatedManagerRole> leader();
@@ -39,7 +39,7 @@ abstract class SimulatedLog {
     abstract Optional<SimulatedManagerRole> leaderSeenBy(SimulatedManagerRole asked);
 
     /// Makes another manager the leader without a fault.
-    abstract void transfer();
+    abstract void transferLeadership();
 
     abstract NavigableSet<Id<Node>> members();
 
@@ -47,16 +47,16 @@ abstract class SimulatedLog {
     abstract Voters voters(SimulatedManagerRole leader);
 
     /// Carries out an order of the leader, and answers it later.
-    abstract void change(SimulatedManagerRole leader, ManagerEffect.OfMembers order);
+    abstract void executeMembershipEffect(SimulatedManagerRole leader, ManagerEffect.OfMembers order);
 
     abstract void propose(SimulatedManagerRole by, long inTerm, long number, Batch changes);
 
     /// Whether the manager is the leader at this moment, and its state contains everything that was acknowledged
     /// before.
-    abstract void confirm(SimulatedManagerRole leader, Consumer<Boolean> answered);
+    abstract void confirmLeadership(SimulatedManagerRole leader, Consumer<Boolean> answered);
 
     /// Differences between the members and the state's managers.
-    List<String> open() {
+    List<String> findDifferences() {
         return List.of();
     }
 
@@ -84,7 +84,7 @@ abstract class SimulatedLog {
     }
 
     /// @throws InvariantViolation if a manager's state after an entry differs from the others'
-    final void compare(SimulatedManagerRole manager, int index, long digest) {
+    final void checkDigest(SimulatedManagerRole manager, int index, long digest) {
         if (digests.get(index) != digest) {
             throw new InvariantViolation("all managers have the same state after the same entry: %s differs at %d"
                     .formatted(manager.machine(), index));
@@ -127,7 +127,7 @@ abstract class SimulatedLog {
         }
     }
 
-    final void forgetAfter(int length, View state) {
+    final void truncateTo(int length, View state) {
         entries.subList(length, entries.size()).clear();
         digests.subList(length, digests.size()).clear();
         view = state;

@@ -21,11 +21,11 @@ final class SimulatedLogAdmission {
     }
 
     /// Learns the members from a leader.
-    void introduced(List<MemberId> members) {
-        admission.introduce(nodes(members));
+    void introduceMembers(List<MemberId> members) {
+        admission.setMembersAtJoin(nodes(members));
     }
 
-    void forget() {
+    void reset() {
         admission = new LogAdmission(Set.of());
     }
 
@@ -35,38 +35,38 @@ final class SimulatedLogAdmission {
         return nodes;
     }
 
-    void called(Id<Node> by, Runnable response) {
+    void onCall(Id<Node> by, Runnable response) {
         if (!replica.isOpen()) {
             return;
         }
         Set<Id<Node>> nodes = nodes(replica.members());
         boolean isIn = replica.members().contains(replica.id());
         var known =
-                new LogAdmission.LocalMembers(replica.copy().placeOfMembers(), nodes, isIn, nodes.size(), replica.leader());
+                new LogAdmission.LocalMembers(replica.log().indexOfMembers(), nodes, isIn, nodes.size(), replica.leader());
         LogAdmission.Verdict verdict =
-                admission.called(by, known, replica.copy().length() == 0, replica.now());
-        if (verdict.isAsking()) {
-            nodes.stream().filter(node -> !node.equals(replica.id().node())).forEach(this::inquire);
+                admission.checkCaller(by, known, replica.log().length() == 0, replica.now());
+        if (verdict.shouldQueryMembers()) {
+            nodes.stream().filter(node -> !node.equals(replica.id().node())).forEach(this::queryMembership);
         }
         if (verdict.isAdmitted()) {
             response.run();
         }
     }
 
-    private void inquire(Id<Node> other) {
+    private void queryMembership(Id<Node> other) {
         all.of(other)
                 .ifPresent(asked -> all.network()
                         .<LogAdmission.PeerMembers>call(
                                 replica.manager().machine(),
                                 asked.manager().machine(),
-                                reply -> asked.entrance().said().ifPresent(reply),
-                                said -> admission.hear(said, replica.now()),
+                                reply -> asked.admission().stableMembership().ifPresent(reply),
+                                said -> admission.onPeerMembers(said, replica.now()),
                                 _ -> {}));
     }
 
-    private Optional<LogAdmission.PeerMembers> said() {
-        return replica.isOpen() && replica.copy().isSettled()
-                ? Optional.of(new LogAdmission.PeerMembers(replica.copy().placeOfMembers(), nodes(replica.members())))
+    private Optional<LogAdmission.PeerMembers> stableMembership() {
+        return replica.isOpen() && replica.log().isMembershipStable()
+                ? Optional.of(new LogAdmission.PeerMembers(replica.log().indexOfMembers(), nodes(replica.members())))
                 : Optional.empty();
     }
 }

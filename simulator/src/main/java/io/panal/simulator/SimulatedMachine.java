@@ -83,7 +83,7 @@ public final class SimulatedMachine {
         return certificate;
     }
 
-    void certify(NodeFacts.Validity next) {
+    void installCertificate(NodeFacts.Validity next) {
         certificate = next;
     }
 
@@ -96,7 +96,7 @@ public final class SimulatedMachine {
         return skew;
     }
 
-    void misadjust(Duration by) {
+    void skewClock(Duration by) {
         skew = by;
     }
 
@@ -132,15 +132,15 @@ public final class SimulatedMachine {
     }
 
     /// Counts the daemon's starts. Callbacks of an earlier one are ignored.
-    int life() {
+    int incarnation() {
         return life;
     }
 
-    boolean isInLife(int number) {
+    boolean isRunningIncarnation(int number) {
         return isUp && life == number;
     }
 
-    void die() {
+    void onDaemonExit() {
         isUp = false;
         life++;
     }
@@ -153,7 +153,7 @@ public final class SimulatedMachine {
         hasPower = false;
     }
 
-    void rise() {
+    void onDaemonStart() {
         hasPower = true;
         isUp = true;
     }

@@ -79,7 +79,7 @@ final class SimulatedManagerRole {
     }
 
     /// Counts its restarts. Requests from before a restart get no answer.
-    long copies() {
+    long stateResets() {
         return copies;
     }
 
@@ -88,7 +88,7 @@ final class SimulatedManagerRole {
     }
 
     /// The leader, as far as this manager knows.
-    Optional<SimulatedManagerRole> leaderSeen() {
+    Optional<SimulatedManagerRole> knownLeader() {
         return log.leaderSeenBy(this);
     }
 
@@ -101,34 +101,34 @@ final class SimulatedManagerRole {
         return isLeading() && leadingTerm == term;
     }
 
-    void applyTo(int length) {
+    void applyUpTo(int length) {
         while (index < length && machine.isUp()) {
             Batch batch = log.entry(index);
             view = view.after(batch);
             digest = SimulatedLog.digest(digest, batch, view);
-            log.compare(this, index, digest);
+            log.checkDigest(this, index, digest);
             index++;
         }
     }
 
-    void led(long term) {
+    void onLeadershipGained(long term) {
         leadingTerm = term;
-        observe();
-        long seed = world.chance().nextLong();
+        reportVotersIfChanged();
+        long seed = world.random().nextLong();
         ManagerEvent.RandomSeeds chance = new ManagerEvent.RandomSeeds(seed, "simulated " + seed);
-        hear(new ManagerEvent.Led(term, view, machine.id(), chance, log.idleTime(world.now(), machine)));
+        onEvent(new ManagerEvent.Led(term, view, machine.id(), chance, log.idleTime(world.now(), machine)));
     }
 
-    void deposed() {
+    void onLeadershipLost() {
         if (isLeading()) {
             leadingTerm = 0;
-            hear(new ManagerEvent.Deposed());
+            onEvent(new ManagerEvent.Deposed());
             List.copyOf(sessions.values()).forEach(SimulatedLink::close);
         }
     }
 
     /// The daemon has ended. Everything in memory is lost, and waiting requests get no answer.
-    void die() {
+    void onDaemonExit() {
         liveness = new LivenessLedger(machine::uptime);
         manager = new Manager(Limits.DEFAULT, liveness);
         mailbox.clear();
@@ -142,31 +142,31 @@ final class SimulatedManagerRole {
     }
 
     /// Its copy of the state is deleted; the leader sends it again.
-    void beginAnew() {
-        deposed();
+    void resetState() {
+        onLeadershipLost();
         copies++;
         view = View.EMPTY;
         index = 0;
         digest = 0;
     }
 
-    void rise() {
+    void onDaemonStart() {
         view = Snapshot.read(Snapshot.write(view));
     }
 
     /// Tells the actor if the members or their answers have changed.
-    void observe() {
+    void reportVotersIfChanged() {
         Voters seen = log.voters(this);
         if (!seen.equals(told)) {
             told = seen;
-            hear(new ManagerEvent.MembersSeen(seen));
+            onEvent(new ManagerEvent.MembersSeen(seen));
         }
     }
 
-    void ask(Command command, Consumer<Response> answered) {
+    void submit(Command command, Consumer<Response> answered) {
         requests++;
         waiting.put(requests, answered);
-        hear(new ManagerEvent.Asked(requests, Codec.BINARY.read(Codec.BINARY.write(command), Command.class)));
+        onEvent(new ManagerEvent.Asked(requests, Codec.BINARY.read(Codec.BINARY.write(command), Command.class)));
     }
 
     /// Makes the next events take so long each. The manager keeps its leadership, as if no other could take it.
@@ -184,21 +184,21 @@ final class SimulatedManagerRole {
         List<ManagerEffect.Grant> grants = isLeading() ? liveness.renewOverdue(view) : List.of();
         if (!grants.isEmpty()) {
             log.onProposal(world.now());
-            log.confirm(this, isConfirmed -> {
+            log.confirmLeadership(this, isConfirmed -> {
                 if (isConfirmed && leads(term)) {
                     grants.forEach(this::perform);
                 }
             });
         }
         if (!slowTurns.isEmpty()) {
-            world.after(StallPolicy.CHECK_INTERVAL, this::renewWhileSlow);
+            world.schedule(StallPolicy.CHECK_INTERVAL, this::renewWhileSlow);
         }
     }
 
-    void hear(ManagerEvent event) {
+    void onEvent(ManagerEvent event) {
         if (mailbox.isEmpty() && slowTurns.isEmpty()) {
             decide(event).forEach(this::perform);
-            scheduleWaking();
+            scheduleWakeUp();
             return;
         }
         mailbox.add(event);
@@ -211,7 +211,7 @@ final class SimulatedManagerRole {
         Manager busy = manager;
         List<ManagerEffect> effects = decide(mailbox.element());
         boolean isSlow = !slowTurns.isEmpty();
-        world.after(isSlow ? slowTurns.element() : Duration.ZERO, () -> {
+        world.schedule(isSlow ? slowTurns.element() : Duration.ZERO, () -> {
             if (!busy.equals(manager)) {
                 return;
             }
@@ -221,7 +221,7 @@ final class SimulatedManagerRole {
             effects.forEach(this::perform);
             mailbox.remove();
             if (mailbox.isEmpty()) {
-                scheduleWaking();
+                scheduleWakeUp();
             } else {
                 handleQueuedEvent();
             }
@@ -237,13 +237,13 @@ final class SimulatedManagerRole {
         return manager.on(event, machine.clock());
     }
 
-    private void scheduleWaking() {
+    private void scheduleWakeUp() {
         wakings++;
         long waking = wakings;
         manager.wakeAt()
-                .ifPresent(at -> world.after(delayTo(at), () -> {
+                .ifPresent(at -> world.schedule(delayTo(at), () -> {
                     if (waking == wakings && machine.isUp()) {
-                        hear(new ManagerEvent.Woken());
+                        onEvent(new ManagerEvent.Woken());
                     }
                 }));
     }
@@ -262,10 +262,10 @@ final class SimulatedManagerRole {
             case ManagerEffect.Reply(long request, Response response) ->
                 Optional.ofNullable(waiting.remove(request)).ifPresent(asker -> asker.accept(response));
             case ManagerEffect.Assign(Id<Node> _, String session, var assignments) ->
-                Optional.ofNullable(sessions.get(session)).ifPresent(link -> link.order(assignments));
+                Optional.ofNullable(sessions.get(session)).ifPresent(link -> link.sendOrders(assignments));
             case ManagerEffect.Grant grant ->
                 Optional.ofNullable(sessions.get(grant.session()))
-                        .ifPresent(link -> link.down(new Downward.OfLeases(liveness.prepareToSend(grant))));
+                        .ifPresent(link -> link.sendToAgent(new Downward.OfLeases(liveness.prepareToSend(grant))));
             case ManagerEffect.Measured _,
                     ManagerEffect.Counted _,
                     ManagerEffect.SetAside _,
@@ -273,32 +273,32 @@ final class SimulatedManagerRole {
             case ManagerEffect.Survived(var fault) -> throw new IllegalStateException(fault.subject(), fault.cause());
             case ManagerEffect.EndSession(Id<Node> _, String session, String _) ->
                 Optional.ofNullable(sessions.get(session)).ifPresent(SimulatedLink::close);
-            case ManagerEffect.OfMembers order -> log.change(this, order);
+            case ManagerEffect.OfMembers order -> log.executeMembershipEffect(this, order);
         }
     }
 
     /// A message from a node has arrived.
-    void said(SimulatedLink link, Upward message) {
+    void onMessage(SimulatedLink link, Upward message) {
         Id<Node> node = link.agent().machine().id();
         String session = link.session();
         switch (message) {
-            case Upward.Hello hello -> greet(link, hello);
-            case Upward.OfMembership(var report) -> hear(new ManagerEvent.MembershipReported(node, session, report));
+            case Upward.Hello hello -> openSession(link, hello);
+            case Upward.OfMembership(var report) -> onEvent(new ManagerEvent.MembershipReported(node, session, report));
             case Upward.Heartbeat _ -> {
                 liveness.onHeartbeat(node);
-                hear(new ManagerEvent.HeartbeatReceived(node, session));
+                onEvent(new ManagerEvent.HeartbeatReceived(node, session));
             }
-            case Upward.Reports(var reports) -> hear(new ManagerEvent.Reported(node, session, reports));
-            case Upward.OfVolumes(var reports) -> hear(new ManagerEvent.VolumesReported(node, session, reports));
-            case Upward.OfLoad(var report) -> hear(new ManagerEvent.LoadReported(node, session, report));
+            case Upward.Reports(var reports) -> onEvent(new ManagerEvent.Reported(node, session, reports));
+            case Upward.OfVolumes(var reports) -> onEvent(new ManagerEvent.VolumesReported(node, session, reports));
+            case Upward.OfLoad(var report) -> onEvent(new ManagerEvent.LoadReported(node, session, report));
             case Upward.OfLeases(var request) -> {
                 var event = new ManagerEvent.LeasesRequested(node, session, request);
                 liveness.onRequest(event, view);
-                hear(event);
+                onEvent(event);
             }
-            case Upward.Connected(long generation) -> hear(new ManagerEvent.Connected(node, session, generation));
+            case Upward.Connected(long generation) -> onEvent(new ManagerEvent.Connected(node, session, generation));
             case Upward.Hosts word ->
-                ask(
+                submit(
                         new Command.HostGuest(
                                 word.guest(),
                                 node,
@@ -308,26 +308,26 @@ final class SimulatedManagerRole {
                                 word.address(),
                                 word.disablesIpv6()),
                         _ -> {});
-            case Upward.Drops(var guests) -> ask(new Command.DropGuests(node, guests), _ -> {});
+            case Upward.Drops(var guests) -> submit(new Command.DropGuests(node, guests), _ -> {});
             case Upward.OfImages _ -> throw new IllegalStateException("simulated nodes have no images");
             case Upward.Pausing _ -> {
-                hear(new ManagerEvent.Paused(node, session));
-                release(link, new Command.AnnounceStop(node));
+                onEvent(new ManagerEvent.Paused(node, session));
+                submitAndConfirmStop(link, new Command.AnnounceStop(node));
             }
-            case Upward.Parting _ -> release(link, new Command.PartNode(node));
-            case Upward.Farewell _ -> release(link, new Command.FarewellNode(node));
+            case Upward.Parting _ -> submitAndConfirmStop(link, new Command.PartNode(node));
+            case Upward.Farewell _ -> submitAndConfirmStop(link, new Command.FarewellNode(node));
         }
     }
 
-    private void release(SimulatedLink link, Command word) {
-        ask(word, response -> {
+    private void submitAndConfirmStop(SimulatedLink link, Command word) {
+        submit(word, response -> {
             if (response instanceof Response.Done) {
-                link.down(new Downward.Released());
+                link.sendToAgent(new Downward.Released());
             }
         });
     }
 
-    private void greet(SimulatedLink link, Upward.Hello hello) {
+    private void openSession(SimulatedLink link, Upward.Hello hello) {
         if (!isLeading()) {
             link.close();
             return;
@@ -335,15 +335,15 @@ final class SimulatedManagerRole {
         Id<Node> node = link.agent().machine().id();
         String session = world.freshName();
         liveness.onHeartbeat(node);
-        link.named(session);
+        link.assignSession(session);
         sessions.put(session, link);
-        link.down(new Downward.Welcome(session));
-        hear(new ManagerEvent.SessionOpened(node, session, hello.description(), hello.address(), hello.report()));
+        link.sendToAgent(new Downward.Welcome(session));
+        onEvent(new ManagerEvent.SessionOpened(node, session, hello.description(), hello.address(), hello.report()));
     }
 
-    void ended(SimulatedLink link) {
+    void onLinkClosed(SimulatedLink link) {
         if (sessions.remove(link.session(), link)) {
-            hear(new ManagerEvent.SessionClosed(link.agent().machine().id(), link.session()));
+            onEvent(new ManagerEvent.SessionClosed(link.agent().machine().id(), link.session()));
         }
     }
 }

@@ -60,7 +60,7 @@ final class SimulatedMember {
             boolean isNew = !orders.equals(Optional.of(given));
             orders = Optional.of(given);
             if (isNew && !(next instanceof Step)) {
-                lookAfter(Duration.ZERO);
+                scheduleReconcile(Duration.ZERO);
             }
         });
     }
@@ -89,12 +89,12 @@ final class SimulatedMember {
                         .isPresent();
     }
 
-    void rise() {
-        lookAfter(Duration.ZERO);
+    void onDaemonStart() {
+        scheduleReconcile(Duration.ZERO);
     }
 
-    void die() {
-        stop(Member.CLOSED);
+    void onDaemonExit() {
+        closeLog(Member.CLOSED);
         orders = Optional.empty();
         pauses = new StepBackoff();
         looks++;
@@ -103,7 +103,7 @@ final class SimulatedMember {
     void fillDisk(boolean isFull) {
         hasRoom = !isFull;
         if (isFull && log().filter(Replica::isOpen).isPresent()) {
-            stop(Member.FULL_DISK);
+            closeLog(Member.FULL_DISK);
         }
     }
 
@@ -113,16 +113,16 @@ final class SimulatedMember {
     }
 
     /// Gives the node a certificate of 90 days from its issuer's present time.
-    void certify(Instant issued) {
-        machine.certify(new NodeFacts.Validity(
+    void issueCertificate(Instant issued) {
+        machine.installCertificate(new NodeFacts.Validity(
                 issued.minus(Duration.ofHours(1)), issued.plus(Duration.ofDays(60)), issued.plus(Duration.ofDays(90))));
     }
 
-    private void stop(Member reason) {
+    private void closeLog(Member reason) {
         whileStopped = reason;
         if (log().filter(Replica::isOpen).isPresent()) {
-            manager.deposed();
-            manager.die();
+            manager.onLeadershipLost();
+            manager.onDaemonExit();
             all.close(manager);
         }
     }
@@ -153,65 +153,65 @@ final class SimulatedMember {
         return open.members().contains(open.id()) ? Member.LISTED : Member.UNLISTED;
     }
 
-    private void lookAfter(Duration delay) {
+    private void scheduleReconcile(Duration delay) {
         long look = ++looks;
-        world.after(delay, () -> {
+        world.schedule(delay, () -> {
             if (look == looks) {
-                look();
+                reconcile();
             }
         });
     }
 
-    private void look() {
+    private void reconcile() {
         NodeFacts facts = facts();
         next = NodeReconciler.next(
-                Intent.NONE, Optional.of(facts), pauses.resting(orders, world.now()), machine.clock());
-        agent.report(facts.disk().log(), facts.member() == Member.CLOSED ? "" : manager.managerAddress());
+                Intent.NONE, Optional.of(facts), pauses.pausedSteps(orders, world.now()), machine.clock());
+        agent.reportMembership(facts.disk().log(), facts.member() == Member.CLOSED ? "" : manager.managerAddress());
         if (!(next instanceof Step step)) {
-            lookAfter(next == Wait.NOTHING && agent.link().isPresent() ? SETTLED_INTERVAL : WAITING_INTERVAL);
+            scheduleReconcile(next == Wait.NOTHING && agent.link().isPresent() ? SETTLED_INTERVAL : WAITING_INTERVAL);
             return;
         }
         perform(step, isDone -> {
             if (isDone) {
-                pauses.succeeded(step, world.now());
+                pauses.recordSuccess(step, world.now());
             } else {
-                boolean _ = pauses.failed(step, "", world.now());
+                boolean _ = pauses.recordFailure(step, "", world.now());
             }
-            lookAfter(world.between(1, 50).multipliedBy(machine.slowness()));
+            scheduleReconcile(world.randomDuration(1, 50).multipliedBy(machine.slowness()));
             afterStep.accept(step);
         });
     }
 
     private void perform(Step step, Consumer<Boolean> ended) {
         switch (step) {
-            case STORE_SEAT -> ended.accept(write(() -> saysManager = log().isPresent()));
-            case UNLOCK_KEYS -> ended.accept(write(() -> isLocked = false));
-            case ISSUE_CERTIFICATE -> ended.accept(write(() -> certify(machine.clock())));
-            case OPEN_LOG -> ended.accept(open());
+            case STORE_SEAT -> ended.accept(tryWrite(() -> saysManager = log().isPresent()));
+            case UNLOCK_KEYS -> ended.accept(tryWrite(() -> isLocked = false));
+            case ISSUE_CERTIFICATE -> ended.accept(tryWrite(() -> issueCertificate(machine.clock())));
+            case OPEN_LOG -> ended.accept(tryOpenLog());
             case CLOSE_LOG -> {
-                stop(Member.CLOSED);
+                closeLog(Member.CLOSED);
                 ended.accept(true);
             }
             case ERASE_LOG -> {
-                remove(all::erase);
+                removeLog(all::erase);
                 ended.accept(true);
             }
             case CREATE_LOG ->
-                introduce(
+                requestIntroduction(
                         ended,
-                        told -> ended.accept(write(() -> {
-                            told.to(all.create(manager));
-                            open();
+                        told -> ended.accept(tryWrite(() -> {
+                            told.applyTo(all.create(manager));
+                            tryOpenLog();
                         })));
             case REPLACE_LOG ->
-                introduce(ended, _ -> {
-                    remove(all::drop);
+                requestIntroduction(ended, _ -> {
+                    removeLog(all::drop);
                     ended.accept(true);
                 });
             case ASK_FOR_VOTE ->
-                introduce(ended, told -> {
-                    told.to(log().orElseThrow());
-                    askForVote(log().orElseThrow(), ended);
+                requestIntroduction(ended, told -> {
+                    told.applyTo(log().orElseThrow());
+                    requestMembership(log().orElseThrow(), ended);
                 });
             case GET_MANAGER_CERTIFICATE -> requestCertificate(Node.Role.MANAGER, ended);
             case GET_WORKER_CERTIFICATE -> requestCertificate(Node.Role.WORKER, ended);
@@ -229,27 +229,27 @@ final class SimulatedMember {
         }
     }
 
-    private boolean write(Runnable change) {
+    private boolean tryWrite(Runnable change) {
         if (hasRoom) {
             change.run();
         }
         return hasRoom;
     }
 
-    private boolean open() {
-        stop(hasRoom ? Member.DAMAGED : Member.FULL_DISK);
-        return log().isPresent() && !isDamaged && write(log().orElseThrow()::rise);
+    private boolean tryOpenLog() {
+        closeLog(hasRoom ? Member.DAMAGED : Member.FULL_DISK);
+        return log().isPresent() && !isDamaged && tryWrite(log().orElseThrow()::open);
     }
 
-    private void remove(Consumer<Replica> removal) {
-        stop(Member.CLOSED);
+    private void removeLog(Consumer<Replica> removal) {
+        closeLog(Member.CLOSED);
         removal.accept(log().orElseThrow());
-        manager.beginAnew();
+        manager.resetState();
         isDamaged = false;
     }
 
     /// Calls the manager of the agent's session, which may have been deposed without knowing it.
-    private <A> void ask(
+    private <A> void callLeader(
             BiConsumer<SimulatedManagerRole, Consumer<Optional<A>>> serving,
             Consumer<Boolean> ended,
             Consumer<A> answered) {
@@ -273,7 +273,7 @@ final class SimulatedMember {
                         _ -> ended.accept(false));
     }
 
-    private Node.Role roleAt(SimulatedManagerRole leader) {
+    private Node.Role roleAccordingTo(SimulatedManagerRole leader) {
         return leader.view()
                         .nodes()
                         .find(machine.id())
@@ -284,40 +284,40 @@ final class SimulatedMember {
     }
 
     private record Introduction(List<MemberId> members, ManagerKeys keys) {
-        void to(Replica joining) {
-            joining.entrance().introduced(members);
-            joining.sealing().learn(keys);
+        void applyTo(Replica joining) {
+            joining.admission().introduceMembers(members);
+            joining.encryption().addKeys(keys);
         }
     }
 
-    private void introduce(Consumer<Boolean> ended, Consumer<Introduction> told) {
-        ask(
-                (leader, reply) -> all.confirm(leader, leads -> {
+    private void requestIntroduction(Consumer<Boolean> ended, Consumer<Introduction> told) {
+        callLeader(
+                (leader, reply) -> all.confirmLeadership(leader, leads -> {
                     Optional<Replica> found = all.of(leader.machine().id());
-                    boolean isAdmitted = found.isPresent() && leads && roleAt(leader) == Node.Role.MANAGER;
+                    boolean isAdmitted = found.isPresent() && leads && roleAccordingTo(leader) == Node.Role.MANAGER;
                     reply.accept(
                             isAdmitted
                                     ? found.map(replica -> new Introduction(
-                                            replica.members(), replica.sealing().keys()))
+                                            replica.members(), replica.encryption().keys()))
                                     : Optional.empty());
                 }),
                 ended,
                 told);
     }
 
-    private void askForVote(Replica joiner, Consumer<Boolean> ended) {
+    private void requestMembership(Replica joiner, Consumer<Boolean> ended) {
         var offer = new ManagerEvent.MemberOffered(
-                machine.id(), joiner.id().toString(), joiner.sealing().keys().newest());
-        ask(
+                machine.id(), joiner.id().toString(), joiner.encryption().keys().newest());
+        callLeader(
                 (leader, reply) -> {
                     if (leader.view()
                             .nodes()
                             .require(machine.id())
                             .managerAddress()
                             .isEmpty()) {
-                        leader.ask(new Command.EnlistMember(machine.id(), manager.managerAddress()), _ -> {});
+                        leader.submit(new Command.EnlistMember(machine.id(), manager.managerAddress()), _ -> {});
                     }
-                    leader.hear(offer);
+                    leader.onEvent(offer);
                     reply.accept(Optional.of(true));
                 },
                 ended,
@@ -325,19 +325,19 @@ final class SimulatedMember {
     }
 
     private void requestCertificate(Node.Role role, Consumer<Boolean> ended) {
-        this.<Instant>ask(
+        this.<Instant>callLeader(
                 (leader, reply) -> reply.accept(
-                        roleAt(leader) == role ? Optional.of(leader.machine().clock()) : Optional.empty()),
+                        roleAccordingTo(leader) == role ? Optional.of(leader.machine().clock()) : Optional.empty()),
                 ended,
                 issued -> ended.accept(issued.isBefore(machine.clock().plus(Duration.ofHours(1)))
-                        && write(() -> {
+                        && tryWrite(() -> {
                             certified = role;
-                            certify(issued);
+                            issueCertificate(issued);
                         })));
     }
 
     /// Compares the six places of the node's role: spec, members, certificate, seat, directory and memory.
-    Optional<String> disagreement(View view) {
+    Optional<String> findRoleMismatch(View view) {
         Node node = view.nodes().require(machine.id());
         NodeFacts facts = facts();
         boolean manages = node.isManager();

@@ -46,10 +46,10 @@ final class SimulatedNetwork {
     void heal() {
         islands.clear();
         losses.clear();
-        disturb(USUAL_MILLIS, 0);
+        degrade(USUAL_MILLIS, 0);
     }
 
-    void disturb(long longest, int loss) {
+    void degrade(long longest, int loss) {
         longestMillis = longest;
         lossPerMille = loss;
         doublePerMille = loss;
@@ -65,24 +65,24 @@ final class SimulatedNetwork {
             Consumer<Consumer<A>> asked,
             Consumer<A> answered,
             Consumer<Boolean> failed) {
-        int life = from.life();
+        int life = from.incarnation();
         AtomicBoolean isOver = new AtomicBoolean();
         Consumer<Runnable> once = deed -> {
-            if (from.isInLife(life) && isOver.compareAndSet(false, true)) {
+            if (from.isRunningIncarnation(life) && isOver.compareAndSet(false, true)) {
                 deed.run();
             }
         };
-        world.after(CALL_LIMIT, () -> once.accept(() -> failed.accept(false)));
+        world.schedule(CALL_LIMIT, () -> once.accept(() -> failed.accept(false)));
         if (!delivers(from, to) || !from.trusts(to)) {
             return;
         }
         int times = world.happens(doublePerMille) ? 2 : 1;
         for (int time = 0; time < times; time++) {
-            world.after(delay().multipliedBy(to.slowness()), () -> arrive(from, to, asked, answered, failed, once));
+            world.schedule(randomDelay().multipliedBy(to.slowness()), () -> deliverRequest(from, to, asked, answered, failed, once));
         }
     }
 
-    private <A> void arrive(
+    private <A> void deliverRequest(
             SimulatedMachine from,
             SimulatedMachine to,
             Consumer<Consumer<A>> asked,
@@ -91,14 +91,14 @@ final class SimulatedNetwork {
             Consumer<Runnable> once) {
         if (!to.isUp()) {
             // The kernel refuses the connection, if the host has power.
-            if (carries(to, from)) {
-                world.after(delay(), () -> once.accept(() -> failed.accept(true)));
+            if (isHostReachable(to, from)) {
+                world.schedule(randomDelay(), () -> once.accept(() -> failed.accept(true)));
             }
             return;
         }
         asked.accept(response -> {
             if (delivers(to, from)) {
-                world.after(delay().multipliedBy(from.slowness()), () -> once.accept(() -> answered.accept(response)));
+                world.schedule(randomDelay().multipliedBy(from.slowness()), () -> once.accept(() -> answered.accept(response)));
             }
         });
     }
@@ -108,7 +108,7 @@ final class SimulatedNetwork {
     }
 
     /// Whether the other host's kernel can be reached in both directions, whatever runs there.
-    boolean carries(SimulatedMachine one, SimulatedMachine other) {
+    boolean isHostReachable(SimulatedMachine one, SimulatedMachine other) {
         return one.hasPower() && other.hasPower() && isConnected(one, other);
     }
 
@@ -117,20 +117,20 @@ final class SimulatedNetwork {
         int loss = loss(from, to);
         return from.hasPower()
                 && to.hasPower()
-                && island(from) == island(to)
-                && !loses()
+                && partitionIndexOf(from) == partitionIndexOf(to)
+                && !losesMessage()
                 && (loss == 0 || !world.happens(loss));
     }
 
     private boolean isConnected(SimulatedMachine one, SimulatedMachine other) {
-        return island(one) == island(other) && loss(one, other) < ALL && loss(other, one) < ALL;
+        return partitionIndexOf(one) == partitionIndexOf(other) && loss(one, other) < ALL && loss(other, one) < ALL;
     }
 
     private int loss(SimulatedMachine from, SimulatedMachine to) {
         return losses.getOrDefault(new Direction(from, to), 0);
     }
 
-    private int island(SimulatedMachine machine) {
+    private int partitionIndexOf(SimulatedMachine machine) {
         for (int i = 0; i < islands.size(); i++) {
             if (islands.get(i).contains(machine)) {
                 return i;
@@ -139,12 +139,12 @@ final class SimulatedNetwork {
         return -1;
     }
 
-    Duration delay() {
-        return world.between(SHORTEST_MILLIS, longestMillis);
+    Duration randomDelay() {
+        return world.randomDuration(SHORTEST_MILLIS, longestMillis);
     }
 
     /// Whether a message sent now is lost.
-    boolean loses() {
+    boolean losesMessage() {
         return world.happens(lossPerMille);
     }
 }

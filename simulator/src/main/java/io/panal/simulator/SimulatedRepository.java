@@ -22,7 +22,7 @@ final class SimulatedRepository {
 
     record Snapshot(String volume, Instant at, VolumeOrder.Backup order) {}
 
-    void behave(Behaviour next) {
+    void changeBehaviour(Behaviour next) {
         behaviour = next;
     }
 
@@ -36,7 +36,7 @@ final class SimulatedRepository {
     }
 
     /// @return empty if the run never ends
-    Optional<VolumeReports.OrderStatus> result(String volume, String run, VolumeOrder.Own order, World world) {
+    Optional<VolumeReports.OrderStatus> completeRun(String volume, String run, VolumeOrder.Own order, World world) {
         return switch (behaviour) {
             case HANGS -> Optional.empty();
             case FAILS -> Optional.of(new VolumeReports.Failed(run, "the repository is full"));

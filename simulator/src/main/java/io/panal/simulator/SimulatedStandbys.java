@@ -41,11 +41,11 @@ final class SimulatedStandbys {
         this.later = later;
     }
 
-    void daemonEnded() {
+    void onDaemonExit() {
         rounds.clear();
     }
 
-    void ordered(List<VolumeOrder> next) {
+    void onOrders(List<VolumeOrder> next) {
         orders = next;
     }
 
@@ -65,14 +65,14 @@ final class SimulatedStandbys {
         return Optional.ofNullable(copies.remove(volume + standby));
     }
 
-    Optional<VolumeReports.OrderStatus> keep(VolumeOrder order, VolumeOrder.KeepStandby keep) {
+    Optional<VolumeReports.OrderStatus> reconcile(VolumeOrder order, VolumeOrder.KeepStandby keep) {
         if (machine.disk() == DiskState.UNMOUNTED) {
             return Optional.of(new VolumeReports.NoStandby(keep.standby()));
         }
         String round = keep.standby() + keep.round();
         if (keep.source().isPresent() && rounds.putIfAbsent(round, Optional.empty()) == null) {
-            Duration delay = step();
-            later.accept(delay, () -> capture(keep, delay));
+            Duration delay = randomStepDelay();
+            later.accept(delay, () -> runRound(keep, delay));
         }
         return rounds.getOrDefault(round, Optional.empty())
                 .or(() -> has(order.volume(), keep.standby())
@@ -80,8 +80,8 @@ final class SimulatedStandbys {
                         : Optional.of(new VolumeReports.NoStandby(keep.standby())));
     }
 
-    private Duration step() {
-        return world.between(100, 1500).multipliedBy(machine.slowness());
+    private Duration randomStepDelay() {
+        return world.randomDuration(100, 1500).multipliedBy(machine.slowness());
     }
 
     private List<VolumeOrder> ordersOf(VolumeOrder.KeepStandby keep) {
@@ -92,7 +92,7 @@ final class SimulatedStandbys {
                 .toList();
     }
 
-    private void capture(VolumeOrder.KeepStandby keep, Duration after) {
+    private void runRound(VolumeOrder.KeepStandby keep, Duration after) {
         SimulatedVolumes source = invariants.diskOf(keep.source().orElseThrow().node());
         Predicate<VolumeOrder.ServeStandby> allows = serve -> serve.standby().equals(keep.standby())
                 && serve.to().equals(machine.id())
@@ -108,7 +108,7 @@ final class SimulatedStandbys {
                             journal.put(order.volume() + keep.standby(), new StandbyCopy(copy, keep.round(), world.now())));
         }
         boolean isWhole = journal.size() == ordersOf(keep).size();
-        later.accept(step(), () -> {
+        later.accept(randomStepDelay(), () -> {
             boolean commits = isWhole
                     && !ordersOf(keep).isEmpty()
                     && !journal.isEmpty()
@@ -128,7 +128,7 @@ final class SimulatedStandbys {
                             journal.values().stream()
                                     .allMatch(whole -> whole.copy().rows() == 0))
                     : new VolumeReports.RoundFailed(keep.standby(), keep.round(), "the copy broke off", false);
-            later.accept(step(), () -> rounds.put(keep.standby() + keep.round(), Optional.of(end)));
+            later.accept(randomStepDelay(), () -> rounds.put(keep.standby() + keep.round(), Optional.of(end)));
         });
     }
 }

@@ -51,16 +51,16 @@ public final class SimulatedSwarm {
     /// A swarm with the lab's machine names, complete and idle.
     public static SimulatedSwarm of(World world, int managers, int workers) {
         SimulatedNetwork network = new SimulatedNetwork(world);
-        return new SimulatedSwarm(world, network, new SharedLog(world, network)).made(managers, workers);
+        return new SimulatedSwarm(world, network, new SharedLog(world, network)).populate(managers, workers);
     }
 
     /// A swarm with a separate log for each manager and real elections.
-    static SimulatedSwarm voting(World world, int managers, int workers) {
+    static SimulatedSwarm withRaft(World world, int managers, int workers) {
         SimulatedNetwork network = new SimulatedNetwork(world);
-        return new SimulatedSwarm(world, network, new RaftGroup(world, network)).made(managers, workers);
+        return new SimulatedSwarm(world, network, new RaftGroup(world, network)).populate(managers, workers);
     }
 
-    private SimulatedSwarm made(int managers, int workers) {
+    private SimulatedSwarm populate(int managers, int workers) {
         for (int i = 1; i <= managers; i++) {
             addMachine("docker-swarm-manager-" + i);
         }
@@ -80,7 +80,7 @@ public final class SimulatedSwarm {
             SimulatedMachine machine = machines.get(i);
             boolean isManager = i < managerCount;
             Command admission = i == 0
-                    ? new Command.CreateCluster(cluster(), firstManager(machine))
+                    ? new Command.CreateCluster(newCluster(), firstManager(machine))
                     : new Command.AdmitNode(
                             machine.id(),
                             isManager ? Node.Role.MANAGER : Node.Role.WORKER,
@@ -89,23 +89,23 @@ public final class SimulatedSwarm {
             agents.add(new SimulatedAgent(
                     world, network, machine, images, volumeInvariants, fenceInvariant, this::managers));
             if (i == 0) {
-                enter(agents.getLast(), true);
+                setUpManagerRole(agents.getLast(), true);
                 log.start();
             }
-            askFirst(admission);
+            executeOnFirstManager(admission);
             if (i > 0) {
-                enter(agents.getLast(), isManager);
+                setUpManagerRole(agents.getLast(), isManager);
             }
-            agents.getLast().rise();
+            agents.getLast().onDaemonStart();
         }
-        managers.forEach(manager -> new KernelProbes(this, manager).ask());
-        if (!agreesWithin(TIMEOUT)) {
-            throw new IllegalStateException("the swarm cannot be formed: " + disagreements());
+        managers.forEach(manager -> new KernelProbes(this, manager).probePeriodically());
+        if (!awaitRoleAgreement(TIMEOUT)) {
+            throw new IllegalStateException("the swarm cannot be formed: " + findRoleMismatches());
         }
         settle();
     }
 
-    private void enter(SimulatedAgent agent, boolean isManager) {
+    private void setUpManagerRole(SimulatedAgent agent, boolean isManager) {
         SimulatedManagerRole manager = new SimulatedManagerRole(world, log, agent.machine());
         if (log instanceof RaftGroup replicas) {
             if (managers.isEmpty()) {
@@ -114,11 +114,11 @@ public final class SimulatedSwarm {
             managers.add(manager);
             members.add(
                     new SimulatedMember(replicas, agent, manager, isManager ? Node.Role.MANAGER : Node.Role.WORKER));
-            members.getLast().rise();
+            members.getLast().onDaemonStart();
         } else if (isManager && log instanceof SharedLog shared) {
             managers.add(manager);
             shared.join(manager);
-            agent.report(Optional.empty(), manager.managerAddress());
+            agent.reportMembership(Optional.empty(), manager.managerAddress());
         }
     }
 
@@ -133,32 +133,32 @@ public final class SimulatedSwarm {
     }
 
     /// The nodes whose role differs between any two places.
-    List<String> disagreements() {
+    List<String> findRoleMismatches() {
         return members.stream()
-                .flatMap(member -> member.disagreement(view()).stream())
+                .flatMap(member -> member.findRoleMismatch(view()).stream())
                 .toList();
     }
 
-    boolean agreesWithin(Duration limit) {
-        for (long second = 0; second < limit.toSeconds() && !disagreements().isEmpty(); second++) {
+    boolean awaitRoleAgreement(Duration limit) {
+        for (long second = 0; second < limit.toSeconds() && !findRoleMismatches().isEmpty(); second++) {
             world.advance(Duration.ofSeconds(1));
         }
-        return disagreements().isEmpty();
+        return findRoleMismatches().isEmpty();
     }
 
     /// The command of `node promote` or `node demote`.
     Command roleChange(SimulatedMachine machine, Node.Role role) {
         Node node = view().nodes().require(machine.id());
         return new Command.UpdateNode(
-                node.id(), node.meta().version().index(), node.inRole(role).spec());
+                node.id(), node.meta().version().index(), node.withRole(role).spec());
     }
 
     private static Node firstManager(SimulatedMachine machine) {
-        return Node.admitted(machine.id(), Node.Role.MANAGER, machine.address())
-                .managingAt(machine.address() + ":2377");
+        return Node.create(machine.id(), Node.Role.MANAGER, machine.address())
+                .withManagerAddress(machine.address() + ":2377");
     }
 
-    private Cluster cluster() {
+    private Cluster newCluster() {
         return new Cluster(
                 new Id<>(world.freshName()),
                 Meta.UNSTAMPED,
@@ -174,9 +174,9 @@ public final class SimulatedSwarm {
                 Optional.empty());
     }
 
-    private void askFirst(Command command) {
+    private void executeOnFirstManager(Command command) {
         SimulatedManagerRole first = managers.getFirst();
-        if (!world.until(first::isLeading, TIMEOUT) || !(await(first, command) instanceof Response.Done)) {
+        if (!world.runUntil(first::isLeading, TIMEOUT) || !(await(first, command) instanceof Response.Done)) {
             throw new IllegalStateException("the swarm cannot be formed: " + command);
         }
     }
@@ -241,18 +241,18 @@ public final class SimulatedSwarm {
     /// Kills the daemon; containers keep running.
     void stopDaemon(SimulatedMachine machine) {
         if (machine.isUp()) {
-            machine.die();
-            agentOn(machine).die();
-            managerOn(machine).ifPresent(SimulatedManagerRole::die);
-            memberOn(machine).ifPresent(SimulatedMember::die);
-            world.stir();
+            machine.onDaemonExit();
+            agentOn(machine).onDaemonExit();
+            managerOn(machine).ifPresent(SimulatedManagerRole::onDaemonExit);
+            memberOn(machine).ifPresent(SimulatedMember::onDaemonExit);
+            world.markActivity();
         }
     }
 
     /// Stops the daemon in order, as an upgrade does; containers keep running.
     ///
     /// @return whether the leader has confirmed the announcement
-    boolean stopDaemonInOrder(SimulatedMachine machine) {
+    boolean stopDaemonGracefully(SimulatedMachine machine) {
         boolean isConfirmed = machine.isUp() && agentOn(machine).announceStop(new Upward.Pausing(false));
         stopDaemon(machine);
         return isConfirmed;
@@ -272,20 +272,20 @@ public final class SimulatedSwarm {
         machine.changeDisk(state);
         SimulatedContainers containers = agentOn(machine).containers();
         if (state != DiskState.HEALTHY && state != DiskState.FROZEN) {
-            containers.running().forEach(containers::kill);
+            containers.runningTasks().forEach(containers::kill);
         }
         agentOn(machine).reportConditions(state.conditions());
-        world.stir();
+        world.markActivity();
     }
 
     /// Starts a machine's daemon, after killing a running one.
     public void restart(SimulatedMachine machine) {
         stopDaemon(machine);
-        machine.rise();
-        managerOn(machine).ifPresent(SimulatedManagerRole::rise);
-        memberOn(machine).ifPresent(SimulatedMember::rise);
-        agentOn(machine).rise();
-        world.stir();
+        machine.onDaemonStart();
+        managerOn(machine).ifPresent(SimulatedManagerRole::onDaemonStart);
+        memberOn(machine).ifPresent(SimulatedMember::onDaemonStart);
+        agentOn(machine).onDaemonStart();
+        world.markActivity();
     }
 
     /// @param islands groups of machines that can reach only each other; the remaining machines are one more group
@@ -307,12 +307,12 @@ public final class SimulatedSwarm {
                             !network.reaches(agent.machine(), link.manager().machine()))
                     .ifPresent(SimulatedLink::cut);
         }
-        world.stir();
+        world.markActivity();
     }
 
     public void heal() {
         network.heal();
-        world.stir();
+        world.markActivity();
     }
 
     VolumeInvariants volumeInvariants() {
@@ -351,20 +351,20 @@ public final class SimulatedSwarm {
     }
 
     /// Makes a manager the swarm's only one, as `init --force-new-cluster` does.
-    Response beginAnew(SimulatedManagerRole survivor) {
+    Response forceNewCluster(SimulatedManagerRole survivor) {
         List<SimulatedManagerRole> others =
                 managers.stream().filter(manager -> !manager.equals(survivor)).toList();
         managers.removeAll(others);
-        others.forEach(SimulatedManagerRole::die);
-        ((SharedLog) log).beginAnew(survivor);
-        boolean _ = world.until(survivor::isLeading, TIMEOUT);
+        others.forEach(SimulatedManagerRole::onDaemonExit);
+        ((SharedLog) log).forceNewCluster(survivor);
+        boolean _ = world.runUntil(survivor::isLeading, TIMEOUT);
         return await(survivor, new Command.ForceNewCluster(survivor.machine().id(), survivor.managerAddress()));
     }
 
     /// Kills a task's process, as `kill -9` does.
     public void kill(Task task) {
         agents.forEach(agent -> agent.containers().kill(task.id()));
-        world.stir();
+        world.markActivity();
     }
 
     /// Runs until all work that is in progress has ended.
@@ -375,7 +375,7 @@ public final class SimulatedSwarm {
     SwarmStanding.Manager standing(SimulatedManagerRole manager) {
         return new SwarmStanding.Manager(
                 manager.machine().id(),
-                manager.leaderSeen().map(leader -> leader.machine().id()));
+                manager.knownLeader().map(leader -> leader.machine().id()));
     }
 
     /// Runs until a manager's state contains everything that was acknowledged before.
@@ -384,7 +384,7 @@ public final class SimulatedSwarm {
     boolean catchUp(SimulatedManagerRole manager) {
         List<Response> responses = new ArrayList<>();
         read(manager, READ_TIMEOUT, responses::add);
-        boolean _ = world.until(() -> !responses.isEmpty(), READ_TIMEOUT.plusSeconds(1));
+        boolean _ = world.runUntil(() -> !responses.isEmpty(), READ_TIMEOUT.plusSeconds(1));
         return responses.stream().anyMatch(Response.Done.class::isInstance);
     }
 
@@ -392,11 +392,11 @@ public final class SimulatedSwarm {
     ///
     /// @throws InvariantViolation if something that was acknowledged before is missing then
     void read(SimulatedManagerRole manager, Duration timeout, Consumer<Response> answered) {
-        long known = acknowledged.newest();
-        long copy = manager.copies();
-        PendingRequest.begin(this, manager, LeaderRequest.toCatchUp(world.now().plus(timeout)), response -> {
+        long known = acknowledged.newestVersion();
+        long copy = manager.stateResets();
+        PendingRequest.begin(this, manager, LeaderRequest.forCatchUp(world.now().plus(timeout)), response -> {
             if (response instanceof Response.Done
-                    && manager.copies() == copy
+                    && manager.stateResets() == copy
                     && manager.view().version() < known) {
                 throw new InvariantViolation("a read shows all that was acknowledged before it: %s shows %d, not %d"
                         .formatted(manager.machine(), manager.view().version(), known));
@@ -409,12 +409,12 @@ public final class SimulatedSwarm {
     Response await(SimulatedManagerRole by, Command command) {
         List<Response> responses = new ArrayList<>();
         submit(by, command, responses::add);
-        boolean _ = world.until(() -> !responses.isEmpty(), TIMEOUT);
+        boolean _ = world.runUntil(() -> !responses.isEmpty(), TIMEOUT);
         if (responses.isEmpty()) {
             return Responses.NO_LEADER;
         }
         if (responses.getFirst() instanceof Response.Done done) {
-            boolean _ = world.until(() -> by.view().version() >= done.version(), TIMEOUT);
+            boolean _ = world.runUntil(() -> by.view().version() >= done.version(), TIMEOUT);
         }
         return responses.getFirst();
     }
@@ -423,19 +423,19 @@ public final class SimulatedSwarm {
     ///
     /// @param answered gets the answer, or is never called
     void submit(SimulatedManagerRole by, Command command, Consumer<Response> answered) {
-        acknowledged.asked(command, log.view());
+        acknowledged.recordRequest(command, log.view());
         Consumer<Response> heard = response -> {
-            acknowledged.add(command, response, log.view());
-            world.stir();
+            acknowledged.recordResponse(command, response, log.view());
+            world.markActivity();
             answered.accept(response);
         };
-        PendingRequest.begin(this, by, LeaderRequest.toDo(command, world.now().plus(TIMEOUT)), heard);
+        PendingRequest.begin(this, by, LeaderRequest.forCommand(command, world.now().plus(TIMEOUT)), heard);
     }
 
     /// All tasks with running containers, on any machine.
-    List<Id<Task>> running() {
+    List<Id<Task>> runningTasks() {
         return machines.stream()
-                .flatMap(machine -> agentOn(machine).containers().running().stream())
+                .flatMap(machine -> agentOn(machine).containers().runningTasks().stream())
                 .toList();
     }
 

@@ -49,7 +49,7 @@ final class SimulatedVolumes {
     private Instant lastWriteAt = Instant.EPOCH;
 
     record Copy(Id<Volume> volume, long epoch, boolean isFrozen, VolumeInvariants.Lineage data, long rows) {
-        Copy frozen(boolean is) {
+        Copy withFrozen(boolean is) {
             return new Copy(volume, epoch, is, data, rows);
         }
     }
@@ -65,7 +65,7 @@ final class SimulatedVolumes {
         this.machine = machine;
         this.invariants = invariants;
         this.leader = leader;
-        standbys = new SimulatedStandbys(world, machine, invariants, this::later);
+        standbys = new SimulatedStandbys(world, machine, invariants, this::scheduleAndReconcile);
         invariants.add(machine.id(), this);
     }
 
@@ -74,30 +74,30 @@ final class SimulatedVolumes {
     }
 
     /// From now on the disk has this much room for more volumes.
-    void leaveFree(long bytes) {
+    void reportFreeSpace(long bytes) {
         freeBytes = Optional.of(bytes);
         leader.accept(new VolumeReports(told, Map.of(), freeBytes, List.of()));
     }
 
-    void daemonEnded() {
+    void onDaemonExit() {
         orders = List.of();
         jobs.clear();
-        standbys.daemonEnded();
+        standbys.onDaemonExit();
         isWaking = false;
     }
 
-    void sessionOpened() {
+    void onSessionOpened() {
         told = List.of();
     }
 
-    void ordered(List<VolumeOrder> next) {
+    void onOrders(List<VolumeOrder> next) {
         orders = next;
-        standbys.ordered(next);
-        round();
+        standbys.onOrders(next);
+        reconcile();
     }
 
     /// Why a task cannot have its volumes; empty if it can.
-    Optional<String> refusal(Assignment task) {
+    Optional<String> findMountError(Assignment task) {
         if (machine.disk() != DiskState.HEALTHY) {
             return Optional.of("the disk takes no writes");
         }
@@ -106,14 +106,14 @@ final class SimulatedVolumes {
                 .filter(name -> orders.stream()
                                 .noneMatch(order -> order.name().equals(name)
                                         && order.role() instanceof VolumeOrder.Own
-                                        && VolumeCustody.next(order, held(order)) == VolumeCustody.Step.KEPT)
+                                        && VolumeCustody.next(order, inspectLocalCopy(order)) == VolumeCustody.Step.KEPT)
                         || copy(name).filter(Copy::isFrozen).isPresent())
                 .findFirst()
                 .map("volume %s is not here"::formatted);
     }
 
     /// From now on the task writes rows.
-    void started(Assignment task) {
+    void onTaskStarted(Assignment task) {
         for (Assignment other : running.values()) {
 
             if (task.volumes().stream()
@@ -124,28 +124,28 @@ final class SimulatedVolumes {
         }
         if (!task.volumes().isEmpty()) {
             running.put(task.task(), task);
-            write(task);
+            writeRowsPeriodically(task);
         }
     }
 
-    void ended(Id<Task> task) {
+    void onTaskEnded(Id<Task> task) {
         running.remove(task);
     }
 
-    private void write(Assignment task) {
+    private void writeRowsPeriodically(Assignment task) {
         if (running.containsKey(task.task())) {
             for (Assignment.Claim claim :
                     machine.disk() == DiskState.HEALTHY ? task.volumes() : List.<Assignment.Claim>of()) {
                 Copy copy = copy(claim.name())
                         .orElseThrow(() -> new InvariantViolation("a running task keeps its volume: %s is gone from %s"
                                 .formatted(claim.name(), machine)));
-                invariants.written(copy.data(), copy.rows(), machine);
+                invariants.recordWrite(copy.data(), copy.rows(), machine);
                 lastWriteAt = world.now();
                 copies.put(
                         claim.name(),
                         new Copy(copy.volume(), copy.epoch(), copy.isFrozen(), copy.data(), copy.rows() + 1));
             }
-            world.after(world.between(20, 400), () -> write(task));
+            world.schedule(world.randomDuration(20, 400), () -> writeRowsPeriodically(task));
         }
     }
 
@@ -172,7 +172,7 @@ final class SimulatedVolumes {
                 .anyMatch(claim -> claim.name().equals(name));
     }
 
-    private VolumeCustody.LocalState held(VolumeOrder order) {
+    private VolumeCustody.LocalState inspectLocalCopy(VolumeOrder order) {
         Optional<Copy> held = copy(order.name());
         return new VolumeCustody.LocalState(
                 held.isPresent() ? Volume.Content.FILLED : Volume.Content.NOTHING,
@@ -187,17 +187,17 @@ final class SimulatedVolumes {
                 false);
     }
 
-    private void round() {
+    private void reconcile() {
         List<VolumeReports.Report> reports = new ArrayList<>();
         for (VolumeOrder order : orders) {
             Optional<VolumeReports.OrderStatus> news = switch (order.role()) {
                 case VolumeOrder.Receive receive -> receive(order, receive);
-                case VolumeOrder.KeepStandby keep -> standbys.keep(order, keep);
+                case VolumeOrder.KeepStandby keep -> standbys.reconcile(order, keep);
                 case VolumeOrder.DeleteStandby(String id) -> {
                     var _ = standbys.remove(order.volume(), id);
                     yield Optional.of(new VolumeReports.NoStandby(id));
                 }
-                case VolumeOrder.Own _, VolumeOrder.Hold _, VolumeOrder.Release _ -> follow(order);
+                case VolumeOrder.Own _, VolumeOrder.Hold _, VolumeOrder.Release _ -> applyCustodySteps(order);
             };
             news.ifPresent(latest -> reports.add(new VolumeReports.Report(
                     order.volume(), order.epoch(), latest, machine.disk().fault())));
@@ -215,7 +215,7 @@ final class SimulatedVolumes {
         }
         if (!isWaking && !orders.isEmpty()) {
             isWaking = true;
-            later(ROUND, () -> isWaking = false);
+            scheduleAndReconcile(ROUND, () -> isWaking = false);
         }
     }
 
@@ -226,7 +226,7 @@ final class SimulatedVolumes {
         return ownership
                 .send()
                 .filter(VolumeOrder.Send::isFailback)
-                .map(send -> held(order).epoch() == order.epoch()
+                .map(send -> inspectLocalCopy(order).epoch() == order.epoch()
                                 && copy(order.name()).orElseThrow().rows() != arrivedRows(order.name())
                         ? new VolumeReports.Failed(send.transfer(), "the volume was written to")
                         : new VolumeReports.Copied(
@@ -235,19 +235,19 @@ final class SimulatedVolumes {
                                 new Volume.Progress(0, 0, true)));
     }
 
-    private void later(Duration delay, Runnable deed) {
-        int life = machine.life();
-        world.after(delay, () -> {
-            if (machine.isInLife(life)) {
+    private void scheduleAndReconcile(Duration delay, Runnable deed) {
+        int life = machine.incarnation();
+        world.schedule(delay, () -> {
+            if (machine.isRunningIncarnation(life)) {
                 deed.run();
-                round();
+                reconcile();
             }
         });
     }
 
-    private Optional<VolumeReports.OrderStatus> follow(VolumeOrder order) {
+    private Optional<VolumeReports.OrderStatus> applyCustodySteps(VolumeOrder order) {
         String name = order.name();
-        VolumeCustody.LocalState held = held(order);
+        VolumeCustody.LocalState held = inspectLocalCopy(order);
         VolumeCustody.Step step = VolumeCustody.next(order, held);
         if (!machine.disk().isReadable()) {
             return Optional.of(new VolumeReports.Missing());
@@ -260,7 +260,7 @@ final class SimulatedVolumes {
         switch (step) {
             case CLAIM -> {
                 VolumeInvariants.Lineage data =
-                        copy(name).map(Copy::data).orElseGet(() -> invariants.begun(name, machine));
+                        copy(name).map(Copy::data).orElseGet(() -> invariants.startEmptyLineage(name, machine));
                 if (((VolumeOrder.Own) order.role()).arrival().equals(Volume.Ownership.FAILBACK)) {
                     data = invariants.branch(copy(name).orElseThrow());
                 }
@@ -279,7 +279,7 @@ final class SimulatedVolumes {
                 Copy whole = standby.map(SimulatedStandbys.StandbyCopy::copy)
                         .orElseGet(() -> Objects.requireNonNull(arrived.remove(order.volume() + arrival)));
                 VolumeInvariants.Lineage data =
-                        standby.map(used -> invariants.takenOver(arrival, used)).orElse(whole.data());
+                        standby.map(used -> invariants.onFailover(arrival, used)).orElse(whole.data());
                 copies.put(name, new Copy(order.volume(), order.epoch(), false, data, whole.rows()));
                 arrivedRows.put(name, whole.rows());
             }
@@ -289,7 +289,7 @@ final class SimulatedVolumes {
                 }
                 copies.remove(name);
             }
-            case FREEZE, THAW -> copies.computeIfPresent(name, (_, copy) -> copy.frozen(step == VolumeCustody.Step.FREEZE));
+            case FREEZE, THAW -> copies.computeIfPresent(name, (_, copy) -> copy.withFrozen(step == VolumeCustody.Step.FREEZE));
             case KEPT -> {
                 return Optional.of(new VolumeReports.Kept(held.epoch(), 0, ""));
             }
@@ -306,7 +306,7 @@ final class SimulatedVolumes {
                 return Optional.empty();
             }
         }
-        return follow(order);
+        return applyCustodySteps(order);
     }
 
     /// Makes or checks a backup, if one is ordered.
@@ -317,11 +317,11 @@ final class SimulatedVolumes {
                 .orElse("");
         boolean waits = order.backup().filter(VolumeOrder.Backup::awaitsBudget).isPresent();
         if (!run.isEmpty() && !waits && jobs.putIfAbsent(name + run, Optional.empty()) == null) {
-            later(
-                    world.between(300, 3000).multipliedBy(machine.slowness()),
+            scheduleAndReconcile(
+                    world.randomDuration(300, 3000).multipliedBy(machine.slowness()),
                     () -> invariants
                             .repository()
-                            .result(name, run, order, world)
+                            .completeRun(name, run, order, world)
                             .ifPresent(end -> jobs.put(name + run, Optional.of(end))));
         }
         return jobs.getOrDefault(name + run, Optional.empty());
@@ -334,7 +334,7 @@ final class SimulatedVolumes {
         String key = order.volume() + receive.transfer();
         String job = key + receive.phase();
         if (jobs.putIfAbsent(job, Optional.empty()) == null) {
-            later(world.between(300, 3000).multipliedBy(machine.slowness()), () -> {
+            scheduleAndReconcile(world.randomDuration(300, 3000).multipliedBy(machine.slowness()), () -> {
                 boolean isLast = receive.phase() == Volume.Phase.FINISHING;
                 Optional<Copy> sent = Optional.ofNullable(arrived.get(key))
                         .or(() -> invariants

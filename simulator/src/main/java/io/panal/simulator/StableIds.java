@@ -19,7 +19,7 @@ final class StableIds {
     private final Map<String, Integer> numbers = new TreeMap<>();
 
     /// Learns all existing ids.
-    void learn(View view) {
+    void registerIds(View view) {
         for (Kind<?> kind : Kind.ALL) {
             for (Stored<?> object : view.table(kind).all()) {
                 String id = object.id().value();
@@ -29,7 +29,7 @@ final class StableIds {
         }
     }
 
-    String label(String text) {
+    String replaceIds(String text) {
         return ID.matcher(text).replaceAll(found -> {
             String id = known.get(found.group());
             return Matcher.quoteReplacement(

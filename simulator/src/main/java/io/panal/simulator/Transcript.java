@@ -82,34 +82,34 @@ public final class Transcript {
         String verb = words.getFirst();
         List<String> rest = words.subList(1, words.size());
         return switch (verb) {
-            case "docker", "panal" -> command(rest);
-            case "settle" -> quietly(swarm::settle);
-            case "advance" -> quietly(() -> swarm.world().advance(span(rest.getFirst())));
-            case "on" -> quietly(() -> place = machine(rest.getFirst()).name());
-            case "crash" -> quietly(() -> swarm.crash(machine(rest.getFirst())));
-            case "restart" -> quietly(() -> swarm.restart(machine(rest.getFirst())));
-            case "partition" -> quietly(() -> swarm.partition(islands(rest)));
-            case "heal" -> quietly(swarm::heal);
-            case "kill" -> quietly(() -> swarm.kill(task(rest.getFirst())));
-            case "image" -> quietly(() -> image(rest));
+            case "docker", "panal" -> runCli(rest);
+            case "settle" -> runWithoutOutput(swarm::settle);
+            case "advance" -> runWithoutOutput(() -> swarm.world().advance(parseDuration(rest.getFirst())));
+            case "on" -> runWithoutOutput(() -> place = machine(rest.getFirst()).name());
+            case "crash" -> runWithoutOutput(() -> swarm.crash(machine(rest.getFirst())));
+            case "restart" -> runWithoutOutput(() -> swarm.restart(machine(rest.getFirst())));
+            case "partition" -> runWithoutOutput(() -> swarm.partition(parsePartitions(rest)));
+            case "heal" -> runWithoutOutput(swarm::heal);
+            case "kill" -> runWithoutOutput(() -> swarm.kill(findLiveTask(rest.getFirst())));
+            case "image" -> runWithoutOutput(() -> configureImage(rest));
             default -> throw new IllegalArgumentException("no such command in a transcript: " + line);
         };
     }
 
-    private static String quietly(Runnable deed) {
+    private static String runWithoutOutput(Runnable deed) {
         deed.run();
         return "";
     }
 
-    private String command(List<String> words) {
+    private String runCli(List<String> words) {
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         var stream = new PrintStream(printed, true, StandardCharsets.UTF_8);
         int exitCode = cli.run(
                 words,
                 Map.of("DOCKER_HOST", "tcp://" + place, "HOME", "/nowhere"),
                 new Streams(InputStream.nullInputStream(), stream, stream, false));
-        labels.learn(swarm.view());
-        String text = labels.label(printed.toString(StandardCharsets.UTF_8));
+        labels.registerIds(swarm.view());
+        String text = labels.replaceIds(printed.toString(StandardCharsets.UTF_8));
         String end = text.isEmpty() || text.endsWith("\n") ? "" : "\n";
         return text + end + (exitCode == 0 ? "" : "exit code " + exitCode + "\n");
     }
@@ -137,7 +137,7 @@ public final class Transcript {
         return swarm.machine(name).orElseThrow(() -> new IllegalArgumentException("no machine is called " + name));
     }
 
-    private List<List<SimulatedMachine>> islands(List<String> words) {
+    private List<List<SimulatedMachine>> parsePartitions(List<String> words) {
         List<List<SimulatedMachine>> islands = new ArrayList<>();
         islands.add(new ArrayList<>());
         for (String word : words) {
@@ -151,7 +151,7 @@ public final class Transcript {
     }
 
     /// @param name such as `web.1`
-    private Task task(String name) {
+    private Task findLiveTask(String name) {
         int dot = name.lastIndexOf('.');
         Service service = swarm.view()
                 .serviceNamed(name.substring(0, dot))
@@ -164,31 +164,31 @@ public final class Transcript {
 
     /// `image NAME refused WHY`, `image NAME exits CODE after SPAN`, `image NAME healthy after SPAN`, `image NAME
     /// unhealthy after SPAN`, `image NAME runs`.
-    private void image(List<String> words) {
+    private void configureImage(List<String> words) {
         String name = words.getFirst();
         switch (words.get(1)) {
-            case "refused" -> swarm.images().say(name, new ImageBehaviour.Script.PullFails(words.get(2)));
+            case "refused" -> swarm.images().configure(name, new ImageBehaviour.Script.PullFails(words.get(2)));
             case "exits" ->
                 swarm.images()
-                        .say(
+                        .configure(
                                 name,
-                                new ImageBehaviour.Script.Exits(Integer.parseInt(words.get(2)), span(words.getLast())));
+                                new ImageBehaviour.Script.Exits(Integer.parseInt(words.get(2)), parseDuration(words.getLast())));
             case "healthy" ->
                 swarm.images()
-                        .say(
+                        .configure(
                                 name,
-                                new ImageBehaviour.Script.HealthCheck(Optional.of(span(words.getLast())), Optional.empty()));
+                                new ImageBehaviour.Script.HealthCheck(Optional.of(parseDuration(words.getLast())), Optional.empty()));
             case "unhealthy" ->
                 swarm.images()
-                        .say(
+                        .configure(
                                 name,
-                                new ImageBehaviour.Script.HealthCheck(Optional.empty(), Optional.of(span(words.getLast()))));
-            case "runs" -> swarm.images().forget(name);
+                                new ImageBehaviour.Script.HealthCheck(Optional.empty(), Optional.of(parseDuration(words.getLast()))));
+            case "runs" -> swarm.images().reset(name);
             default -> throw new IllegalArgumentException("the behaviour of image " + name + "? " + words);
         }
     }
 
-    private static Duration span(String text) {
+    private static Duration parseDuration(String text) {
         Matcher span = SPAN.matcher(text);
         if (!span.matches()) {
             throw new IllegalArgumentException("not a duration: " + text);

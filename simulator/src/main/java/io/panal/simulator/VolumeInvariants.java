@@ -45,7 +45,7 @@ final class VolumeInvariants {
     }
 
     /// A user has let several services write to a volume.
-    void share(String volume) {
+    void markShared(String volume) {
         shared.add(volume);
     }
 
@@ -54,11 +54,11 @@ final class VolumeInvariants {
     }
 
     /// A user asks to give a volume's data up.
-    void givenUp(String volume) {
+    void acceptDataLoss(String volume) {
         losses.merge(volume, 1, Integer::sum);
     }
 
-    Lineage begun(String volume, SimulatedMachine where) {
+    Lineage startEmptyLineage(String volume, SimulatedMachine where) {
         int number = beginnings.merge(volume, 1, Integer::sum);
         if (number > 1 + losses.getOrDefault(volume, 0)) {
             throw new InvariantViolation(
@@ -68,12 +68,12 @@ final class VolumeInvariants {
     }
 
     /// All tasks of this volume are fenced.
-    void fence(String volume) {
+    void markFenced(String volume) {
         newest.put(volume, 0);
     }
 
     /// The rows of a standby become new data, because the previous owner has others.
-    Lineage takenOver(String standby, SimulatedStandbys.StandbyCopy used) {
+    Lineage onFailover(String standby, SimulatedStandbys.StandbyCopy used) {
         Lineage previous = used.copy().data();
         if (!moments.computeIfAbsent(standby, _ -> used.capturedAt()).equals(used.capturedAt())) {
             throw new InvariantViolation(
@@ -85,21 +85,21 @@ final class VolumeInvariants {
     /// Makes the rows of a copy the newest data of their volume.
     Lineage branch(SimulatedVolumes.Copy copy) {
         String volume = copy.data().volume();
-        givenUp(volume);
+        acceptDataLoss(volume);
         var next = new Lineage(volume, beginnings.merge(volume, 1, Integer::sum));
         acknowledged.put(next, copy.rows());
         return next;
     }
 
     /// The true moments of the standbys that have taken over, by their ids.
-    Map<String, Instant> moments() {
+    Map<String, Instant> captureTimes() {
         return Collections.unmodifiableMap(moments);
     }
 
     /// A task appends a row to a copy. A second writer on another copy breaks this rule too, with its next row.
     ///
     /// @param rows the rows in that copy before
-    void written(Lineage data, long rows, SimulatedMachine where) {
+    void recordWrite(Lineage data, long rows, SimulatedMachine where) {
         long all = acknowledged.getOrDefault(data, 0L);
         if (rows != all) {
             throw new InvariantViolation("a task finds every acknowledged row: %s on %s has %d of %d"

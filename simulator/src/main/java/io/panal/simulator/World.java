@@ -23,7 +23,7 @@ public final class World {
     private long numbers;
     private int underway;
 
-    private record ScheduledEvent(Instant at, long number, Runnable deed) {}
+    private record ScheduledEvent(Instant at, long number, Runnable action) {}
 
     public World(long seed) {
         this.chance = new SplittableRandom(seed);
@@ -35,7 +35,7 @@ public final class World {
     }
 
     /// Only for this world: each number drawn changes all later ones.
-    SplittableRandom chance() {
+    SplittableRandom random() {
         return chance;
     }
 
@@ -48,47 +48,47 @@ public final class World {
         return perMille > 0 && chance.nextInt(1000) < perMille;
     }
 
-    Duration between(long leastMillis, long mostMillis) {
+    Duration randomDuration(long leastMillis, long mostMillis) {
         return Duration.ofMillis(chance.nextLong(leastMillis, mostMillis + 1));
     }
 
-    void after(Duration delay, Runnable deed) {
+    void schedule(Duration delay, Runnable deed) {
         numbers++;
         future.add(new ScheduledEvent(now.plus(delay), numbers, deed));
     }
 
     /// Schedules work that somebody waits for: the world is not idle before it is done.
-    void afterWork(Duration delay, Runnable deed) {
+    void scheduleWork(Duration delay, Runnable deed) {
         underway++;
-        after(delay, () -> {
+        schedule(delay, () -> {
             underway--;
-            stir();
+            markActivity();
             deed.run();
         });
     }
 
     /// Something happened that callers may wait for.
-    void stir() {
+    void markActivity() {
         lastStir = now;
     }
 
     public void advance(Duration duration) {
         Instant end = now.plus(duration);
         while (!future.isEmpty() && !future.element().at().isAfter(end)) {
-            next();
+            runNextEvent();
         }
         now = end;
     }
 
     /// @return whether the condition became true in time
-    public boolean until(BooleanSupplier condition, Duration timeout) {
+    public boolean runUntil(BooleanSupplier condition, Duration timeout) {
         Instant end = now.plus(timeout);
         while (!condition.getAsBoolean()) {
             if (future.isEmpty() || future.element().at().isAfter(end)) {
                 now = end;
                 return condition.getAsBoolean();
             }
-            next();
+            runNextEvent();
         }
         return true;
     }
@@ -97,12 +97,12 @@ public final class World {
     ///
     /// @return whether this took less than the time limit
     public boolean settle(Duration quiet, Duration timeout) {
-        return until(() -> underway == 0 && !lastStir.plus(quiet).isAfter(now), timeout);
+        return runUntil(() -> underway == 0 && !lastStir.plus(quiet).isAfter(now), timeout);
     }
 
-    private void next() {
+    private void runNextEvent() {
         ScheduledEvent happening = future.remove();
         now = happening.at();
-        happening.deed().run();
+        happening.action().run();
     }
 }

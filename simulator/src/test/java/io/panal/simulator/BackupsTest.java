@@ -43,7 +43,7 @@ class BackupsTest {
     }
 
     private void deploy(String mount) {
-        assertThat(user.ask(user.deploy(VolumeUser.spec("db", "db:1", 1, "", mount))))
+        assertThat(user.submit(user.deployCommand(VolumeUser.spec("db", "db:1", 1, "", mount))))
                 .isInstanceOf(Response.Done.class);
     }
 
@@ -54,7 +54,7 @@ class BackupsTest {
     /// @return the plausible size in the node's order
     private long backUp(long bytes, boolean acceptsSize) {
         repository.resize(bytes);
-        user.ask(new Command.ChangeVolume("rows", new VolumeRequest.BackUp(world.freshName(), "", acceptsSize)));
+        user.submit(new Command.ChangeVolume("rows", new VolumeRequest.BackUp(world.freshName(), "", acceptsSize)));
         return repository.snapshots().getLast().order().plausibleBytes();
     }
 
@@ -76,7 +76,7 @@ class BackupsTest {
     })
     void aScheduleGivesABackupOrAProblem(Behaviour behaviour, String expected) {
         deploy(SCHEDULED);
-        repository.behave(behaviour);
+        repository.changeBehaviour(behaviour);
         BackupInvariant.check(swarm);
         assertThat(problems()).matches(expected);
     }
@@ -117,7 +117,7 @@ class BackupsTest {
         if (hasBackup) {
             backUp(20, false);
         }
-        repository.behave(Behaviour.HANGS);
+        repository.changeBehaviour(Behaviour.HANGS);
         world.advance(Duration.ofMinutes(60));
         assertThat(problems()).isEmpty();
         world.advance(Duration.ofMinutes(10));
@@ -134,7 +134,7 @@ class BackupsTest {
             """)
     void onlyAFailedBackupOfTheStateIsRepeated(
             String error, String warning, int minutes, boolean isDue, String expected) {
-        user.ask(update(
+        user.submit(update(
                 Map.of("io.panal.backup.to", "s3", "io.panal.backup.schedule", "10 0 * * *"),
                 Optional.of(new Attempt(world.now(), error, warning))));
         world.advance(Duration.ofMinutes(minutes));
@@ -160,9 +160,9 @@ class BackupsTest {
 
     @Test
     void aRestoredSwarmKeepsItsNameInUpdatesFromAndToThePreviousRelease() {
-        assertThat(user.ask(update(Map.of(AUTHOR, "id.7"), Optional.empty()))).isInstanceOf(Response.Done.class);
-        user.ask(update(Map.of(), Optional.empty()));
-        assertThat(MixedReleases.compatible(update(Map.of(), Optional.empty()), swarm.view()))
+        assertThat(user.submit(update(Map.of(AUTHOR, "id.7"), Optional.empty()))).isInstanceOf(Response.Done.class);
+        user.submit(update(Map.of(), Optional.empty()));
+        assertThat(MixedReleases.toBackwardCompatible(update(Map.of(), Optional.empty()), swarm.view()))
                 .isEqualTo(update(Map.of(AUTHOR, "id.7"), Optional.empty()));
     }
 

@@ -72,13 +72,13 @@ class BudgetChaosTest {
             isGlobal = seed % 5 == 0;
             hasVolumes = seed % 5 > 1;
             limit = seed % 7 == 0 ? 2 : 1;
-            swarm.images().say("slow", new Script.HealthCheck(Optional.of(Duration.ofSeconds(4)), Optional.empty()));
+            swarm.images().configure("slow", new Script.HealthCheck(Optional.of(Duration.ofSeconds(4)), Optional.empty()));
             swarm.images()
-                    .say(
+                    .configure(
                             "sick",
                             new Script.HealthCheck(Optional.of(Duration.ofSeconds(1)), Optional.of(Duration.ofSeconds(12))));
-            swarm.images().say("never", new Script.HealthCheck(Optional.empty(), Optional.empty()));
-            swarm.images().say("crash", new Script.Exits(1, Duration.ofSeconds(2)));
+            swarm.images().configure("never", new Script.HealthCheck(Optional.empty(), Optional.empty()));
+            swarm.images().configure("crash", new Script.Exits(1, Duration.ofSeconds(2)));
         }
 
         private Command deploy(String image, int replicas) {
@@ -87,7 +87,7 @@ class BudgetChaosTest {
                         "data-{{.Task.Slot}},io.panal.volume.move=drain,io.panal.backup.to=s3,io.panal.backup.schedule=* * * * *"
                     }
                     : new String[0];
-            return user.deploy(VolumeUser.withBudget(
+            return user.deployCommand(VolumeUser.withBudget(
                     VolumeUser.spec("db", image, isGlobal ? 0 : replicas, "", mounts),
                     limit,
                     chance.nextBoolean() ? "start-first" : "stop-first",
@@ -102,30 +102,30 @@ class BudgetChaosTest {
             if (hasVolumes) {
                 user.createRepository();
             }
-            user.ask(deploy("db:0", 3));
-            swarm.log().calm(false);
+            user.submit(deploy("db:0", 3));
+            swarm.log().setFaultFree(false);
             long waits = 0;
             for (int step = 0; step < 14; step++) {
                 actAsUser();
                 world.advance(Duration.ofMillis(chance.nextLong(3_000)));
-                befall();
+                injectFault();
                 world.advance(Duration.ofMillis(chance.nextLong(chance.nextInt(4) == 0 ? 20_000 : 4_000)));
                 waits += BudgetWaits.of(service(), swarm.view()).isEmpty() ? 0 : 1;
             }
             heal();
-            swarm.log().calm(true);
+            swarm.log().setFaultFree(true);
             world.advance(Duration.ofSeconds(30));
-            swarm.machines().forEach(machine -> insist(() -> user.set(machine, Node.Availability.ACTIVE)));
-            insist(() -> deploy("db:9", 3));
+            swarm.machines().forEach(machine -> submitWithRetries(() -> user.availabilityCommand(machine, Node.Availability.ACTIVE)));
+            submitWithRetries(() -> deploy("db:9", 3));
             // Simulated copies also fail without a fault, and each failure costs a member ten minutes.
-            for (int look = 0; look < 500 && !open().isEmpty(); look++) {
+            for (int look = 0; look < 500 && !unfinishedWork().isEmpty(); look++) {
                 world.advance(Duration.ofSeconds(10));
             }
-            assertThat(open()).isEmpty();
+            assertThat(unfinishedWork()).isEmpty();
             return waits;
         }
 
-        private void insist(Supplier<Command> command) {
+        private void submitWithRetries(Supplier<Command> command) {
             Response response = swarm.await(swarm.managers().getFirst(), command.get());
             for (int attempt = 0; attempt < 10 && !(response instanceof Response.Done); attempt++) {
                 world.advance(Duration.ofSeconds(1));
@@ -134,10 +134,10 @@ class BudgetChaosTest {
             assertThat(response).isInstanceOf(Response.Done.class);
         }
 
-        private List<String> open() {
-            List<String> open = new ArrayList<>(ConvergenceChecks.open(swarm));
+        private List<String> unfinishedWork() {
+            List<String> open = new ArrayList<>(ConvergenceChecks.findDifferences(swarm));
             BudgetWaits.of(service(), swarm.view()).forEach(wait -> open.add(wait.sentence()));
-            List<String> places = user.places("db");
+            List<String> places = user.placements("db");
             if (Set.copyOf(places).size() < places.size()
                     || service().rebalanceUnderWay().isPresent()) {
                 open.add("members are on %s%n%s%n%s"
@@ -146,7 +146,7 @@ class BudgetChaosTest {
             return open;
         }
 
-        private <T> T any(List<T> all) {
+        private <T> T pickRandom(List<T> all) {
             return all.get(chance.nextInt(all.size()));
         }
 
@@ -155,37 +155,37 @@ class BudgetChaosTest {
             String volume = "data-" + chance.nextInt(1, 4);
             switch (chance.nextInt(13)) {
                 case 0, 1, 2 ->
-                    ask(deploy(
-                            any(List.of("db:1", "db:2", "slow:1", "slow:2", "sick", "never", "crash")),
-                            any(List.of(3, 3, 3, 5))));
+                    submit(deploy(
+                            pickRandom(List.of("db:1", "db:2", "slow:1", "slow:2", "sick", "never", "crash")),
+                            pickRandom(List.of(3, 3, 3, 5))));
                 case 3 ->
-                    ask(new Command.UpdateService(
+                    submit(new Command.UpdateService(
                             known.id(), known.meta().version().index(), known.spec(), true, ""));
-                case 4, 5 -> ask(user.set(any(swarm.machines()), Node.Availability.DRAIN));
-                case 6, 7, 8 -> swarm.machines().forEach(machine -> ask(user.set(machine, Node.Availability.ACTIVE)));
-                case 9 -> ask(new Command.RebalanceServices(List.of()));
+                case 4, 5 -> submit(user.availabilityCommand(pickRandom(swarm.machines()), Node.Availability.DRAIN));
+                case 6, 7, 8 -> swarm.machines().forEach(machine -> submit(user.availabilityCommand(machine, Node.Availability.ACTIVE)));
+                case 9 -> submit(new Command.RebalanceServices(List.of()));
                 case 10 ->
-                    ask(new Command.ChangeVolume(volume, new VolumeRequest.BackUp(world.freshName(), "", false)));
-                default -> ask(user.move(volume, any(swarm.machines())));
+                    submit(new Command.ChangeVolume(volume, new VolumeRequest.BackUp(world.freshName(), "", false)));
+                default -> submit(user.moveCommand(volume, pickRandom(swarm.machines())));
             }
         }
 
-        private void ask(Command command) {
+        private void submit(Command command) {
             swarm.managers().stream()
                     .filter(manager -> manager.machine().isUp())
                     .findFirst()
                     .ifPresent(manager -> swarm.submit(manager, command, _ -> {}));
         }
 
-        private void befall() {
+        private void injectFault() {
             switch (chance.nextInt(9)) {
-                case 0, 1 -> any(List.of(HostFault.values())).apply(swarm, any(swarm.machines()));
+                case 0, 1 -> pickRandom(List.of(HostFault.values())).apply(swarm, pickRandom(swarm.machines()));
                 case 2 ->
-                    user.live("db").stream()
-                            .filter(task -> swarm.running().contains(task.id()))
+                    user.liveTasks("db").stream()
+                            .filter(task -> swarm.runningTasks().contains(task.id()))
                             .findFirst()
                             .ifPresent(swarm::kill);
-                case 3 -> swarm.log().transfer();
+                case 3 -> swarm.log().transferLeadership();
                 default -> heal();
             }
         }

@@ -19,7 +19,7 @@ class ChaosTest {
     /// `-Dpanal.seed=N` runs one seed, as a failure's message says; `-Dpanal.seeds=FROM-TO` runs others.
     @Test
     @Timeout(600)
-    void afterAnyFaultsTheClusterComesToWhatItsSpecsSay() {
+    void theClusterConvergesToItsSpecsAfterRandomFaults() {
         assertThat(failures(Chaos::run)).isEmpty();
     }
 
@@ -27,12 +27,12 @@ class ChaosTest {
     @Test
     @Timeout(600)
     void managersThatElectTheirLeaderLoseNothingAcknowledged() {
-        assertThat(failures(Chaos::runVoting)).isEmpty();
+        assertThat(failures(Chaos::runWithRaft)).isEmpty();
     }
 
     @Test
     @Timeout(3600)
-    void afterAnyChangesOfRolesAllPlacesAgree() {
+    void allRecordsOfANodesRoleAgreeAfterRandomRoleChanges() {
         assertThat(failures(RoleChaos::run)).isEmpty();
     }
 
@@ -46,7 +46,7 @@ class ChaosTest {
     @Test
     void theSameSeedIsTheSameHistory() {
         assertThat(Chaos.run(7, STEPS)).isEqualTo(Chaos.run(7, STEPS)).hasSizeGreaterThan(STEPS / 2);
-        assertThat(Chaos.runVoting(7, STEPS)).isEqualTo(Chaos.runVoting(7, STEPS));
+        assertThat(Chaos.runWithRaft(7, STEPS)).isEqualTo(Chaos.runWithRaft(7, STEPS));
     }
 
     private static LongStream seeds() {

@@ -37,13 +37,13 @@ class ClockTest {
         "docker-swarm-worker-1, 3600",
         "docker-swarm-worker-1, -3600"
     })
-    void nothingIsRestartedAndUpdatesGoOn(String whose, long seconds) {
+    void aClockJumpRestartsNoTaskAndBlocksNoUpdate(String whose, long seconds) {
         SimulatedMachine machine = swarm.machine(whose).orElseThrow();
-        ask(new Command.CreateService(web, spec(1), ""));
+        submit(new Command.CreateService(web, spec(1), ""));
         swarm.settle();
         Set<Id<Task>> before = running();
 
-        machine.misadjust(Duration.ofSeconds(seconds));
+        machine.skewClock(Duration.ofSeconds(seconds));
         world.advance(MINUTE);
         assertThat(running()).isEqualTo(before).hasSize(REPLICAS);
         assertAllAreReady();
@@ -52,17 +52,17 @@ class ClockTest {
         world.advance(MINUTE);
         assertUpdated();
 
-        machine.misadjust(Duration.ZERO);
+        machine.skewClock(Duration.ZERO);
         update(3);
         world.advance(MINUTE);
         assertUpdated();
         assertAllAreReady();
-        assertThat(ConvergenceChecks.open(swarm)).isEmpty();
+        assertThat(ConvergenceChecks.findDifferences(swarm)).isEmpty();
     }
 
     private void update(int version) {
         long known = swarm.view().services().require(web).meta().version().index();
-        ask(new Command.UpdateService(web, known, spec(version), false, ""));
+        submit(new Command.UpdateService(web, known, spec(version), false, ""));
     }
 
     private void assertUpdated() {
@@ -81,7 +81,7 @@ class ClockTest {
     }
 
     private Set<Id<Task>> running() {
-        return swarm.running().stream().collect(Collectors.toSet());
+        return swarm.runningTasks().stream().collect(Collectors.toSet());
     }
 
     private static ServiceSpec spec(int version) {
@@ -94,7 +94,7 @@ class ClockTest {
         return Codec.JSON.read(json, ServiceSpec.class);
     }
 
-    private void ask(Command command) {
+    private void submit(Command command) {
         assertThat(swarm.await(swarm.managers().getFirst(), command)).isInstanceOf(Response.Done.class);
     }
 }

@@ -24,7 +24,7 @@ final class DatabaseScenario {
     DatabaseScenario(SimulatedSwarm swarm, String interval, String placement) {
         this.swarm = swarm;
         user = new VolumeUser(swarm);
-        swarm.volumeInvariants().fence(VOLUME);
+        swarm.volumeInvariants().markFenced(VOLUME);
         String mount = VOLUME + ",io.panal.volume.takeover=auto,io.panal.volume.standby=" + interval;
         var spec = (ObjectNode) Codec.JSON.tree(VolumeUser.spec("db", "db", 1, placement, mount));
         spec.withArray("/TaskTemplate/ContainerSpec/Mounts")
@@ -33,9 +33,9 @@ final class DatabaseScenario {
                 .put("Source", BIND_SOURCE)
                 .put("Target", "/conf")
                 .put("ReadOnly", true);
-        swarm.await(swarm.managers().getFirst(), user.deploy(Codec.JSON.bind(spec, ServiceSpec.class)));
+        swarm.await(swarm.managers().getFirst(), user.deployCommand(Codec.JSON.bind(spec, ServiceSpec.class)));
         assertThat(swarm.world()
-                        .until(
+                        .runUntil(
                                 () -> swarm.view()
                                         .volumeNamed(VOLUME)
                                         .flatMap(Volume::standby)
@@ -66,8 +66,8 @@ final class DatabaseScenario {
                 .isAfter(swarm.world().now());
     }
 
-    void stopDaemonInOrder(SimulatedMachine machine) {
-        invariants.onAnnounced(machine, swarm.stopDaemonInOrder(machine));
+    void stopDaemonGracefully(SimulatedMachine machine) {
+        invariants.onAnnounced(machine, swarm.stopDaemonGracefully(machine));
     }
 
     void shutDown(SimulatedMachine machine) {
@@ -75,9 +75,9 @@ final class DatabaseScenario {
     }
 
     /// Asks the leader, if there is one, to change a node's availability.
-    void set(SimulatedMachine machine, Node.Availability availability) {
+    void setAvailability(SimulatedMachine machine, Node.Availability availability) {
         if (swarm.view().nodes().require(machine.id()).spec().availability() != availability) {
-            swarm.log().leader().ifPresent(leader -> swarm.submit(leader, user.set(machine, availability), _ -> {}));
+            swarm.log().leader().ifPresent(leader -> swarm.submit(leader, user.availabilityCommand(machine, availability), _ -> {}));
         }
     }
 }

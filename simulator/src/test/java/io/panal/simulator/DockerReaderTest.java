@@ -50,7 +50,7 @@ class DockerReaderTest {
     }
 
     /// Joins up to four random pieces, of those that `|` separates.
-    private String generate(String pieces) {
+    private String randomConcatenation(String pieces) {
         String[] all = pieces.split("\\|", -1);
         var text = new StringBuilder();
         for (int left = random.nextInt(4); left >= 0; left--) {
@@ -62,7 +62,7 @@ class DockerReaderTest {
     private String generateService(int number) throws IOException {
         write(
                 number + ".env",
-                " FILE=%s\r\nSET=\nEMPTY\nUNSET\n".formatted(generate("pa$word|\"|'| #| |\\n|${|=|$$|é")));
+                " FILE=%s\r\nSET=\nEMPTY\nUNSET\n".formatted(randomConcatenation("pa$word|\"|'| #| |\\n|${|=|$$|é")));
         return """
                   s%1$d:
                     image: web
@@ -77,13 +77,13 @@ class DockerReaderTest {
                     labels: {day: 2020-01-01, time: 2020-01-01T10:00:00Z, number: %3$s}
                 """.formatted(
                 number,
-                generate("a| |#| #|'b #c'|\"d\\\" #\"|\\ |;|\n      x"),
-                List.of("", "", "-", "+", "0x", "0b").get(random.nextInt(6)) + generate("0|1|10|89|.5|.0|_|e3|1234567"),
-                generate("$SET|${DOT}|$$|-a|}|${U:-$SET}|${U:-${SET}}|${EMPTY-b}|${EMPTY:-$$}|${SET:?c-d}| "));
+                randomConcatenation("a| |#| #|'b #c'|\"d\\\" #\"|\\ |;|\n      x"),
+                List.of("", "", "-", "+", "0x", "0b").get(random.nextInt(6)) + randomConcatenation("0|1|10|89|.5|.0|_|e3|1234567"),
+                randomConcatenation("$SET|${DOT}|$$|-a|}|${U:-$SET}|${U:-${SET}}|${EMPTY-b}|${EMPTY:-$$}|${SET:?c-d}| "));
     }
 
     @Test
-    void dockersRulesGiveDockersValues() throws Exception {
+    void readingAsDockerGivesTheSameValuesAsTheStockClient() throws Exception {
         var text = new StringBuilder("services:\n");
         for (int i = 0; i < 300; i++) {
             text.append(generateService(i));
@@ -96,18 +96,18 @@ class DockerReaderTest {
                         write("later.yaml", "services: {s1: {env_file: later.env, ports: ['11:81']}}"));
         client.environment().putAll(ENVIRONMENT);
 
-        Mapping docker = Projects.yaml("docker", shell("docker " + command)).below("services");
+        Mapping docker = Projects.parseYaml("docker", shell("docker " + command)).mappingAt("services");
         String printed = client.expect(0, command + " --read-as docker shop");
-        Mapping panal = Projects.yaml(
+        Mapping panal = Projects.parseYaml(
                         "panal", printed.replaceAll("(?m)^/.*\n", "").replace("$$", "$"))
-                .below("services");
+                .mappingAt("services");
 
         assertThat(docker.entries()).hasSize(300);
         for (String name : docker.entries().keySet()) {
-            Mapping expected = docker.below(name).without("env_file");
-            Mapping actual = panal.below(name).without("networks");
+            Mapping expected = docker.mappingAt(name).without("env_file");
+            Mapping actual = panal.mappingAt(name).without("networks");
             assertThat(Projects.differingKeys(Mapping.of("services", expected), Mapping.of("services", actual)))
-                    .as(() -> Yaml.of(expected) + Yaml.of(actual))
+                    .as(() -> Yaml.serialize(expected) + Yaml.serialize(actual))
                     .isEmpty();
         }
     }
@@ -131,7 +131,7 @@ class DockerReaderTest {
                 secrets: {key: {file: %s}}
                 volumes: {data: {}}
                 """.formatted(write("key", "a"));
-        assertThat(client.deploy(file, "-d")).as(client::printed).isZero();
+        assertThat(client.deploy(file, "-d")).as(client::takeOutput).isZero();
 
         Path exported = write("exported.yaml", client.expect(0, "stack export shop"));
 

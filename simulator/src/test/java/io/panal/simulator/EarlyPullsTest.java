@@ -24,15 +24,15 @@ class EarlyPullsTest {
     private final VolumeUser user = new VolumeUser(swarm);
 
     @BeforeEach
-    void refuse() {
-        swarm.images().say("next", new ImageBehaviour.Script.PullFails("No such image: next"));
+    void makeNextImageUnavailable() {
+        swarm.images().configure("next", new ImageBehaviour.Script.PullFails("No such image: next"));
     }
 
     private Command deploy(String image, String action, String ofService, String ofTask) {
         String json =
                 "{'Name': 'web', %s, 'UpdateConfig': {'FailureAction': '%s'}, 'TaskTemplate': {'ContainerSpec': {'Image': '%s' %s}}}"
                         .formatted(ofService, action, image, ofTask);
-        return user.deploy(
+        return user.deployCommand(
                 Codec.JSON.read(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8), ServiceSpec.class));
     }
 
@@ -49,39 +49,39 @@ class EarlyPullsTest {
             'Mode': {'Global': {}} | ""
             'Mode': {'Replicated': {'Replicas': 40}} | ""
             """)
-    void aRefusedImageStopsNoTask(String more, String ofTask) {
+    void aFailedPullStopsNoTask(String more, String ofTask) {
         String ofService = more.startsWith("'Mode'") ? more : ONE + "," + more;
-        user.ask(deploy("first", "pause", ofService, ofTask));
-        var running = List.copyOf(swarm.running());
-        List<String> places = user.places("web");
+        user.submit(deploy("first", "pause", ofService, ofTask));
+        var running = List.copyOf(swarm.runningTasks());
+        List<String> places = user.placements("web");
 
-        user.ask(deploy("next", "rollback", ofService, ofTask));
+        user.submit(deploy("next", "rollback", ofService, ofTask));
         assertThat(status().state()).isEqualTo(UpdateState.ROLLBACK_COMPLETED);
-        user.ask(deploy("next", "pause", ofService, ofTask));
+        user.submit(deploy("next", "pause", ofService, ofTask));
         assertThat(status().message()).startsWith("update paused").endsWith("No such image: next");
         assertThat(user.problems()).anyMatch(problem -> problem.cause().contains("cannot pull its image"));
-        user.ask(deploy("next", "continue", ofService, ofTask));
+        user.submit(deploy("next", "continue", ofService, ofTask));
         assertThat(status().state()).isEqualTo(UpdateState.UPDATING);
-        assertThat(swarm.running()).isNotEmpty().isSubsetOf(running).hasSize(Math.min(32, running.size()));
+        assertThat(swarm.runningTasks()).isNotEmpty().isSubsetOf(running).hasSize(Math.min(32, running.size()));
 
-        swarm.images().forget("next");
+        swarm.images().reset("next");
         world.advance(Duration.ofSeconds(90));
         assertThat(status().state()).isEqualTo(UpdateState.COMPLETED);
-        assertThat(swarm.running()).hasSameSizeAs(running).doesNotContainAnyElementsOf(running);
-        assertThat(user.places("web")).isSubsetOf(places);
+        assertThat(swarm.runningTasks()).hasSameSizeAs(running).doesNotContainAnyElementsOf(running);
+        assertThat(user.placements("web")).isSubsetOf(places);
         assertThat(user.problems()).noneMatch(problem -> problem.cause().contains("web"));
     }
 
     @Test
     void whileARefusedImagePausesAnUpdateTheOldVersionIsRestarted() {
-        user.ask(deploy("first", "pause", ONE, ""));
-        user.ask(deploy("next", "pause", ONE, ""));
+        user.submit(deploy("first", "pause", ONE, ""));
+        user.submit(deploy("next", "pause", ONE, ""));
 
         for (int more = 0; more < 8; more++) {
-            swarm.kill(user.live("web").getFirst());
+            swarm.kill(user.liveTasks("web").getFirst());
             world.advance(Duration.ofSeconds(30));
 
-            assertThat(swarm.running()).hasSize(1);
+            assertThat(swarm.runningTasks()).hasSize(1);
         }
     }
 }

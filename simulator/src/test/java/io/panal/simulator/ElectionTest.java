@@ -16,9 +16,9 @@ class ElectionTest {
     private static final int SEEDS = 25;
     private static final Duration LIMIT = Duration.ofMinutes(5);
 
-    private static Duration untilLed(SimulatedSwarm swarm) {
+    private static Duration timeUntilLeader(SimulatedSwarm swarm) {
         Instant begin = swarm.world().now();
-        assertThat(swarm.world().until(() -> swarm.log().leader().isPresent(), LIMIT))
+        assertThat(swarm.world().runUntil(() -> swarm.log().leader().isPresent(), LIMIT))
                 .as("a leader of %s", swarm.log())
                 .isTrue();
         return Duration.between(begin, swarm.world().now());
@@ -26,15 +26,15 @@ class ElectionTest {
 
     @ParameterizedTest(name = "a message takes up to {0} ms: a leader after {1} s at most")
     @CsvSource({"4, 3", "250, 6", "1000, 25"})
-    void managersThatStartTogetherAgreeWhateverAVotesWayTakes(long slowest, long limitSeconds) {
+    void managersThatStartTogetherElectALeaderAtAnyMessageLatency(long slowest, long limitSeconds) {
         List<Duration> took = new ArrayList<>();
         for (long seed = 1; seed <= SEEDS; seed++) {
-            SimulatedSwarm swarm = SimulatedSwarm.voting(new World(seed), 3, 1);
-            swarm.network().disturb(slowest, 0);
+            SimulatedSwarm swarm = SimulatedSwarm.withRaft(new World(seed), 3, 1);
+            swarm.network().degrade(slowest, 0);
             List<SimulatedManagerRole> managers = swarm.managers();
             managers.forEach(manager -> swarm.stopDaemon(manager.machine()));
             managers.forEach(manager -> swarm.restart(manager.machine()));
-            took.add(untilLed(swarm));
+            took.add(timeUntilLeader(swarm));
         }
         assertThat(took).allMatch(each -> each.compareTo(Duration.ofSeconds(limitSeconds)) <= 0);
     }
@@ -43,23 +43,23 @@ class ElectionTest {
     @EnumSource(HostFault.class)
     void aMinorityOfFollowersNeverDeposesTheLeader(HostFault fault) {
         for (int seed = 1; seed <= 8; seed++) {
-            SimulatedSwarm swarm = SimulatedSwarm.voting(new World(seed), seed % 4 == 0 ? 5 : 3, 1);
+            SimulatedSwarm swarm = SimulatedSwarm.withRaft(new World(seed), seed % 4 == 0 ? 5 : 3, 1);
             MajorityInvariant invariant = new MajorityInvariant(swarm);
             for (int time = 0; time < 2; time++) {
                 invariant.minority(seed + time).forEach(follower -> fault.apply(swarm, follower));
-                invariant.checkThrough(Duration.ofSeconds(3L * seed));
+                invariant.checkDuringAndAfterFaults(Duration.ofSeconds(3L * seed));
             }
         }
     }
 
     @Test
-    void aLeaderWithoutPowerIsSucceededBeforeTheLogsOwnTimeout() {
+    void aLeaderWithoutPowerIsReplacedBeforeRaftsElectionTimeout() {
         List<Duration> took = new ArrayList<>();
         for (long seed = 1; seed <= SEEDS; seed++) {
-            SimulatedSwarm swarm = SimulatedSwarm.voting(new World(seed), 3, 1);
+            SimulatedSwarm swarm = SimulatedSwarm.withRaft(new World(seed), 3, 1);
             swarm.world().advance(Duration.ofMillis(100 * seed));
             swarm.crash(swarm.log().leader().orElseThrow().machine());
-            took.add(untilLed(swarm));
+            took.add(timeUntilLeader(swarm));
         }
         assertThat(took).allMatch(each -> each.compareTo(Duration.ofSeconds(6)) <= 0);
     }
@@ -68,10 +68,10 @@ class ElectionTest {
     void aLeaderThatDiesIsSucceededByOneElection() {
         List<Duration> took = new ArrayList<>();
         for (long seed = 1; seed <= SEEDS; seed++) {
-            SimulatedSwarm swarm = SimulatedSwarm.voting(new World(seed), 3, 1);
-            swarm.network().disturb(300, 0);
+            SimulatedSwarm swarm = SimulatedSwarm.withRaft(new World(seed), 3, 1);
+            swarm.network().degrade(300, 0);
             swarm.stopDaemon(swarm.log().leader().orElseThrow().machine());
-            took.add(untilLed(swarm));
+            took.add(timeUntilLeader(swarm));
         }
         assertThat(took).allMatch(each -> each.compareTo(Duration.ofMillis(3_500)) <= 0);
     }

@@ -30,7 +30,7 @@ class EventsCommandTest {
 
     @Test
     void aFailoverNamesBothNodesAndTheLoss() {
-        swarm.volumeInvariants().fence("shop_rows");
+        swarm.volumeInvariants().markFenced("shop_rows");
         client.deploy(DATABASE.formatted("io.panal.volume.standby: 60s, io.panal.volume.takeover: auto"));
         String lost = owner();
         client.panal("node", "what-if", lost);
@@ -46,7 +46,7 @@ class EventsCommandTest {
     }
 
     @Test
-    void aMoveSaysWhatHasCausedIt() {
+    void aVolumeMoveEventNamesTheCause() {
         client.deploy(DATABASE.formatted("io.panal.volume.move: drain"));
         String first = owner();
         client.expect(0, "node update --availability drain " + first);
@@ -58,8 +58,8 @@ class EventsCommandTest {
     }
 
     @Test
-    void rollbacksOutliveTheirStack() {
-        swarm.images().say("bad", new ImageBehaviour.Script.Exits(3, Duration.ofSeconds(1)));
+    void rollbackEventsRemainAfterTheStackIsRemoved() {
+        swarm.images().configure("bad", new ImageBehaviour.Script.Exits(3, Duration.ofSeconds(1)));
         client.deploy(WEB.formatted("web", "rollback"));
         client.deploy(WEB.formatted("bad", "rollback"));
         client.deploy(WEB.formatted("bad", "pause"));

@@ -32,14 +32,14 @@ class ExampleStacksTest {
             client.panal("node", "update", "--label-add", label, "docker-swarm-worker-1");
         }
         // Only its image tells a simulated task to end, so the one job gets an image of its own.
-        swarm.images().say("job", new ImageBehaviour.Script.Exits(0, Duration.ofSeconds(1)));
+        swarm.images().configure("job", new ImageBehaviour.Script.Exits(0, Duration.ofSeconds(1)));
         String file = Files.readString(stack).replaceFirst("(queues:\\s+image: )\\S+", "$1job:1");
 
         assertThat(deploy(file)).contains("POST /services/create");
         assertThat(deploy(file.replaceAll("(?m)^ +image: \\S+", "$0-next")))
                 .hasSameSizeAs(swarm.view().services().all());
 
-        assertThat(client.panal("stack", "rm", "shop")).as(client.printed()).isZero();
+        assertThat(client.panal("stack", "rm", "shop")).as(client.takeOutput()).isZero();
         swarm.settle();
         assertThat(swarm.view().tasks().all()).isEmpty();
     }
@@ -49,15 +49,15 @@ class ExampleStacksTest {
     /// @return the requests that changed something
     private List<String> deploy(String file) {
         assertThat(client.deploy(file, VARIABLES, "--detach"))
-                .as(client.printed())
+                .as(client.takeOutput())
                 .isZero();
-        List<String> changes = client.changes();
+        List<String> changes = client.takeChanges();
         while (swarm.view().services().all().stream().anyMatch(ExampleStacksTest::isUpdating)) {
             assertThat(swarm.world().now()).isBefore(World.BEGINNING.plus(Duration.ofMinutes(10)));
             swarm.world().advance(Duration.ofSeconds(5));
         }
-        assertThat(client.deploy(file, VARIABLES)).as(client.printed()).isZero();
-        assertThat(client.changes()).isEmpty();
+        assertThat(client.deploy(file, VARIABLES)).as(client.takeOutput()).isZero();
+        assertThat(client.takeChanges()).isEmpty();
         return changes;
     }
 

@@ -42,13 +42,13 @@ class FailoverTableTest {
 
     @ParameterizedTest(name = "{0}; standby {1}")
     @MethodSource("rows")
-    void panalDoesWhatTheManualSays(String ofOwner, String ofStandby, String action, String loss, String outage) {
-        pass(40);
-        Id<Task> task = scenario.user.live("db").getFirst().id();
+    void eachFaultHasTheDocumentedOutcome(String ofOwner, String ofStandby, String action, String loss, String outage) {
+        advanceSeconds(40);
+        Id<Task> task = scenario.user.liveTasks("db").getFirst().id();
 
-        harmStandby(ofStandby);
-        harmOwner(ofOwner);
-        pass(300);
+        injectStandbyFault(ofStandby);
+        injectOwnerFault(ofOwner);
+        advanceSeconds(300);
 
         assertThat(action).startsWith("**%s**".formatted(describeAction(task)));
         assertThat(scenario.invariants.discardedRows() == 0 ? "none" : "since the last round")
@@ -62,12 +62,12 @@ class FailoverTableTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 3})
     void slowTurnsDuringARescueDiscardNoWrite(int turns) {
-        pass(47);
+        advanceSeconds(47);
         Instant failedAt = swarm.world().now();
         swarm.changeDisk(owner, DiskState.READ_ONLY);
         BooleanSupplier hasStopped = () -> swarm.view().tasksFenced().isEmpty()
                 && scenario.user.volume(DatabaseScenario.VOLUME).transfer().isPresent();
-        assertThat(swarm.world().until(hasStopped, Duration.ofMinutes(2))).isTrue();
+        assertThat(swarm.world().runUntil(hasStopped, Duration.ofMinutes(2))).isTrue();
 
         swarm.machine("leader").flatMap(swarm::managerOn).orElseThrow().slowDown(turns, Duration.ofSeconds(75));
         swarm.world().advance(Duration.ofSeconds(75L * turns + 30));
@@ -79,7 +79,7 @@ class FailoverTableTest {
 
     private String describeAction(Id<Task> firstTask) {
         if (scenario.user.volume(DatabaseScenario.VOLUME).home().epoch() == 1) {
-            return swarm.running().contains(firstTask) && secondsAway == 0 ? "runs on" : "waits";
+            return swarm.runningTasks().contains(firstTask) && secondsAway == 0 ? "runs on" : "waits";
         }
         if (!scenario.owner().equals(standby)) {
             return scenario.owner().equals(owner) ? "gives back" : "moves";
@@ -87,48 +87,48 @@ class FailoverTableTest {
         return owner.isUp() && scenario.invariants.discardedRows() == 0 ? "hands over" : "fails over";
     }
 
-    private void harmStandby(String fault) {
+    private void injectStandbyFault(String fault) {
         switch (fault) {
             case "ready" -> {}
             case "down" -> swarm.crash(standby);
-            case "drained" -> scenario.set(standby, Node.Availability.DRAIN);
+            case "drained" -> scenario.setAvailability(standby, Node.Availability.DRAIN);
             case "disk read-only" -> swarm.changeDisk(standby, DiskState.READ_ONLY);
             case "disk fails during the handover" ->
-                swarm.world().after(Duration.ofMillis(7_200), () -> swarm.changeDisk(standby, DiskState.UNREADABLE));
+                swarm.world().schedule(Duration.ofMillis(7_200), () -> swarm.changeDisk(standby, DiskState.UNREADABLE));
             case "lacks a bind source" -> standby.removePath(DatabaseScenario.BIND_SOURCE);
             case "daemon stopped in order for 1 minute" -> {
-                scenario.stopDaemonInOrder(standby);
+                scenario.stopDaemonGracefully(standby);
                 restartAfter(60, standby);
             }
             case "cut off from the owner for 6 minutes" -> {
                 swarm.drop(swarm.machines().subList(3, 6), List.of(owner), SimulatedNetwork.ALL);
-                pass(360);
+                advanceSeconds(360);
             }
             case "cannot start the service" -> {
-                swarm.images().say("db", new ImageBehaviour.Script.PullFails("its layers are damaged"));
+                swarm.images().configure("db", new ImageBehaviour.Script.PullFails("its layers are damaged"));
                 swarm.world()
-                        .after(
+                        .schedule(
                                 Duration.ofSeconds(60),
                                 () -> swarm.machines().stream()
                                         .filter(machine -> !machine.equals(owner))
                                         .forEach(machine -> machine.removePath(DatabaseScenario.BIND_SOURCE)));
-                swarm.world().after(Duration.ofSeconds(70), () -> swarm.images().forget("db"));
+                swarm.world().schedule(Duration.ofSeconds(70), () -> swarm.images().reset("db"));
             }
             default -> throw new AssertionError("no such fault of the standby: " + fault);
         }
-        pass(7);
+        advanceSeconds(7);
     }
 
-    private void harmOwner(String fault) {
+    private void injectOwnerFault(String fault) {
         switch (fault) {
             case "healthy" -> {}
-            case "daemon stopped in order for 30 s" -> interrupt(scenario::stopDaemonInOrder, 30);
-            case "daemon stopped in order for 3 minutes" -> interrupt(scenario::stopDaemonInOrder, 180);
+            case "daemon stopped in order for 30 s" -> interrupt(scenario::stopDaemonGracefully, 30);
+            case "daemon stopped in order for 3 minutes" -> interrupt(scenario::stopDaemonGracefully, 180);
             case "daemon stopped in order, drained, back in 1 minute" -> {
-                interrupt(scenario::stopDaemonInOrder, 60);
-                scenario.set(owner, Node.Availability.DRAIN);
+                interrupt(scenario::stopDaemonGracefully, 60);
+                scenario.setAvailability(owner, Node.Availability.DRAIN);
             }
-            case "daemon stopped in order for good" -> scenario.stopDaemonInOrder(owner);
+            case "daemon stopped in order for good" -> scenario.stopDaemonGracefully(owner);
             case "daemon killed, back in 10 s" -> interrupt(swarm::stopDaemon, 9);
             case "daemon killed for good" -> swarm.stopDaemon(owner);
             case "daemon hangs" -> swarm.agentOn(owner).hang(Duration.ofHours(1));
@@ -137,7 +137,7 @@ class FailoverTableTest {
             case "host without power" -> swarm.crash(owner);
             case "host without power, back in 2 minutes" -> interrupt(swarm::crash, 120);
             case "host without power, service at 0 replicas for 20 minutes" -> loseIdleOwner();
-            case "drained" -> scenario.set(owner, Node.Availability.DRAIN);
+            case "drained" -> scenario.setAvailability(owner, Node.Availability.DRAIN);
             case "disk read-only" -> swarm.changeDisk(owner, DiskState.READ_ONLY);
             case "disk unreadable" -> swarm.changeDisk(owner, DiskState.UNREADABLE);
             case "disk frozen for good" -> swarm.changeDisk(owner, DiskState.FROZEN);
@@ -145,12 +145,12 @@ class FailoverTableTest {
             case "disk not mounted" -> swarm.changeDisk(owner, DiskState.UNMOUNTED);
             case "disk frozen for 20 s" -> {
                 swarm.changeDisk(owner, DiskState.FROZEN);
-                pass(20);
+                advanceSeconds(20);
                 swarm.changeDisk(owner, DiskState.HEALTHY);
             }
             case "bind source gone, and the task restarts" -> {
                 owner.removePath(DatabaseScenario.BIND_SOURCE);
-                swarm.kill(scenario.user.live("db").getFirst());
+                swarm.kill(scenario.user.liveTasks("db").getFirst());
             }
             case "network cut for 15 s" -> cutNetwork(15);
             case "network cut for good" -> cutNetwork(300);
@@ -165,8 +165,8 @@ class FailoverTableTest {
                     restartAfter(120, manager);
                 });
             case "all daemons stopped in order, the owner's last and for 3 minutes" -> {
-                managers.forEach(scenario::stopDaemonInOrder);
-                interrupt(scenario::stopDaemonInOrder, 180);
+                managers.forEach(scenario::stopDaemonGracefully);
+                interrupt(scenario::stopDaemonGracefully, 180);
                 managers.forEach(manager -> restartAfter(10, manager));
             }
             case "blackout of 20 minutes, back a minute after the others" -> {
@@ -184,35 +184,35 @@ class FailoverTableTest {
     }
 
     private void restartAfter(int seconds, SimulatedMachine machine) {
-        swarm.world().after(Duration.ofSeconds(seconds), () -> swarm.restart(machine));
+        swarm.world().schedule(Duration.ofSeconds(seconds), () -> swarm.restart(machine));
     }
 
     private void cutNetwork(int seconds) {
         HostFault.ISOLATED.apply(swarm, owner);
         clientsReachOwner = false;
-        pass(seconds);
+        advanceSeconds(seconds);
         swarm.heal();
         clientsReachOwner = true;
     }
 
     private void blackOut() {
         swarm.machines().forEach(swarm::crash);
-        pass(1200);
+        advanceSeconds(1200);
         swarm.machines().stream().filter(machine -> !machine.equals(owner)).forEach(swarm::restart);
     }
 
     private void loseIdleOwner() {
         var client = new StackClient(swarm, managers.getFirst());
         assertThat(client.panal("service", "scale", "-d", "db=0")).isZero();
-        pass(70);
+        advanceSeconds(70);
         swarm.crash(owner);
-        pass(1200);
+        advanceSeconds(1200);
         assertThat(client.panal("volume", "ls")).isZero();
-        assertThat(client.printed()).contains("lacks no write");
+        assertThat(client.takeOutput()).contains("lacks no write");
         assertThat(client.panal("service", "scale", "-d", "db=1")).isZero();
     }
 
-    private void pass(int seconds) {
+    private void advanceSeconds(int seconds) {
         for (int second = 0; second < seconds; second++) {
             scenario.invariants.advance(Duration.ofSeconds(1));
             boolean isReached = clientsReachOwner || !scenario.owner().equals(owner);

@@ -31,7 +31,7 @@ class FenceChaosTest {
     /// `-Dpanal.seeds=FROM-TO` runs other seeds.
     @Test
     @Timeout(3600)
-    void aFencedSlotNeverHasTwoTasksThatAct() {
+    void aFencedSlotNeverHasTwoActiveTasks() {
         String[] range = System.getProperty("panal.seeds", "1-100").split("-");
         assertThat(LongStream.rangeClosed(Long.parseLong(range[0]), Long.parseLong(range[1]))
                         .parallel()
@@ -63,12 +63,12 @@ class FenceChaosTest {
             for (Node.Availability next : List.of(Node.Availability.DRAIN, Node.Availability.ACTIVE)) {
                 swarm.view().nodes().all().stream()
                         .filter(node -> !node.id().equals(leader.id()))
-                        .forEach(node -> ask(swarm, availability(node, next)));
+                        .forEach(node -> submit(swarm, availability(node, next)));
                 swarm.world().advance(Duration.ofSeconds(10));
             }
             assertThat(host(swarm)).isEqualTo(leader);
             swarm.crash(host(swarm));
-            assertThat(swarm.world().until(() -> !swarm.running().isEmpty(), Duration.ofSeconds(45)))
+            assertThat(swarm.world().runUntil(() -> !swarm.runningTasks().isEmpty(), Duration.ofSeconds(45)))
                     .isTrue();
         }
     }
@@ -77,30 +77,30 @@ class FenceChaosTest {
     void restartsOfDaemonsAndChangesOfTheLeaderStopNothing() {
         for (int managers : List.of(1, 3)) {
             SimulatedSwarm swarm = withDatabase(managers, managers);
-            var before = swarm.running();
+            var before = swarm.runningTasks();
             for (SimulatedMachine machine : swarm.machines()) {
                 swarm.stopDaemon(machine);
                 swarm.world().advance(Duration.ofSeconds(8));
                 swarm.restart(machine);
                 swarm.world().advance(Duration.ofSeconds(40));
             }
-            assertThat(swarm.running()).hasSize(1).isEqualTo(before);
+            assertThat(swarm.runningTasks()).hasSize(1).isEqualTo(before);
         }
     }
 
     @Test
-    void aTaskStopsWithoutAQuorumAndReturnsWithItHoweverFewItsAttempts() {
+    void aTaskStopsWithoutQuorumAndRestartsWithQuorumRegardlessOfMaxAttempts() {
         SimulatedSwarm swarm = withDatabase(1, 3);
         for (int outage = 0; outage < 3; outage++) {
             swarm.partition(swarm.machines().stream().map(List::of).toList());
             swarm.world().advance(Duration.ofSeconds(30));
-            assertThat(swarm.running()).isEmpty();
+            assertThat(swarm.runningTasks()).isEmpty();
             swarm.heal();
             swarm.world().advance(Duration.ofSeconds(25));
-            assertThat(swarm.running()).hasSize(1);
+            assertThat(swarm.runningTasks()).hasSize(1);
         }
         assertThat(swarm.view().tasks().all())
-                .filteredOn(task -> task.status().is(TaskStatus.Reason.LEASE_ENDED))
+                .filteredOn(task -> task.status().hasReason(TaskStatus.Reason.LEASE_ENDED))
                 .hasSize(3);
     }
 
@@ -108,26 +108,26 @@ class FenceChaosTest {
     @CsvSource({"1, 1, 75", "1, 1, 240", "3, 1, 240", "1, 30, 9", "3, 100, 3"})
     void slowTurnsEndNoLeaseAndMarkNoNodeDown(int managers, int turns, long seconds) {
         SimulatedSwarm swarm = withDatabase(1, managers);
-        ask(swarm, deployment(swarm, spec("global", true, "{\"Global\": {}}", "db:1", 0)));
+        submit(swarm, deployment(swarm, spec("global", true, "{\"Global\": {}}", "db:1", 0)));
         swarm.world().advance(Duration.ofSeconds(10));
-        var before = swarm.running();
+        var before = swarm.runningTasks();
         SimulatedManagerRole leader =
                 swarm.machine("leader").flatMap(swarm::managerOn).orElseThrow();
 
         leader.slowDown(turns, Duration.ofSeconds(seconds));
         for (int turn = 0; turn < turns; turn++) {
-            leader.ask(new Command.RemoveService(new Id<>("missing")), _ -> {});
+            leader.submit(new Command.RemoveService(new Id<>("missing")), _ -> {});
         }
 
         Duration watched = Duration.ofSeconds(turns * seconds + 60);
-        assertThat(swarm.world().until(() -> swarm.view().nodes().all().stream().anyMatch(Node::isDown), watched))
+        assertThat(swarm.world().runUntil(() -> swarm.view().nodes().all().stream().anyMatch(Node::isDown), watched))
                 .isFalse();
-        assertThat(swarm.running()).hasSize(4).isEqualTo(before);
+        assertThat(swarm.runningTasks()).hasSize(4).isEqualTo(before);
     }
 
     private static SimulatedSwarm withDatabase(long seed, int managers) {
-        SimulatedSwarm swarm = SimulatedSwarm.voting(new World(seed), managers, 3 - managers);
-        ask(swarm, deployment(swarm, spec("db", true, ONE, "db:1", 1)));
+        SimulatedSwarm swarm = SimulatedSwarm.withRaft(new World(seed), managers, 3 - managers);
+        submit(swarm, deployment(swarm, spec("db", true, ONE, "db:1", 1)));
         swarm.world().advance(Duration.ofSeconds(10));
         return swarm;
     }
@@ -135,7 +135,7 @@ class FenceChaosTest {
     private static SimulatedMachine host(SimulatedSwarm swarm) {
         return swarm.machines().stream()
                 .filter(machine ->
-                        !swarm.agentOn(machine).containers().running().isEmpty())
+                        !swarm.agentOn(machine).containers().runningTasks().isEmpty())
                 .findFirst()
                 .orElseThrow();
     }
@@ -151,40 +151,40 @@ class FenceChaosTest {
 
     private static void run(long seed) {
         var world = new World(seed);
-        SimulatedSwarm swarm = seed % 4 == 0 ? SimulatedSwarm.voting(world, 3, 1) : SimulatedSwarm.of(world, 3, 1);
+        SimulatedSwarm swarm = seed % 4 == 0 ? SimulatedSwarm.withRaft(world, 3, 1) : SimulatedSwarm.of(world, 3, 1);
         var chance = new SplittableRandom(seed);
-        swarm.fenceInvariant().excuse("relabelled");
+        swarm.fenceInvariant().exempt("relabelled");
         swarm.machines().forEach(machine -> machine.drift(DRIFT_PER_MILLE * chance.nextInt(-1, 2)));
-        ask(swarm, deployment(swarm, spec("db", true, replicas(3), "db:0", 0)));
+        submit(swarm, deployment(swarm, spec("db", true, replicas(3), "db:0", 0)));
         for (int step = 0; step < STEPS; step++) {
-            befall(swarm, chance);
+            injectFault(swarm, chance);
             world.advance(Duration.ofMillis(chance.nextLong(chance.nextBoolean() ? 500 : 8_000)));
             actAsUser(swarm, chance);
             world.advance(Duration.ofMillis(chance.nextLong(chance.nextBoolean() ? 1_000 : 45_000)));
         }
         swarm.heal();
-        swarm.network().disturb(5, 0);
+        swarm.network().degrade(5, 0);
         swarm.machines().stream().filter(machine -> !machine.isUp()).forEach(swarm::restart);
         List<String> open = List.of("nothing was looked at");
         for (int look = 0; look < 60 && !open.isEmpty(); look++) {
             for (Service service : swarm.view().services().all()) {
                 // A job would run for ever.
                 if (service.jobStatus().isPresent()) {
-                    ask(swarm, new Command.RemoveService(service.id()));
+                    submit(swarm, new Command.RemoveService(service.id()));
                 }
             }
             swarm.view().nodes().all().stream()
                     .filter(node -> node.spec().availability() != Node.Availability.ACTIVE)
-                    .forEach(node -> ask(swarm, availability(node, Node.Availability.ACTIVE)));
+                    .forEach(node -> submit(swarm, availability(node, Node.Availability.ACTIVE)));
             world.advance(Duration.ofMillis(5_100));
-            open = ConvergenceChecks.open(swarm);
+            open = ConvergenceChecks.findDifferences(swarm);
         }
         if (!open.isEmpty()) {
             throw new InvariantViolation("without faults the cluster reaches the state in its specs: " + open);
         }
     }
 
-    private static void befall(SimulatedSwarm swarm, SplittableRandom chance) {
+    private static void injectFault(SimulatedSwarm swarm, SplittableRandom chance) {
         SimulatedMachine any =
                 swarm.machines().get(chance.nextInt(swarm.machines().size()));
         SimulatedMachine machine =
@@ -194,9 +194,9 @@ class FenceChaosTest {
             case 2 -> swarm.partition(List.of(List.of(machine, swarm.machines().getLast())));
             case 3 -> swarm.agentOn(machine).hang(Duration.ofMillis(chance.nextLong(10_000, 50_000)));
             case 4 -> swarm.restart(machine);
-            case 5 -> machine.misadjust(Duration.ofSeconds(chance.nextLong(-600, 600)));
-            case 6 -> swarm.network().disturb(chance.nextLong(5, 1_500), chance.nextInt(30));
-            case 7 -> swarm.log().transfer();
+            case 5 -> machine.skewClock(Duration.ofSeconds(chance.nextLong(-600, 600)));
+            case 6 -> swarm.network().degrade(chance.nextLong(5, 1_500), chance.nextInt(30));
+            case 7 -> swarm.log().transferLeadership();
             case 8, 9 ->
                 swarm.machine("leader")
                         .flatMap(swarm::managerOn)
@@ -214,18 +214,18 @@ class FenceChaosTest {
         Optional<Service> database = swarm.view().serviceNamed("db");
         List<Node> nodes = List.copyOf(swarm.view().nodes().all());
         switch (chance.nextInt(10)) {
-            case 0 -> database.ifPresent(service -> ask(swarm, new Command.RemoveService(service.id())));
+            case 0 -> database.ifPresent(service -> submit(swarm, new Command.RemoveService(service.id())));
             case 1 ->
-                database.ifPresent(service -> ask(
+                database.ifPresent(service -> submit(
                         swarm,
                         new Command.UpdateService(
                                 service.id(), service.meta().version().index(), service.spec(), true, "")));
-            case 2 -> ask(swarm, availability(nodes.get(chance.nextInt(nodes.size())), Node.Availability.DRAIN));
-            case 3 -> ask(swarm, deployment(swarm, spec("global", true, "{\"Global\": {}}", image, 0)));
-            case 4 -> ask(swarm, deployment(swarm, spec("job", true, "{\"ReplicatedJob\": {}}", image, 0)));
+            case 2 -> submit(swarm, availability(nodes.get(chance.nextInt(nodes.size())), Node.Availability.DRAIN));
+            case 3 -> submit(swarm, deployment(swarm, spec("global", true, "{\"Global\": {}}", image, 0)));
+            case 4 -> submit(swarm, deployment(swarm, spec("job", true, "{\"ReplicatedJob\": {}}", image, 0)));
             case 5, 6, 7 ->
-                ask(swarm, deployment(swarm, spec("relabelled", chance.nextBoolean(), replicas(2), image, 0)));
-            default -> ask(swarm, deployment(swarm, spec("db", true, replicas(chance.nextInt(4)), image, 0)));
+                submit(swarm, deployment(swarm, spec("relabelled", chance.nextBoolean(), replicas(2), image, 0)));
+            default -> submit(swarm, deployment(swarm, spec("db", true, replicas(chance.nextInt(4)), image, 0)));
         }
     }
 
@@ -245,7 +245,7 @@ class FenceChaosTest {
                         () -> new Command.CreateService(new Id<>(swarm.world().freshName()), spec, ""));
     }
 
-    private static void ask(SimulatedSwarm swarm, Command command) {
+    private static void submit(SimulatedSwarm swarm, Command command) {
         swarm.machine("leader").flatMap(swarm::managerOn).ifPresent(leader -> swarm.submit(leader, command, _ -> {}));
     }
 

@@ -38,17 +38,17 @@ class HandoverTest {
     @ParameterizedTest(name = "{1}, seed {0}, a kernel {2} times slower")
     @CsvSource({"1, stop-first, 1", "2, start-first, 1", "3, stop-first, 60", "4, start-first, 60", "5, stop-first, 25"
     })
-    void aTaskIsToldToEndWhenNoNodeSendsToItAnyMore(long seed, String order, int slowness) {
+    void aTaskIsSignalledToStopOnlyAfterAllNodesStoppedRoutingToIt(long seed, String order, int slowness) {
         World world = new World(seed);
         SimulatedSwarm swarm = SimulatedSwarm.of(world, 3, 3);
-        ask(swarm, new Command.CreateService(web, spec(REPLICAS, 1, order), ""));
+        submit(swarm, new Command.CreateService(web, spec(REPLICAS, 1, order), ""));
         swarm.settle();
         swarm.machines().getLast().slowDown(slowness);
 
-        ask(swarm, update(swarm, REPLICAS, 2, order));
-        watch(swarm, Duration.ofMinutes(2));
-        ask(swarm, update(swarm, REPLICAS / 2, 2, order));
-        watch(swarm, Duration.ofMinutes(1));
+        submit(swarm, update(swarm, REPLICAS, 2, order));
+        advanceAndCheckRouting(swarm, Duration.ofMinutes(2));
+        submit(swarm, update(swarm, REPLICAS / 2, 2, order));
+        advanceAndCheckRouting(swarm, Duration.ofMinutes(1));
 
         assertThat(ended).hasSize(REPLICAS + REPLICAS / 2);
         assertThat(lost).isEmpty();
@@ -64,15 +64,15 @@ class HandoverTest {
         return new Command.UpdateService(web, known, spec(replicas, version, order), false, "");
     }
 
-    private static void ask(SimulatedSwarm swarm, Command command) {
+    private static void submit(SimulatedSwarm swarm, Command command) {
         assertThat(swarm.await(swarm.managers().getFirst(), command)).isInstanceOf(Response.Done.class);
     }
 
     /// After each event, checks which tasks were just asked to stop, and which kernels still send to them.
-    private void watch(SimulatedSwarm swarm, Duration duration) {
+    private void advanceAndCheckRouting(SimulatedSwarm swarm, Duration duration) {
         Map<Id<Task>, String> addresses = new TreeMap<>();
         boolean _ = swarm.world()
-                .until(
+                .runUntil(
                         () -> {
                             swarm.view()
                                     .tasksOf(web)
@@ -83,14 +83,14 @@ class HandoverTest {
                                                             .addresses()
                                                             .getFirst()
                                                             .replaceAll("/.*", ""))));
-                            swarm.machines().forEach(machine -> look(swarm, machine, addresses));
+                            swarm.machines().forEach(machine -> recordStaleRoutes(swarm, machine, addresses));
                             return false;
                         },
                         duration);
     }
 
-    private void look(SimulatedSwarm swarm, SimulatedMachine machine, Map<Id<Task>, String> addresses) {
-        for (Id<Task> task : swarm.agentOn(machine).containers().toldToStop()) {
+    private void recordStaleRoutes(SimulatedSwarm swarm, SimulatedMachine machine, Map<Id<Task>, String> addresses) {
+        for (Id<Task> task : swarm.agentOn(machine).containers().stopRequests()) {
             String ip = addresses.getOrDefault(task, "");
             if (!ip.isEmpty() && ended.add(task)) {
                 swarm.machines().stream()

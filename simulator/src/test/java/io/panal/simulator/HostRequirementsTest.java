@@ -39,11 +39,11 @@ class HostRequirementsTest {
     private final StackClient client = new StackClient(swarm, swarm.machines().getFirst());
 
     private void deploy(String file) {
-        assertThat(client.deploy(file)).as(client::printed).isZero();
-        pass(30);
+        assertThat(client.deploy(file)).as(client::takeOutput).isZero();
+        advanceSeconds(30);
     }
 
-    private void pass(int seconds) {
+    private void advanceSeconds(int seconds) {
         swarm.world().advance(Duration.ofSeconds(seconds));
     }
 
@@ -67,8 +67,8 @@ class HostRequirementsTest {
         client.expect(0, "node what-if " + owner);
 
         swarm.crash(owner);
-        pass(60);
-        assertThat(user.places("shop_db"))
+        advanceSeconds(60);
+        assertThat(user.placements("shop_db"))
                 .containsExactly(user.ownerOf("shop_db").name());
     }
 
@@ -81,7 +81,7 @@ class HostRequirementsTest {
         assertThat(client.expect(2, "node what-if " + workers.getLast())).contains(LACK);
 
         workers.getFirst().createPath(PATH);
-        pass(90);
+        advanceSeconds(90);
         assertThat(user.problems()).noneMatch(problem -> problem.cause().contains("standby"));
         client.expect(0, "node what-if " + workers.getLast());
     }
@@ -93,31 +93,31 @@ class HostRequirementsTest {
         List<SimulatedMachine> others =
                 workers.stream().filter(worker -> !worker.equals(owner)).toList();
         keepPathOnlyOn(owner);
-        pass(10);
+        advanceSeconds(10);
         assertThat(user.problems()).anyMatch(problem -> problem.cause().contains(LACK));
         assertThat(client.expect(2, "node what-if " + owner)).contains(LACK);
 
         swarm.crash(owner);
-        pass(50);
+        advanceSeconds(50);
         others.forEach(swarm::crash);
         others.forEach(swarm::restart);
-        pass(10);
+        advanceSeconds(10);
         assertThat(user.ownerOf("shop_db")).isEqualTo(owner);
         assertThat(client.expect(1, "volume takeover -f shop_db")).contains(LACK);
 
         others.forEach(worker -> worker.createPath(PATH));
-        pass(20);
-        assertThat(user.places("shop_db"))
+        advanceSeconds(20);
+        assertThat(user.placements("shop_db"))
                 .containsExactly(user.ownerOf("shop_db").name());
     }
 
     @Test
-    void tasksWithoutVolumesAvoidSuchNodesAndWhatIfNamesThePath() {
+    void tasksWithoutVolumesAvoidNodesWithoutTheSourceAndWhatIfNamesThePath() {
         SimulatedMachine host = workers.getLast();
         keepPathOnlyOn(host);
         deploy(WEB.formatted(PATH + ":/certs:ro"));
 
-        assertThat(user.places("shop_web")).hasSize(3).containsOnly(host.name());
+        assertThat(user.placements("shop_web")).hasSize(3).containsOnly(host.name());
         assertThat(client.expect(2, "node what-if " + host)).contains("the service stops", LACK);
         assertThat(client.expect(2, "node what-if --drain " + host)).contains(LACK);
     }

@@ -48,9 +48,9 @@ class InvariantsTest {
     private final World world = new World(1);
     private final SimulatedSwarm swarm = SimulatedSwarm.of(world, 3, 2);
     private final AcknowledgedWrites acknowledged = new AcknowledgedWrites();
-    private final View view = served();
+    private final View view = deployServices();
 
-    private View served() {
+    private View deployServices() {
         create(WEB);
         create(API);
         swarm.settle();
@@ -79,7 +79,7 @@ class InvariantsTest {
         return view.nodes().find(task.nodeId().orElseThrow()).orElseThrow();
     }
 
-    private Id<Node> anotherThan(Id<Node> node) {
+    private Id<Node> nodeOtherThan(Id<Node> node) {
         return view.nodes().all().stream()
                 .map(Node::id)
                 .filter(id -> !id.equals(node))
@@ -94,13 +94,13 @@ class InvariantsTest {
         new Invariants().check(view, batch, view.after(batch));
     }
 
-    private void breaks(String invariant, Stored<?>... planted) {
+    private void assertViolates(String invariant, Stored<?>... planted) {
         assertThatThrownBy(() -> check(planted))
                 .isInstanceOf(InvariantViolation.class)
                 .hasMessageContaining(invariant);
     }
 
-    private static Task like(Task task, String id, TaskStatus status, List<Task.Attachment> attachments) {
+    private static Task copyTask(Task task, String id, TaskStatus status, List<Task.Attachment> attachments) {
         return new Task(
                 new Id<>(id),
                 Meta.UNSTAMPED,
@@ -113,28 +113,28 @@ class InvariantsTest {
     }
 
     @Test
-    void aHealthySwarmBreaksNone() {
+    void aHealthySwarmViolatesNoInvariant() {
         check(service("web"), task("web"));
-        assertThat(ConvergenceChecks.open(swarm)).isEmpty();
+        assertThat(ConvergenceChecks.findDifferences(swarm)).isEmpty();
     }
 
     @Test
-    void aVirtualAddressOfTwoServicesIsTold() {
+    void aVirtualIpSharedByTwoServicesIsDetected() {
         Service.Endpoint given = service("web").endpoint();
         assertThat(given.virtualIps()).isNotEmpty();
-        breaks(
+        assertViolates(
                 "no address is given twice",
                 service("api")
-                        .endowed(new Service.Endpoint(
+                        .withEndpoint(new Service.Endpoint(
                                 given.spec(), service("api").endpoint().ports(), given.virtualIps())));
     }
 
     @Test
-    void anAddressOfTwoTasksIsTold() {
+    void anAddressSharedByTwoTasksIsDetected() {
         Task web = task("web");
         assertThat(web.networksAttachments()).isNotEmpty();
         Task api = task("api");
-        breaks(
+        assertViolates(
                 "no address is given twice",
                 new Task(
                         api.id(),
@@ -148,45 +148,45 @@ class InvariantsTest {
     }
 
     @Test
-    void anAddressOfATaskAndANodeIsTold() {
+    void anAddressSharedByATaskAndANodeIsDetected() {
         Task web = task("web");
         Task.Attachment ofNode = nodeOf(web).attachments().getFirst();
-        breaks(
+        assertViolates(
                 "no address is given twice",
-                like(web, "other", web.status(), List.of(ofNode)).withDesiredState(TaskState.SHUTDOWN));
+                copyTask(web, "other", web.status(), List.of(ofNode)).withDesiredState(TaskState.SHUTDOWN));
     }
 
     @Test
-    void twoNetworksWithOneVxlanIdOrOneSubnetAreTold() {
+    void aDuplicateVxlanIdOrSubnetIsDetected() {
         Network ingress = view.networks().all().stream()
                 .filter(network -> network.spec().ingress())
                 .findFirst()
                 .orElseThrow();
         Network.Allocation allocation = ingress.allocation().orElseThrow();
-        Network other = Network.created(new Id<>("other"), ingress.spec());
-        breaks("no VXLAN id is given twice", other.allocated(new Network.Allocation(allocation.vxlanId(), List.of())));
-        breaks(
+        Network other = Network.create(new Id<>("other"), ingress.spec());
+        assertViolates("no VXLAN id is given twice", other.withAllocation(new Network.Allocation(allocation.vxlanId(), List.of())));
+        assertViolates(
                 "no subnet is given twice",
-                other.allocated(new Network.Allocation(allocation.vxlanId() + 1, allocation.subnets())));
+                other.withAllocation(new Network.Allocation(allocation.vxlanId() + 1, allocation.subnets())));
     }
 
     @Test
-    void aPublishedPortOfTwoServicesIsTold() {
+    void aPublishedPortSharedByTwoServicesIsDetected() {
         Service.Endpoint api = service("api").endpoint();
-        breaks(
+        assertViolates(
                 "no published port is given twice",
                 service("api")
-                        .endowed(new Service.Endpoint(
+                        .withEndpoint(new Service.Endpoint(
                                 api.spec(), service("web").endpoint().ports(), api.virtualIps())));
     }
 
     @Test
-    void aHostsPortOfTwoTasksIsTold() {
+    void aHostPortSharedByTwoTasksIsDetected() {
         Task api = task("api");
-        Task second = like(api, "other", api.status(), List.of());
+        Task second = copyTask(api, "other", api.status(), List.of());
         Task.Origin inSlotTwo = new Task.Origin(
                 api.serviceId(), 2, api.origin().revision(), api.origin().jobIteration());
-        breaks(
+        assertViolates(
                 "no host port is given twice",
                 new Task(
                         second.id(),
@@ -200,28 +200,28 @@ class InvariantsTest {
     }
 
     @Test
-    void aSecondTaskInASlotIsTold() {
+    void aSecondTaskInASlotIsDetected() {
         Task web = task("web");
-        breaks("a slot has at most 1 live tasks", like(web, "other", web.status(), List.of()));
+        assertViolates("a slot has at most 1 live tasks", copyTask(web, "other", web.status(), List.of()));
     }
 
     @Test
-    void aTaskThatGoesBackIsTold() {
+    void aTaskStateRegressionIsDetected() {
         Task web = task("web");
         TaskStatus earlier = TaskStatus.of(world.now(), TaskState.PREPARING, "preparing");
-        breaks("states only advance", like(web, web.id().value(), earlier, web.networksAttachments()));
+        assertViolates("states only advance", copyTask(web, web.id().value(), earlier, web.networksAttachments()));
     }
 
     @Test
-    void aTaskThatMovesIsTold() {
+    void aTaskThatChangesItsNodeIsDetected() {
         Task web = task("web");
-        breaks(
+        assertViolates(
                 "a task keeps its node",
                 new Task(
                         web.id(),
                         web.meta(),
                         web.origin(),
-                        Optional.of(anotherThan(web.nodeId().orElseThrow())),
+                        Optional.of(nodeOtherThan(web.nodeId().orElseThrow())),
                         web.desiredState(),
                         web.pace(),
                         web.status(),
@@ -229,69 +229,69 @@ class InvariantsTest {
     }
 
     @Test
-    void aTaskThatIsGivenToADrainedNodeIsTold() {
+    void aTaskAssignedToADrainedNodeIsDetected() {
         Task web = task("web");
         Node node = nodeOf(web);
         Task.Origin inSlotThree = new Task.Origin(
                 web.serviceId(), 3, web.origin().revision(), web.origin().jobIteration());
-        Task given = Task.created(new Id<>("other"), inSlotThree, TaskState.RUNNING, world.now())
+        Task given = Task.create(new Id<>("other"), inSlotThree, TaskState.RUNNING, world.now())
                 .assignedTo(node.id(), world.now());
         check(given);
-        breaks("only an active node is given tasks", drained(node), given);
+        assertViolates("only an active node is given tasks", withDrainAvailability(node), given);
     }
 
     @Test
-    void aTaskThatDoesNotWaitForWhatItDependsOnIsTold() {
+    void aTaskAssignedBeforeItsDependencyRunsIsDetected() {
         Id<Service> early = new Id<>("early");
         ServiceSpec spec = spec("""
                 {"Name": "early", "TaskTemplate": {"ContainerSpec": {"Image": "web:1"}},
                  "Labels": {"io.panal.depends-on": "{\\"gone\\":{\\"condition\\":\\"service_healthy\\"}}"}}
                 """);
         Id<Revision> revision = new Id<>("revision");
-        Task given = Task.created(
+        Task given = Task.create(
                         new Id<>("other"), new Task.Origin(early, 1, revision, 0), TaskState.RUNNING, world.now())
                 .assignedTo(nodeOf(task("web")).id(), world.now());
-        breaks(
+        assertViolates(
                 "what a task depends on runs first",
-                Service.created(early, spec, revision, world.now()),
+                Service.create(early, spec, revision, world.now()),
                 new Revision(revision, Meta.UNSTAMPED, early, spec.taskTemplate(), List.of(), ""),
                 given);
     }
 
     @Test
-    void aRunThatHasNoTimeIsTold() {
+    void aJobRunOutsideItsScheduleIsDetected() {
         ServiceSpec spec = spec("""
                 {"Name": "job", "TaskTemplate": {"ContainerSpec": {"Image": "web:1"}}, "Mode": {"GlobalJob": {}},
                  "Labels": {"io.panal.schedule": "{\\"cron\\":\\"@yearly\\"}"}}
                 """);
-        Service job = Service.created(new Id<>("job"), spec, new Id<>("revision"), world.now())
-                .scheduled(world.now());
+        Service job = Service.create(new Id<>("job"), spec, new Id<>("revision"), world.now())
+                .withFirstRunPending(world.now());
         Service.JobStatus status = job.jobStatus().orElseThrow();
-        Service begun = job.iterated(status.settled(world.now().plusSeconds(9)).again(world.now()));
-        assertThatThrownBy(() -> ExtensionInvariants.aScheduledRunHasItsTime(job, begun))
+        Service begun = job.withJobStatus(status.withSettledUntil(world.now().plusSeconds(9)).withNextIteration(world.now()));
+        assertThatThrownBy(() -> ExtensionInvariants.checkScheduledRunIsDue(job, begun))
                 .isInstanceOf(InvariantViolation.class)
                 .hasMessageContaining("a scheduled run has its time");
     }
 
-    private static Node drained(Node node) {
-        return node.respecified(new Node.NodeSpec(
+    private static Node withDrainAvailability(Node node) {
+        return node.withSpec(new Node.NodeSpec(
                 node.spec().name(), node.spec().labels(), node.spec().role(), Node.Availability.DRAIN));
     }
 
     @Test
     void aTaskLeftOnADrainedNodeHasNotConverged() {
-        View planted = view.after(new Batch(world.now(), List.of(new Change.Put(drained(nodeOf(task("web")))))));
-        assertThat(ConvergenceChecks.open(swarm, planted)).anyMatch(open -> open.contains("on a drained node"));
+        View planted = view.after(new Batch(world.now(), List.of(new Change.Put(withDrainAvailability(nodeOf(task("web")))))));
+        assertThat(ConvergenceChecks.findDifferences(swarm, planted)).anyMatch(open -> open.contains("on a drained node"));
     }
 
     @Test
     void anEndpointThatOutlivesItsLeaseHasNotConverged() {
-        assertThat(EndpointInvariants.outliving(swarm, view)).isEmpty();
+        assertThat(EndpointInvariants.findStaleEndpoints(swarm, view)).isEmpty();
         Task web = task("web");
         View gone = view.after(new Batch(
                 world.now(),
                 List.of(new Change.Delete(Kind.TASK.name(), web.id().value()))));
-        assertThat(EndpointInvariants.outliving(swarm, gone))
+        assertThat(EndpointInvariants.findStaleEndpoints(swarm, gone))
                 .anyMatch(open -> open.contains("which nobody has"))
                 .anyMatch(open -> open.contains("for web, which has no such task"));
     }
@@ -302,24 +302,24 @@ class InvariantsTest {
         View gone = view.after(new Batch(
                 world.now(),
                 List.of(new Change.Delete(Kind.TASK.name(), web.id().value()))));
-        assertThat(ConvergenceChecks.open(swarm, gone))
+        assertThat(ConvergenceChecks.findDifferences(swarm, gone))
                 .anyMatch(open -> open.contains("service web has 1 live tasks"))
                 .anyMatch(open -> open.contains("containers run for"));
         View orphaned = view.after(new Batch(
                 world.now(),
                 List.of(new Change.Delete(
                         Kind.SERVICE.name(), service("web").id().value()))));
-        assertThat(ConvergenceChecks.open(swarm, orphaned))
+        assertThat(ConvergenceChecks.findDifferences(swarm, orphaned))
                 .anyMatch(open -> open.contains("belongs to a removed service"));
         swarm.crash(swarm.machine("docker-swarm-worker-2").orElseThrow());
         world.advance(Duration.ofSeconds(30));
-        assertThat(ConvergenceChecks.open(swarm)).anyMatch(open -> open.contains("node docker-swarm-worker-2 is DOWN"));
+        assertThat(ConvergenceChecks.findDifferences(swarm)).anyMatch(open -> open.contains("node docker-swarm-worker-2 is DOWN"));
     }
 
     @Test
-    void anAcknowledgedServiceThatIsLostIsTold() {
+    void theLossOfAnAcknowledgedServiceIsDetected() {
         Id<Service> id = service("web").id();
-        acknowledged.add(new Command.CreateService(id, service("web").spec(), ""), done(view), view);
+        acknowledged.recordResponse(new Command.CreateService(id, service("web").spec(), ""), successResponse(view), view);
         acknowledged.check(view);
         View without = view.after(new Batch(world.now(), List.of(new Change.Delete(Kind.SERVICE.name(), id.value()))));
         assertThatThrownBy(() -> acknowledged.check(without))
@@ -328,44 +328,44 @@ class InvariantsTest {
     }
 
     @Test
-    void anAcknowledgedRemovalThatIsUndoneIsTold() {
+    void theLossOfAnAcknowledgedRemovalIsDetected() {
         Command.RemoveService removal = new Command.RemoveService(service("web").id());
-        acknowledged.asked(removal, View.EMPTY);
-        assertThatThrownBy(() -> acknowledged.add(removal, done(view), view))
+        acknowledged.recordRequest(removal, View.EMPTY);
+        assertThatThrownBy(() -> acknowledged.recordResponse(removal, successResponse(view), view))
                 .isInstanceOf(InvariantViolation.class)
                 .hasMessageContaining("exists again after its removal");
     }
 
     @Test
-    void anAcknowledgedUpdateThatIsLostIsTold() {
+    void theLossOfAnAcknowledgedUpdateIsDetected() {
         Service web = service("web");
         Command.UpdateService update =
                 new Command.UpdateService(web.id(), web.meta().version().index(), web.spec(), false, "");
         View updated = view.after(
-                new Batch(world.now(), List.of(new Change.Put(web.respecified(web.spec(), web.revision())))));
-        acknowledged.add(update, done(updated), updated);
+                new Batch(world.now(), List.of(new Change.Put(web.withUpdatedSpec(web.spec(), web.revision())))));
+        acknowledged.recordResponse(update, successResponse(updated), updated);
         assertThatThrownBy(() -> acknowledged.check(view))
                 .isInstanceOf(InvariantViolation.class)
                 .hasMessageContaining("service %s has its old spec".formatted(web.id()));
     }
 
     @Test
-    void anAnswerAheadOfTheLogIsTold() {
+    void aResponseAheadOfTheLogIsDetected() {
         Command command =
                 new Command.CreateService(service("web").id(), service("web").spec(), "");
         Response early = new Response.Done("web", view.version() + 1, List.of());
-        assertThatThrownBy(() -> acknowledged.add(command, early, view))
+        assertThatThrownBy(() -> acknowledged.recordResponse(command, early, view))
                 .isInstanceOf(InvariantViolation.class)
                 .hasMessageContaining("every acknowledged write is in the log");
-        acknowledged.add(command, Responses.NO_LEADER, view);
+        acknowledged.recordResponse(command, Responses.NO_LEADER, view);
     }
 
-    private static Response done(View view) {
+    private static Response successResponse(View view) {
         return new Response.Done("web", view.version(), List.of());
     }
 
     @Test
-    void aContainerThatIsMadeOrStartedTwiceIsTold() {
+    void aContainerCreatedOrStartedTwiceIsDetected() {
         Task web = task("web");
         SimulatedMachine host = swarm.machine("docker-swarm-worker-1").orElseThrow();
         var volumes = new SimulatedVolumes(world, swarm.network(), host, new VolumeInvariants(), _ -> {});
@@ -376,7 +376,7 @@ class InvariantsTest {
         swarm.settle();
         containers.perform(start);
         swarm.settle();
-        assertThat(containers.running()).containsExactly(web.id());
+        assertThat(containers.runningTasks()).containsExactly(web.id());
 
         containers.perform(prepare);
         assertThatThrownBy(swarm::settle)
@@ -405,10 +405,10 @@ class InvariantsTest {
     }
 
     @Test
-    void aManagerWhoseStateDiffersIsTold() {
+    void aManagerWithADivergentStateIsDetected() {
         SimulatedManagerRole manager = swarm.managers().getLast();
         int last = swarm.log().length() - 1;
-        assertThatThrownBy(() -> swarm.log().compare(manager, last, 1))
+        assertThatThrownBy(() -> swarm.log().checkDigest(manager, last, 1))
                 .isInstanceOf(InvariantViolation.class)
                 .hasMessageContaining("all managers have the same state after the same entry");
     }

@@ -14,58 +14,58 @@ class KeyChangeTest {
     private static final Duration SHORTEST_DELAY = Duration.ofSeconds(10);
 
     private final World world = new World(3);
-    private final SimulatedSwarm swarm = SimulatedSwarm.voting(world, 3, 1);
+    private final SimulatedSwarm swarm = SimulatedSwarm.withRaft(world, 3, 1);
 
-    private void lock(String key) {
+    private void setUnlockKey(String key) {
         SimulatedManagerRole leader = swarm.log().leader().orElseThrow();
         assertThat(swarm.await(
-                        leader, LockSettings.locked(swarm.view().cluster().orElseThrow(), Optional.of(key))))
+                        leader, LockSettings.autolockCommand(swarm.view().cluster().orElseThrow(), Optional.of(key))))
                 .isInstanceOf(Response.Done.class);
-        assertThat(swarm.log().open()).isNotEmpty();
+        assertThat(swarm.log().findDifferences()).isNotEmpty();
     }
 
-    private boolean isSettledSoon() {
-        return world.until(() -> swarm.log().open().isEmpty(), SHORTEST_DELAY);
-    }
-
-    @Test
-    void whatFormerKeysOpenIsSoonGone() {
-        lock("one");
-        assertThat(isSettledSoon()).isTrue();
-        lock("two");
-        assertThat(isSettledSoon()).isTrue();
+    private boolean awaitKeyRotation() {
+        return world.runUntil(() -> swarm.log().findDifferences().isEmpty(), SHORTEST_DELAY);
     }
 
     @Test
-    void aManagerThatIsDownHoldsTheNextKeyUp() {
+    void dataEncryptedWithPreviousKeysIsDeletedPromptly() {
+        setUnlockKey("one");
+        assertThat(awaitKeyRotation()).isTrue();
+        setUnlockKey("two");
+        assertThat(awaitKeyRotation()).isTrue();
+    }
+
+    @Test
+    void aManagerThatIsDownDelaysTheKeyRotation() {
         SimulatedMachine down = swarm.managers().getLast().machine();
         swarm.stopDaemon(down);
-        lock("one");
-        assertThat(isSettledSoon()).isFalse();
+        setUnlockKey("one");
+        assertThat(awaitKeyRotation()).isFalse();
 
         swarm.restart(down);
-        assertThat(isSettledSoon()).isTrue();
+        assertThat(awaitKeyRotation()).isTrue();
     }
 
     /// While it is unreachable, the new key must not be used: the manager might get only a snapshot that it cannot
     /// read.
     @Test
-    void aManagerThatWasIntroducedBeforeTheKeyWasMadeHoldsItUpAndReadsTheLog() {
+    void aJoiningManagerDelaysTheKeyRotationAndCanReadTheLog() {
         SimulatedManagerRole joining = swarm.managers().getLast();
         Replica leader = ((RaftGroup) swarm.log())
                 .of(swarm.machine("leader").orElseThrow().id())
                 .orElseThrow();
         swarm.damageLog(joining.machine());
-        assertThat(world.until(
-                        () -> !leader.leaderState().replacement().staged().isEmpty(), Duration.ofMinutes(1)))
+        assertThat(world.runUntil(
+                        () -> !leader.leaderState().reconfiguration().staged().isEmpty(), Duration.ofMinutes(1)))
                 .isTrue();
         swarm.partition(List.of(List.of(joining.machine())));
-        lock("one");
-        assertThat(isSettledSoon()).isFalse();
+        setUnlockKey("one");
+        assertThat(awaitKeyRotation()).isFalse();
 
         swarm.heal();
-        assertThat(world.until(() -> joining.index() == swarm.log().length(), Duration.ofMinutes(2)))
+        assertThat(world.runUntil(() -> joining.index() == swarm.log().length(), Duration.ofMinutes(2)))
                 .isTrue();
-        assertThat(isSettledSoon()).isTrue();
+        assertThat(awaitKeyRotation()).isTrue();
     }
 }

@@ -56,7 +56,7 @@ class LoadTest {
     /// Seed 0 has no faults.
     @ParameterizedTest(name = "{0}, seed {1}")
     @MethodSource("runs")
-    void theCountFollowsTheLoadWithoutSwinging(Shape shape, int seed) {
+    void theReplicaCountFollowsTheLoadWithoutFlapping(Shape shape, int seed) {
         SimulatedSwarm swarm = SimulatedSwarm.of(new World(seed), 3, 2);
         assertThat(swarm.await(
                         swarm.managers().getFirst(),
@@ -64,36 +64,36 @@ class LoadTest {
                 .isInstanceOf(Response.Done.class);
         int lastUp = 0;
         for (int second = 0; second < SECONDS; second++) {
-            long before = count(swarm);
+            long before = replicaCount(swarm);
             if (seed > 0 && second % 100 == seed * 7 % 60) {
-                disturb(swarm);
+                injectFault(swarm);
             }
-            pass(swarm, shape.load.applyAsInt(second));
-            assertThat(count(swarm)).isBetween(0L, (long) MAX);
-            lastUp = count(swarm) > before ? second : lastUp;
-            if (count(swarm) < before) {
+            simulateSecond(swarm, shape.load.applyAsInt(second));
+            assertThat(replicaCount(swarm)).isBetween(0L, (long) MAX);
+            lastUp = replicaCount(swarm) > before ? second : lastUp;
+            if (replicaCount(swarm) < before) {
                 if (shape == Shape.WAVES || shape == Shape.AT_A_BORDER) {
                     // Until a dead entrance is down, its last requests count beside those of the next.
                     assertThat(seed).isPositive();
-                    assertThat(count(swarm)).isGreaterThanOrEqualTo(shape == Shape.WAVES ? 8 : 3);
+                    assertThat(replicaCount(swarm)).isGreaterThanOrEqualTo(shape == Shape.WAVES ? 8 : 3);
                 }
                 assertThat(second - lastUp).as("seconds since the last step up").isGreaterThanOrEqualTo(COOLDOWN - 1);
-                assertThat(count(swarm)).isGreaterThanOrEqualTo(needed(shape, second));
+                assertThat(replicaCount(swarm)).isGreaterThanOrEqualTo(requiredReplicas(shape, second));
             }
             if (seed == 0) {
-                assertThat((long) swarm.running().size())
+                assertThat((long) swarm.runningTasks().size())
                         .as("at %d s", second)
-                        .isGreaterThanOrEqualTo(needed(shape, second));
+                        .isGreaterThanOrEqualTo(requiredReplicas(shape, second));
             }
         }
-        IntStream.range(0, 110).forEach(_ -> pass(swarm, 0));
-        assertThat(swarm.running()).isEmpty();
-        IntStream.range(0, 5).forEach(_ -> pass(swarm, 1));
-        assertThat(swarm.running()).hasSize(1);
+        IntStream.range(0, 110).forEach(_ -> simulateSecond(swarm, 0));
+        assertThat(swarm.runningTasks()).isEmpty();
+        IntStream.range(0, 5).forEach(_ -> simulateSecond(swarm, 1));
+        assertThat(swarm.runningTasks()).hasSize(1);
     }
 
     /// For the load that has lasted for ten seconds.
-    private static long needed(Shape shape, int second) {
+    private static long requiredReplicas(Shape shape, int second) {
         return second < 9
                 ? 0
                 : Math.min(
@@ -106,12 +106,12 @@ class LoadTest {
                                 TARGET));
     }
 
-    private static long count(SimulatedSwarm swarm) {
+    private static long replicaCount(SimulatedSwarm swarm) {
         return swarm.view().services().require(WEB).spec().replicas();
     }
 
     /// One second, in which the requests enter at the last machine that has power.
-    private static void pass(SimulatedSwarm swarm, int load) {
+    private static void simulateSecond(SimulatedSwarm swarm, int load) {
         SimulatedMachine entrance = swarm.machines().stream()
                 .filter(SimulatedMachine::hasPower)
                 .toList()
@@ -120,23 +120,23 @@ class LoadTest {
             var report = machine == entrance && load > 0
                     ? new LoadReport(Map.of(WEB.value(), load), Map.of())
                     : LoadReport.NONE;
-            swarm.agentOn(machine).link().ifPresent(link -> link.up(new Upward.OfLoad(report)));
+            swarm.agentOn(machine).link().ifPresent(link -> link.sendToManager(new Upward.OfLoad(report)));
         }
         swarm.world().advance(Duration.ofSeconds(1));
     }
 
-    private static void disturb(SimulatedSwarm swarm) {
+    private static void injectFault(SimulatedSwarm swarm) {
         World world = swarm.world();
         SimulatedMachine victim = world.happens(500)
                 ? swarm.machine("leader").orElseThrow()
                 : swarm.machines().getLast();
-        switch (world.chance().nextInt(4)) {
+        switch (world.random().nextInt(4)) {
             case 0 -> swarm.crash(victim);
             case 1 -> swarm.stopDaemon(victim);
             case 2 -> swarm.partition(List.of(List.of(victim)));
-            default -> victim.misadjust(Duration.ofMinutes(10));
+            default -> victim.skewClock(Duration.ofMinutes(10));
         }
-        world.after(world.between(2_000, 30_000), () -> {
+        world.schedule(world.randomDuration(2_000, 30_000), () -> {
             swarm.heal();
             swarm.restart(victim);
         });

@@ -20,13 +20,13 @@ class MembersTest {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
     private final World world = new World(3);
-    private final SimulatedSwarm swarm = SimulatedSwarm.voting(world, 3, 1);
+    private final SimulatedSwarm swarm = SimulatedSwarm.withRaft(world, 3, 1);
 
     private SimulatedManagerRole leader() {
         return swarm.log().leader().orElseThrow();
     }
 
-    private Response make(SimulatedMachine machine, Node.Role role) {
+    private Response changeRole(SimulatedMachine machine, Node.Role role) {
         return swarm.await(leader(), swarm.roleChange(machine, role));
     }
 
@@ -35,12 +35,12 @@ class MembersTest {
     }
 
     private void assertAgreement() {
-        boolean _ = swarm.agreesWithin(LIMIT);
-        assertThat(swarm.disagreements()).isEmpty();
+        boolean _ = swarm.awaitRoleAgreement(LIMIT);
+        assertThat(swarm.findRoleMismatches()).isEmpty();
     }
 
     @Test
-    void aLogKeepsItsLastMemberThoughAllAreToGoAtOnce() {
+    void theLastRaftMemberStaysWhenAllManagersAreDemotedAtOnce() {
         swarm.managers()
                 .forEach(manager ->
                         swarm.submit(leader(), swarm.roleChange(manager.machine(), Node.Role.WORKER), _ -> {}));
@@ -53,9 +53,9 @@ class MembersTest {
     /// A change has two entries. If the leader dies, others may have only the first.
     @ParameterizedTest(name = "that dies {0} ms after the first entry")
     @ValueSource(longs = {0, 2, 4, 6, 8, 10, 12, 14, 16, 18})
-    void aChangeOfMembersIsEndedByTheNextLeader(long millis) {
-        make(swarm.machines().get(2), Node.Role.WORKER);
-        assertThat(world.until(() -> !swarm.log().voters(leader()).isSettled(), LIMIT))
+    void theNextLeaderCompletesAMembershipChange(long millis) {
+        changeRole(swarm.machines().get(2), Node.Role.WORKER);
+        assertThat(world.runUntil(() -> !swarm.log().voters(leader()).isSettled(), LIMIT))
                 .isTrue();
         world.advance(Duration.ofMillis(millis));
         swarm.restart(leader().machine());
@@ -65,13 +65,13 @@ class MembersTest {
 
     /// With two members, the other one could do nothing without it until the change is committed.
     @Test
-    void whoHasBecomeAWorkerIsNotNeededAnyMore() {
-        make(swarm.machines().get(2), Node.Role.WORKER);
+    void aNodeInTheWorkerPhaseIsNoLongerNeededForQuorum() {
+        changeRole(swarm.machines().get(2), Node.Role.WORKER);
         assertAgreement();
         SimulatedMachine leaving = leader().machine();
 
-        make(leaving, Node.Role.WORKER);
-        assertThat(world.until(() -> membership(leaving).phase() == Membership.Phase.WORKER, LIMIT))
+        changeRole(leaving, Node.Role.WORKER);
+        assertThat(world.runUntil(() -> membership(leaving).phase() == Membership.Phase.WORKER, LIMIT))
                 .isTrue();
         swarm.crash(leaving);
 
@@ -79,7 +79,7 @@ class MembersTest {
     }
 
     @Test
-    void aManagerWithAFullDiskIsReadyButUnreachableAndNoOtherMayGo() {
+    void aManagerWithAFullDiskIsReadyButUnreachableAndNoOtherMayBeDemoted() {
         SimulatedMember full = swarm.members().get(1);
         full.fillDisk(true);
         world.advance(Duration.ofSeconds(7));
@@ -87,17 +87,17 @@ class MembersTest {
         assertThat(swarm.view().nodes().require(full.machine().id()).status().state())
                 .isEqualTo(Node.State.READY);
         assertThat(membership(full.machine()).reachable()).isFalse();
-        assertThat(make(swarm.machines().get(2), Node.Role.WORKER)).isEqualTo(Responses.LOSS_OF_QUORUM);
-        assertThat(make(full.machine(), Node.Role.WORKER)).isInstanceOf(Response.Done.class);
+        assertThat(changeRole(swarm.machines().get(2), Node.Role.WORKER)).isEqualTo(Responses.LOSS_OF_QUORUM);
+        assertThat(changeRole(full.machine(), Node.Role.WORKER)).isInstanceOf(Response.Done.class);
     }
 
     @Test
-    void aRemovalWaitsForTheMajorityAndGoesOnWithoutAnotherCommand() {
+    void aMemberRemovalWaitsForQuorumAndResumesAutomatically() {
         SimulatedMachine demoted = swarm.machines().get(2);
         swarm.members().get(1).fillDisk(true);
-        assertThat(make(demoted, Node.Role.WORKER)).isInstanceOf(Response.Done.class);
+        assertThat(changeRole(demoted, Node.Role.WORKER)).isInstanceOf(Response.Done.class);
         world.advance(LIMIT);
-        assertThat(swarm.view().nodes().require(demoted.id()).waitsFor()).startsWith("the demotion waits");
+        assertThat(swarm.view().nodes().require(demoted.id()).roleChangeBlocker()).startsWith("the demotion waits");
         assertThat(swarm.catchUp(leader())).isTrue();
 
         swarm.members().get(1).fillDisk(false);
@@ -116,7 +116,7 @@ class MembersTest {
                 "ERASE_LOG",
                 "GET_WORKER_CERTIFICATE"
             })
-    void aNodeGoesOnAfterACrash(MembershipAction.Step after) {
+    void aRoleChangeResumesAfterACrashAtAnyStep(MembershipAction.Step after) {
         SimulatedMember member = swarm.members().getLast();
         var crashes = new AtomicInteger();
         member.afterEachStep(step -> {
@@ -126,7 +126,7 @@ class MembersTest {
         });
 
         for (Node.Role role : List.of(Node.Role.MANAGER, Node.Role.WORKER)) {
-            assertThat(make(member.machine(), role)).isInstanceOf(Response.Done.class);
+            assertThat(changeRole(member.machine(), role)).isInstanceOf(Response.Done.class);
             assertAgreement();
         }
         assertThat(crashes).hasPositiveValue();

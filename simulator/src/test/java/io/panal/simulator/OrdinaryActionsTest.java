@@ -24,7 +24,7 @@ class OrdinaryActionsTest {
     /// `-Dpanal.seeds=FROM-TO` runs other seeds, each of 200 actions.
     @Test
     @Timeout(1800)
-    void eachKeepsEveryRowOrIsRefused() {
+    void eachActionKeepsAllRowsOrIsRejected() {
         String[] range = System.getProperty("panal.seeds", "1-10").split("-");
         LongStream.rangeClosed(Long.parseLong(range[0]), Long.parseLong(range[1]))
                 .parallel()
@@ -66,54 +66,54 @@ class OrdinaryActionsTest {
 
         void run() {
             for (int action = 0; action < 200; action++) {
-                act();
+                performRandomAction();
                 // Often the next command comes before the last has taken effect.
                 swarm.world().advance(Duration.ofMillis(chance.nextLong(chance.nextBoolean() ? 500 : 15_000)));
             }
-            swarm.machines().forEach(machine -> user.ask(user.set(machine, Node.Availability.ACTIVE)));
+            swarm.machines().forEach(machine -> user.submit(user.availabilityCommand(machine, Node.Availability.ACTIVE)));
             volumes = List.of("rows");
             deploy(1, "--prune");
             swarm.world().advance(Duration.ofMinutes(3));
             long rows = swarm.volumeInvariants().rows();
             swarm.world().advance(Duration.ofSeconds(1));
             assertThat(swarm.volumeInvariants().rows())
-                    .as("rows of a service that is %s", user.places("shop_" + service))
+                    .as("rows of a service that is %s", user.placements("shop_" + service))
                     .isGreaterThan(rows);
         }
 
-        private <T> T any(List<T> all) {
+        private <T> T pickRandom(List<T> all) {
             return all.get(chance.nextInt(all.size()));
         }
 
-        private void act() {
-            String machine = any(swarm.machines()).toString();
+        private void performRandomAction() {
+            String machine = pickRandom(swarm.machines()).toString();
             switch (chance.nextInt(12)) {
-                case 0 -> deploy(any(List.of(0, 1, 1, 2)));
+                case 0 -> deploy(pickRandom(List.of(0, 1, 1, 2)));
                 case 1, 2 -> {
-                    service = any(List.of("db", "database", "store"));
+                    service = pickRandom(List.of("db", "database", "store"));
                     deploy();
                 }
                 case 3 -> {
-                    volumes = any(
+                    volumes = pickRandom(
                             List.of(List.of("rows"), List.of("rows", "log"), List.of("log", "rows"), List.of("other")));
                     deploy();
                 }
                 case 4 -> panal("service", "scale", "-d", "shop_%s=%d".formatted(service, chance.nextInt(3)));
                 case 5 -> panal("service", "rollback", "-d", "shop_" + service);
-                case 6 -> panal("node", "update", "--availability", any(List.of("drain", "active", "active")), machine);
-                case 7, 8 -> panal("volume", "move", "-d", "shop_" + any(volumes), machine);
-                case 9 -> panal("service", "rm", "shop_" + any(List.of("db", "database", "store")));
+                case 6 -> panal("node", "update", "--availability", pickRandom(List.of("drain", "active", "active")), machine);
+                case 7, 8 -> panal("volume", "move", "-d", "shop_" + pickRandom(volumes), machine);
+                case 9 -> panal("service", "rm", "shop_" + pickRandom(List.of("db", "database", "store")));
                 case 10 -> panal("stack", "rm", "--detach", "shop");
                 default -> deploy();
             }
         }
 
         private void panal(String... words) {
-            note(String.join(" ", words), client.panal(words));
+            logAction(String.join(" ", words), client.panal(words));
         }
 
-        private void note(String what, int status) {
-            done.add("%s: %d %s".formatted(what, status, client.printed().strip()));
+        private void logAction(String what, int status) {
+            done.add("%s: %d %s".formatted(what, status, client.takeOutput().strip()));
         }
 
         private void deploy() {
@@ -136,7 +136,7 @@ class OrdinaryActionsTest {
                             volumes.stream()
                                     .map(name -> name + ": {labels: {io.panal.volume.move: drain}}")
                                     .collect(Collectors.joining(", ")));
-            note(
+            logAction(
                     file + List.of(options),
                     client.deploy(
                             file,
@@ -157,8 +157,8 @@ class OrdinaryActionsTest {
                             .toArray(String[]::new));
             ObjectNode tree = (ObjectNode) Codec.JSON.tree(plain);
             tree.putObject("Labels").put("com.docker.stack.namespace", "shop");
-            var run = Deployment.unlisted(swarm.world().freshName());
-            Command command = switch (user.deploy(Codec.JSON.bind(tree, ServiceSpec.class))) {
+            var run = Deployment.ofId(swarm.world().freshName());
+            Command command = switch (user.deployCommand(Codec.JSON.bind(tree, ServiceSpec.class))) {
                 case Command.CreateService create -> create.withDeployment(run);
                 case Command.UpdateService update -> update.withDeployment(run);
                 case Command other -> other;

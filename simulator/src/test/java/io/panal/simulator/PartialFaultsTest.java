@@ -23,7 +23,7 @@ class PartialFaultsTest {
     /// `-Dpanal.seeds=FROM-TO,SEED,...` runs other seeds.
     @Test
     @Timeout(3600)
-    void aFailoverComesWhenItIsNeededAndOnlyThen() {
+    void aFailoverHappensIfAndOnlyIfNeeded() {
         long[] seeds = Stream.of(System.getProperty("panal.seeds", "1-150," + REGRESSIONS)
                         .split(","))
                 .map(range -> range.split("-"))
@@ -75,7 +75,7 @@ class PartialFaultsTest {
         History(long seed) {
             chance = new SplittableRandom(seed);
             swarm = seed % 16 == 0
-                    ? SimulatedSwarm.voting(new World(seed), 3, 1)
+                    ? SimulatedSwarm.withRaft(new World(seed), 3, 1)
                     : SimulatedSwarm.of(new World(seed), 3, (int) (seed % 2));
             swarm.machines().forEach(machine -> machine.drift(seed % 3 == 0 ? chance.nextInt(-50, 51) : 0));
             scenario = new DatabaseScenario(swarm, "30s", "");
@@ -83,10 +83,10 @@ class PartialFaultsTest {
 
         /// Returns how often the volume has changed its node.
         long run() {
-            pass(chance.nextLong(20_000));
+            advanceMillis(chance.nextLong(20_000));
             inject(scenario.owner());
             if (chance.nextBoolean()) {
-                pass(chance.nextLong(chance.nextBoolean() ? 5_000 : 45_000));
+                advanceMillis(chance.nextLong(chance.nextBoolean() ? 5_000 : 45_000));
                 inject(
                         chance.nextBoolean()
                                 ? scenario.standby().orElse(scenario.owner())
@@ -94,30 +94,30 @@ class PartialFaultsTest {
             }
             // The faults last until they are healed at a random time, or the service has left them behind.
             int seconds = chance.nextBoolean() ? 300 : chance.nextInt(200);
-            for (int passed = 0; passed < seconds && !(changes() > 0 && scenario.isServed()); passed += 2) {
-                pass(2_000);
+            for (int passed = 0; passed < seconds && !(ownerChanges() > 0 && scenario.isServed()); passed += 2) {
+                advanceMillis(2_000);
             }
-            for (int passed = 0; passed < 300 && !(passed > 2 && isCalm()); passed += 2) {
+            for (int passed = 0; passed < 300 && !(passed > 2 && isRecovered()); passed += 2) {
                 heal();
-                pass(2_000);
+                advanceMillis(2_000);
             }
-            assertThat(isCalm()).as("%s", swarm.view().volumes().all()).isTrue();
-            return changes();
+            assertThat(isRecovered()).as("%s", swarm.view().volumes().all()).isTrue();
+            return ownerChanges();
         }
 
-        private long changes() {
+        private long ownerChanges() {
             return scenario.user.volume(DatabaseScenario.VOLUME).home().epoch() - 1;
         }
 
-        private boolean isCalm() {
+        private boolean isRecovered() {
             Volume volume = scenario.user.volume(DatabaseScenario.VOLUME);
             return scenario.isServed()
                     && volume.transfer().isEmpty()
                     && volume.home().former().isEmpty()
-                    && scenario.user.live("db").stream().noneMatch(Task::hasExtendedLease);
+                    && scenario.user.liveTasks("db").stream().noneMatch(Task::hasExtendedLease);
         }
 
-        private void pass(long milliseconds) {
+        private void advanceMillis(long milliseconds) {
             scenario.invariants.advance(Duration.ofMillis(milliseconds));
         }
 
@@ -125,20 +125,20 @@ class PartialFaultsTest {
             Fault fault = Fault.values()[chance.nextInt(Fault.values().length)];
             faults.add("%s %s %s".formatted(swarm.world().now(), machine, fault));
             switch (fault) {
-                case DAEMON_STOPPED -> scenario.stopDaemonInOrder(machine);
+                case DAEMON_STOPPED -> scenario.stopDaemonGracefully(machine);
                 case DAEMON_KILLED -> swarm.stopDaemon(machine);
                 case DAEMON_HUNG -> swarm.agentOn(machine).hang(Duration.ofMillis(chance.nextLong(60_000)));
                 case SHUT_DOWN -> scenario.shutDown(machine);
                 case POWER_LOST -> swarm.crash(machine);
                 case ISOLATED -> HostFault.ISOLATED.apply(swarm, machine);
-                case DRAINED -> scenario.set(machine, Node.Availability.DRAIN);
+                case DRAINED -> scenario.setAvailability(machine, Node.Availability.DRAIN);
                 case BIND_SOURCE_LOST -> machine.removePath(DatabaseScenario.BIND_SOURCE);
                 case READ_ONLY, UNREADABLE, FROZEN, FULL, UNMOUNTED ->
                     swarm.changeDisk(machine, DiskState.valueOf(fault.name()));
-                case NEW_LEADER -> swarm.log().transfer();
+                case NEW_LEADER -> swarm.log().transferLeadership();
                 case BLACKOUT -> {
                     swarm.machines().forEach(swarm::crash);
-                    pass(chance.nextLong(400_000));
+                    advanceMillis(chance.nextLong(400_000));
                     swarm.machines().stream()
                             .filter(other -> !other.equals(machine))
                             .forEach(swarm::restart);
@@ -156,7 +156,7 @@ class PartialFaultsTest {
                 if (!machine.isUp()) {
                     swarm.restart(machine);
                 }
-                scenario.set(machine, Node.Availability.ACTIVE);
+                scenario.setAvailability(machine, Node.Availability.ACTIVE);
             }
         }
     }

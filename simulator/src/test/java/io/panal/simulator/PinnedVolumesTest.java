@@ -22,11 +22,11 @@ class PinnedVolumesTest {
 
     @BeforeEach
     void keepTasksOffTheManager() {
-        user.ask(user.set(swarm.machines().getFirst(), Node.Availability.DRAIN));
+        user.submit(user.availabilityCommand(swarm.machines().getFirst(), Node.Availability.DRAIN));
     }
 
     private Response deploy(String name, int replicas, String... mounts) {
-        return user.ask(user.deploy(VolumeUser.spec(name, "db:1", replicas, "", mounts)));
+        return user.submit(user.deployCommand(VolumeUser.spec(name, "db:1", replicas, "", mounts)));
     }
 
     private SimulatedMachine otherThan(SimulatedMachine one) {
@@ -44,21 +44,21 @@ class PinnedVolumesTest {
 
         swarm.crash(owner);
         swarm.world().advance(Duration.ofMinutes(1));
-        assertThat(user.places("db"))
+        assertThat(user.placements("db"))
                 .singleElement()
                 .asString()
                 .startsWith("volume rows is on %s, which is down".formatted(owner.name()))
                 .contains("panal volume forget rows");
 
         swarm.restart(owner);
-        user.ask(user.set(owner, Node.Availability.DRAIN));
-        assertThat(user.places("db"))
+        user.submit(user.availabilityCommand(owner, Node.Availability.DRAIN));
+        assertThat(user.placements("db"))
                 .singleElement()
                 .asString()
                 .contains("which is drained: make the node active", "panal volume move rows NODE");
 
-        user.ask(user.set(owner, Node.Availability.ACTIVE));
-        assertThat(user.places("db")).containsExactly(owner.name());
+        user.submit(user.availabilityCommand(owner, Node.Availability.ACTIVE));
+        assertThat(user.placements("db")).containsExactly(owner.name());
     }
 
     @Test
@@ -67,25 +67,25 @@ class PinnedVolumesTest {
                 .singleElement()
                 .asString()
                 .contains("stop-first");
-        Task before = user.live("db").getFirst();
+        Task before = user.liveTasks("db").getFirst();
 
-        user.ask(user.deploy(VolumeUser.spec("db", "db:2", 1, "", "rows")));
+        user.submit(user.deployCommand(VolumeUser.spec("db", "db:2", 1, "", "rows")));
 
-        assertThat(user.live("db")).singleElement().isNotEqualTo(before);
-        assertThat(user.places("db")).containsExactly(user.ownerOf("rows").name());
+        assertThat(user.liveTasks("db")).singleElement().isNotEqualTo(before);
+        assertThat(user.placements("db")).containsExactly(user.ownerOf("rows").name());
     }
 
     @Test
     void aVolumeWithManyWritersIsUpdatedStartFirst() {
         String mount = "files,io.panal.volume.writers=many";
-        swarm.volumeInvariants().share("files");
+        swarm.volumeInvariants().markShared("files");
         deploy("web", 1, mount);
 
-        swarm.await(swarm.managers().getFirst(), user.deploy(VolumeUser.spec("web", "db:2", 1, "", mount)));
+        swarm.await(swarm.managers().getFirst(), user.deployCommand(VolumeUser.spec("web", "db:2", 1, "", mount)));
 
-        assertThat(user.live("web")).hasSize(2);
+        assertThat(user.liveTasks("web")).hasSize(2);
         swarm.world().advance(Duration.ofMinutes(1));
-        assertThat(user.places("web")).containsExactly(user.ownerOf("files").name());
+        assertThat(user.placements("web")).containsExactly(user.ownerOf("files").name());
     }
 
     @Test
@@ -99,17 +99,17 @@ class PinnedVolumesTest {
 
     @Test
     void servicesThatShareAVolumeRunAndMoveTogetherWhateverTheirRestartPolicy() {
-        swarm.volumeInvariants().share("files");
+        swarm.volumeInvariants().markShared("files");
         deploy("db", 1, "rows", "files");
-        user.ask(user.deploy(VolumeUser.spec(
+        user.submit(user.deployCommand(VolumeUser.spec(
                 "indexer", "db:1", 1, "\"RestartPolicy\": {\"Condition\": \"none\"}", "files", "index")));
         SimulatedMachine target = otherThan(user.ownerOf("rows"));
-        assertThat(user.places("indexer")).isEqualTo(user.places("db"));
+        assertThat(user.placements("indexer")).isEqualTo(user.placements("db"));
 
-        user.ask(user.move("rows", target));
+        user.submit(user.moveCommand("rows", target));
 
         assertThat(Stream.of("rows", "files", "index").map(user::ownerOf)).containsOnly(target);
-        assertThat(user.places("indexer")).isEqualTo(user.places("db")).containsExactly(target.name());
+        assertThat(user.placements("indexer")).isEqualTo(user.placements("db")).containsExactly(target.name());
     }
 
     @Test
@@ -117,12 +117,12 @@ class PinnedVolumesTest {
         deploy("db", 1, "rows,io.panal.volume.move=drain");
         SimulatedMachine source = user.ownerOf("rows");
 
-        swarm.await(swarm.managers().getFirst(), user.set(source, Node.Availability.DRAIN));
+        swarm.await(swarm.managers().getFirst(), user.availabilityCommand(source, Node.Availability.DRAIN));
         assertThat(user.volume("rows").transfer()).isPresent();
-        assertThat(user.places("db")).containsExactly(source.name());
+        assertThat(user.placements("db")).containsExactly(source.name());
 
         swarm.world().advance(Duration.ofMinutes(3));
-        assertThat(user.places("db"))
+        assertThat(user.placements("db"))
                 .containsExactly(user.ownerOf("rows").name())
                 .doesNotContain(source.name());
     }
@@ -130,13 +130,13 @@ class PinnedVolumesTest {
     @Test
     void eachSlotHasItsOwnVolumeAndTheLastSlotsGoFirst() {
         deploy("db", 3, "rows-{{.Task.Slot}}");
-        List<String> places = user.places("db");
+        List<String> places = user.placements("db");
         assertThat(places).doesNotHaveDuplicates();
 
         deploy("db", 1, "rows-{{.Task.Slot}}");
-        assertThat(user.places("db")).containsExactly(user.ownerOf("rows-1").name());
+        assertThat(user.placements("db")).containsExactly(user.ownerOf("rows-1").name());
         deploy("db", 3, "rows-{{.Task.Slot}}");
-        assertThat(user.places("db")).isEqualTo(places);
+        assertThat(user.placements("db")).isEqualTo(places);
     }
 
     @ParameterizedTest(name = "{0} replicas with {1}")
@@ -149,7 +149,7 @@ class PinnedVolumesTest {
     void otherVolumesStayAsInDocker(int replicas, String mount) {
         deploy("web", replicas, mount);
 
-        assertThat(user.places("web"))
+        assertThat(user.placements("web"))
                 .hasSize(replicas)
                 .doesNotHaveDuplicates()
                 .allMatch(place -> place.contains("worker"));
@@ -161,7 +161,7 @@ class PinnedVolumesTest {
         deploy("web", 3, "files");
         deploy("web", 1, "files");
 
-        assertThat(user.places("web")).containsExactly(user.ownerOf("files").name());
+        assertThat(user.placements("web")).containsExactly(user.ownerOf("files").name());
         assertThat(deploy("web", 2, "files"))
                 .isInstanceOf(Response.Refused.class)
                 .asString()
@@ -169,19 +169,19 @@ class PinnedVolumesTest {
     }
 
     @Test
-    void dataThatIsGivenUpIsNotUsedWhenItsNodeReturns() {
+    void abandonedDataIsNotUsedWhenItsNodeReturns() {
         deploy("db", 1, "rows");
         SimulatedMachine lost = user.ownerOf("rows");
         swarm.crash(lost);
         swarm.world().advance(Duration.ofMinutes(1));
-        assertThat(user.ask(new Command.RemoveNode(lost.id(), false)).toString())
+        assertThat(user.submit(new Command.RemoveNode(lost.id(), false)).toString())
                 .contains("has the data of volume rows", "--force");
 
-        user.ask(user.forget(user.volume("rows")));
+        user.submit(user.forget(user.volume("rows")));
         swarm.restart(lost);
         swarm.world().advance(Duration.ofMinutes(1));
 
-        assertThat(user.places("db"))
+        assertThat(user.placements("db"))
                 .containsExactly(user.ownerOf("rows").name())
                 .doesNotContain(lost.name());
         assertThat(user.volume("rows").nodes()).hasSize(1);
@@ -189,7 +189,7 @@ class PinnedVolumesTest {
 
     @Test
     void aSecondMoveAndANodeThatDoesNotSuitAreRefused() {
-        user.ask(user.deploy(VolumeUser.spec(
+        user.submit(user.deployCommand(VolumeUser.spec(
                 "db",
                 "db:1",
                 1,
@@ -197,11 +197,11 @@ class PinnedVolumesTest {
                 "rows")));
         SimulatedMachine target = otherThan(user.ownerOf("rows"));
 
-        assertThat(user.ask(user.move("rows", swarm.machines().getLast())).toString())
+        assertThat(user.submit(user.moveCommand("rows", swarm.machines().getLast())).toString())
                 .contains("does not meet node.hostname!=");
-        assertThat(swarm.await(swarm.managers().getFirst(), user.move("rows", target)))
+        assertThat(swarm.await(swarm.managers().getFirst(), user.moveCommand("rows", target)))
                 .isInstanceOf(Response.Done.class);
-        assertThat(user.ask(user.move("rows", target)).toString()).contains("is moving to " + target.name());
+        assertThat(user.submit(user.moveCommand("rows", target)).toString()).contains("is moving to " + target.name());
     }
 
     @ParameterizedTest(name = "{1}")
@@ -215,7 +215,7 @@ class PinnedVolumesTest {
             1 | io.panal.backup.keep=last=0                           | write a number above 0
             2 | io.panal.backup.schedule=@daily,io.panal.backup.to=s3 | only a pinned volume is backed up
             """)
-    void aPromiseThatCannotBeKeptIsRefused(int replicas, String labels, String reason) {
+    void volumeLabelsThatCannotBeHonouredAreRejected(int replicas, String labels, String reason) {
         assertThat(deploy("db", replicas, "rows," + labels))
                 .isInstanceOfSatisfying(
                         Response.Refused.class,
@@ -223,7 +223,7 @@ class PinnedVolumesTest {
     }
 
     @Test
-    void aScheduledBackupThatFellDueWhileItsNodeWasDownIsMadeUpFor() {
+    void aScheduledBackupMissedWhileItsNodeWasDownRunsLater() {
         user.createRepository();
         deploy("db", 1, "rows,io.panal.backup.schedule=10 0 * * *,io.panal.backup.to=s3");
         SimulatedMachine owner = user.ownerOf("rows");
@@ -235,7 +235,7 @@ class PinnedVolumesTest {
         swarm.world().advance(Duration.ofSeconds(10));
 
         assertThat(user.volume("rows").backups().lastGood()).isPresent();
-        assertThat(user.ask(new Command.RemoveSecret(new Id<>("secret"))).toString())
+        assertThat(user.submit(new Command.RemoveSecret(new Id<>("secret"))).toString())
                 .contains("in use by the following service: db");
     }
 }

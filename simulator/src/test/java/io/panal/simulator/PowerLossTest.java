@@ -29,7 +29,7 @@ class PowerLossTest {
     private final SimulatedSwarm swarm = SimulatedSwarm.of(world, 3, 2);
 
     @BeforeEach
-    void serve() {
+    void createService() {
         byte[] json = """
                 {"Name": "web", "Mode": {"Replicated": {"Replicas": %d}},
                  "TaskTemplate": {"ContainerSpec": {"Image": "web:1"}}}
@@ -38,7 +38,7 @@ class PowerLossTest {
         Command create = new Command.CreateService(web, Codec.JSON.read(json, ServiceSpec.class), "");
         assertThat(swarm.await(swarm.managers().getFirst(), create)).isInstanceOf(Response.Done.class);
         swarm.settle();
-        assertThat(swarm.running()).hasSize(REPLICAS);
+        assertThat(swarm.runningTasks()).hasSize(REPLICAS);
     }
 
     @ParameterizedTest
@@ -47,26 +47,26 @@ class PowerLossTest {
         SimulatedMachine machine = swarm.machine(name).orElseThrow();
         swarm.crash(machine);
 
-        assertThat(world.until(() -> swarm.running().size() == REPLICAS, LIMIT)).isTrue();
+        assertThat(world.runUntil(() -> swarm.runningTasks().size() == REPLICAS, LIMIT)).isTrue();
     }
 
     @Test
     void tasksOfALeaderWithoutPowerRunElsewhereWithinEightSecondsOfTheNextOne() {
         SimulatedMachine leader = swarm.machine("leader").orElseThrow();
         swarm.crash(leader);
-        assertThat(world.until(
+        assertThat(world.runUntil(
                         () -> swarm.machine("leader")
                                 .filter(next -> !next.equals(leader))
                                 .isPresent(),
                         Duration.ofMinutes(1)))
                 .isTrue();
 
-        assertThat(world.until(() -> swarm.running().size() == REPLICAS, LIMIT)).isTrue();
+        assertThat(world.runUntil(() -> swarm.runningTasks().size() == REPLICAS, LIMIT)).isTrue();
     }
 
     @Test
     void aHostThatIsCutOffForThreeSecondsKeepsItsTasks() {
-        Set<Id<Task>> before = Set.copyOf(swarm.running());
+        Set<Id<Task>> before = Set.copyOf(swarm.runningTasks());
         SimulatedMachine worker = swarm.machine("docker-swarm-worker-1").orElseThrow();
 
         for (int times = 0; times < 5; times++) {
@@ -76,12 +76,12 @@ class PowerLossTest {
             world.advance(Duration.ofSeconds(20));
         }
 
-        assertThat(Set.copyOf(swarm.running())).isEqualTo(before);
+        assertThat(Set.copyOf(swarm.runningTasks())).isEqualTo(before);
     }
 
     @Test
     void aHostWhoseDaemonIsStartedAgainAfterTenSecondsKeepsItsTasks() {
-        Set<Id<Task>> before = Set.copyOf(swarm.running());
+        Set<Id<Task>> before = Set.copyOf(swarm.runningTasks());
         SimulatedMachine worker = swarm.machine("docker-swarm-worker-1").orElseThrow();
 
         swarm.stopDaemon(worker);
@@ -90,6 +90,6 @@ class PowerLossTest {
         swarm.restart(worker);
         world.advance(Duration.ofSeconds(20));
 
-        assertThat(Set.copyOf(swarm.running())).isEqualTo(before);
+        assertThat(Set.copyOf(swarm.runningTasks())).isEqualTo(before);
     }
 }

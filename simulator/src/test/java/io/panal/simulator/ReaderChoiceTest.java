@@ -34,26 +34,26 @@ class ReaderChoiceTest {
         return client.expect(status, "stack deploy -d shop -f " + directory.resolve("compose.yaml") + " " + options);
     }
 
-    private String running() {
+    private String serviceEnvironment() {
         return client.expect(0, "service inspect -f {{.Spec.TaskTemplate.ContainerSpec.Env}} shop_web");
     }
 
     @Test
     void aStackWithDockersValuesKeepsThemUntilTheUserChooses() {
         deploy(0, "--read-as docker");
-        client.changes();
+        client.takeChanges();
 
         assertThat(deploy(0, "")).contains("DB_PASSWORD", "NAME", "keeps them").doesNotContain("word");
-        assertThat(client.changes()).isEmpty();
-        assertThat(running()).contains("DB_PASSWORD=pa$word NAME=\"shop\"");
+        assertThat(client.takeChanges()).isEmpty();
+        assertThat(serviceEnvironment()).contains("DB_PASSWORD=pa$word NAME=\"shop\"");
         deploy(0, "--read-as compose");
-        assertThat(running()).contains("DB_PASSWORD=pa NAME=shop");
+        assertThat(serviceEnvironment()).contains("DB_PASSWORD=pa NAME=shop");
     }
 
     @Test
     void aNewStackNeedsAChoiceOnce() {
         assertThat(deploy(1, "")).contains("DB_PASSWORD", "--read-as docker").doesNotContain("word");
-        assertThat(client.changes()).isEmpty();
+        assertThat(client.takeChanges()).isEmpty();
 
         deploy(0, "--read-as compose");
 
@@ -66,7 +66,7 @@ class ReaderChoiceTest {
         write(".env", "A=1");
 
         assertThat(deploy(0, "")).containsSubsequence("does not read `.env`", "Creating");
-        assertThat(running()).contains("A=1");
+        assertThat(serviceEnvironment()).contains("A=1");
     }
 
     @Test
@@ -76,7 +76,7 @@ class ReaderChoiceTest {
         write("web.env", VARIABLES);
 
         assertThat(deploy(1, "")).contains("DB_PASSWORD", "nothing was changed");
-        assertThat(running()).contains("DB_PASSWORD=plain");
+        assertThat(serviceEnvironment()).contains("DB_PASSWORD=plain");
     }
 
     @Test
@@ -87,7 +87,7 @@ class ReaderChoiceTest {
         deploy(0, "--read-as docker --env-file " + directory.resolve("exported.env"));
 
         assertThat(deploy(1, "")).contains("PASSWORD", "runs with such a value");
-        assertThat(running()).contains("PASSWORD=old");
+        assertThat(serviceEnvironment()).contains("PASSWORD=old");
     }
 
     @Test
@@ -108,7 +108,7 @@ class ReaderChoiceTest {
 
         deploy(0, "");
 
-        assertThat(running()).contains("pa$word");
+        assertThat(serviceEnvironment()).contains("pa$word");
     }
 
     @ParameterizedTest
@@ -118,19 +118,19 @@ class ReaderChoiceTest {
         write("web.env", line);
 
         assertThat(deploy(1, "")).contains("--read-as docker");
-        assertThat(running()).contains("pa$word");
+        assertThat(serviceEnvironment()).contains("pa$word");
     }
 
     @ParameterizedTest
     @CsvSource({"environment: {PIN: 0123}", "command: \"serve #1\"", "user: \"${A:-${B:-x}}\"", "user: \"${ID:-1}\""})
-    void otherValuesOfDockerNeedAChoice(String key) throws IOException {
+    void otherValuesThatDockerParsesDifferentlyRequireReadAs(String key) throws IOException {
         write("compose.yaml", "services: {web: {image: web, %s}}".formatted(key));
         write(".env", "ID=2");
         deploy(0, "--read-as docker");
-        client.changes();
+        client.takeChanges();
 
         assertThat(deploy(1, "")).contains("services.web." + key.substring(0, key.indexOf(':')), "nothing was changed");
-        assertThat(client.changes()).isEmpty();
+        assertThat(client.takeChanges()).isEmpty();
     }
 
     @ParameterizedTest
@@ -142,9 +142,9 @@ class ReaderChoiceTest {
         assertThat(deploy(1, "")).contains("ignores `network_mode`", "nothing was changed");
 
         deploy(0, "--read-as compose");
-        client.changes();
+        client.takeChanges();
         deploy(0, "");
-        assertThat(client.changes()).isEmpty();
+        assertThat(client.takeChanges()).isEmpty();
     }
 
     @Test
@@ -161,7 +161,7 @@ class ReaderChoiceTest {
             return 0;
         });
 
-        assertThat(status).as(client::printed).isZero();
+        assertThat(status).as(client::takeOutput).isZero();
     }
 
     @ParameterizedTest
@@ -169,9 +169,9 @@ class ReaderChoiceTest {
     void servicesThatWaitForEachOtherRunAsInDocker(String key) {
         String file = "services: {vault: {image: web, depends_on: [consul]}, consul: {image: web, %s}}";
 
-        assertThat(client.deploy(file.formatted(key))).as(client::printed).isZero();
+        assertThat(client.deploy(file.formatted(key))).as(client::takeOutput).isZero();
 
-        assertThat(client.printed()).contains("wait for each other", "start at once");
+        assertThat(client.takeOutput()).contains("wait for each other", "start at once");
         assertThat(client.expect(0, "service ls --format {{.Replicas}}").lines())
                 .containsExactly("1/1", "1/1");
     }

@@ -20,18 +20,18 @@ class RebalanceTest {
     private final StackClient client = new StackClient(swarm, swarm.machines().get(1));
     private final SimulatedMachine returned = swarm.machines().getLast();
 
-    private String must(String command) {
+    private String runSuccessfully(String command) {
         int status = client.panal(command.split(" +"));
-        String printed = client.printed();
+        String printed = client.takeOutput();
         assertThat(status).as(printed).isZero();
         return printed;
     }
 
-    private void createWhileAway(String... services) {
+    private void createWhileWorkerIsDown(String... services) {
         swarm.crash(returned);
         swarm.world().advance(Duration.ofSeconds(30));
         for (String service : services) {
-            must("service create --quiet --name " + service);
+            runSuccessfully("service create --quiet --name " + service);
         }
         swarm.restart(returned);
         swarm.world().advance(Duration.ofSeconds(30));
@@ -43,7 +43,7 @@ class RebalanceTest {
                 .toList();
     }
 
-    private List<Long> spread() {
+    private List<Long> taskCountsPerNode() {
         return swarm.machines().stream()
                 .map(machine -> running().stream()
                         .filter(task -> task.nodeId().equals(Optional.of(machine.id())))
@@ -58,12 +58,12 @@ class RebalanceTest {
     @ParameterizedTest(name = "{0}: at least {1} run")
     @CsvSource({"stop-first, 11", "start-first, 12"})
     void theFewestTasksMoveWithinTheUpdateRulesAlsoUnderANewLeader(String order, int least) {
-        createWhileAway("web --replicas 12 --update-delay 20s --update-order %s web:1".formatted(order));
+        createWhileWorkerIsDown("web --replicas 12 --update-delay 20s --update-order %s web:1".formatted(order));
         List<Task> before = running();
-        assertThat(must("node rebalance --dry-run").lines()).hasSize(1 + 3);
+        assertThat(runSuccessfully("node rebalance --dry-run").lines()).hasSize(1 + 3);
         assertThat(web().rebalance()).isEmpty();
 
-        must("node rebalance --detach");
+        runSuccessfully("node rebalance --detach");
         swarm.world().advance(Duration.ofSeconds(5));
         SimulatedMachine leader = swarm.managers().stream()
                 .filter(SimulatedManagerRole::isLeading)
@@ -73,9 +73,9 @@ class RebalanceTest {
         swarm.stopDaemon(leader);
         swarm.world().advance(Duration.ofSeconds(4));
         swarm.restart(leader);
-        assertThat(spread().getLast()).isEqualTo(1);
+        assertThat(taskCountsPerNode().getLast()).isEqualTo(1);
         boolean hasEnded = swarm.world()
-                .until(
+                .runUntil(
                         () -> {
                             assertThat(running().size()).isBetween(least, least + 1);
                             return web().rebalanceUnderWay().isEmpty();
@@ -83,7 +83,7 @@ class RebalanceTest {
                         Duration.ofMinutes(2));
 
         assertThat(hasEnded).isTrue();
-        assertThat(spread()).containsExactly(3L, 3L, 3L, 3L);
+        assertThat(taskCountsPerNode()).containsExactly(3L, 3L, 3L, 3L);
         List<Instant> starts = running().stream()
                 .filter(task -> before.stream().noneMatch(old -> old.id().equals(task.id())))
                 .map(task -> task.meta().createdAt())
@@ -92,7 +92,7 @@ class RebalanceTest {
         assertThat(starts).hasSize(3);
         assertThat(Duration.between(starts.getFirst(), starts.getLast())).isGreaterThan(Duration.ofSeconds(40));
         assertThat(web().updateStatus()).isEmpty();
-        assertThat(must("node rebalance")).isEqualTo("No task needs to move.\n");
+        assertThat(runSuccessfully("node rebalance")).isEqualTo("No task needs to move.\n");
     }
 
     @ParameterizedTest(name = "{0}: {1} move")
@@ -103,22 +103,22 @@ class RebalanceTest {
             a web:1; b web:1; c web:1; d web:1; e web:1; f web:1; g web:1; h web:1 | 2
             """)
     void onlyMovesThatHelpAndAreAllowedAreMade(String services, long moved) {
-        createWhileAway(services.split("; "));
+        createWhileWorkerIsDown(services.split("; "));
 
-        must("node rebalance");
+        runSuccessfully("node rebalance");
 
-        assertThat(spread().getLast()).isEqualTo(moved);
+        assertThat(taskCountsPerNode().getLast()).isEqualTo(moved);
         assertThat(swarm.view().tasks().size()).isEqualTo(running().size() + (int) moved);
     }
 
     @Test
-    void preferencesDecideBeforeNodes() {
-        must("node update --label-add zone=b " + returned.id());
-        createWhileAway("web --replicas 6 --placement-pref spread=node.labels.zone web:1");
+    void placementPreferencesTakePrecedenceOverAnEvenSpread() {
+        runSuccessfully("node update --label-add zone=b " + returned.id());
+        createWhileWorkerIsDown("web --replicas 6 --placement-pref spread=node.labels.zone web:1");
 
-        assertThat(must("node rebalance web")).endsWith("3 tasks have moved.\n");
+        assertThat(runSuccessfully("node rebalance web")).endsWith("3 tasks have moved.\n");
 
-        assertThat(spread()).containsExactly(1L, 1L, 1L, 3L);
+        assertThat(taskCountsPerNode()).containsExactly(1L, 1L, 1L, 3L);
     }
 
     @Test
@@ -130,45 +130,45 @@ class RebalanceTest {
                 .orElseThrow()
                 .resources()
                 .memoryBytes();
-        createWhileAway("web --replicas 12 --reserve-memory %d web:1".formatted(memory / 5));
-        must("service create --quiet --name big --constraint node.role==worker --reserve-memory %d web:1"
+        createWhileWorkerIsDown("web --replicas 12 --reserve-memory %d web:1".formatted(memory / 5));
+        runSuccessfully("service create --quiet --name big --constraint node.role==worker --reserve-memory %d web:1"
                 .formatted(memory * 7 / 10));
 
-        assertThat(must("node rebalance")).endsWith("1 task has moved.\n");
+        assertThat(runSuccessfully("node rebalance")).endsWith("1 task has moved.\n");
     }
 
     @Test
     void pinnedTasksStayAndTheCommandSaysSo() {
-        createWhileAway("web --replicas 8 --mount type=volume,source=data{{.Task.Slot}},target=/data web:1");
+        createWhileWorkerIsDown("web --replicas 8 --mount type=volume,source=data{{.Task.Slot}},target=/data web:1");
 
-        assertThat(must("node rebalance")).contains("web is left alone: it is pinned", "No task needs to move.");
-        assertThat(must("service why web")).containsPattern("Volume data8 is pinned to \\S+manager-\\d\\.");
+        assertThat(runSuccessfully("node rebalance")).contains("web is left alone: it is pinned", "No task needs to move.");
+        assertThat(runSuccessfully("service why web")).containsPattern("Volume data8 is pinned to \\S+manager-\\d\\.");
     }
 
     @Test
     void aFailureStopsTheMovesAndRollsNoSpecBack() {
-        createWhileAway(
+        createWhileWorkerIsDown(
                 "web --replicas 12 --update-order start-first --update-failure-action rollback --update-delay 5s old:1");
-        must("service update --quiet --constraint-add node.role==manager --image web:1 web");
-        must("service update --quiet --constraint-rm node.role==manager web");
+        runSuccessfully("service update --quiet --constraint-add node.role==manager --image web:1 web");
+        runSuccessfully("service update --quiet --constraint-rm node.role==manager web");
         ServiceSpec spec = web().spec();
-        swarm.images().say("web", new ImageBehaviour.Script.PullFails("no such image"));
+        swarm.images().configure("web", new ImageBehaviour.Script.PullFails("no such image"));
 
         assertThat(client.panal("node", "rebalance")).isEqualTo(1);
 
-        assertThat(client.printed()).contains("0 of 3 tasks have moved", "failed on its new node", "no such image");
-        assertThat(spread()).containsExactly(4L, 4L, 4L, 0L);
+        assertThat(client.takeOutput()).contains("0 of 3 tasks have moved", "failed on its new node", "no such image");
+        assertThat(taskCountsPerNode()).containsExactly(4L, 4L, 4L, 0L);
         assertThat(web().spec()).isEqualTo(spec);
     }
 
     @Test
-    void anUpdateTakesOverFromARebalance() {
-        createWhileAway("web --replicas 12 --update-order start-first web:1");
-        swarm.images().say("web", new ImageBehaviour.Script.HealthCheck(Optional.empty(), Optional.empty()));
-        must("node rebalance --detach");
+    void anUpdateSupersedesARebalance() {
+        createWhileWorkerIsDown("web --replicas 12 --update-order start-first web:1");
+        swarm.images().configure("web", new ImageBehaviour.Script.HealthCheck(Optional.empty(), Optional.empty()));
+        runSuccessfully("node rebalance --detach");
         swarm.world().advance(Duration.ofSeconds(5));
 
-        must("service update --quiet --image next:1 web");
+        runSuccessfully("service update --quiet --image next:1 web");
 
         assertThat(web().rebalance().orElseThrow().message()).contains("an update");
         assertThat(swarm.view().tasks().all().stream().filter(Task::isDesired))

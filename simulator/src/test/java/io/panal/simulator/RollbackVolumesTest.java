@@ -33,7 +33,7 @@ class RollbackVolumesTest {
 
     private void deploy(String volume, String labels, int seconds) {
         assertThat(client.deploy(FILE.formatted(volume, labels), "--detach"))
-                .as(client::printed)
+                .as(client::takeOutput)
                 .isZero();
         swarm.world().advance(Duration.ofSeconds(seconds));
     }
@@ -43,7 +43,7 @@ class RollbackVolumesTest {
     }
 
     private String failUpdate() {
-        swarm.kill(user.live("shop_db").getFirst());
+        swarm.kill(user.liveTasks("shop_db").getFirst());
         swarm.world().advance(Duration.ofSeconds(3));
         return service().updateStatus().orElseThrow().message();
     }
@@ -54,8 +54,8 @@ class RollbackVolumesTest {
         deploy("old", "", 90);
         deploy("new", "", 90);
         Service before = service();
-        List<Task> tasks = user.live("shop_db");
-        swarm.volumeInvariants().givenUp("shop_old");
+        List<Task> tasks = user.liveTasks("shop_db");
+        swarm.volumeInvariants().acceptDataLoss("shop_old");
         swarm.agentOn(user.ownerOf("shop_old")).hang(Duration.ofSeconds(5));
         swarm.await(swarm.managers().getFirst(), new Command.ChangeVolume("shop_old", new VolumeRequest.Remove()));
 
@@ -64,9 +64,9 @@ class RollbackVolumesTest {
         assertThat(client.expect(1, command)).contains("volume shop_old was removed", "panal volume restore");
 
         assertThat(service()).isEqualTo(before);
-        assertThat(user.live("shop_db")).isEqualTo(tasks);
+        assertThat(user.liveTasks("shop_db")).isEqualTo(tasks);
         deploy("old", "", 10);
-        assertThat(user.places("shop_db"))
+        assertThat(user.placements("shop_db"))
                 .containsExactly(user.ownerOf("shop_old").name());
     }
 
@@ -74,7 +74,7 @@ class RollbackVolumesTest {
     void aFailedUpdatePausesIfThePreviousVolumeWasRemoved() {
         deploy("old", "", 90);
         deploy("new", "", 15);
-        swarm.volumeInvariants().givenUp("shop_old");
+        swarm.volumeInvariants().acceptDataLoss("shop_old");
         client.expect(0, "volume rm shop_old");
 
         assertThat(failUpdate()).contains("update paused", "not rolled back, because volume shop_old was removed");
@@ -101,7 +101,7 @@ class RollbackVolumesTest {
     }
 
     @Test
-    void anAutomaticRollbackSaysSoToo() {
+    void anAutomaticRollbackAlsoWarnsOfEndingAStandbyAndBackups() {
         user.createRepository();
         deploy("old", "", 90);
         deploy("new", PROTECTED, 15);
@@ -117,7 +117,7 @@ class RollbackVolumesTest {
 
         var adoption =
                 new VolumeRequest.Adopt("adoption", user.ownerOf("shop_new").id(), Map.of("shop_old", "a-copy"));
-        user.ask(new Command.ChangeVolume("shop_old", adoption));
+        user.submit(new Command.ChangeVolume("shop_old", adoption));
 
         assertThat(user.volume("shop_old").labels()).containsEntry("com.docker.stack.namespace", "shop");
     }

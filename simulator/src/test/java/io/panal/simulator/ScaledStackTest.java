@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class ScaledStackTest {
     @Test
-    void zeroReplicasInAFileSayHowToStopAServiceThatScales() {
+    void deployingZeroReplicasExplainsHowToStopAnAutoscaledService() {
         SimulatedSwarm swarm = SimulatedSwarm.of(new World(1), 1, 1);
         var client = new StackClient(swarm, swarm.machines().getFirst());
         String file =
@@ -14,10 +14,10 @@ class ScaledStackTest {
         assertThat(client.deploy(file.formatted(1))).isZero();
 
         assertThat(client.deploy(file.formatted(0))).isZero();
-        assertThat(client.printed()).contains("does not stop it: `panal service scale shop_web=0`");
+        assertThat(client.takeOutput()).contains("does not stop it: `panal service scale shop_web=0`");
 
         client.expect(0, "service scale -d shop_web=0");
         assertThat(client.deploy(file.formatted(0))).isZero();
-        assertThat(client.printed()).doesNotContain("does not stop it");
+        assertThat(client.takeOutput()).doesNotContain("does not stop it");
     }
 }

@@ -23,11 +23,11 @@ class SchedulesTest {
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-    void eachRunTakesPlaceOnceWhoeverLeads(long seed) {
+    void eachScheduledRunHappensExactlyOnceAcrossLeaderChanges(long seed) {
         SplittableRandom chance = new SplittableRandom(seed);
         World world = new World(seed);
-        SimulatedSwarm swarm = SimulatedSwarm.voting(world, 3, 1);
-        swarm.images().say("done", new ImageBehaviour.Script.Exits(0, Duration.ofSeconds(3)));
+        SimulatedSwarm swarm = SimulatedSwarm.withRaft(world, 3, 1);
+        swarm.images().configure("done", new ImageBehaviour.Script.Exits(0, Duration.ofSeconds(3)));
         assertThat(swarm.await(swarm.managers().getFirst(), new Command.CreateService(JOB, hourly(), "")))
                 .isInstanceOf(Response.Done.class);
 

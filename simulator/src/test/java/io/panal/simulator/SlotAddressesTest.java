@@ -23,22 +23,22 @@ class SlotAddressesTest {
 
     @BeforeEach
     void createNetwork() {
-        user.ask(user.set(swarm.machines().getFirst(), Node.Availability.DRAIN));
+        user.submit(user.availabilityCommand(swarm.machines().getFirst(), Node.Availability.DRAIN));
         user.createNetwork("10.9.0.0/29");
     }
 
     private void submit(Command command) {
-        assertThat(user.ask(command)).isInstanceOf(Response.Done.class);
+        assertThat(user.submit(command)).isInstanceOf(Response.Done.class);
     }
 
     private void deploy(String name, String image, int replicas, String... mounts) {
-        submit(user.deploy(VolumeUser.spec(name, image, replicas, VolumeUser.IN_NETWORK, mounts)));
+        submit(user.deployCommand(VolumeUser.spec(name, image, replicas, VolumeUser.IN_NETWORK, mounts)));
     }
 
     /// Returns the addresses of the running tasks of `db`, in the order of their slots.
     private List<String> addresses() {
-        return user.live("db").stream()
-                .filter(task -> swarm.running().contains(task.id()))
+        return user.liveTasks("db").stream()
+                .filter(task -> swarm.runningTasks().contains(task.id()))
                 .sorted(Comparator.comparing(task -> task.origin().slot()))
                 .flatMap(task -> task.networksAttachments().stream())
                 .filter(attachment -> attachment.network().equals(VolumeUser.NETWORK))
@@ -46,7 +46,7 @@ class SlotAddressesTest {
                 .toList();
     }
 
-    private long leased() {
+    private long leasedAddressCount() {
         return swarm.view().leases().count(VolumeUser.NETWORK, 0, 0xffffffffL);
     }
 
@@ -75,7 +75,7 @@ class SlotAddressesTest {
         reboot(user.ownerOf("rows-2"));
         assertThat(addresses()).isEqualTo(first);
 
-        submit(user.move("rows-1", workerOtherThan(user.ownerOf("rows-1"))));
+        submit(user.moveCommand("rows-1", workerOtherThan(user.ownerOf("rows-1"))));
         assertThat(addresses()).isEqualTo(first);
     }
 
@@ -101,12 +101,12 @@ class SlotAddressesTest {
                 new VolumeRequest.TakeOver("request", user.volume("rows").home().epoch())));
         assertThat(addresses()).hasSize(2).isEqualTo(first);
 
-        Task successor = user.live("db").getFirst();
+        Task successor = user.liveTasks("db").getFirst();
         SimulatedMachine observer = workerOtherThan(previous, user.ownerOf("rows"));
         swarm.restart(previous);
         for (int step = 0; step < 2000; step++) {
             swarm.world().advance(Duration.ofMillis(10));
-            assertThat(swarm.agentOn(observer).containers().kernel().overlays())
+            assertThat(swarm.agentOn(observer).containers().appliedNetwork().overlays())
                     .flatMap(NetworkOrders.Overlay::peers)
                     .filteredOn(peer -> first.getFirst().startsWith(peer.ip() + "/"))
                     .map(NetworkOrders.Peer::task)
@@ -120,39 +120,39 @@ class SlotAddressesTest {
         deploy("db", "db:1", 1, PER_SLOT);
         List<String> first = addresses();
         deploy("web", "db:1", 1);
-        assertThat(user.places("web").getFirst())
+        assertThat(user.placements("web").getFirst())
                 .contains("5 of 5 are in use, 2 of them by stopped slots with pinned volumes");
 
         deploy("db", "db:2", 1, PER_SLOT);
         assertThat(addresses()).isEqualTo(first);
 
         submit(new Command.ChangeVolume("rows-3", new VolumeRequest.Remove()));
-        assertThat(swarm.running()).contains(user.live("web").getFirst().id());
+        assertThat(swarm.runningTasks()).contains(user.liveTasks("web").getFirst().id());
     }
 
     @Test
     void addressesAreReleasedWithTheNetworkTheMountOrTheService() {
         deploy("db", "db:1", 3, PER_SLOT);
-        submit(user.deploy(VolumeUser.spec("db", "db:1", 3, "", PER_SLOT)));
-        assertThat(leased()).isZero();
+        submit(user.deployCommand(VolumeUser.spec("db", "db:1", 3, "", PER_SLOT)));
+        assertThat(leasedAddressCount()).isZero();
 
         deploy("db", "db:1", 3, PER_SLOT);
         deploy("db", "db:1", 0);
-        assertThat(leased()).as("the virtual address").isOne();
+        assertThat(leasedAddressCount()).as("the virtual address").isOne();
 
         deploy("db", "db:1", 3, PER_SLOT);
         deploy("db", "db:1", 0, PER_SLOT);
-        assertThat(leased()).isEqualTo(4);
+        assertThat(leasedAddressCount()).isEqualTo(4);
         swarm.await(
                 swarm.managers().getFirst(),
                 new Command.RemoveService(
                         swarm.view().serviceNamed("db").orElseThrow().id()));
-        assertThat(leased()).isZero();
+        assertThat(leasedAddressCount()).isZero();
     }
 
     @Test
     void tasksThatRunSideBySideHaveDifferentAddresses() {
-        swarm.volumeInvariants().share("files");
+        swarm.volumeInvariants().markShared("files");
         deploy("db", "db:1", 1, "files,io.panal.volume.writers=many");
         List<String> first = addresses();
 

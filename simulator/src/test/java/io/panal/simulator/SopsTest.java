@@ -69,7 +69,7 @@ class SopsTest {
     }
 
     @Test
-    void aSecretHasEachByteAndOnlyOtherPlainTextIsANewVersion() throws Exception {
+    void aSecretIsDecryptedExactlyAndOnlyChangedPlaintextCreatesANewVersion() throws Exception {
         byte[] bytes = new byte[500_000];
         new Random(1).nextBytes(bytes);
         String plain = new String(bytes, StandardCharsets.ISO_8859_1);
@@ -118,7 +118,7 @@ class SopsTest {
             A=pass$hush | user: $A                     | 0 | single quotes
             A='x'hush   | user: $A                     | 1 | not valid after decryption
             """)
-    void messagesQuoteNoValue(String line, String key, int status, String message) throws Exception {
+    void messagesRevealNoDecryptedValue(String line, String key, int status, String message) throws Exception {
         encrypt(".env", "dotenv", line);
 
         assertThat(stack(status, "deploy -d", "services: {web: {image: web, %s}}".formatted(key)))
@@ -127,7 +127,7 @@ class SopsTest {
     }
 
     @Test
-    void whatCannotBeDecryptedChangesNothing() throws Exception {
+    void aDecryptionFailureChangesNothing() throws Exception {
         Path key = encrypt("key", "dotenv", "A=1\nB=2\n");
         String whole = Files.readString(key);
 
@@ -141,7 +141,7 @@ class SopsTest {
         client.environment().remove("PATH");
         assertThat(stack(1, "deploy", SECRET)).contains("not on your PATH");
         assertThat(stack(1, "deploy", ENV_FILE)).contains("not on your PATH");
-        assertThat(client.changes()).isEmpty();
+        assertThat(client.takeChanges()).isEmpty();
     }
 
     @Test

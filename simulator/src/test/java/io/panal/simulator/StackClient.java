@@ -60,19 +60,19 @@ final class StackClient {
         void before(int number, String request) throws IOException;
     }
 
-    void meddle(RequestInterceptor next) {
+    void setInterceptor(RequestInterceptor next) {
         meddling = next;
         requests = 0;
     }
 
     /// The requests that changed something, in their order and without versions, since the last time.
-    List<String> changes() {
+    List<String> takeChanges() {
         List<String> made = List.copyOf(changes);
         changes.clear();
         return made;
     }
 
-    String printed() {
+    String takeOutput() {
         String text = printed.toString(StandardCharsets.UTF_8);
         printed.reset();
         return text;
@@ -87,7 +87,7 @@ final class StackClient {
     }
 
     /// Without waiting for tasks.
-    int send(TargetStack target, boolean prune) {
+    int deployDetached(TargetStack target, boolean prune) {
         return run((_, session) -> {
             deployment(session, target, prune).run();
             return 0;
@@ -95,12 +95,12 @@ final class StackClient {
     }
 
     String preview(TargetStack target) {
-        printed();
+        takeOutput();
         run((_, session) -> {
             session.out().print(deployment(session, target, true).preview());
             return 0;
         });
-        return printed();
+        return takeOutput();
     }
 
     private static StackDeployment deployment(Session session, TargetStack target, boolean prune)
@@ -128,9 +128,9 @@ final class StackClient {
 
     /// Runs a command that must end with this status, and returns what it has printed.
     String expect(int status, String command) {
-        printed();
+        takeOutput();
         int ended = panal(command.split(" "));
-        String text = printed();
+        String text = takeOutput();
         assertThat(ended).as(text).isEqualTo(status);
         return text;
     }
@@ -199,26 +199,26 @@ final class StackClient {
             return part(ObjectKind.NETWORK, "{\"Name\": \"shop_%s\", \"Driver\": \"overlay\"}".formatted(name));
         }
 
-        StackBuilder others(ObjectKind kind, String name) {
+        StackBuilder external(ObjectKind kind, String name) {
             outside.add(new TargetStack.External(kind, name, new Place("compose.yaml", 7, 3)));
             return this;
         }
 
         private StackBuilder part(ObjectKind kind, String body) {
-            parts.computeIfAbsent(kind, _ -> new ArrayList<>()).add(labelled(tree(body)));
+            parts.computeIfAbsent(kind, _ -> new ArrayList<>()).add(addStackLabel(parseJson(body)));
             return this;
         }
 
         /// @param more members of the specification, each with a comma before it
         StackBuilder service(String name, String image, String more) {
-            var spec = labelled(tree("{\"Name\": \"shop_%s\"%s}".formatted(name, more)));
+            var spec = addStackLabel(parseJson("{\"Name\": \"shop_%s\"%s}".formatted(name, more)));
             spec.make("Labels").put("com.docker.stack.image", image);
             JsonObject container = spec.make("TaskTemplate.ContainerSpec").put("Image", image);
             container.put("Secrets", references(ObjectKind.SECRET, "Secret"));
             container.put("Configs", references(ObjectKind.CONFIG, "Config"));
             List<Object> networks = new ArrayList<>();
             for (JsonObject network : parts.getOrDefault(ObjectKind.NETWORK, List.of())) {
-                networks.add(tree("{\"Target\": \"%s\", \"Aliases\": [\"%s\"]}".formatted(network.text("Name"), name))
+                networks.add(parseJson("{\"Target\": \"%s\", \"Aliases\": [\"%s\"]}".formatted(network.text("Name"), name))
                         .map());
             }
             spec.make("TaskTemplate").put("Networks", networks);
@@ -230,7 +230,7 @@ final class StackClient {
             List<Object> references = new ArrayList<>();
             for (JsonObject file : parts.getOrDefault(kind, List.of())) {
                 references.add(
-                        tree("{\"File\": {\"Name\": \"/%1$s\", \"UID\": \"0\", \"GID\": \"0\", \"Mode\": 292}, \"%2$sName\": \"%1$s\"}"
+                        parseJson("{\"File\": {\"Name\": \"/%1$s\", \"UID\": \"0\", \"GID\": \"0\", \"Mode\": 292}, \"%2$sName\": \"%1$s\"}"
                                         .formatted(file.text("Name"), word))
                                 .map());
             }
@@ -241,12 +241,12 @@ final class StackClient {
             return new TargetStack(STACK, parts, services, outside, List.of(), Map.of());
         }
 
-        private static JsonObject labelled(JsonObject body) {
+        private static JsonObject addStackLabel(JsonObject body) {
             body.make("Labels").put("com.docker.stack.namespace", STACK);
             return body;
         }
 
-        private static JsonObject tree(String json) {
+        private static JsonObject parseJson(String json) {
             try {
                 return JsonObject.of(Json.read(json.getBytes(StandardCharsets.UTF_8)));
             } catch (IOException wrong) {

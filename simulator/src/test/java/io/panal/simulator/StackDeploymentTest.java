@@ -56,36 +56,36 @@ class StackDeploymentTest {
     @Test
     void deployingTwiceChangesNothing() {
         assertThat(client.deploy(shop("one", "x", "web:1"))).isZero();
-        assertThat(client.changes())
+        assertThat(client.takeChanges())
                 .containsExactlyInAnyOrder(
                         "POST /networks/create",
                         "POST /configs/create",
                         "POST /secrets/create",
                         "POST /services/create",
                         "POST /services/create");
-        assertThat(client.printed()).endsWith("Stack shop runs: 2 services, 4 tasks.\n");
+        assertThat(client.takeOutput()).endsWith("Stack shop runs: 2 services, 4 tasks.\n");
 
         assertThat(client.deploy(shop("one", "x", "web:1"))).isZero();
 
-        assertThat(client.changes()).isEmpty();
+        assertThat(client.takeChanges()).isEmpty();
         assertThat(client.preview(shop("one", "x", "web:1"))).isEmpty();
     }
 
     @Test
-    void aChangedFileIsANewVersionAndAnOldOneGoesWhenNobodyCanGoBackToIt() {
+    void aChangedFileCreatesANewVersionAndVersionsThatNoRollbackNeedsAreRemoved() {
         client.deploy(shop("one", "x", "web:1"));
         client.deploy(shop("two", "y", "web:1"));
 
-        assertThat(names()).hasSize(4).contains("shop_page", "shop_password");
+        assertThat(configAndSecretNames()).hasSize(4).contains("shop_page", "shop_password");
 
         client.deploy(shop("three", "y", "web:1"));
 
-        assertThat(names()).hasSize(3).doesNotContain("shop_page");
+        assertThat(configAndSecretNames()).hasSize(3).doesNotContain("shop_page");
         assertThat(client.deploy(shop("three", "y", "web:1"))).isZero();
         assertThat(client.panal("service", "rollback", "-d", "shop_web")).isZero();
     }
 
-    private List<String> names() {
+    private List<String> configAndSecretNames() {
         return Stream.concat(
                         swarm.view().configs().all().stream()
                                 .map(config -> config.spec().name()),
@@ -95,9 +95,9 @@ class StackDeploymentTest {
     }
 
     @Test
-    void whatWouldChangeIsShownInTheWordsOfTheFile() {
+    void thePreviewShowsChangesWithTheComposeFilesKeys() {
         client.deploy(shop("one\ntwo\n", "x", "web:1"));
-        client.changes();
+        client.takeChanges();
 
         String preview = client.preview(files("one\n2\n", "x")
                 .service("web", "web:2", ", \"Mode\": {\"Replicated\": {\"Replicas\": 4}}")
@@ -116,22 +116,22 @@ class StackDeploymentTest {
                             - image: web:1
                             + image: web:2
                         """);
-        assertThat(client.changes()).isEmpty();
+        assertThat(client.takeChanges()).isEmpty();
     }
 
     /// Whoever is interrupted after any of the requests deploys again, and has what one run makes.
     @Test
-    void aDeploymentThatBrokeOffIsFinishedByTheNext() {
+    void anInterruptedDeploymentIsCompletedByTheNext() {
         client.deploy(shop("one", "x", "web:1"));
         for (int stop = 1; stop <= 20; stop++) {
             int broken = stop;
-            client.meddle((number, _) -> {
+            client.setInterceptor((number, _) -> {
                 if (number >= broken) {
                     throw new IOException("interrupted");
                 }
             });
-            client.send(shop("page " + stop, "secret " + stop, "web:" + stop), true);
-            client.meddle((_, _) -> {});
+            client.deployDetached(shop("page " + stop, "secret " + stop, "web:" + stop), true);
+            client.setInterceptor((_, _) -> {});
             assertThat(client.deploy(shop("page " + stop, "secret " + stop, "web:" + stop)))
                     .isZero();
             assertThat(images("shop_web")).containsExactly("web:" + stop);
@@ -145,7 +145,7 @@ class StackDeploymentTest {
         StackClient asked = client(2);
         for (int at = 1; at < 16; at += 5) {
             int struck = at;
-            asked.meddle((number, _) -> {
+            asked.setInterceptor((number, _) -> {
                 if (number == struck) {
                     swarm.crash(swarm.machine("leader").orElseThrow());
                 }
@@ -154,66 +154,66 @@ class StackDeploymentTest {
                 continue;
             }
             assertThat(asked.deploy(shop("page " + at, "x", "web:" + at)))
-                    .as(asked.printed())
+                    .as(asked.takeOutput())
                     .isZero();
-            asked.meddle((_, _) -> {});
+            asked.setInterceptor((_, _) -> {});
             swarm.machines().stream().filter(machine -> !machine.isUp()).forEach(swarm::restart);
             swarm.world().advance(Duration.ofMinutes(1));
         }
     }
 
     @Test
-    void twoWhoWantTheSameHelpEachOther() {
+    void concurrentDeploymentsOfTheSameFileBothSucceed() {
         StackClient other = client(1);
         for (int at = 2; at < 20; at++) {
             int moment = at;
             TargetStack target = shop("page " + at, "secret " + at, "web:" + at);
-            client.meddle((number, _) -> {
+            client.setInterceptor((number, _) -> {
                 if (number == moment) {
-                    assertThat(other.send(target, false)).isZero();
+                    assertThat(other.deployDetached(target, false)).isZero();
                 }
             });
-            assertThat(client.deploy(target)).as(client.printed()).isZero();
+            assertThat(client.deploy(target)).as(client.takeOutput()).isZero();
         }
     }
 
     @Test
-    void whoFindsAnotherSpecSaysWhatSomebodyElseChanged() {
+    void aDeploymentReportsAConcurrentChangeOfTheSpec() {
         client.deploy(shop("one", "x", "web:1"));
-        client.printed();
+        client.takeOutput();
         StackClient other = client(1);
         var isDone = new AtomicBoolean();
-        client.meddle((_, request) -> {
+        client.setInterceptor((_, request) -> {
             if (request.contains("/update") && request.contains("/services/") && !isDone.getAndSet(true)) {
-                assertThat(other.send(shop("one", "x", "web:3"), false)).isZero();
+                assertThat(other.deployDetached(shop("one", "x", "web:3"), false)).isZero();
             }
         });
 
-        assertThat(client.send(shop("one", "x", "web:2"), false)).isEqualTo(1);
+        assertThat(client.deployDetached(shop("one", "x", "web:2"), false)).isEqualTo(1);
 
-        assertThat(client.printed())
+        assertThat(client.takeOutput())
                 .contains("another client changed service shop_web", "- image: web:1", "+ image: web:3");
         assertThat(images("shop_web")).contains("web:3");
     }
 
     @Test
-    void whatASwarmWouldRefuseIsToldBeforeAnythingChanges() {
+    void validationErrorsAreReportedBeforeAnythingChanges() {
         client.deploy(shop("one", "x", "web:1"));
-        client.changes();
-        client.printed();
+        client.takeChanges();
+        client.takeOutput();
 
         TargetStack wrong = files("x".repeat(1_024_000), "x")
-                .others(ObjectKind.NETWORK, "traefik")
+                .external(ObjectKind.NETWORK, "traefik")
                 .service("web", "web:2", ", \"Mode\": {\"Global\": {}}")
                 .target();
 
         assertThat(client.deploy(wrong)).isEqualTo(1);
-        assertThat(client.printed())
+        assertThat(client.takeOutput())
                 .contains(
                         "compose.yaml:7:3: external network traefik does not exist",
                         "config shop_page has 1024000 bytes",
                         "service shop_web cannot change from Replicated to Global");
-        assertThat(client.changes()).isEmpty();
+        assertThat(client.takeChanges()).isEmpty();
     }
 
     @Test
@@ -238,7 +238,7 @@ class StackDeploymentTest {
                         .service("a", "web:1", port.formatted(8081))
                         .service("b", "web:1", port.formatted(8082))
                         .target()))
-                .as(client.printed())
+                .as(client.takeOutput())
                 .isZero();
     }
 
@@ -246,14 +246,14 @@ class StackDeploymentTest {
     void aPortOfAServiceOutsideTheStackIsRefusedBeforeAnythingChanges() {
         assertThat(client.panal("service", "create", "-d", "--name", "other", "-p", "8080:80", "web:1"))
                 .isZero();
-        client.changes();
+        client.takeChanges();
         String port = ", \"EndpointSpec\": {\"Ports\": [{\"TargetPort\": 80, \"PublishedPort\": 8080}]}";
 
         assertThat(client.deploy(files("one", "x").service("web", "web:1", port).target()))
                 .isEqualTo(1);
 
-        assertThat(client.printed()).contains("service shop_web: port 8080 is already in use by service other");
-        assertThat(client.changes()).isEmpty();
+        assertThat(client.takeOutput()).contains("service shop_web: port 8080 is already in use by service other");
+        assertThat(client.takeChanges()).isEmpty();
     }
 
     @Test
@@ -264,18 +264,18 @@ class StackDeploymentTest {
         client.deploy(less);
         assertThat(swarm.view().services().all()).hasSize(2);
 
-        client.send(less, true);
+        client.deployDetached(less, true);
         swarm.settle();
         assertThat(swarm.view().services().all()).hasSize(1);
         // The service can be rolled back to what had them.
-        assertThat(names()).hasSize(2);
+        assertThat(configAndSecretNames()).hasSize(2);
 
-        client.send(new StackBuilder().service("web", "web:2", "").target(), true);
-        assertThat(names()).isEmpty();
+        client.deployDetached(new StackBuilder().service("web", "web:2", "").target(), true);
+        assertThat(configAndSecretNames()).isEmpty();
     }
 
     @Test
-    void aTaskThatDoesNotRunIsToldWithItsReasonNodeByNode() {
+    void anUnschedulableTaskIsReportedWithAReasonForEachNode() {
         TargetStack target = new StackBuilder()
                 .service(
                         "web",
@@ -286,13 +286,13 @@ class StackDeploymentTest {
 
         assertThat(client.deploy(target)).isEqualTo(1);
 
-        assertThat(client.printed())
+        assertThat(client.takeOutput())
                 .contains(
                         "stack shop does not run completely: 0 of 1 tasks run",
                         "shop_web.1: pending, no suitable node",
                         "node docker-swarm-worker-1 does not meet node.labels.a==b");
         assertThat(client.panal("service", "why", "shop_web")).isZero();
-        assertThat(client.printed()).startsWith("0 of 1 tasks of shop_web run.\nshop_web.1: pending");
+        assertThat(client.takeOutput()).startsWith("0 of 1 tasks of shop_web run.\nshop_web.1: pending");
     }
 
     @Test
@@ -304,17 +304,17 @@ class StackDeploymentTest {
 
         assertThat(client.panal("service", "why", "shop_web")).isZero();
 
-        assertThat(client.printed()).contains("3 of 3 tasks of shop_web run.\nNot updated yet: 2.");
+        assertThat(client.takeOutput()).contains("3 of 3 tasks of shop_web run.\nNot updated yet: 2.");
     }
 
     @Test
-    void aDrainThatWaitsSaysSoToBothClients() {
+    void aBlockedDrainIsReportedToBothClients() {
         client.deploy(shop("one", "x", "web:1"));
         client.panal("service", "update", "-d", "--label-add", "io.panal.max-unavailable=1", "shop_web");
         client.panal("service", "update", "-d", "--constraint-add", "node.labels.a==b", "shop_web");
         swarm.world().advance(Duration.ofMinutes(1));
         String node = new VolumeUser(swarm)
-                .live("shop_web").stream()
+                .liveTasks("shop_web").stream()
                         .flatMap(task -> task.nodeId().stream())
                         .findFirst()
                         .orElseThrow()
@@ -322,16 +322,16 @@ class StackDeploymentTest {
 
         assertThat(client.panal("node", "update", "--availability", "drain", node))
                 .isZero();
-        assertThat(client.printed())
+        assertThat(client.takeOutput())
                 .contains("Do not switch the node off yet: a task on it waits for shop_web.1, which has no node.");
         assertThat(client.panal("node", "ps", "--no-trunc", node)).isZero();
-        assertThat(client.printed()).contains("\"waits for shop_web.1, which has no node\"");
+        assertThat(client.takeOutput()).contains("\"waits for shop_web.1, which has no node\"");
     }
 
     @Test
     void aFinishedJobIsDoneAndOneThatFailedIsNot() {
-        swarm.images().say("job", new ImageBehaviour.Script.Exits(0, Duration.ofSeconds(3)));
-        swarm.images().say("bad", new ImageBehaviour.Script.Exits(7, Duration.ofSeconds(3)));
+        swarm.images().configure("job", new ImageBehaviour.Script.Exits(0, Duration.ofSeconds(3)));
+        swarm.images().configure("bad", new ImageBehaviour.Script.Exits(7, Duration.ofSeconds(3)));
         String job =
                 ", \"Mode\": {\"ReplicatedJob\": {}}, \"TaskTemplate\": {\"RestartPolicy\": {\"Condition\": \"none\"}}";
 
@@ -339,13 +339,13 @@ class StackDeploymentTest {
                 .isZero();
         assertThat(client.deploy(new StackBuilder().service("bad", "bad:1", job).target()))
                 .isEqualTo(1);
-        assertThat(client.printed())
+        assertThat(client.takeOutput())
                 .contains("a task failed, and its restart policy allows no other", "non-zero exit (7)");
     }
 
     @Test
     void aChangedSecretIsShownWithoutItsContent() {
-        client.send(new StackBuilder().file(ObjectKind.SECRET, "key", "former").target(), false);
+        client.deployDetached(new StackBuilder().file(ObjectKind.SECRET, "key", "former").target(), false);
 
         assertThat(client.preview(
                         new StackBuilder().file(ObjectKind.SECRET, "key", "next").target()))
@@ -358,15 +358,15 @@ class StackDeploymentTest {
                 ", \"EndpointSpec\": {\"Ports\": [{\"Name\": \"@192.0.2.7\", \"TargetPort\": 80, \"PublishedPort\": 8080}]}";
         assertThat(client.deploy(new StackBuilder().service("web", "web:1", ports).target()))
                 .isZero();
-        assertThat(client.printed()).contains("Warning: service shop_web: no node has reported the address 192.0.2.7");
+        assertThat(client.takeOutput()).contains("Warning: service shop_web: no node has reported the address 192.0.2.7");
 
         assertThat(client.panal("service", "update", "-d", "--publish-add", "[0::1]:8080:80", "shop_web"))
                 .isZero();
         client.panal("service", "ls");
-        assertThat(client.printed()).contains("192.0.2.7:8080->80/tcp, [::1]:8080->80/tcp");
+        assertThat(client.takeOutput()).contains("192.0.2.7:8080->80/tcp, [::1]:8080->80/tcp");
 
         client.panal("service", "update", "-d", "--publish-rm", "192.0.2.7:8080:80", "shop_web");
         client.panal("service", "inspect", "--pretty", "shop_web");
-        assertThat(client.printed()).containsOnlyOnce("Address = ").contains("Address = ::1");
+        assertThat(client.takeOutput()).containsOnlyOnce("Address = ").contains("Address = ::1");
     }
 }

@@ -49,7 +49,7 @@ class StackExportTest {
     }
 
     private String export(String compose) {
-        assertThat(client.deploy(compose, "-d")).as(client::printed).isZero();
+        assertThat(client.deploy(compose, "-d")).as(client::takeOutput).isZero();
         return client.expect(0, "stack export shop").replaceAll("(?m)^Warning: .*\n", "");
     }
 
@@ -58,7 +58,7 @@ class StackExportTest {
     }
 
     @Test
-    void theFileChangesNothingHereAndMakesTheSameStackElsewhere() throws IOException {
+    void anExportHasNoDiffAndReproducesTheStackOnAnotherSwarm() throws IOException {
         String exported = export(SHOP);
 
         assertThat(exported)
@@ -67,7 +67,7 @@ class StackExportTest {
         assertThat(diff(0, exported)).isEmpty();
         StackClient other = client(2);
         other.expect(0, "network create -d overlay --subnet 10.200.0.0/24 first");
-        assertThat(other.deploy(exported, "-d")).as(other::printed).isZero();
+        assertThat(other.deploy(exported, "-d")).as(other::takeOutput).isZero();
         assertThat(other.expect(0, "stack export shop")).isEqualTo(exported);
     }
 
@@ -102,10 +102,10 @@ class StackExportTest {
     @Test
     void aServiceOutsideAStackKeepsItsNameForOthersAndItsVolume() {
         client.expect(0, "service create -d --name db --mount src={{.Service.Name}}-data,dst=/data web");
-        client.changes();
+        client.takeChanges();
 
         assertThat(client.expect(0, "stack export db")).contains("as db_db", "\n  db:\n", "name: db-data");
-        assertThat(client.changes()).isEmpty();
+        assertThat(client.takeChanges()).isEmpty();
         export(SHOP);
         assertThat(client.expect(0, "stack export --service db shop")).contains("as shop_db", "\n  web:\n");
         assertThat(client.expect(1, "stack export shop_web")).contains("a part of stack shop");
@@ -113,7 +113,7 @@ class StackExportTest {
     }
 
     @Test
-    void whatAFileCannotSayFailsTheExport() {
+    void aSettingThatComposeCannotExpressFailsTheExport() {
         client.expect(0, "service create -d --name job --mode replicated-job --replicas 3 --max-concurrent 2 web");
 
         assertThat(client.expect(1, "stack export job"))
@@ -128,7 +128,7 @@ class StackExportTest {
 
         int status = client.run((_, session) -> {
             var editing = new StackEditing(session);
-            var written = new EditedComposeFile("shop", editing.written("shop").text(), "");
+            var written = new EditedComposeFile("shop", editing.generateSource("shop").text(), "");
             StackEditing.Review review = editing.review(new StackEditing.Change(written, true, false));
             assertThat(written.text()).contains("image: web\n", "10.9.0.0/24");
             assertThat(review.problems()).isEmpty();
@@ -136,11 +136,11 @@ class StackExportTest {
             return 0;
         });
 
-        assertThat(status).as(client::printed).isZero();
+        assertThat(status).as(client::takeOutput).isZero();
     }
 
     @Test
-    void dependenciesModesAndSubnetsAreWrittenAsPeopleWriteThem() {
+    void dependenciesModesAndSubnetsAreExportedInIdiomaticForm() {
         String exported = export("""
                 services:
                   job: {image: web, configs: [{source: page, mode: 0400}]}

@@ -21,25 +21,25 @@ class StackFaultsTest {
 
     @BeforeEach
     void describeImages() {
-        swarm.images().say("job", new ImageBehaviour.Script.Exits(0, Duration.ofSeconds(3)));
-        swarm.images().say("bad", new ImageBehaviour.Script.Exits(7, Duration.ofSeconds(3)));
-        swarm.images().say("sick", new ImageBehaviour.Script.HealthCheck(Optional.empty(), Optional.empty()));
+        swarm.images().configure("job", new ImageBehaviour.Script.Exits(0, Duration.ofSeconds(3)));
+        swarm.images().configure("bad", new ImageBehaviour.Script.Exits(7, Duration.ofSeconds(3)));
+        swarm.images().configure("sick", new ImageBehaviour.Script.HealthCheck(Optional.empty(), Optional.empty()));
     }
 
-    private void succeeds(String file) {
-        assertThat(client.deploy(file)).as(client.printed()).isZero();
+    private void assertDeploySucceeds(String file) {
+        assertThat(client.deploy(file)).as(client.takeOutput()).isZero();
     }
 
     /// @return what the command printed
-    private String fails(String file) {
+    private String assertDeployFails(String file) {
         int status = client.deploy(file, "--timeout=40s");
-        String printed = client.printed();
+        String printed = client.takeOutput();
         assertThat(status).as(printed).isEqualTo(1);
         return printed;
     }
 
     /// The images of a service's running tasks.
-    private List<String> running(String name) {
+    private List<String> runningImages(String name) {
         Service service = swarm.view().serviceNamed(name).orElseThrow();
         return swarm.view().tasksOf(service.id()).stream()
                 .filter(task -> task.status().state() == TaskState.RUNNING)
@@ -49,9 +49,9 @@ class StackFaultsTest {
     }
 
     /// Acts just before the request that is the `number`th with `part` in its path.
-    private void before(int number, String part, StackClient.RequestInterceptor act) {
+    private void beforeRequest(int number, String part, StackClient.RequestInterceptor act) {
         var seen = new AtomicInteger();
-        client.meddle((all, request) -> {
+        client.setInterceptor((all, request) -> {
             if (request.contains(part) && seen.incrementAndGet() == number) {
                 act.before(all, request);
             }
@@ -65,15 +65,15 @@ class StackFaultsTest {
                   app: {image: "%s", depends_on: {migration: {condition: service_completed_successfully}}}
                   migration: {image: "%s", restart: "no"}
                 """;
-        succeeds(file.formatted("app:1", "job:1"));
+        assertDeploySucceeds(file.formatted("app:1", "job:1"));
 
-        assertThat(fails(file.formatted("app:2", "bad:2"))).contains("non-zero exit (7)");
+        assertThat(assertDeployFails(file.formatted("app:2", "bad:2"))).contains("non-zero exit (7)");
 
-        assertThat(running("shop_app")).containsExactly("app:1");
+        assertThat(runningImages("shop_app")).containsExactly("app:1");
     }
 
     @Test
-    void nobodyWaitsForAMigrationThatHasFailedForGood() {
+    void aDeploymentDoesNotWaitForAPermanentlyFailedMigration() {
         int status = client.deploy("""
                 services:
                   proxy: {image: app, depends_on: [app]}
@@ -88,14 +88,14 @@ class StackFaultsTest {
     @ParameterizedTest(name = "{0}, required {1}")
     @CsvSource({"replicated, true", "replicated, false", "global, true"})
     void aDependencyThatNeverBecomesHealthyIsNamed(String mode, boolean required) {
-        String printed = fails("""
+        String printed = assertDeployFails("""
                 services:
                   app: {image: app, deploy: {mode: %s}, depends_on: {db: {condition: service_healthy, required: %s}}}
                   db: {image: sick}
                 """.formatted(mode, required));
 
         assertThat(printed).contains("pending, waits for service shop_db to be healthy");
-        assertThat(running("shop_app")).isEmpty();
+        assertThat(runningImages("shop_app")).isEmpty();
     }
 
     @Test
@@ -106,34 +106,34 @@ class StackFaultsTest {
                   b: {image: app, ports: ["%d:80"]}
                   c: {image: "%s"}
                 """;
-        succeeds(file.formatted(8080, 8081, "app:1"));
-        before(3, "/update", (_, _) -> {
+        assertDeploySucceeds(file.formatted(8080, 8081, "app:1"));
+        beforeRequest(3, "/update", (_, _) -> {
             throw new IOException("connection reset");
         });
 
-        succeeds(file.formatted(8081, 8082, "app:2"));
+        assertDeploySucceeds(file.formatted(8081, 8082, "app:2"));
 
-        assertThat(running("shop_c")).containsExactly("app:2");
+        assertThat(runningImages("shop_c")).containsExactly("app:2");
     }
 
     @Test
     void aPortMovesToAServiceFromOneThatDependsOnIt() {
         String file = "services: {app: {image: app, depends_on: [db], ports: [%s]}, db: {image: db, ports: [%s]}}";
-        succeeds(file.formatted("'80:80'", ""));
+        assertDeploySucceeds(file.formatted("'80:80'", ""));
 
-        succeeds(file.formatted("", "'80:80'"));
+        assertDeploySucceeds(file.formatted("", "'80:80'"));
     }
 
     @Test
     void anUpdateThatWasBegunEarlierAndIsRolledBackIsNoSuccess() {
         String file = "services: {app: {image: '%s', deploy: {update_config: {failure_action: rollback}}}}";
-        succeeds(file.formatted("app:1"));
+        assertDeploySucceeds(file.formatted("app:1"));
         client.deploy(file.formatted("bad:2"), "--detach");
 
-        assertThat(fails(file.formatted("bad:2")))
+        assertThat(assertDeployFails(file.formatted("bad:2")))
                 .contains("rolled back", "shop_app.1: failed, task: non-zero exit (7)");
 
-        succeeds(file.formatted("app:1"));
+        assertDeploySucceeds(file.formatted("app:1"));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -143,27 +143,27 @@ class StackFaultsTest {
     })
     void aServiceThatSomebodyReplacesDuringTheWaitIsNoSuccess(String command, String message) {
         var other = new StackClient(swarm, swarm.machines().getFirst());
-        before(1, "/tasks", (_, _) -> other.panal(command.split(" ")));
+        beforeRequest(1, "/tasks", (_, _) -> other.panal(command.split(" ")));
 
-        assertThat(fails("services: {app: {image: 'app:1'}}")).contains(message);
+        assertThat(assertDeployFails("services: {app: {image: 'app:1'}}")).contains(message);
     }
 
     @Test
     void aGlobalServiceIsAwaitedOnAllNodes() {
         String file = "services: {app: {image: '%s', deploy: {mode: global, update_config: {delay: 20s}}}}";
-        succeeds(file.formatted("app:1"));
+        assertDeploySucceeds(file.formatted("app:1"));
 
-        succeeds(file.formatted("app:2"));
+        assertDeploySucceeds(file.formatted("app:2"));
 
-        assertThat(running("shop_app")).containsExactly("app:2", "app:2", "app:2");
+        assertThat(runningImages("shop_app")).containsExactly("app:2", "app:2", "app:2");
     }
 
     @Test
-    void anUpdateThatWaitsSaysForWhat() {
+    void aWaitingUpdateNamesTheDependency() {
         String file = "services: {app: {image: '%s', depends_on: {db: {condition: service_healthy}}}, db: {image: %s}}";
-        succeeds(file.formatted("app:1", "db"));
+        assertDeploySucceeds(file.formatted("app:1", "db"));
 
-        assertThat(fails(file.formatted("app:2", "sick")))
+        assertThat(assertDeployFails(file.formatted("app:2", "sick")))
                 .contains("shop_app: waits for service shop_db to be healthy");
     }
 
@@ -174,9 +174,9 @@ class StackFaultsTest {
             """)
     void aNetworkWithOptionsIsDeployedTwice(String options) {
         String file = "{services: {app: {image: app}}, networks: {default: {driver_opts: {%s}}}}".formatted(options);
-        succeeds(file);
+        assertDeploySucceeds(file);
 
-        succeeds(file);
+        assertDeploySucceeds(file);
     }
 
     @Test
@@ -184,13 +184,13 @@ class StackFaultsTest {
         String file =
                 "services: {app: {image: app}, probe: {image: app, pid: host}, vpn: {image: app, privileged: true}}";
 
-        assertThat(fails(file)).contains("shop_probe", "shop_vpn", "panal swarm update --allow pid,privileged");
-        assertThat(client.changes()).isEmpty();
+        assertThat(assertDeployFails(file)).contains("shop_probe", "shop_vpn", "panal swarm update --allow pid,privileged");
+        assertThat(client.takeChanges()).isEmpty();
 
         client.panal("swarm", "update", "--allow", "pid,privileged");
-        succeeds(file);
+        assertDeploySucceeds(file);
         client.panal("swarm", "update", "--allow", "");
-        succeeds(file);
+        assertDeploySucceeds(file);
     }
 
     @ParameterizedTest(name = "{1}: {2}")
@@ -202,17 +202,17 @@ class StackFaultsTest {
             image: job, deploy: {mode: global-job} | image: job, deploy: {mode: global-job, labels: {a: b}} | it runs again
             """)
     void aDryRunSaysWhatBecomesOfTheTasks(String previous, String next, String fate) {
-        succeeds("services: {app: {%s}}".formatted(previous));
+        assertDeploySucceeds("services: {app: {%s}}".formatted(previous));
 
         client.deploy("services: {app: {%s}}".formatted(next), "--dry-run");
 
-        assertThat(client.printed()).startsWith("~ service shop_app: " + fate + "\n");
+        assertThat(client.takeOutput()).startsWith("~ service shop_app: " + fate + "\n");
     }
 
     @Test
     void aWrongLabelIsRefusedBeforeAnythingChanges() {
-        assertThat(fails("services: {app: {image: app, deploy: {labels: {io.panal.depends-on: db}}}}"))
+        assertThat(assertDeployFails("services: {app: {image: app, deploy: {labels: {io.panal.depends-on: db}}}}"))
                 .contains(":1:", "io.panal.depends-on: write a JSON object");
-        assertThat(client.changes()).isEmpty();
+        assertThat(client.takeChanges()).isEmpty();
     }
 }

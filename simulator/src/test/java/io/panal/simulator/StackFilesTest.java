@@ -31,7 +31,7 @@ class StackFilesTest {
 
     private String stack(String command, int status) {
         int ended = client.panal("stack", command, "-f", file.toString(), "shop");
-        String printed = client.printed();
+        String printed = client.takeOutput();
         assertThat(ended).as(printed).isEqualTo(status);
         return printed;
     }
@@ -46,11 +46,11 @@ class StackFilesTest {
     void onlyAChangeOfContentOrModeIsAChange() throws IOException {
         assertThat(stack("diff", 1)).contains("+ config shop_web_www: a copy of ./site");
         stack("deploy", 0);
-        client.changes();
+        client.takeChanges();
 
         Files.setLastModifiedTime(site.resolve("page"), FileTime.fromMillis(0));
         stack("deploy", 0);
-        assertThat(client.changes()).isEmpty();
+        assertThat(client.takeChanges()).isEmpty();
 
         Files.setAttribute(site.resolve("page"), "unix:mode", 0755);
         Files.createDirectory(site.resolve("more"));
@@ -91,6 +91,6 @@ class StackFilesTest {
         Files.write(site.resolve("film"), new byte[1_100_000]);
 
         assertThat(stack("deploy", 1)).contains("compose.yaml:1:", "larger than 1000KiB", "into the image");
-        assertThat(client.changes()).isEmpty();
+        assertThat(client.takeChanges()).isEmpty();
     }
 }

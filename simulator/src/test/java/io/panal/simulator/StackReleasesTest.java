@@ -32,22 +32,22 @@ class StackReleasesTest {
     private final StackClient client = new StackClient(swarm, swarm.machines().get(1));
 
     StackReleasesTest() {
-        swarm.images().say("bad", new ImageBehaviour.Script.Exits(3, Duration.ofSeconds(1)));
-        swarm.images().say("once", new ImageBehaviour.Script.Exits(0, Duration.ofSeconds(1)));
+        swarm.images().configure("bad", new ImageBehaviour.Script.Exits(3, Duration.ofSeconds(1)));
+        swarm.images().configure("once", new ImageBehaviour.Script.Exits(0, Duration.ofSeconds(1)));
     }
 
-    private String ended(int status, int expected) {
-        String printed = client.printed();
+    private String assertStatusAndTakeOutput(int status, int expected) {
+        String printed = client.takeOutput();
         assertThat(status).as(printed).isEqualTo(expected);
         return printed;
     }
 
     private String panal(String words, int status) {
-        return ended(client.panal(words.split(" ")), status);
+        return assertStatusAndTakeOutput(client.panal(words.split(" ")), status);
     }
 
     private void deploy(String file, int status) {
-        ended(client.deploy(file, "--prune", "--timeout", "2m"), status);
+        assertStatusAndTakeOutput(client.deploy(file, "--prune", "--timeout", "2m"), status);
     }
 
     private List<String> history() {
@@ -67,25 +67,25 @@ class StackReleasesTest {
                 .toList();
     }
 
-    private void cure() {
+    private void applyRemedy() {
         assertThat(problems()).hasSize(1);
         panal(problems().getFirst().cure().split("`")[1].replaceFirst("\\w+ ", ""), 0);
         assertThat(problems()).isEmpty();
     }
 
-    private void runsAs(String file) {
-        assertThat(ended(client.deploy(file, "--dry-run"), 0)).doesNotContain("+ ", "~ ");
+    private void assertStackMatches(String file) {
+        assertThat(assertStatusAndTakeOutput(client.deploy(file, "--dry-run"), 0)).doesNotContain("+ ", "~ ");
     }
 
     @Test
-    void aBadReleaseIsAProblemUntilTheWholeStackReturns() {
+    void aBadReleaseIsAProblemUntilTheWholeStackIsRolledBack() {
         deploy(WEB.formatted("web", "1"), 0);
         assertThat(history()).containsExactly("1:succeeded");
         deploy(WEB.formatted("bad", "2").replace("services:", "services:\n  more: {image: web}"), 1);
         swarm.world().advance(Duration.ofMinutes(3));
 
         assertThat(problems().getFirst().cause()).contains("release 2 of stack shop was rolled back", "exit (3)");
-        cure();
+        applyRemedy();
 
         assertThat(swarm.view().serviceNamed("shop_more")).isEmpty();
         swarm.world().advance(Duration.ofSeconds(2));
@@ -103,7 +103,7 @@ class StackReleasesTest {
     }
 
     @Test
-    void onlyARollbackThatNobodyAskedForIsAProblem() {
+    void onlyAnAutomaticRollbackIsAProblem() {
         panal("service create --name lone --update-failure-action rollback web", 0);
         panal("service update --image web:2 lone", 0);
         panal("service rollback -d lone", 0);
@@ -114,17 +114,17 @@ class StackReleasesTest {
         swarm.world().advance(Duration.ofMinutes(1));
 
         assertThat(problems().getFirst().cause()).contains("its update was rolled back", "exit (3)");
-        cure();
+        applyRemedy();
     }
 
     @Test
-    void prunedVersionsReturnAlsoIfAnotherHasTheirName() {
+    void aRollbackRestoresPrunedConfigVersionsEvenIfTheNameIsTaken() {
         for (int version = 1; version <= 4; version++) {
             deploy(WEB.formatted("web:" + version, version), 0);
         }
         for (int version : List.of(1, 2, 4, 1)) {
             panal("stack rollback shop " + version, 0);
-            runsAs(WEB.formatted("web:" + version, version));
+            assertStackMatches(WEB.formatted("web:" + version, version));
         }
         assertThat(swarm.view().configs().all()).hasSize(4);
     }
@@ -141,14 +141,14 @@ class StackReleasesTest {
                 .containsExactlyElementsOf(swarm.view().revisions().all());
 
         assertThat(panal("stack rollback shop", 0)).contains("Removing service shop_web", "Creating service shop_old");
-        runsAs(first);
+        assertStackMatches(first);
 
         panal("stack rm shop", 0);
-        assertThat(new StackHistory("shop", swarm.view()).carriers()).isEmpty();
+        assertThat(new StackHistory("shop", swarm.view()).entryRevisions()).isEmpty();
     }
 
     @Test
-    void aRollbackThatCannotBeWholeChangesNothing() {
+    void aRollbackThatCannotCompleteChangesNothing() {
         deploy("services: {a: {image: web}, b: {image: web, ports: ['81:80']}}", 0);
         deploy(WEB.formatted("web", "1"), 0);
         deploy(WEB.formatted("web", "2"), 0);
@@ -163,14 +163,14 @@ class StackReleasesTest {
     }
 
     @Test
-    void badReleasesDoNotPushTheLastGoodOneOut() {
+    void badReleasesDoNotEvictTheLastGoodRelease() {
         deploy(WEB.formatted("web", "good"), 0);
         for (int version = 2; version <= 25; version++) {
             deploy(WEB.formatted("bad", version), 1);
         }
 
         assertThat(history()).hasSize(20).startsWith("25:rolled back").endsWith("1:succeeded");
-        assertThat(new StackHistory("shop", swarm.view()).carriers()).hasSizeLessThanOrEqualTo(60);
+        assertThat(new StackHistory("shop", swarm.view()).entryRevisions()).hasSizeLessThanOrEqualTo(60);
         assertThat(panal("stack rollback shop", 0)).contains("to release 1\n");
     }
 
@@ -185,8 +185,8 @@ class StackReleasesTest {
             bad  | restart_policy: {condition: none}            | failed
             web  | placement: {constraints: [node.labels.a==b]} | failed
             """)
-    void theNextLeaderGivesTheVerdict(String image, String deploy, String verdict) {
-        ended(client.deploy("services: {web: {image: %s, deploy: {%s}}}".formatted(image, deploy), "-d"), 0);
+    void aNewLeaderRecordsTheOutcomeOfARelease(String image, String deploy, String verdict) {
+        assertStatusAndTakeOutput(client.deploy("services: {web: {image: %s, deploy: {%s}}}".formatted(image, deploy), "-d"), 0);
 
         panal("node demote " + swarm.machines().getFirst().name(), 0);
         swarm.world().advance(Duration.ofMinutes(12));

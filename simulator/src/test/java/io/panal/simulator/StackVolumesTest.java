@@ -38,7 +38,7 @@ class StackVolumesTest {
         int ended = command.equals("deploy")
                 ? client.panal("stack", command, "--timeout=40s", "-f", file, "shop")
                 : client.panal("stack", command, "-f", file, "shop");
-        String printed = client.printed();
+        String printed = client.takeOutput();
         assertThat(ended).as(printed).isEqualTo(status);
         return printed;
     }
@@ -47,37 +47,37 @@ class StackVolumesTest {
         return swarm.view().volumeNamed("shop_data").orElseThrow();
     }
 
-    private String place() {
+    private String volumeLocationMessage() {
         return "volume shop_data is on " + volume().home().hostname();
     }
 
     @Test
-    void aRenameWithTwoReplicasByTheStockClientWaitsAlsoWhenTheFormerServiceIsGone() throws IOException {
+    void aRenameWithTwoReplicasByTheStockClientWaitsEvenAfterThePreviousServiceIsRemoved() throws IOException {
         stack("deploy", DB.formatted("", ""), 0);
         var user = new VolumeUser(swarm);
         ObjectNode spec = (ObjectNode)
                 Codec.JSON.tree(VolumeUser.spec("shop_base", "db", 2, "", "shop_data,com.docker.stack.namespace=shop"));
         spec.putObject("Labels").put("com.docker.stack.namespace", "shop");
-        user.ask(new Command.CreateService(new Id<>("base"), Codec.JSON.bind(spec, ServiceSpec.class), "")
-                .withDeployment(Deployment.unlisted("run")));
+        user.submit(new Command.CreateService(new Id<>("base"), Codec.JSON.bind(spec, ServiceSpec.class), "")
+                .withDeployment(Deployment.ofId("run")));
 
         assertThat(client.panal("service", "rm", "shop_db")).isZero();
         swarm.world().advance(Duration.ofMinutes(1));
 
-        assertThat(user.places("shop_base")).hasSize(2).allMatch(reason -> reason.contains("several tasks"));
+        assertThat(user.placements("shop_base")).hasSize(2).allMatch(reason -> reason.contains("several tasks"));
     }
 
     @Test
-    void aFileFromBeforeAMigrationDoesNotSilentlyPartAServiceFromItsHost() throws IOException {
+    void aFileFromBeforeAMigrationDoesNotSilentlySeparateAServiceFromItsHost() throws IOException {
         String file =
                 "services: {web: {image: web, volumes: ['%s:/a'], deploy: {replicas: 0, placement: {constraints: [%s]}}}}";
         String id = "node.id==" + "a".repeat(25);
         stack("deploy", file.formatted("/run/panal/docker.sock", id), 0);
         assertThat(stack("diff", file.formatted("/var/run/docker.sock", id), 1)).contains("which is Docker's");
-        client.changes();
+        client.takeChanges();
         assertThat(stack("deploy", file.formatted("/srv", "node.id == " + "b".repeat(25)), 1))
                 .contains("names no node", "write " + id);
-        assertThat(client.changes()).isEmpty();
+        assertThat(client.takeChanges()).isEmpty();
 
         stack("deploy", file.formatted("/srv", "node.hostname==one"), 0);
         assertThat(stack("diff", file.formatted("/srv", ""), 1)).contains("loses the constraint node.hostname==one");
@@ -92,8 +92,8 @@ class StackVolumesTest {
         assertThat(stack("diff", file, 0)).isEmpty();
 
         assertThat(client.panal("stack", "rm", "shop")).isZero();
-        assertThat(client.printed()).contains("Keeping data: " + place(), "panal volume rm shop_data");
-        assertThat(stack("diff", file, 1)).contains(place()).doesNotContain("is new", "Warning");
+        assertThat(client.takeOutput()).contains("Keeping data: " + volumeLocationMessage(), "panal volume rm shop_data");
+        assertThat(stack("diff", file, 1)).contains(volumeLocationMessage()).doesNotContain("is new", "Warning");
     }
 
     @ParameterizedTest(name = "{0}{1}")
@@ -102,12 +102,12 @@ class StackVolumesTest {
             `` | labels: {io.panal.volume.pin: false}                   | is not pinned to its data: PLACE
             , deploy: {update_config: {order: start-first}} | ``        | is updated stop-first
             """)
-    void aChangeThatPartsAServiceFromItsDataIsAnnounced(String service, String volume, String warning)
+    void aChangeThatSeparatesAServiceFromItsDataGivesAWarning(String service, String volume, String warning)
             throws IOException {
         stack("deploy", DB.formatted("", ""), 0);
 
         assertThat(stack("diff", DB.formatted(service, volume), 1))
-                .contains("Warning: service shop_db " + warning.replace("PLACE", place()));
+                .contains("Warning: service shop_db " + warning.replace("PLACE", volumeLocationMessage()));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -124,15 +124,15 @@ class StackVolumesTest {
                 file.formatted(
                         "db: {image: db, volumes: ['data:/data']}, reader: {image: db, volumes: ['data:/data:ro']}"),
                 0);
-        client.changes();
+        client.takeChanges();
 
         assertThat(stack("deploy", file.formatted(service), 1)).contains(advice, "io.panal.volume.writers=many");
-        assertThat(client.changes()).isEmpty();
+        assertThat(client.takeChanges()).isEmpty();
     }
 
     @Test
     void theServicesOfOneFileShareVolumesAlsoAfterTheirRemoval() throws IOException {
-        Stream.of("a", "b", "c").forEach(name -> swarm.volumeInvariants().share("shop_" + name + name));
+        Stream.of("a", "b", "c").forEach(name -> swarm.volumeInvariants().markShared("shop_" + name + name));
         String file = """
                 services:
                   a: {image: db, volumes: ['aa:/data']}
@@ -155,9 +155,9 @@ class StackVolumesTest {
         String printed = stack(
                 "deploy", DB.formatted(", deploy: {placement: {constraints: [%s]}}".formatted(constraint), ""), 1);
 
-        assertThat(printed).contains("shop_db will wait: " + place() + ", which does not meet " + constraint);
+        assertThat(printed).contains("shop_db will wait: " + volumeLocationMessage() + ", which does not meet " + constraint);
         assertThat(printed.substring(printed.indexOf("does not run completely")))
-                .contains(place(), "panal volume move shop_data");
+                .contains(volumeLocationMessage(), "panal volume move shop_data");
     }
 
     @Test
@@ -169,7 +169,7 @@ class StackVolumesTest {
                 .forEach(swarm::crash);
         swarm.world().advance(Duration.ofMinutes(1));
 
-        assertThat(stack("deploy", file, 1)).contains(place() + ", which is down", "panal volume forget shop_data");
+        assertThat(stack("deploy", file, 1)).contains(volumeLocationMessage() + ", which is down", "panal volume forget shop_data");
     }
 
     @ParameterizedTest(name = "{1}")
@@ -182,7 +182,7 @@ class StackVolumesTest {
     void anInvalidLabelIsRefusedWithItsLine(String service, String label, String error) throws IOException {
         assertThat(stack("deploy", DB.formatted(service, "labels: {%s}".formatted(label)), 1))
                 .contains(error);
-        assertThat(client.changes()).isEmpty();
+        assertThat(client.takeChanges()).isEmpty();
     }
 
     @Test

@@ -24,7 +24,7 @@ class StandbyChaosTest {
     /// `-Dpanal.seeds=FROM-TO` runs other seeds.
     @Test
     @Timeout(600)
-    void noTaskWritesToAReplacedCopyAndNoCopyIsOlderThanSaid() {
+    void noTaskWritesToAReplacedCopyAndNoCopyIsOlderThanReported() {
         String[] range = System.getProperty("panal.seeds", "1-100").split("-");
         var takeovers = LongStream.rangeClosed(Long.parseLong(range[0]), Long.parseLong(range[1]))
                 .parallel()
@@ -52,59 +52,59 @@ class StandbyChaosTest {
         History(long seed) {
             chance = new SplittableRandom(seed);
             world = new World(seed);
-            swarm = seed % 4 == 0 ? SimulatedSwarm.voting(world, 3, 1) : SimulatedSwarm.of(world, 3, 1);
+            swarm = seed % 4 == 0 ? SimulatedSwarm.withRaft(world, 3, 1) : SimulatedSwarm.of(world, 3, 1);
             user = new VolumeUser(swarm);
-            swarm.volumeInvariants().fence("rows");
-            swarm.volumeInvariants().fence("log");
+            swarm.volumeInvariants().markFenced("rows");
+            swarm.volumeInvariants().markFenced("log");
             removes = chance.nextBoolean();
             drifts = seed % 3 != 0;
             swarm.machines().forEach(machine -> machine.drift(drifts ? chance.nextInt(-50, 51) : 0));
         }
 
         private Command deploy() {
-            return user.deploy(VolumeUser.spec("db", "db:" + chance.nextInt(3), 1, "", AUTO, "log"));
+            return user.deployCommand(VolumeUser.spec("db", "db:" + chance.nextInt(3), 1, "", AUTO, "log"));
         }
 
         /// @return the number of take-overs
         long run() {
             swarm.await(swarm.managers().getFirst(), deploy());
             world.advance(Duration.ofSeconds(5));
-            pass(12_000);
-            swarm.log().calm(false);
+            advanceRandomly(12_000);
+            swarm.log().setFaultFree(false);
             for (int step = 0; step < 2; step++) {
-                hit(victim());
-                pass(25_000);
+                injectHostFault(victim());
+                advanceRandomly(25_000);
                 actAsUser();
-                pass(45_000);
-                befall();
-                pass(8_000);
+                advanceRandomly(45_000);
+                injectFault();
+                advanceRandomly(8_000);
                 swarm.heal();
                 swarm.machines().stream().filter(machine -> !machine.isUp()).forEach(swarm::restart);
                 actAsUser();
-                pass(20_000);
+                advanceRandomly(20_000);
             }
-            swarm.log().calm(true);
+            swarm.log().setFaultFree(true);
             world.advance(Duration.ofSeconds(5));
             Instant healedAt = user.volume("rows").meta().updatedAt();
-            for (int waits = 0; waits < 40 && !isCalm(healedAt); waits++) {
+            for (int waits = 0; waits < 40 && !isRecovered(healedAt); waits++) {
                 if (swarm.view().serviceNamed("db").isEmpty()) {
-                    ask(deploy());
+                    submit(deploy());
                 }
-                pass(10_000);
+                advanceRandomly(10_000);
             }
-            assertThat(isCalm(healedAt))
+            assertThat(isRecovered(healedAt))
                     .as(
                             "%s %s",
-                            ConvergenceChecks.open(swarm),
+                            ConvergenceChecks.findDifferences(swarm),
                             swarm.view().volumes().all())
                     .isTrue();
             assertThat(swarm.volumeInvariants().rows()).isPositive();
-            return swarm.volumeInvariants().moments().size();
+            return swarm.volumeInvariants().captureTimes().size();
         }
 
-        private boolean isCalm(Instant since) {
+        private boolean isRecovered(Instant since) {
             return swarm.view().serviceNamed("db").isPresent()
-                    && ConvergenceChecks.open(swarm).isEmpty()
+                    && ConvergenceChecks.findDifferences(swarm).isEmpty()
                     && swarm.view().volumes().all().stream()
                             .allMatch(volume -> volume.nodes().size() == 2
                                     && volume.standby()
@@ -113,11 +113,11 @@ class StandbyChaosTest {
                                             .isPresent());
         }
 
-        private void pass(int mostMilliseconds) {
+        private void advanceRandomly(int mostMilliseconds) {
             world.advance(Duration.ofMillis(chance.nextLong(mostMilliseconds)));
             Volume volume = user.volume("rows");
             Instant moment =
-                    swarm.volumeInvariants().moments().get(volume.home().arrival());
+                    swarm.volumeInvariants().captureTimes().get(volume.home().arrival());
             if (moment != null && !drifts) {
                 assertThat(moment)
                         .isAfterOrEqualTo(
@@ -125,24 +125,24 @@ class StandbyChaosTest {
             }
         }
 
-        private <T> T any(List<T> all) {
+        private <T> T pickRandom(List<T> all) {
             return all.get(chance.nextInt(all.size()));
         }
 
         private SimulatedMachine victim() {
-            return chance.nextInt(3) == 0 ? any(swarm.machines()) : user.ownerOf("rows");
+            return chance.nextInt(3) == 0 ? pickRandom(swarm.machines()) : user.ownerOf("rows");
         }
 
         private void actAsUser() {
             switch (chance.nextInt(10)) {
-                case 0, 1 -> ask(deploy());
+                case 0, 1 -> submit(deploy());
                 case 2 -> {
                     if (!removes) {
-                        ask(user.move("rows", any(swarm.machines())));
+                        submit(user.moveCommand("rows", pickRandom(swarm.machines())));
                     }
                 }
                 case 3, 4 ->
-                    ask(new Command.ChangeVolume(
+                    submit(new Command.ChangeVolume(
                             "log",
                             new VolumeRequest.TakeOver(
                                     world.freshName(), user.volume("log").home().epoch())));
@@ -156,31 +156,31 @@ class StandbyChaosTest {
         }
 
         private void createAgain(Service known) {
-            ask(new Command.RemoveService(known.id()));
-            pass(3_000);
-            ask(new Command.CreateService(new Id<>(world.freshName()), known.spec(), ""));
+            submit(new Command.RemoveService(known.id()));
+            advanceRandomly(3_000);
+            submit(new Command.CreateService(new Id<>(world.freshName()), known.spec(), ""));
         }
 
-        private void ask(Command command) {
-            SimulatedManagerRole manager = any(swarm.managers());
+        private void submit(Command command) {
+            SimulatedManagerRole manager = pickRandom(swarm.managers());
             if (manager.machine().isUp()) {
                 swarm.submit(manager, command, _ -> {});
             }
         }
 
-        private void hit(SimulatedMachine machine) {
+        private void injectHostFault(SimulatedMachine machine) {
             if (chance.nextInt(8) == 0) {
                 swarm.agentOn(machine).hang(Duration.ofMillis(chance.nextLong(60_000)));
             } else {
-                any(List.of(HostFault.values())).apply(swarm, machine);
+                pickRandom(List.of(HostFault.values())).apply(swarm, machine);
             }
         }
 
-        private void befall() {
+        private void injectFault() {
             switch (chance.nextInt(3)) {
-                case 0 -> hit(victim());
+                case 0 -> injectHostFault(victim());
                 case 1 -> swarm.restart(victim());
-                default -> swarm.log().transfer();
+                default -> swarm.log().transferLeadership();
             }
         }
     }

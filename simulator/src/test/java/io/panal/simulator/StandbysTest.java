@@ -25,7 +25,7 @@ class StandbysTest {
     private final StackClient client = new StackClient(swarm, swarm.machines().getFirst());
 
     private String deploy(String... mounts) {
-        return user.ask(user.deploy(VolumeUser.spec("db", "db", 1, WORKERS, mounts)))
+        return user.submit(user.deployCommand(VolumeUser.spec("db", "db", 1, WORKERS, mounts)))
                 .toString();
     }
 
@@ -41,13 +41,13 @@ class StandbysTest {
         return swarm.view().nodes().require(machine.id()).hostname();
     }
 
-    private void pass(int seconds) {
+    private void advanceSeconds(int seconds) {
         swarm.world().advance(Duration.ofSeconds(seconds));
     }
 
     private String panal(int status, String words) {
         int ended = client.panal(words.split(" "));
-        String printed = client.printed();
+        String printed = client.takeOutput();
         assertThat(ended).as(printed).isEqualTo(status);
         return printed;
     }
@@ -67,7 +67,7 @@ class StandbysTest {
     }
 
     @Test
-    void aUserLearnsWhatIsLostAndAllVolumesOfTheTaskTakeOver() {
+    void aManualFailoverReportsTheDataLossAndCoversAllVolumesOfTheTask() {
         deploy(MANUAL, "log");
         SimulatedMachine owner = user.ownerOf("rows");
         String second = name(standby());
@@ -76,29 +76,29 @@ class StandbysTest {
         assertThat(user.problems()).isEmpty();
 
         swarm.crash(owner);
-        pass(600);
-        assertThat(user.places("db").getFirst()).contains("panal volume takeover");
+        advanceSeconds(600);
+        assertThat(user.placements("db").getFirst()).contains("panal volume takeover");
         assertThat(panal(1, "volume takeover rows")).contains("stays as it was", "--force");
         assertThat(panal(2, "node what-if " + second)).contains("its only standby is on this node");
         assertThat(panal(2, "node what-if --drain " + second)).contains("panal volume takeover rows");
 
         assertThat(panal(0, "volume takeover -f rows"))
                 .contains("has log, rows as of", "will be lost", "switch it off");
-        assertThat(user.places("db")).containsExactly(second);
-        pass(30);
+        assertThat(user.placements("db")).containsExactly(second);
+        advanceSeconds(30);
         assertThat(user.volume("log").standby().flatMap(Standby::copy)).isPresent();
     }
 
     @Test
-    void theLeaderTakesOverBehindTheFenceAndWarns() {
-        swarm.volumeInvariants().fence("rows");
+    void theLeaderFailsOverAfterFencingAndWarns() {
+        swarm.volumeInvariants().markFenced("rows");
         deploy(AUTO);
         String second = name(standby());
 
         HostFault.ISOLATED.apply(swarm, user.ownerOf("rows"));
-        pass(40);
+        advanceSeconds(40);
 
-        assertThat(user.places("db")).containsExactly(second);
+        assertThat(user.placements("db")).containsExactly(second);
         assertThat(user.problems()).anySatisfy(problem -> {
             assertThat(problem.cause()).contains("has taken over");
             assertThat(problem.follows()).isEmpty();
@@ -107,10 +107,10 @@ class StandbysTest {
     }
 
     @Test
-    void aCopyThatIsTooOldWaitsForAUser() {
+    void aStandbyThatIsTooOldRequiresAManualFailover() {
         assertThat(deploy(AUTO + ",io.panal.volume.takeover.loss=20s")).contains("then waits for you");
         swarm.crash(user.ownerOf("rows"));
-        pass(120);
+        advanceSeconds(120);
         assertThat(problems())
                 .containsPattern(
                         "does not happen by itself, because it lacks up to \\d\\ds of writes, and \\S+ allows 20s");
@@ -118,15 +118,15 @@ class StandbysTest {
     }
 
     @Test
-    void aWriterWithoutAFenceKeepsTheLeaderFromTakingOver() {
+    void anUnfencedWriterPreventsAutomaticFailover() {
         String shared = "files,io.panal.volume.writers=many";
-        swarm.volumeInvariants().share("files");
+        swarm.volumeInvariants().markShared("files");
         deploy(AUTO, shared);
-        user.ask(user.deploy(VolumeUser.spec("indexer", "db", 1, "", shared)));
+        user.submit(user.deployCommand(VolumeUser.spec("indexer", "db", 1, "", shared)));
         assertThat(problems()).contains("service indexer writes to it without a fence");
 
         HostFault.ISOLATED.apply(swarm, user.ownerOf("rows"));
-        pass(120);
+        advanceSeconds(120);
         assertThat(user.volume("rows").home().epoch()).isOne();
     }
 
@@ -140,11 +140,11 @@ class StandbysTest {
         Instant deadline = swarm.world().now().truncatedTo(ChronoUnit.SECONDS).plusSeconds(210);
         assertThat(problems()).contains("unless the node serves it again by " + deadline);
         assertThat(panal(1, "volume takeover rows")).contains("was stopped in order");
-        pass(seconds);
+        advanceSeconds(seconds);
         swarm.restart(owner);
-        pass(30);
+        advanceSeconds(30);
         assertThat(user.volume("rows").home().epoch()).isEqualTo(epoch);
-        assertThat(user.places("db")).containsExactly(name(user.ownerOf("rows")));
+        assertThat(user.placements("db")).containsExactly(name(user.ownerOf("rows")));
     }
 
     @Test
@@ -152,33 +152,33 @@ class StandbysTest {
         deploy(MANUAL);
         SimulatedMachine first = standby();
         panal(0, "swarm update --copy-nodes node.labels.data==true");
-        pass(5);
+        advanceSeconds(5);
         assertThat(copies()).isZero();
         assertThat(problems()).contains("io.panal.volume.copy-nodes allows no second node");
 
         panal(0, "node update --label-add data=true " + name(first));
-        pass(30);
+        advanceSeconds(30);
         assertThat(standby()).isEqualTo(first);
         assertThat(copies()).isOne();
         assertThat(user.problems()).isEmpty();
 
         panal(0, "node update --label-rm data " + name(first));
-        pass(5);
+        advanceSeconds(5);
         assertThat(copies()).isZero();
         assertThat(panal(1, "swarm update --copy-nodes node.hostname==a")).contains("node.labels");
         assertThat(client.panal("swarm", "update", "--copy-nodes", "")).isZero();
-        pass(30);
+        advanceSeconds(30);
         assertThat(copies()).isOne();
     }
 
     @Test
-    void aVolumeNarrowsTheSwarmsNodesAndCannotWidenThem() {
+    void aVolumeCanNarrowButNotWidenTheSwarmsCopyNodes() {
         assertThat(deploy(MANUAL + ",io.panal.volume.copy-nodes=node.labels.data==true"))
                 .contains("gets no standby");
         assertThat(copies()).isZero();
         panal(0, "swarm update --copy-nodes node.role==manager");
         deploy(MANUAL + ",io.panal.volume.copy-nodes=node.role==worker");
-        pass(30);
+        advanceSeconds(30);
         assertThat(copies()).isZero();
     }
 
@@ -186,9 +186,9 @@ class StandbysTest {
     void aForbiddenStandbyStaysWhileItIsTheOnlyCopy() {
         deploy(MANUAL);
         swarm.crash(user.ownerOf("rows"));
-        pass(60);
+        advanceSeconds(60);
         panal(0, "swarm update --copy-nodes node.role==manager");
-        pass(60);
+        advanceSeconds(60);
         panal(0, "volume takeover -f rows");
     }
 
@@ -198,21 +198,21 @@ class StandbysTest {
         deploy("rows,io.panal.volume.move=drain");
         SimulatedMachine owner = user.ownerOf("rows");
         int _ = client.panal("node", "update", "--availability", "drain", name(owner));
-        pass(120);
+        advanceSeconds(120);
         assertThat(user.ownerOf("rows")).isEqualTo(owner);
         assertThat(problems()).contains("io.panal.volume.copy-nodes allows no node");
 
         panal(0, "swarm update --copy-nodes node.role==worker");
-        pass(120);
+        advanceSeconds(120);
         assertThat(user.ownerOf("rows")).isNotEqualTo(owner);
     }
 
     @Test
-    void nothingTakesOverForAStoppedService() {
+    void aStoppedServiceTriggersNoFailover() {
         deploy(AUTO);
         panal(0, "service scale db=0");
         swarm.crash(user.ownerOf("rows"));
-        pass(120);
+        advanceSeconds(120);
         assertThat(user.volume("rows").home().epoch()).isOne();
     }
 
@@ -221,11 +221,11 @@ class StandbysTest {
         deploy(MANUAL);
         SimulatedMachine first = standby();
         swarm.crash(first);
-        pass(60);
+        advanceSeconds(60);
         assertThat(problems()).contains("could not take over: node %s is down".formatted(name(first)));
-        pass(120);
+        advanceSeconds(120);
         swarm.restart(first);
-        pass(30);
+        advanceSeconds(30);
         assertThat(standby()).isNotEqualTo(first);
         assertThat(copies()).isOne();
 
@@ -235,20 +235,20 @@ class StandbysTest {
     }
 
     @Test
-    void thePreviousStandbyServesIfTheNextOneNeverBecameWhole() {
+    void thePreviousStandbyIsUsedIfItsReplacementNeverCompleted() {
         deploy(MANUAL);
         SimulatedMachine first = standby();
         SimulatedMachine owner = user.ownerOf("rows");
         swarm.drop(swarm.machines().subList(3, 6), List.of(owner), SimulatedNetwork.ALL);
         swarm.crash(first);
-        pass(240);
+        advanceSeconds(240);
         assertThat(problems()).contains("is late, and has no whole copy: the copy broke off");
 
         swarm.crash(owner);
         swarm.restart(first);
-        pass(30);
+        advanceSeconds(30);
         panal(0, "volume takeover -f rows");
-        assertThat(user.places("db")).containsExactly(name(first));
+        assertThat(user.placements("db")).containsExactly(name(first));
     }
 
     @Test
@@ -256,30 +256,30 @@ class StandbysTest {
         deploy(MANUAL, "log");
         String second = name(standby());
         panal(0, "service rm db");
-        pass(90);
+        advanceSeconds(90);
         swarm.crash(user.ownerOf("rows"));
-        pass(30);
+        advanceSeconds(30);
         deploy("rows", "log");
         deploy(MANUAL, "log");
         panal(0, "volume takeover -f log");
-        assertThat(user.places("db")).containsExactly(second);
+        assertThat(user.placements("db")).containsExactly(second);
     }
 
     @Test
     void roundsEndWithTheServiceAfterItsLastWritesAndResumeWithIt() {
         deploy(MANUAL);
         panal(0, "service rm db");
-        pass(120);
+        advanceSeconds(120);
         Standby last = user.volume("rows").standby().orElseThrow();
         assertThat(last.copy().orElseThrow().at())
                 .isAfterOrEqualTo(user.volume("rows").standbys().lastWriteAt().orElseThrow());
 
-        pass(600);
+        advanceSeconds(600);
         assertThat(user.volume("rows").standby()).contains(last);
         assertThat(user.problems()).isEmpty();
 
         deploy(MANUAL);
-        pass(30);
+        advanceSeconds(30);
         assertThat(user.volume("rows").standby().orElseThrow().copy()).isNotEqualTo(last.copy());
     }
 
@@ -288,9 +288,9 @@ class StandbysTest {
         deploy(MANUAL, "log");
         String second = name(standby());
         swarm.crash(user.ownerOf("rows"));
-        pass(30);
+        advanceSeconds(30);
         assertThat(panal(0, "swarm recover -f")).contains("The standby on " + second);
-        assertThat(user.places("db")).containsExactly(second);
+        assertThat(user.placements("db")).containsExactly(second);
     }
 
     @Test
@@ -299,18 +299,18 @@ class StandbysTest {
         for (String image : List.of("db:1", "db:2")) {
             swarm.await(
                     swarm.managers().getFirst(),
-                    user.deploy(VolumeUser.withBudget(VolumeUser.spec("db", image, 3, "", mount), 1, "stop-first", 1)));
+                    user.deployCommand(VolumeUser.withBudget(VolumeUser.spec("db", image, 3, "", mount), 1, "stop-first", 1)));
             for (int second = 0; second < 90; second++) {
-                pass(1);
+                advanceSeconds(1);
                 assertThat(swarm.view().volumes().all().stream()
                                 .filter(volume -> volume.mayPause()
-                                        && VolumeClaims.mounting(volume, swarm.view()).stream()
+                                        && VolumeClaims.tasksMounting(volume, swarm.view()).stream()
                                                 .anyMatch(task -> task.isDesired()
                                                         && task.status().isReady())))
                         .hasSizeLessThan(2);
             }
         }
-        assertThat(user.live("db"))
+        assertThat(user.liveTasks("db"))
                 .hasSize(3)
                 .allMatch(task -> swarm.view().revisionOf(task).imageName().equals("db:2"));
         assertThat(problems()).doesNotContain("late");
@@ -325,11 +325,11 @@ class StandbysTest {
             1 | 2 | 1 | 1s                                | from 5s to 168h, such as 60s
             1 | 2 | 2 | 60s                               | only a pinned volume has a standby
             """)
-    void aPromiseThatCannotHoldIsRefused(int managers, int workers, int replicas, String labels, String reason) {
+    void standbyLabelsThatCannotBeHonouredAreRejected(int managers, int workers, int replicas, String labels, String reason) {
         var small = new VolumeUser(SimulatedSwarm.of(new World(1), managers, workers));
         var spec = VolumeUser.spec(
                 "db", "db", replicas, workers == 0 ? "" : WORKERS, "rows,io.panal.volume.standby=" + labels);
-        assertThat(small.ask(small.deploy(spec)).toString()).contains(reason);
+        assertThat(small.submit(small.deployCommand(spec)).toString()).contains(reason);
         assertThat(small.swarm().view().serviceNamed("db")).isEmpty();
     }
 
@@ -338,8 +338,8 @@ class StandbysTest {
         deploy("rows");
         swarm.machines()
                 .forEach(
-                        machine -> swarm.volumeInvariants().diskOf(machine.id()).leaveFree(0));
-        pass(1);
+                        machine -> swarm.volumeInvariants().diskOf(machine.id()).reportFreeSpace(0));
+        advanceSeconds(1);
         assertThat(deploy(MANUAL)).contains("no suitable second node has room");
     }
 
@@ -347,7 +347,7 @@ class StandbysTest {
     void aSlowRoundIsAProblemAndRefusesAShorterInterval() {
         deploy("rows,io.panal.volume.standby=6s");
         standby().slowDown(30);
-        pass(400);
+        advanceSeconds(400);
         assertThat(problems()).contains("more than a tenth of its interval");
         assertThat(deploy("rows,io.panal.volume.standby=5s")).contains("the interval cannot be 5 s");
     }
@@ -358,12 +358,12 @@ class StandbysTest {
         swarm.machines().subList(3, 6).stream()
                 .filter(machine -> !machine.equals(user.ownerOf("rows")))
                 .forEach(swarm::crash);
-        pass(30);
+        advanceSeconds(30);
         panal(0, "service update --no-resolve-image --image db:2 db");
     }
 
     @Test
-    void aBlackoutDoesNotAgeTheCopyAndEachPlaceStatesTheSameLoss() {
+    void aBlackoutDoesNotAgeTheCopyAndAllOutputsReportTheSameLoss() {
         deploy(AUTO);
         SimulatedMachine owner = user.ownerOf("rows");
         Instant copiedAt = user.volume("rows")
@@ -373,11 +373,11 @@ class StandbysTest {
                 .at();
         swarm.world().advance(Duration.between(swarm.world().now(), copiedAt.plusSeconds(36)));
         swarm.machines().forEach(swarm::crash);
-        pass(1200);
+        advanceSeconds(1200);
         swarm.machines().stream().filter(machine -> !machine.equals(owner)).forEach(swarm::restart);
-        pass(10);
-        swarm.log().transfer();
-        pass(40);
+        advanceSeconds(10);
+        swarm.log().transferLeadership();
+        advanceSeconds(40);
 
         long seconds = Long.parseLong(
                 panal(0, "volume inspect -f {{.Standby.LossSeconds}} rows").strip());
@@ -385,7 +385,7 @@ class StandbysTest {
         String loss = Standby.describeLoss(Duration.ofSeconds(seconds));
         assertThat(List.of(panal(0, "volume ls"), panal(1, "volume takeover rows"), problems()))
                 .allSatisfy(text -> assertThat(text).contains(loss));
-        pass(60);
+        advanceSeconds(60);
         assertThat(problems()).contains("has taken over from %s, and lacks %s".formatted(name(owner), loss));
     }
 
@@ -395,40 +395,40 @@ class StandbysTest {
         deploy(MANUAL, "log");
         SimulatedMachine owner = user.ownerOf("rows");
         String second = name(standby());
-        swarm.images().say("db", new ImageBehaviour.Script.PullFails("read-only file system"));
-        swarm.kill(user.live("db").getFirst());
-        pass(200);
+        swarm.images().configure("db", new ImageBehaviour.Script.PullFails("read-only file system"));
+        swarm.kill(user.liveTasks("db").getFirst());
+        advanceSeconds(200);
         assertThat(swarm.view().tasks().all()).anyMatch(task -> task.pace().crashes() > 9);
         swarm.changeDisk(owner, disk);
-        swarm.images().forget("db");
-        pass(65);
+        swarm.images().reset("db");
+        advanceSeconds(65);
         assertThat(problems()).contains("whose disk takes no writes", "panal volume takeover rows");
         assertThat(panal(0, "volume ls")).contains("Unwritable");
 
         assertThat(panal(0, "volume takeover -f rows")).contains(loss);
 
-        assertThat(user.places("db")).containsExactly(second);
+        assertThat(user.placements("db")).containsExactly(second);
         Instant failover =
                 user.volume("rows").standbys().takeover().orElseThrow().at();
-        assertThat(user.live("db").getFirst().pace().runningSince().orElseThrow())
+        assertThat(user.liveTasks("db").getFirst().pace().runningSince().orElseThrow())
                 .isBefore(failover.plusSeconds(2));
     }
 
     @Test
     void anEmptyDirectoryFromBeforeTheFirstStartIsNoStandby() {
-        swarm.images().say("db", new ImageBehaviour.Script.PullFails("the registry is slow"));
+        swarm.images().configure("db", new ImageBehaviour.Script.PullFails("the registry is slow"));
         deploy(AUTO);
         for (int second = 0; second < 120; second += 3) {
-            pass(3);
+            advanceSeconds(3);
             assertThat(user.volume("rows").standby().flatMap(Standby::copy)).isEmpty();
         }
         assertThat(user.volume("rows").standby().orElseThrow().round().number()).isPositive();
 
-        swarm.images().forget("db");
-        assertThat(swarm.world().until(() -> !swarm.running().isEmpty(), Duration.ofMinutes(3)))
+        swarm.images().reset("db");
+        assertThat(swarm.world().runUntil(() -> !swarm.runningTasks().isEmpty(), Duration.ofMinutes(3)))
                 .isTrue();
         assertThat(panal(2, "node what-if " + name(user.ownerOf("rows")))).contains("no whole copy");
-        pass(15);
+        advanceSeconds(15);
         assertThat(user.volume("rows").standby().flatMap(Standby::copy)).isPresent();
     }
 
@@ -443,7 +443,7 @@ class StandbysTest {
         assertThat(panal(moves ? 0 : 2, "node what-if --drain " + name(owner)))
                 .contains(moves ? "moves to " + name(expected) : "stays on the node");
 
-        user.ask(user.set(owner, Node.Availability.DRAIN));
+        user.submit(user.availabilityCommand(owner, Node.Availability.DRAIN));
 
         assertThat(List.of(user.ownerOf("rows"), user.ownerOf("log"))).containsOnly(expected);
         assertThat(problems()).doesNotContain("has taken over");
@@ -451,9 +451,9 @@ class StandbysTest {
 
     @Test
     void theElectionCountsTowardsTheLeaseOfALeaderThatLosesItsPower() {
-        var scenario = new DatabaseScenario(SimulatedSwarm.voting(new World(1), 3, 0), "60s", "");
+        var scenario = new DatabaseScenario(SimulatedSwarm.withRaft(new World(1), 3, 0), "60s", "");
         SimulatedMachine leader = scenario.swarm.machine("leader").orElseThrow();
-        scenario.user.ask(scenario.user.move("rows", leader));
+        scenario.user.submit(scenario.user.moveCommand("rows", leader));
         assertThat(scenario.owner()).isEqualTo(leader);
 
         scenario.swarm.crash(leader);
@@ -464,20 +464,20 @@ class StandbysTest {
 
     @Test
     void aFullDiskUsesUpNoRestartAttempt() {
-        user.ask(user.deploy(
+        user.submit(user.deployCommand(
                 VolumeUser.spec("db", "db", 1, WORKERS + ", \"RestartPolicy\": {\"MaxAttempts\": 2}", AUTO)));
         String second = name(standby());
 
         swarm.changeDisk(user.ownerOf("rows"), DiskState.FULL);
-        pass(50);
+        advanceSeconds(50);
 
-        assertThat(user.places("db")).containsExactly(second);
+        assertThat(user.placements("db")).containsExactly(second);
     }
 
     /// A new leader ends the lease of a manager before it finds that manager down (seed 1924).
     @ParameterizedTest(name = "back after {0} s: epoch {1}")
     @CsvSource({"75, 1", "100, 2"})
-    void afterABlackoutNoTaskIsAssignedToASilentOwner(int seconds, long epoch) {
+    void afterABlackoutNoTaskIsAssignedToAnUnresponsiveOwner(int seconds, long epoch) {
         var scenario = new DatabaseScenario(SimulatedSwarm.of(new World(1), 3, 0), "60s", "");
         SimulatedMachine owner = scenario.owner();
         scenario.swarm.machines().forEach(scenario.swarm::crash);

@@ -24,7 +24,7 @@ class TranscriptTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("transcripts")
-    void theClusterDoesAsTheTranscriptSays(Path file) throws IOException {
+    void theOutputMatchesTheTranscript(Path file) throws IOException {
         String written = Files.readString(file);
         String now = Transcript.run(written, SEED);
         if (Boolean.getBoolean("panal.rewrite")) {
@@ -36,7 +36,7 @@ class TranscriptTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("transcripts")
-    void theSameSeedTellsTheSameStory(Path file) throws IOException {
+    void theSameSeedProducesTheSameTranscript(Path file) throws IOException {
         String written = Files.readString(file);
         assertThat(Transcript.run(written, SEED + 1)).isEqualTo(Transcript.run(written, SEED + 1));
     }

@@ -54,10 +54,10 @@ class VolumeChaosTest {
         History(long seed) {
             chance = new SplittableRandom(seed);
             world = new World(seed);
-            swarm = seed % 3 == 0 ? SimulatedSwarm.voting(world, 3, 2) : SimulatedSwarm.of(world, 3, 2);
+            swarm = seed % 3 == 0 ? SimulatedSwarm.withRaft(world, 3, 2) : SimulatedSwarm.of(world, 3, 2);
             user = new VolumeUser(swarm);
             user.createNetwork("10.9.0.0/24");
-            swarm.volumeInvariants().share("files");
+            swarm.volumeInvariants().markShared("files");
         }
 
         private List<ServiceSpec> specs(String image) {
@@ -75,15 +75,15 @@ class VolumeChaosTest {
         /// @return how often volumes have changed their owner
         long run() {
             user.createRepository();
-            specs("db:0").forEach(spec -> user.ask(user.deploy(spec)));
-            swarm.log().calm(false);
+            specs("db:0").forEach(spec -> user.submit(user.deployCommand(spec)));
+            swarm.log().setFaultFree(false);
             for (int step = 0; step < 40; step++) {
                 actAsUser();
                 world.advance(Duration.ofMillis(chance.nextLong(4_000)));
-                befall();
+                injectFault();
                 world.advance(Duration.ofMillis(chance.nextLong(chance.nextInt(4) == 0 ? 25_000 : 4_000)));
             }
-            calmDown();
+            healAndRedeploy();
             // Whichever of these the leader accepts must keep the invariant.
             for (String mount : List.of(
                     "typo" + SAVED.replace("backup.", "backups."),
@@ -91,10 +91,10 @@ class VolumeChaosTest {
                     "log-{{.Node.ID}}" + SAVED)) {
                 swarm.await(
                         swarm.managers().getFirst(),
-                        user.deploy(VolumeUser.spec(mount.substring(0, 3), "db:1", 1, "", mount)));
+                        user.deployCommand(VolumeUser.spec(mount.substring(0, 3), "db:1", 1, "", mount)));
             }
             BackupInvariant.check(swarm);
-            repository().behave(Behaviour.WORKS);
+            repository().changeBehaviour(Behaviour.WORKS);
             int before = repository().snapshots().size();
             world.advance(Duration.ofSeconds(70));
             assertThat(repository().snapshots().stream().skip(before).map(SimulatedRepository.Snapshot::volume))
@@ -103,7 +103,7 @@ class VolumeChaosTest {
             world.advance(Duration.ofSeconds(1));
 
             assertThat(swarm.volumeInvariants().rows()).isGreaterThan(rows);
-            assertThat(ConvergenceChecks.open(swarm)).isEmpty();
+            assertThat(ConvergenceChecks.findDifferences(swarm)).isEmpty();
             assertThat(swarm.view().volumes().all()).hasSize(VOLUMES.size()).allSatisfy(volume -> {
                 assertThat(volume.condition().state()).isEqualTo(Volume.State.PRESENT);
                 assertThat(volume.nodes()).hasSize(1);
@@ -117,59 +117,59 @@ class VolumeChaosTest {
             return swarm.volumeInvariants().repository();
         }
 
-        private void calmDown() {
+        private void healAndRedeploy() {
             swarm.heal();
-            swarm.log().calm(true);
+            swarm.log().setFaultFree(true);
             swarm.machines().stream().filter(machine -> !machine.isUp()).forEach(swarm::restart);
             world.advance(Duration.ofMinutes(1));
-            swarm.machines().forEach(machine -> user.ask(user.set(machine, Node.Availability.ACTIVE)));
-            specs("db:9").forEach(spec -> user.ask(user.deploy(spec)));
+            swarm.machines().forEach(machine -> user.submit(user.availabilityCommand(machine, Node.Availability.ACTIVE)));
+            specs("db:9").forEach(spec -> user.submit(user.deployCommand(spec)));
         }
 
-        private <T> T any(List<T> all) {
+        private <T> T pickRandom(List<T> all) {
             return all.get(chance.nextInt(all.size()));
         }
 
         private void actAsUser() {
-            ServiceSpec spec = any(specs("db:" + chance.nextInt(3)));
-            String volume = any(VOLUMES);
+            ServiceSpec spec = pickRandom(specs("db:" + chance.nextInt(3)));
+            String volume = pickRandom(VOLUMES);
             switch (chance.nextInt(20)) {
-                case 0, 1, 2 -> ask(user.deploy(spec));
+                case 0, 1, 2 -> submit(user.deployCommand(spec));
                 case 3 -> {
                     if (!spec.name().equals("db")) {
                         swarm.view().serviceNamed(spec.name()).ifPresent(known -> {
-                            ask(new Command.RemoveService(known.id()));
-                            ask(new Command.CreateService(new Id<>(world.freshName()), spec, ""));
+                            submit(new Command.RemoveService(known.id()));
+                            submit(new Command.CreateService(new Id<>(world.freshName()), spec, ""));
                         });
                     }
                 }
-                case 4, 5 -> ask(user.set(any(swarm.machines()), Node.Availability.DRAIN));
-                case 6, 7, 8 -> swarm.machines().forEach(machine -> ask(user.set(machine, Node.Availability.ACTIVE)));
-                case 9 -> ask(new Command.ChangeVolume(volume, new VolumeRequest.Cancel()));
+                case 4, 5 -> submit(user.availabilityCommand(pickRandom(swarm.machines()), Node.Availability.DRAIN));
+                case 6, 7, 8 -> swarm.machines().forEach(machine -> submit(user.availabilityCommand(machine, Node.Availability.ACTIVE)));
+                case 9 -> submit(new Command.ChangeVolume(volume, new VolumeRequest.Cancel()));
                 case 10 -> {
                     if (volume.startsWith("shard")) {
-                        swarm.view().volumeNamed(volume).map(user::forget).ifPresent(this::ask);
+                        swarm.view().volumeNamed(volume).map(user::forget).ifPresent(this::submit);
                     }
                 }
                 case 11 ->
-                    ask(new Command.ChangeVolume(volume, new VolumeRequest.BackUp(world.freshName(), "", false)));
-                default -> ask(user.move(volume, any(swarm.machines())));
+                    submit(new Command.ChangeVolume(volume, new VolumeRequest.BackUp(world.freshName(), "", false)));
+                default -> submit(user.moveCommand(volume, pickRandom(swarm.machines())));
             }
         }
 
-        private void ask(Command command) {
+        private void submit(Command command) {
             swarm.managers().stream()
                     .filter(manager -> manager.machine().isUp())
                     .findFirst()
                     .ifPresent(manager -> swarm.submit(manager, command, _ -> {}));
         }
 
-        private void befall() {
-            repository().behave(chance.nextInt(5) == 0 ? Behaviour.FAILS : Behaviour.WORKS);
+        private void injectFault() {
+            repository().changeBehaviour(chance.nextInt(5) == 0 ? Behaviour.FAILS : Behaviour.WORKS);
             switch (chance.nextInt(8)) {
-                case 0, 1 -> any(List.of(HostFault.values())).apply(swarm, any(swarm.machines()));
-                case 2 -> swarm.restart(any(swarm.machines()));
-                case 3 -> swarm.log().transfer();
+                case 0, 1 -> pickRandom(List.of(HostFault.values())).apply(swarm, pickRandom(swarm.machines()));
+                case 2 -> swarm.restart(pickRandom(swarm.machines()));
+                case 3 -> swarm.log().transferLeadership();
                 default -> {
                     swarm.heal();
                     swarm.machines().stream().filter(machine -> !machine.isUp()).forEach(swarm::restart);

@@ -75,7 +75,7 @@ record VolumeUser(SimulatedSwarm swarm) {
     }
 
     /// Creates the service, or updates it.
-    Command deploy(ServiceSpec spec) {
+    Command deployCommand(ServiceSpec spec) {
         return swarm.view()
                 .serviceNamed(spec.name())
                 .<Command>map(known -> new Command.UpdateService(
@@ -84,7 +84,7 @@ record VolumeUser(SimulatedSwarm swarm) {
                         () -> new Command.CreateService(new Id<>(swarm.world().freshName()), spec, ""));
     }
 
-    Command set(SimulatedMachine machine, Node.Availability availability) {
+    Command availabilityCommand(SimulatedMachine machine, Node.Availability availability) {
         Node node = swarm.view().nodes().require(machine.id());
         return new Command.UpdateNode(
                 node.id(),
@@ -92,19 +92,19 @@ record VolumeUser(SimulatedSwarm swarm) {
                 new Node.NodeSpec("", Map.of(), node.spec().role(), availability));
     }
 
-    Command move(String volume, SimulatedMachine to) {
+    Command moveCommand(String volume, SimulatedMachine to) {
         return new Command.ChangeVolume(
                 volume, new VolumeRequest.Move(swarm.world().freshName(), to.id(), false));
     }
 
     Command forget(Volume volume) {
-        swarm.volumeInvariants().givenUp(volume.name());
+        swarm.volumeInvariants().acceptDataLoss(volume.name());
         return new Command.ChangeVolume(
                 volume.name(), new VolumeRequest.Forget(volume.home().epoch()));
     }
 
     /// Sends a command to the first manager, and lets half a minute pass.
-    Response ask(Command command) {
+    Response submit(Command command) {
         Response response = swarm.await(swarm.managers().getFirst(), command);
         swarm.world().advance(Duration.ofSeconds(30));
         return response;
@@ -121,7 +121,7 @@ record VolumeUser(SimulatedSwarm swarm) {
                 .orElseThrow();
     }
 
-    List<Task> live(String service) {
+    List<Task> liveTasks(String service) {
         return swarm
                 .view()
                 .tasksOf(swarm.view().serviceNamed(service).orElseThrow().id())
@@ -131,9 +131,9 @@ record VolumeUser(SimulatedSwarm swarm) {
     }
 
     /// For each task that should run: the name of the machine on which it does, or why it waits.
-    List<String> places(String service) {
-        return live(service).stream()
-                .map(task -> swarm.running().contains(task.id())
+    List<String> placements(String service) {
+        return liveTasks(service).stream()
+                .map(task -> swarm.runningTasks().contains(task.id())
                         ? swarm.view()
                                 .nodes()
                                 .require(task.nodeId().orElseThrow())
@@ -148,14 +148,14 @@ record VolumeUser(SimulatedSwarm swarm) {
                 {"Name": "back", "Driver": "overlay", "EnableIPv6": true,
                  "IPAM": {"Config": [{"Subnet": "%s"}, {"Subnet": "fd09::/64"}]}}
                 """.formatted(ipv4Subnet);
-        ask(new Command.CreateNetwork(
+        submit(new Command.CreateNetwork(
                 NETWORK, Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), Network.NetworkSpec.class)));
     }
 
     /// Creates the secret `s3`.
     void createRepository() {
         var spec = new Secret.SecretSpec("s3", Map.of(), "eA==", Optional.empty(), Optional.empty());
-        ask(new Command.CreateSecret(new Id<>("secret"), spec));
+        submit(new Command.CreateSecret(new Id<>("secret"), spec));
     }
 
     List<Problem> problems() {

@@ -41,7 +41,7 @@ class WhatIfSeedsTest {
     /// `-Dpanal.seeds=FROM-TO` runs other seeds.
     @Test
     @Timeout(3600)
-    void whatWasSaidHappens() {
+    void theForecastMatchesTheActualOutcome() {
         String[] range = System.getProperty("panal.seeds", "1-300").split("-");
         long first = Long.parseLong(range[0]);
         long last = Long.parseLong(range[1]);
@@ -50,7 +50,7 @@ class WhatIfSeedsTest {
         LongStream.rangeClosed(first, last).parallel().forEach(seed -> {
             try {
                 var trial = new Trial(seed);
-                Forecast forecast = trial.ask();
+                Forecast forecast = trial.forecast();
                 trial.check(forecast);
                 if (!trial.isDrain) {
                     forecast.consequences().forEach(consequence -> ofDeaths.add(consequence.kind()));
@@ -85,14 +85,14 @@ class WhatIfSeedsTest {
                 "VOLUME_MOVES",
                 "VOLUME_WAITS"
             })
-    void aForecastThatHidesSomethingFails(Kind hidden) {
+    void theCheckDetectsAnOmittedConsequence(Kind hidden) {
         Trial trial = LongStream.rangeClosed(1, 300)
                 .mapToObj(Trial::new)
                 .filter(candidate -> !candidate.isDrain
-                        && candidate.ask().consequences().stream().anyMatch(said -> said.kind() == hidden))
+                        && candidate.forecast().consequences().stream().anyMatch(said -> said.kind() == hidden))
                 .findFirst()
                 .orElseThrow();
-        var lie = new Forecast(trial.ask().consequences().stream()
+        var lie = new Forecast(trial.forecast().consequences().stream()
                 .filter(said -> said.kind() != hidden)
                 .toList());
         assertThatThrownBy(() -> trial.check(lie)).isInstanceOf(AssertionError.class);
@@ -110,20 +110,20 @@ class WhatIfSeedsTest {
         Trial(long seed) {
             chance = new SplittableRandom(seed);
             isDrain = seed % 5 == 0;
-            int managers = any(1, 2, 3, 3, 3, 3);
+            int managers = pickRandom(1, 2, 3, 3, 3, 3);
             swarm = SimulatedSwarm.of(new World(seed), managers, chance.nextInt(2) + (managers == 1 ? 1 : 0));
             user = new VolumeUser(swarm);
             for (int count = chance.nextInt(2, 5); count > 0; count--) {
                 // Some are refused, such as a take-over with two managers.
-                Response _ = swarm.await(swarm.managers().getFirst(), user.deploy(spec("s" + count)));
+                Response _ = swarm.await(swarm.managers().getFirst(), user.deployCommand(spec("s" + count)));
             }
-            pass(8);
+            advanceSeconds(8);
             switch (chance.nextInt(8)) {
-                case 0 -> submit(user.set(anyMachine(), Node.Availability.PAUSE));
+                case 0 -> submit(user.availabilityCommand(anyMachine(), Node.Availability.PAUSE));
                 case 1 -> {
                     if (managers == 3) {
                         swarm.crash(anyMachine());
-                        pass(70);
+                        advanceSeconds(70);
                     }
                 }
                 default -> {}
@@ -136,12 +136,12 @@ class WhatIfSeedsTest {
                             && swarm.view().volumesOn(victim.id()).stream()
                                     .anyMatch(volume -> volume.runningRound().isPresent());
                     second++) {
-                pass(1);
+                advanceSeconds(1);
             }
         }
 
         @SafeVarargs
-        private <T> T any(T... all) {
+        private <T> T pickRandom(T... all) {
             return all[chance.nextInt(all.length)];
         }
 
@@ -151,7 +151,7 @@ class WhatIfSeedsTest {
             return up.get(chance.nextInt(up.size()));
         }
 
-        private void pass(int seconds) {
+        private void advanceSeconds(int seconds) {
             swarm.world().advance(Duration.ofSeconds(seconds));
         }
 
@@ -164,10 +164,10 @@ class WhatIfSeedsTest {
             String auto = standby + ",io.panal.volume.takeover=auto";
             boolean hasVolume = chance.nextInt(5) < 2;
             String[] mounts = {
-                name + "-{{.Task.Slot}}" + any("", standby, auto, auto) + any("", ",io.panal.volume.move=drain")
+                name + "-{{.Task.Slot}}" + pickRandom("", standby, auto, auto) + pickRandom("", ",io.panal.volume.move=drain")
             };
             var tree = (ObjectNode) Codec.JSON.tree(
-                    VolumeUser.spec(name, "app", any(1, 1, 2, 3), "", hasVolume ? mounts : new String[0]));
+                    VolumeUser.spec(name, "app", pickRandom(1, 1, 2, 3), "", hasVolume ? mounts : new String[0]));
             tree.remove("EndpointSpec");
             for (int traits = chance.nextInt(3); traits > 0; traits--) {
                 addTrait(tree);
@@ -186,11 +186,11 @@ class WhatIfSeedsTest {
             ObjectNode task = spec.withObjectProperty("TaskTemplate");
             switch (chance.nextInt(8)) {
                 case 0, 1 ->
-                    task.putObject("Resources").putObject("Reservations").put("MemoryBytes", any(3L, 5L) << 30);
+                    task.putObject("Resources").putObject("Reservations").put("MemoryBytes", pickRandom(3L, 5L) << 30);
                 case 2 ->
                     task.withObjectProperty("Placement")
                             .putArray("Constraints")
-                            .add("node.hostname" + any("==", "!=")
+                            .add("node.hostname" + pickRandom("==", "!=")
                                     + anyMachine().name());
                 case 3 -> task.withObjectProperty("Placement").put("MaxReplicas", 1);
                 case 4 ->
@@ -206,7 +206,7 @@ class WhatIfSeedsTest {
             }
         }
 
-        Forecast ask() {
+        Forecast forecast() {
             return Forecast.of(
                     swarm.view().nodes().require(victim.id()),
                     isDrain,
@@ -222,11 +222,11 @@ class WhatIfSeedsTest {
                     before.tasksOn(victim.id()).stream().filter(Task::isLeased).count();
             isRace = isDrain && fenced > 1;
             if (isDrain) {
-                submit(user.set(victim, Node.Availability.DRAIN));
+                submit(user.availabilityCommand(victim, Node.Availability.DRAIN));
             } else {
                 swarm.crash(victim);
             }
-            pass(isDrain ? 45 : 55);
+            advanceSeconds(isDrain ? 45 : 55);
             // A forecast expects each copy to succeed, and some simulated ones break off.
             if (isDrain
                     && swarm.view().volumes().all().stream()
@@ -239,7 +239,7 @@ class WhatIfSeedsTest {
                             .filter(leader -> leader.machine().isUp() && leader.isLeading())
                             .isEmpty())
                     .as("no leader; %s", forecast)
-                    .isEqualTo(said(forecast, "", Kind.QUORUM_LOST).isPresent());
+                    .isEqualTo(findConsequence(forecast, "", Kind.QUORUM_LOST).isPresent());
             for (Service service : before.services().all()) {
                 checkTasks(
                         service,
@@ -264,7 +264,7 @@ class WhatIfSeedsTest {
                 Optional<Task> next =
                         runs.stream().filter(other -> isSameSlot(task, other)).findFirst();
                 if (task.nodeId().equals(Optional.of(victim.id()))) {
-                    happened.merge(fate(task, next), 1, Integer::sum);
+                    happened.merge(actualOutcome(task, next), 1, Integer::sum);
                     next.flatMap(Task::nodeId)
                             .filter(node -> !node.equals(victim.id()))
                             .ifPresent(node ->
@@ -282,7 +282,7 @@ class WhatIfSeedsTest {
             if (!isRace) {
                 assertThat(hosts)
                         .as("%s: %s", name, told)
-                        .containsExactlyElementsOf(said(forecast, name, Kind.TASKS_MOVE)
+                        .containsExactlyElementsOf(findConsequence(forecast, name, Kind.TASKS_MOVE)
                                 .map(Consequence::to)
                                 .orElse(List.of()));
             }
@@ -293,7 +293,7 @@ class WhatIfSeedsTest {
                     .isEqualTo(told.stream().anyMatch(said -> said.severity() == Severity.CRITICAL));
         }
 
-        private Kind fate(Task task, Optional<Task> next) {
+        private Kind actualOutcome(Task task, Optional<Task> next) {
             if (next.isPresent()) {
                 return next.get().nodeId().equals(task.nodeId()) ? Kind.TASKS_STAY : Kind.TASKS_MOVE;
             }
@@ -307,7 +307,7 @@ class WhatIfSeedsTest {
             Volume volume = user.volume(name);
             boolean hasStayed =
                     volume.isOwnedBy(victim.id()) && volume.transfer().isEmpty();
-            Optional<Consequence> told = said(forecast, name, hasStayed ? Kind.VOLUME_WAITS : Kind.VOLUME_MOVES);
+            Optional<Consequence> told = findConsequence(forecast, name, hasStayed ? Kind.VOLUME_WAITS : Kind.VOLUME_MOVES);
             assertThat(told)
                     .as("%s has stayed: %s; %s", name, hasStayed, forecast)
                     .isPresent();
@@ -330,14 +330,14 @@ class WhatIfSeedsTest {
                     : one.origin().slot() == other.origin().slot();
         }
 
-        private static Optional<Consequence> said(Forecast forecast, String name, Kind kind) {
+        private static Optional<Consequence> findConsequence(Forecast forecast, String name, Kind kind) {
             return forecast.consequences().stream()
                     .filter(said -> said.kind() == kind && said.object().name().equals(name))
                     .findFirst();
         }
 
         private List<Task> running() {
-            return swarm.running().stream().map(swarm.view().tasks()::require).toList();
+            return swarm.runningTasks().stream().map(swarm.view().tasks()::require).toList();
         }
     }
 }

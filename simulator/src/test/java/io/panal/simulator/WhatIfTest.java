@@ -37,17 +37,17 @@ class WhatIfTest {
     private final VolumeUser user = new VolumeUser(swarm);
 
     /// Asks about the node of the first task of `db`.
-    private Forecast ask(boolean isDrain, Change... changes) {
+    private Forecast forecast(boolean isDrain, Change... changes) {
         View view = swarm.view().after(new Batch(swarm.world().now(), List.of(changes)));
         return Forecast.of(
-                view.nodes().require(home()), isDrain, view, swarm.world().now());
+                view.nodes().require(databaseNode()), isDrain, view, swarm.world().now());
     }
 
-    private Id<Node> home() {
-        return user.live("db").getFirst().nodeId().orElseThrow();
+    private Id<Node> databaseNode() {
+        return user.liveTasks("db").getFirst().nodeId().orElseThrow();
     }
 
-    private static Consequence only(Kind kind, Forecast forecast) {
+    private static Consequence singleConsequence(Kind kind, Forecast forecast) {
         return assertThat(forecast.consequences())
                 .filteredOn(said -> said.kind() == kind)
                 .singleElement()
@@ -57,77 +57,77 @@ class WhatIfTest {
     @Test
     void withoutAStandbyTheDataIsAsOldAsTheLastBackup() {
         user.createRepository();
-        user.ask(user.deploy(VolumeUser.spec("db", "db", 1, "", "rows,io.panal.backup.to=s3")));
-        assertThat(only(Kind.VOLUME_WAITS, ask(false)).dataAgeSeconds()).isEmpty();
-        user.ask(new Command.ChangeVolume("rows", new VolumeRequest.BackUp("run", "", false)));
+        user.submit(user.deployCommand(VolumeUser.spec("db", "db", 1, "", "rows,io.panal.backup.to=s3")));
+        assertThat(singleConsequence(Kind.VOLUME_WAITS, forecast(false)).dataAgeSeconds()).isEmpty();
+        user.submit(new Command.ChangeVolume("rows", new VolumeRequest.BackUp("run", "", false)));
         swarm.world().advance(Duration.ofMinutes(3));
-        Consequence said = only(Kind.VOLUME_WAITS, ask(false));
+        Consequence said = singleConsequence(Kind.VOLUME_WAITS, forecast(false));
         assertThat(said.effect()).isEqualTo("its last backup is 3 minutes old");
         assertThat(said.cure()).contains("panal volume restore rows", "io.panal.volume.standby");
     }
 
     @ParameterizedTest
     @CsvSource({"manual, VOLUME_WAITS, waits for a command", "auto, VOLUME_MOVES, takes over by itself"})
-    void onlyAStandbyThatTakesOverByItselfSurvives(String takeover, Kind kind, String words) {
-        user.ask(user.deploy(VolumeUser.spec(
+    void aServiceSurvivesNodeLossOnlyWithAutomaticFailover(String takeover, Kind kind, String words) {
+        user.submit(user.deployCommand(VolumeUser.spec(
                 "db", "db", 1, "", "rows,io.panal.volume.standby=60s,io.panal.volume.takeover=" + takeover)));
-        assertThat(only(kind, ask(false)).effect()).contains(words);
-        assertThat(only(kind, ask(false)).dataAgeSeconds().orElseThrow())
+        assertThat(singleConsequence(kind, forecast(false)).effect()).contains(words);
+        assertThat(singleConsequence(kind, forecast(false)).dataAgeSeconds().orElseThrow())
                 .as("the age of the second round")
                 .isBetween(10L, 15L);
-        assertThat(ask(false).survives()).isEqualTo(takeover.equals("auto"));
-        assertThat(ask(true).survives()).as("a drain hands over to the standby").isTrue();
+        assertThat(forecast(false).survives()).isEqualTo(takeover.equals("auto"));
+        assertThat(forecast(true).survives()).as("a drain hands over to the standby").isTrue();
     }
 
     @Test
-    void aStandbyWithoutTheImageDoesNotTakeOverByItself() {
-        user.ask(user.deploy(
+    void aStandbyWithoutTheImageGetsNoAutomaticFailover() {
+        user.submit(user.deployCommand(
                 VolumeUser.spec("db", "db", 1, "", "rows,io.panal.volume.standby=60s,io.panal.volume.takeover=auto")));
         Volume rows = user.volume("rows");
         Standby standby = rows.standby()
                 .orElseThrow()
-                .renewed(Duration.ZERO, Duration.ZERO, "no image", swarm.world().now());
+                .withRoundSucceeded(Duration.ZERO, Duration.ZERO, "no image", swarm.world().now());
 
-        Forecast forecast = ask(false, new Change.Put(rows.withStandby(standby)));
+        Forecast forecast = forecast(false, new Change.Put(rows.withStandby(standby)));
 
         assertThat(forecast.survives()).isFalse();
-        assertThat(only(Kind.VOLUME_WAITS, forecast).effect()).endsWith("does not take over by itself: no image");
+        assertThat(singleConsequence(Kind.VOLUME_WAITS, forecast).effect()).endsWith("does not take over by itself: no image");
     }
 
     @Test
     void aVolumeThatTheLeaderHasNotPinnedIsShared() {
-        user.ask(user.deploy(VolumeUser.spec("db", "db", 1, "", "rows")));
+        user.submit(user.deployCommand(VolumeUser.spec("db", "db", 1, "", "rows")));
         Forecast forecast =
-                ask(false, new Change.Delete("volume", user.volume("rows").id().value()));
+                forecast(false, new Change.Delete("volume", user.volume("rows").id().value()));
         assertThat(forecast.survives()).isTrue();
-        assertThat(only(Kind.UNFENCED, forecast).cure()).contains("io.panal.fence=true db");
+        assertThat(singleConsequence(Kind.UNFENCED, forecast).cure()).contains("io.panal.fence=true db");
     }
 
     @Test
     void anImageIsLostWithTheRegistryUnlessAnotherNodeHasRunIt() {
-        user.ask(user.deploy(VolumeUser.spec("db", "127.0.0.1:5000/db", 1, "")));
-        assertThat(ask(false).survives()).isTrue();
+        user.submit(user.deployCommand(VolumeUser.spec("db", "127.0.0.1:5000/db", 1, "")));
+        assertThat(forecast(false).survives()).isTrue();
         var cluster = (ObjectNode) Codec.JSON.tree(swarm.view().cluster().orElseThrow());
-        cluster.withObjectProperty("Spec").putObject("Labels").put(Cluster.ClusterSpec.REGISTRY, home().value());
+        cluster.withObjectProperty("Spec").putObject("Labels").put(Cluster.ClusterSpec.REGISTRY, databaseNode().value());
         var registry = new Change.Put(Codec.JSON.bind(cluster, Cluster.class));
-        assertThat(ask(false, registry).consequences())
+        assertThat(forecast(false, registry).consequences())
                 .extracting(Consequence::kind)
                 .startsWith(Kind.IMAGE_LOST, Kind.REGISTRY_LOST);
-        assertThat(ask(true, registry).survives()).isTrue();
-        user.ask(user.deploy(VolumeUser.spec("other", "127.0.0.1:5000/db", 1, "")));
-        assertThat(ask(false, registry).survives()).isTrue();
+        assertThat(forecast(true, registry).survives()).isTrue();
+        user.submit(user.deployCommand(VolumeUser.spec("other", "127.0.0.1:5000/db", 1, "")));
+        assertThat(forecast(false, registry).survives()).isTrue();
     }
 
     @Test
     void aDrainWaitsForAMissingMemberAndADeathDoesNot() {
-        user.ask(user.deploy(
+        user.submit(user.deployCommand(
                 VolumeUser.withBudget(VolumeUser.spec("db", "db", 3, "", "rows-{{.Task.Slot}}"), 1, "stop-first", 1)));
-        assertThat(ask(false).consequences()).extracting(Consequence::severity).containsOnly(Condition.Severity.NOTE);
-        user.ask(user.set(user.ownerOf("rows-2"), Node.Availability.DRAIN));
-        assertThat(only(Kind.TASKS_STAY, ask(true)).effect()).contains("waits for db.2");
-        assertThat(ask(true).survives()).isTrue();
-        assertThat(only(Kind.MEMBERS_LOST, ask(false)).effect()).contains("2 of its 3 members");
-        assertThat(ask(false).survives()).isFalse();
+        assertThat(forecast(false).consequences()).extracting(Consequence::severity).containsOnly(Condition.Severity.NOTE);
+        user.submit(user.availabilityCommand(user.ownerOf("rows-2"), Node.Availability.DRAIN));
+        assertThat(singleConsequence(Kind.TASKS_STAY, forecast(true)).effect()).contains("waits for db.2");
+        assertThat(forecast(true).survives()).isTrue();
+        assertThat(singleConsequence(Kind.MEMBERS_LOST, forecast(false)).effect()).contains("2 of its 3 members");
+        assertThat(forecast(false).survives()).isFalse();
     }
 
     @ParameterizedTest(name = "{0}, served on {1}")
@@ -143,31 +143,31 @@ class WhatIfTest {
             sftp://backup@OTHER:22//srv    | owner | panal volume restore
             s3:https://example.org:9000/b  | owner | panal volume restore
             """)
-    void nobodyAdvisesToRestoreABackupThatIsLostWithTheNode(String location, String server, String expected) {
+    void noRemedySuggestsABackupThatIsLostWithTheNode(String location, String server, String expected) {
         SimulatedMachine owner = swarm.machines().getLast();
         SimulatedMachine other = swarm.machines().getFirst();
         var client = new StackClient(swarm, other);
         String file = "RESTIC_REPOSITORY="
                 + location.replace("OWNER", owner.address()).replace("OTHER", other.address());
         String data = Base64.getEncoder().encodeToString(file.getBytes(StandardCharsets.UTF_8));
-        user.ask(new Command.CreateSecret(
+        user.submit(new Command.CreateSecret(
                 new Id<>("secret"), new Secret.SecretSpec("s3", Map.of(), data, Optional.empty(), Optional.empty())));
         client.expect(
                 0,
                 "service create -d --name store -p 9000:9000 -l io.panal.https=store.example.com:9000 --mount src=objects,dst=/data --constraint node.hostname==%s minio"
                         .formatted(server.equals("owner") ? owner : other));
-        user.ask(user.deploy(VolumeUser.spec(
+        user.submit(user.deployCommand(VolumeUser.spec(
                 "db",
                 "db",
                 1,
                 "\"Placement\": {\"Constraints\": [\"node.role==worker\"]}",
                 "rows,io.panal.backup.to=s3")));
-        user.ask(new Command.ChangeVolume("rows", new VolumeRequest.BackUp("run", "", false)));
+        user.submit(new Command.ChangeVolume("rows", new VolumeRequest.BackUp("run", "", false)));
 
         List<String> advice = new ArrayList<>(List.of(client.expect(2, "node what-if " + owner)));
         swarm.crash(owner);
         swarm.world().advance(Duration.ofMinutes(1));
-        advice.add(user.places("db").getFirst());
+        advice.add(user.placements("db").getFirst());
         advice.add(client.expect(1, "volume takeover -f rows"));
         advice.add(client.expect(1, "node rm " + owner));
         if (!expected.contains("restore")) {

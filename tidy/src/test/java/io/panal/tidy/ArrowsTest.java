@@ -41,7 +41,7 @@ class ArrowsTest {
             web        | core compose images kernel http machines client
             program    | core compose images kernel http network containers consensus node machines client cli simulator web containerd buildkit
             """)
-    void aModuleKnowsOnlyWhatItsArrowsLeadTo(String module, String known) {
+    void aModuleDependsOnlyOnItsAllowedModules(String module, String known) {
         List<String> allowed = new ArrayList<>(known == null ? List.of() : Arrays.asList(known.split(" ")));
         allowed.add(module);
         boolean isGenerated = Code.GENERATED.contains(module);
@@ -64,7 +64,7 @@ class ArrowsTest {
 
     /// Most tests run commands in their own process, which has every jar.
     @Test
-    void theLauncherGivesCommandsEachModuleThatTheyUse() {
+    void theLaunchersCliClassPathHasEveryRequiredModule() {
         String path = Sources.lines(Sources.ROOT.resolve("panal")).stream()
                 .filter(line -> line.strip().startsWith("cli_path="))
                 .findFirst()
@@ -83,7 +83,7 @@ class ArrowsTest {
     }
 
     @Test
-    void thisHostsContainersKnowNoHttp() {
+    void theHostAndWorkPackagesDoNotDependOnHttp() {
         noClasses()
                 .that()
                 .resideInAnyPackage("io.panal.node.host..", "io.panal.node.work..")
@@ -94,7 +94,7 @@ class ArrowsTest {
     }
 
     @Test
-    void onlyTheDaemonKnowsTheRoutes() {
+    void onlyTheDaemonDependsOnTheEnginePackages() {
         noClasses()
                 .that()
                 .resideOutsideOfPackages("io.panal.node", "io.panal.node.engine..")
@@ -134,7 +134,7 @@ class ArrowsTest {
         "cli",
         "web"
     })
-    void packagesFormNoCircle(String part) {
+    void packagesHaveNoDependencyCycles(String part) {
         slices().matching("io.panal." + part + ".(*)..")
                 .should()
                 .beFreeOfCycles()

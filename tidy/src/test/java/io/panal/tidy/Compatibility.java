@@ -134,11 +134,11 @@ final class Compatibility {
             if (component.getAccessor().isAnnotationPresent(JsonUnwrapped.class)) {
                 addParameters(component.getType());
             } else if (annotation != null && annotation.since() > 0) {
-                row(Parameters.nameOf(component), "since 1." + annotation.since());
+                addRow(Parameters.nameOf(component), "since 1." + annotation.since());
             } else if (annotation != null && annotation.until() < Integer.MAX_VALUE) {
-                row(Parameters.nameOf(component), "until 1." + annotation.until());
+                addRow(Parameters.nameOf(component), "until 1." + annotation.until());
             } else {
-                row(Parameters.nameOf(component), "all");
+                addRow(Parameters.nameOf(component), "all");
             }
         }
     }
@@ -149,47 +149,47 @@ final class Compatibility {
                 addFields(component.getType(), path);
             } else if (Stream.of(record.getAnnotationsByType(Refused.class))
                     .noneMatch(refused -> refused.field().equals(Codec.nameOf(component)))) {
-                add(component.getGenericType(), path + Codec.nameOf(component));
+                addField(component.getGenericType(), path + Codec.nameOf(component));
             }
         }
         for (Ignored ignored : record.getAnnotationsByType(Ignored.class)) {
             for (String field : ignored.fields()) {
                 String told = ignored.option().isEmpty() ? "" : "; the client prints a warning";
-                row(path + field, "ignored: " + ignored.because() + told);
+                addRow(path + field, "ignored: " + ignored.because() + told);
             }
         }
         for (Refused refused : record.getAnnotationsByType(Refused.class)) {
-            String usual = Stream.of(refused.usual()).map("`%s`"::formatted).collect(Collectors.joining(", "));
+            String usual = Stream.of(refused.acceptedValues()).map("`%s`"::formatted).collect(Collectors.joining(", "));
             String but = usual.isEmpty() ? "" : " but for " + usual;
-            row(path + refused.field(), "refused%s: %s".formatted(but, refused.instead()));
+            addRow(path + refused.field(), "refused%s: %s".formatted(but, refused.instead()));
         }
     }
 
     /// Of lists and maps what they consist of.
-    private void add(Type type, String path) {
+    private void addField(Type type, String path) {
         if (type instanceof ParameterizedType generic && generic.getRawType() != Id.class) {
             Type[] inner = generic.getActualTypeArguments();
-            add(inner[inner.length - 1], path);
+            addField(inner[inner.length - 1], path);
         } else if (type instanceof Class<?> plain && plain.isRecord()) {
             addFields(plain, path + ".");
         } else if (type instanceof Class<?> plain && plain.isSealed()) {
             for (Class<?> kind : plain.getPermittedSubclasses()) {
-                row(path + "." + kind.getSimpleName(), "honoured");
+                addRow(path + "." + kind.getSimpleName(), "honoured");
                 addFields(kind, path + "." + kind.getSimpleName() + ".");
             }
         } else {
-            row(path, fate(path));
+            addRow(path, treatmentOf(path));
         }
     }
 
-    private String fate(String path) {
+    private String treatmentOf(String path) {
         if (path.endsWith("DeviceRequests.Options")) {
             return "ignored for GPUs, and refused at the start for other devices, as in Docker";
         }
         return STORED.matcher(call + " " + path).matches() ? "stored" : "honoured";
     }
 
-    private void row(String field, String fate) {
+    private void addRow(String field, String fate) {
         lines.add("| `%s` | %s |".formatted(field, fate));
     }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /// What is said of requests is what the code does.
 class CompatibilityTest {
     @Test
-    void thePageSaysWhatTheRecordsSay() throws IOException {
+    void theApiPageMatchesTheRequestRecords() throws IOException {
         Path page = Sources.ROOT.resolve("docs/reference/api.md");
         Path made = Sources.ROOT.resolve("tidy/target/compatibility.md");
         Files.write(made, Compatibility.page());

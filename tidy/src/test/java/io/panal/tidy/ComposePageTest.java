@@ -34,7 +34,7 @@ class ComposePageTest {
             """;
 
     @Test
-    void thePageSaysWhatTheTableSays() throws IOException {
+    void theComposePageMatchesTheTreatmentTable() throws IOException {
         Path page = Sources.ROOT.resolve("docs/reference/compose.md");
         Path made = Sources.ROOT.resolve("tidy/target/compose.md");
         Files.write(made, page());
@@ -59,7 +59,7 @@ class ComposePageTest {
         Treatments.all().stream()
                 .filter(treatment -> treatment.path().startsWith(SERVICE) == ofServices)
                 .forEach(treatment ->
-                        keys.merge(words(treatment), key(treatment), (before, key) -> before + ", " + key));
+                        keys.merge(describe(treatment), key(treatment), (before, key) -> before + ", " + key));
         return keys.entrySet().stream()
                 .map(row -> "| %s | %s |".formatted(row.getValue(), row.getKey()))
                 .toList();
@@ -73,14 +73,14 @@ class ComposePageTest {
                 : "`" + path + "`";
     }
 
-    private static String words(Treatment treatment) {
-        String usual = treatment.usual().stream().map("`%s`"::formatted).collect(Collectors.joining(", "));
+    private static String describe(Treatment treatment) {
+        String usual = treatment.defaultValues().stream().map("`%s`"::formatted).collect(Collectors.joining(", "));
         String but = usual.isEmpty() ? "" : " but for " + usual;
         return switch (treatment.kind()) {
-            case HONOURED -> treatment.words();
-            case NOT_NEEDED -> "**not needed**: " + treatment.words();
-            case IGNORED -> "**ignored**%s: %s".formatted(but, treatment.words());
-            case REFUSED -> "**refused**%s: %s".formatted(but, treatment.words());
+            case HONOURED -> treatment.explanation();
+            case NOT_NEEDED -> "**not needed**: " + treatment.explanation();
+            case IGNORED -> "**ignored**%s: %s".formatted(but, treatment.explanation());
+            case REFUSED -> "**refused**%s: %s".formatted(but, treatment.explanation());
         };
     }
 }

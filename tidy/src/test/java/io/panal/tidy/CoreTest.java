@@ -55,7 +55,7 @@ class CoreTest {
     }
 
     @Test
-    void coreOwnsNoClockAndNoChance() {
+    void coreUsesNoClockAndNoRandomGenerator() {
         noClassOfCore()
                 .should()
                 .dependOnClassesThat()
@@ -79,12 +79,12 @@ class CoreTest {
         "java.lang.System, getProperty",
         "java.lang.Math, random"
     })
-    void coreAsksNobodyForTimeOrSurroundings(String owner, String method) {
-        noClassOfCore().should().callMethodWhere(calling(owner, method, 0)).check(Code.MAIN);
+    void coreReadsNeitherSystemTimeNorEnvironment(String owner, String method) {
+        noClassOfCore().should().callMethodWhere(isCallTo(owner, method, 0)).check(Code.MAIN);
     }
 
     @Test
-    void coreHasNoMapOrSetOfAccidentalOrder() {
+    void coreUsesNoMapOrSetWithUnspecifiedOrder() {
         noClassOfCore()
                 .should()
                 .dependOnClassesThat()
@@ -113,14 +113,14 @@ class CoreTest {
         "java.util.Collection, parallelStream, 0",
         "java.util.stream.BaseStream, parallel, 0"
     })
-    void coreMakesNoCollectionOfAccidentalOrder(String owner, String method, int arguments) {
+    void coreCreatesNoCollectionWithUnspecifiedOrder(String owner, String method, int arguments) {
         noClassOfCore()
                 .should()
-                .callMethodWhere(calling(owner, method, arguments))
+                .callMethodWhere(isCallTo(owner, method, arguments))
                 .check(Code.MAIN);
     }
 
-    private static DescribedPredicate<JavaCall<?>> calling(String owner, String method, int arguments) {
+    private static DescribedPredicate<JavaCall<?>> isCallTo(String owner, String method, int arguments) {
         return DescribedPredicate.describe(
                 "the target is %s.%s".formatted(owner, method),
                 call -> call.getTargetOwner().getName().equals(owner)

@@ -31,19 +31,19 @@ class DaemonPageTest {
     private static String row(Key key) {
         String type = key.form().flagType();
         return "| `%s` | `--%s%s` | %s |"
-                .formatted(key.name(), key.flag(), type.isEmpty() ? "" : " " + type, fate(key));
+                .formatted(key.name(), key.flag(), type.isEmpty() ? "" : " " + type, describeTreatment(key));
     }
 
-    private static String fate(Key key) {
+    private static String describeTreatment(Key key) {
         return switch (key.treatment()) {
             case HONOURED -> key.about();
             case RELOADED -> key.about() + "; **SIGHUP reads it again**";
             case IGNORED -> "ignored: " + key.about();
-            case REFUSED -> "refused%s: %s".formatted(harmless(key), key.about());
+            case REFUSED -> "refused%s: %s".formatted(describeToleratedValues(key), key.about());
         };
     }
 
-    private static String harmless(Key key) {
+    private static String describeToleratedValues(Key key) {
         return key.harmless().isEmpty() ? "" : " but for `%s`".formatted(String.join("`, `", key.harmless()));
     }
 }

@@ -23,15 +23,15 @@ class DocumentsTest {
     private static final Pattern HEADING = Pattern.compile("#{1,6} +(.*)");
 
     @Test
-    void everyLinkLeadsSomewhere() {
+    void noLinkIsBroken() {
         List<String> broken = new ArrayList<>();
-        for (Path document : Sources.ending(".md")) {
-            List<String> lines = prose(Sources.lines(document));
+        for (Path document : Sources.filesEndingWith(".md")) {
+            List<String> lines = blankCodeBlocks(Sources.lines(document));
             for (int i = 0; i < lines.size(); i++) {
                 Matcher links = LINK.matcher(lines.get(i).replaceAll("`[^`]*`", ""));
                 while (links.find()) {
-                    if (!leadsSomewhere(document, links.group(1))) {
-                        broken.add(Sources.place(document, i) + " " + links.group(1));
+                    if (!isValidLink(document, links.group(1))) {
+                        broken.add(Sources.formatLocation(document, i) + " " + links.group(1));
                     }
                 }
             }
@@ -41,7 +41,7 @@ class DocumentsTest {
 
     @Test
     void theTestsThatTheSecurityPageNamesExist() {
-        List<Path> sources = Sources.ending(".java");
+        List<Path> sources = Sources.filesEndingWith(".java");
         String page = String.join("\n", Sources.lines(Sources.ROOT.resolve("docs/reference/security.md")));
 
         assertThat(TEST.matcher(page).results()).isNotEmpty().allSatisfy(named -> {
@@ -63,7 +63,7 @@ class DocumentsTest {
                 .results()
                 .map(link -> link.group(1))
                 .toList();
-        List<String> entries = Sources.ending("").stream()
+        List<String> entries = Sources.filesEndingWith("").stream()
                 .filter(file -> file.getParent().equals(index.getParent()) && !file.equals(index))
                 .map(file -> file.getFileName().toString())
                 .toList();
@@ -94,7 +94,7 @@ class DocumentsTest {
 
     @Test
     void aTestRunsEachPageWithCommandsMarkedSh() {
-        String tests = text(Sources.ending("IT.java"));
+        String tests = text(Sources.filesEndingWith("IT.java"));
 
         assertThat(pages("start|guides|concepts|reference"))
                 .filteredOn(page -> Sources.lines(page).contains("```sh"))
@@ -111,7 +111,7 @@ class DocumentsTest {
 
     @Test
     void theMenuHasEveryPage() {
-        String menu = text(Sources.ending("mkdocs.yml"));
+        String menu = text(Sources.filesEndingWith("mkdocs.yml"));
 
         assertThat(pages("start|guides|concepts|reference|internals|es"))
                 .map(page -> " " + MANUAL.relativize(page))
@@ -123,7 +123,7 @@ class DocumentsTest {
     void aTitleThatAMessageNamesExists() {
         String manual = text(pages("start|guides|reference"));
 
-        assertThat(TITLE.matcher(text(Sources.ending(".java"))).results())
+        assertThat(TITLE.matcher(text(Sources.filesEndingWith(".java"))).results())
                 .map(title -> "# " + title.group(1) + "\n")
                 .isNotEmpty()
                 .filteredOn(heading -> !manual.contains(heading))
@@ -134,13 +134,13 @@ class DocumentsTest {
     @Test
     void theGuidesHaveAtMost120Columns() {
         assertThat(pages("start|guides|concepts"))
-                .flatMap(page -> prose(Sources.lines(page)))
+                .flatMap(page -> blankCodeBlocks(Sources.lines(page)))
                 .filteredOn(line -> line.length() > 120)
                 .isEmpty();
     }
 
     private static List<Path> pages(String sections) {
-        return Sources.ending(".md").stream()
+        return Sources.filesEndingWith(".md").stream()
                 .filter(page -> MANUAL.relativize(page.getParent()).toString().matches(sections))
                 .toList();
     }
@@ -162,7 +162,7 @@ class DocumentsTest {
         return commands;
     }
 
-    private static boolean leadsSomewhere(Path document, String link) {
+    private static boolean isValidLink(Path document, String link) {
         if (ELSEWHERE.matcher(link).matches()) {
             return true;
         }
@@ -177,7 +177,7 @@ class DocumentsTest {
     }
 
     private static List<String> headings(Path document) {
-        return prose(Sources.lines(document)).stream()
+        return blankCodeBlocks(Sources.lines(document)).stream()
                 .map(HEADING::matcher)
                 .filter(Matcher::matches)
                 .map(heading -> anchor(heading.group(1)))
@@ -193,7 +193,7 @@ class DocumentsTest {
     }
 
     /// The same lines with those of code blocks emptied.
-    private static List<String> prose(List<String> lines) {
+    private static List<String> blankCodeBlocks(List<String> lines) {
         List<String> prose = new ArrayList<>();
         boolean isCode = false;
         for (String line : lines) {

@@ -73,11 +73,11 @@ public final class FuzzTargets {
             """;
 
     static final List<Target> ALL = List.of(
-            target(tarHeader("14", 'x') + "12 mtime=.5\n" + "\0".repeat(500) + tarHeader("0", '0'), FuzzTargets::tar),
+            target(tarHeader("14", 'x') + "12 mtime=.5\n" + "\0".repeat(500) + tarHeader("0", '0'), FuzzTargets::parseTar),
             target("a/../\377", in -> FileNames.text(FileNames.path(FileNames.text(in.bytes())))),
             target(
                     "=a.test/a*:80\n.allow=::1,10.0.0.0/8\n.rate-limit=5/2m\n.auth=a:1/\n.redirect-from=b.test",
-                    in -> routes("io.panal.https", in.text())),
+                    in -> parseRouteLabels("io.panal.https", in.text())),
             target("""
                     enable=1
                     http.services.s.loadbalancer.server.port=80
@@ -86,19 +86,19 @@ public final class FuzzTargets {
                     http.middlewares.a.redirectregex.regex=^https://a.test/(.*)
                     http.middlewares.a.redirectregex.replacement=https://b.test/${1}
                     http.middlewares.b.headers.customrequestheaders.x=y
-                    http.middlewares.c.ratelimit.average=5""", in -> routes("traefik.", in.text())),
+                    http.middlewares.c.ratelimit.average=5""", in -> parseRouteLabels("traefik.", in.text())),
             target("/a/../b/.", in -> FileNames.clean(in.text())),
-            target(DOCKERFILE, in -> call("builder.dockerfile.Dockerfile#read", in.text())),
-            target("\"${A:-b}\" ${A%%a*} ${A//a/b} '$A'", FuzzTargets::words),
-            target("linux/arm/v7", in -> call("builder.dockerfile.BuildPlatform#parse", in.text())),
-            target("git@a:b.git#c:d", in -> call("builder.dockerfile.Repositories#address", in.text())),
+            target(DOCKERFILE, in -> invokeStatic("builder.dockerfile.Dockerfile#read", in.text())),
+            target("\"${A:-b}\" ${A%%a*} ${A//a/b} '$A'", FuzzTargets::splitDockerfileWords),
+            target("linux/arm/v7", in -> invokeStatic("builder.dockerfile.BuildPlatform#parse", in.text())),
+            target("git@a:b.git#c:d", in -> invokeStatic("builder.dockerfile.Repositories#parseAddress", in.text())),
             target("# a\n!b/../c", in -> IgnoreFile.patterns(in.text())),
-            target("**/[^a-c]?\\*", in -> Glob.path(in.text()).covers("a/b/de*")),
-            target(COMPOSE, in -> compose(in.bytes(), new byte[0])),
-            target("export A=\"b\\n${C:-d}\" # e\nF='g'", in -> compose(COMPOSE.getBytes(UTF_8), in.bytes())),
+            target("**/[^a-c]?\\*", in -> Glob.compileForPath(in.text()).matchesPathOrParent("a/b/de*")),
+            target(COMPOSE, in -> parseCompose(in.bytes(), new byte[0])),
+            target("export A=\"b\\n${C:-d}\" # e\nF='g'", in -> parseCompose(COMPOSE.getBytes(UTF_8), in.bytes())),
             target(
                     "{{if eq .A 1}}{{printf \"%5s\" (index .B 0)}}{{end}}",
-                    FuzzTargets::template, TemplateFailure.class),
+                    FuzzTargets::renderTemplate, TemplateFailure.class),
             target("*/5 1-3 * jan,3 mon", in -> Cron.of(in.text(), "UTC").next(Instant.EPOCH), Cron.Malformed.class),
             target("1d2h3.5s", in -> Durations.parseWithDays(in.text())),
             target("1.5GiB", in -> Sizes.parse(in.text())),
@@ -110,27 +110,27 @@ public final class FuzzTargets {
             target("a=%20&filters={\"b\":[\"c\"]}", in -> Filters.of(Query.parse(in.text())), ApiRefusal.class),
             target(
                     "{\"Cmd\":\"a\",\"HostConfig\":{\"Memory\":1}}",
-                    in -> HostRequests.creation(in.text(), 44),
+                    in -> HostRequests.readContainerCreate(in.text(), 44),
                     ApiRefusal.class),
-            target("1700000000.5", in -> call("node.engine.formats.Times#parse", in.text())),
-            target("ctrl-p,q", in -> call("node.engine.containers.DetachKeys#parse", in.text())),
-            target("/a:/b:ro,rshared", in -> call("node.host.MountRules#parse", in.text())),
-            target("[::1]:2377", in -> call("node.swarm.NodeAddresses#split", in.text(), 1)),
-            target("eyJhdXRoIjoiWVRwaSJ9", in -> call("node.images.RegistryAuth#read", in.text())),
-            target("SIGRTMIN+3", in -> call("containers.lifecycle.Signals#parse", in.text())),
+            target("1700000000.5", in -> invokeStatic("node.engine.formats.Times#parse", in.text())),
+            target("ctrl-p,q", in -> invokeStatic("node.engine.containers.DetachKeys#parse", in.text())),
+            target("/a:/b:ro,rshared", in -> invokeStatic("node.host.MountRules#parse", in.text())),
+            target("[::1]:2377", in -> invokeStatic("node.swarm.NodeAddresses#split", in.text(), 1)),
+            target("eyJhdXRoIjoiWVRwaSJ9", in -> invokeStatic("node.images.RegistryAuth#read", in.text())),
+            target("SIGRTMIN+3", in -> invokeStatic("containers.lifecycle.Signals#parse", in.text())),
             target("a:x:1:2:a:/:/b\nc:x:3:a", in -> new Accounts(in.text(), in.text()).resolve("a", List.of())),
             target("a.b:5/c:d@sha256:" + "0".repeat(64), in -> Reference.parse(in.text())),
             target("{\"schemaVersion\":2,\"manifests\":[]}", in -> Manifest.parse(in.bytes(), "")),
-            target("Bearer realm=\"a\",b=c", in -> call("images.client.LoginChallenge#parse", List.of(in.text()))),
-            target("http://a:b%20@c:1", in -> call("images.outside.ProxyServer#parse", in.text())),
+            target("Bearer realm=\"a\",b=c", in -> invokeStatic("images.client.LoginChallenge#parse", List.of(in.text()))),
+            target("http://a:b%20@c:1", in -> invokeStatic("images.outside.ProxyServer#parse", in.text())),
             target("SWMTKN-1-" + "1".repeat(50) + "-" + "2".repeat(25), in -> JoinToken.parse(in.text())),
-            target("\0\1\1\0\0\1\0\0\0\0\0\0\1a\0\0\1\0\1", FuzzTargets::dns),
-            target("\1".repeat(64), in -> call("network.encryption.Frames$Header#read", in.bytes(), in.bytes().length)),
-            target("\2".repeat(64), in -> call("network.encryption.PeerHandshake#read", in.bytes(), in.bytes().length)),
-            target("\1" + "\0".repeat(32), in -> call("consensus.link.Frame#decode", in.bytes())),
-            target("\0".repeat(32), in -> call("node.sharing.SharingProtocol$Request#read", in.stream())),
-            target("\0\1a" + "\0".repeat(80), in -> call("volumes.transfer.FileEntry#read", in.stream())),
-            target("GET / HTTP/1.1\r\na: b\r\n\r\n", in -> call("web.server.MessageHead#read", in.stream())));
+            target("\0\1\1\0\0\1\0\0\0\0\0\0\1a\0\0\1\0\1", FuzzTargets::parseDnsQuery),
+            target("\1".repeat(64), in -> invokeStatic("network.encryption.Frames$Header#read", in.bytes(), in.bytes().length)),
+            target("\2".repeat(64), in -> invokeStatic("network.encryption.PeerHandshake#read", in.bytes(), in.bytes().length)),
+            target("\1" + "\0".repeat(32), in -> invokeStatic("consensus.link.Frame#decode", in.bytes())),
+            target("\0".repeat(32), in -> invokeStatic("node.sharing.SharingProtocol$Request#read", in.stream())),
+            target("\0\1a" + "\0".repeat(80), in -> invokeStatic("volumes.transfer.FileEntry#read", in.stream())),
+            target("GET / HTTP/1.1\r\na: b\r\n\r\n", in -> invokeStatic("web.server.MessageHead#read", in.stream())));
 
     private FuzzTargets() {}
 
@@ -171,7 +171,7 @@ public final class FuzzTargets {
     }
 
     /// Calls a static method that is not public.
-    private static void call(String name, Object... arguments) throws Throwable {
+    private static void invokeStatic(String name, Object... arguments) throws Throwable {
         String[] parts = name.split("#");
         Method method = Arrays.stream(type(parts[0]).getDeclaredMethods())
                 .filter(each -> each.getName().equals(parts[1]) && each.getParameterCount() == arguments.length)
@@ -189,7 +189,7 @@ public final class FuzzTargets {
     }
 
     /// Sets the checksums, which a fuzzer would hardly get past.
-    private static void tar(Input input) throws IOException {
+    private static void parseTar(Input input) throws IOException {
         byte[] bytes = input.bytes();
         for (int block = 0; block + 512 <= bytes.length; block += 512) {
             Arrays.fill(bytes, block + 148, block + 156, (byte) ' ');
@@ -205,36 +205,36 @@ public final class FuzzTargets {
         }
     }
 
-    private static void words(Input input) throws Throwable {
+    private static void splitDockerfileWords(Input input) throws Throwable {
         Object budget = ReflectionSupport.newInstance(type("builder.dockerfile.TextBudget"));
-        call("builder.dockerfile.WordSplitter#split", input.text(), Map.of("A", "a b"), '\\', budget);
+        invokeStatic("builder.dockerfile.WordSplitter#split", input.text(), Map.of("A", "a b"), '\\', budget);
     }
 
-    private static void compose(byte[] file, byte[] variables) {
+    private static void parseCompose(byte[] file, byte[] variables) {
         Projects.read(
                 new Request("/a", List.of("compose.yaml"), List.of(), List.of(), Optional.empty(), new TreeMap<>()),
                 (path, _) -> new FileSource.Result.Content(path.endsWith(".env") ? variables : file));
     }
 
-    private static void template(Input input) {
-        GoTemplate.bounded(
+    private static void renderTemplate(Input input) {
+        GoTemplate.renderUntrusted(
                 input.text(), Map.of(), new Row("row", Map.of("A", 1L, "B", List.of("b"))), new WorkBudget(1 << 20));
     }
 
-    private static void dns(Input input) {
-        DnsMessage.query(ByteBuffer.wrap(input.bytes()))
+    private static void parseDnsQuery(Input input) {
+        DnsMessage.parseQuery(ByteBuffer.wrap(input.bytes()))
                 .ifPresent(query -> query.response(List.of(InetAddress.getLoopbackAddress()), true));
     }
 
     /// Every manager reads these labels while it applies a change, so nothing may be thrown.
-    private static RouteClaim routes(String prefix, String lines) {
+    private static RouteClaim parseRouteLabels(String prefix, String lines) {
         Map<String, String> labels = new TreeMap<>();
         lines.lines()
                 .map(line -> line.split("=", 2))
                 .forEach(pair -> labels.put(prefix + pair[0], pair[pair.length - 1]));
         ServiceSpec spec = Codec.JSON.bind(
                 Codec.JSON.tree(Map.of("Name", "a", "Labels", labels, "TaskTemplate", Map.of())), ServiceSpec.class);
-        return RouteResolver.among(List.of(spec), new HttpsSettings(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true")))
+        return RouteResolver.forServices(List.of(spec), new HttpsSettings(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true")))
                 .resolve(spec, List.of());
     }
 }

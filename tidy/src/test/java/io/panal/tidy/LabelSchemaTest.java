@@ -55,15 +55,15 @@ class LabelSchemaTest {
             String key = setting.keyFor("X-Name");
             FILES.forEach((file, place) -> {
                 (setting.places().contains(place) ? right : wrong)
-                        .addAll(forms(file, key, setting.type().example()));
+                        .addAll(inMapAndListSyntax(file, key, setting.type().example()));
                 if (setting.places().contains(place)) {
-                    right.addAll(forms(file, key, "${VARIABLE}"));
-                    wrong.addAll(forms(
+                    right.addAll(inMapAndListSyntax(file, key, "${VARIABLE}"));
+                    wrong.addAll(inMapAndListSyntax(
                             file,
                             key.replace("panal.", "panal.x"),
                             setting.type().example()));
                     (setting.type().pattern().equals(ValueType.ANYTHING) ? right : wrong)
-                            .addAll(forms(file, key, "x\ty"));
+                            .addAll(inMapAndListSyntax(file, key, "x\ty"));
                 }
             });
         }
@@ -72,7 +72,7 @@ class LabelSchemaTest {
         assertThat(valid(wrong)).isEmpty();
     }
 
-    private static List<String> forms(String file, String key, String value) {
+    private static List<String> inMapAndListSyntax(String file, String key, String value) {
         return Stream.of(Map.of(key, value, "team", "blue"), List.of(key + "=" + value, "team=blue"))
                 .map(labels -> file.formatted(Codec.JSON.tree(labels)))
                 .toList();

@@ -17,18 +17,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NamesTest {
     @ParameterizedTest
     @ValueSource(strings = {"\\w*Utils?", "\\w*Helpers?", "\\w*Impl", "\\w+Base", "Abstract\\w*"})
-    void aNameSaysNothingOfHowAClassIsMade(String pattern) {
+    void noClassIsNamedUtilHelperImplBaseOrAbstract(String pattern) {
         noClasses().should().haveNameMatching(".*[.$]" + pattern).check(Code.MAIN);
     }
 
     /// `Manager` alone is the cluster's; there is no manager of anything else.
     @Test
-    void onlyTheClusterHasAManager() {
+    void noClassHasTheSuffixManager() {
         noClasses().should().haveNameMatching(".*[.$]\\w+Manager").check(Code.MAIN);
     }
 
     @Test
-    void aRecordsSettersDoNotExist() {
+    void recordsHaveNoSetters() {
         noMethods()
                 .that()
                 .areDeclaredInClassesThat()
@@ -40,7 +40,7 @@ class NamesTest {
 
     /// What a library calls so is called so by who implements it.
     @Test
-    void anAnswerIsNotCalledGet() {
+    void noMethodHasThePrefixGet() {
         noMethods().that(areNamedByUs()).should().haveNameMatching("get[A-Z].*").check(Code.MAIN);
     }
 
@@ -77,7 +77,7 @@ class NamesTest {
     }
 
     @Test
-    void testsAreNoPublicPromise() {
+    void testClassesAreNotPublic() {
         classes().that().haveSimpleNameEndingWith("Test").should().notBePublic().check(Code.TESTS);
     }
 

@@ -42,7 +42,7 @@ class ReferencePagesTest {
     private static final Pattern COMMAND = Pattern.compile("(?m)^  ([a-z][a-z-]*) {2,}");
 
     @Test
-    void commands() throws Exception {
+    void theCommandsPageIsUpToDate() throws Exception {
         Method outside = Main.class.getDeclaredMethod("commands");
         outside.setAccessible(true);
         var cli = new Cli(((List<?>) outside.invoke(null))
@@ -54,11 +54,11 @@ class ReferencePagesTest {
                 This page has the help of each command of `panal`. Commands that the `docker` client has too work with either
                 client; for containers and images, use `docker`. `panal manual` prints the address of this manual. In
                 the source tree there are also `build`, `package` and `release`.
-                """ + help(cli, List.of()));
+                """ + renderHelp(cli, List.of()));
     }
 
     @Test
-    void labels() throws IOException {
+    void theLabelsPageIsUpToDate() throws IOException {
         String page = """
                 # Labels
 
@@ -75,25 +75,25 @@ class ReferencePagesTest {
                 # yaml-language-server: $schema=compose.schema.json
                 ```
                 """
-                + labels("Routes", LabelPlace.SERVICE, "https.*")
-                + labels("Updates", LabelPlace.SERVICE, "(update.*|max-unavailable)")
-                + labels("Scaling", LabelPlace.SERVICE, "scale.*")
-                + labels("Volumes", LabelPlace.VOLUME, "(?!backup).*")
-                + labels("Backups", LabelPlace.VOLUME, "backup.*")
-                + labels(
+                + renderLabelSection("Routes", LabelPlace.SERVICE, "https.*")
+                + renderLabelSection("Updates", LabelPlace.SERVICE, "(update.*|max-unavailable)")
+                + renderLabelSection("Scaling", LabelPlace.SERVICE, "scale.*")
+                + renderLabelSection("Volumes", LabelPlace.VOLUME, "(?!backup).*")
+                + renderLabelSection("Backups", LabelPlace.VOLUME, "backup.*")
+                + renderLabelSection(
                         "Start order, hooks, schedules and hosts",
                         LabelPlace.SERVICE,
                         "(?!https|scale|update|max-unavailable).*")
-                + labels("The swarm", LabelPlace.SWARM, ".*")
-                + labels("Secrets", LabelPlace.SECRET, ".*")
-                + labels("Configs", LabelPlace.CONFIG, ".*");
+                + renderLabelSection("The swarm", LabelPlace.SWARM, ".*")
+                + renderLabelSection("Secrets", LabelPlace.SECRET, ".*")
+                + renderLabelSection("Configs", LabelPlace.CONFIG, ".*");
 
         assertThat(Settings.ALL).allSatisfy(label -> assertThat(page).contains("### " + label.key() + "\n"));
         compare("labels", page);
     }
 
     @Test
-    void apiRights() throws IOException {
+    void theApiRightsPageIsUpToDate() throws IOException {
         String rows = Stream.of(Operation.values())
                 .filter(operation -> operation.access() != Access.ADMIN)
                 .collect(Collectors.groupingBy(
@@ -105,7 +105,7 @@ class ReferencePagesTest {
                 .entrySet()
                 .stream()
                 .map(row -> "| %s | %s | %s |\n"
-                        .formatted(users(row.getKey()), row.getKey().reason(), row.getValue()))
+                        .formatted(permittedRoles(row.getKey()), row.getKey().reason(), row.getValue()))
                 .collect(Collectors.joining());
 
         compare("api-rights", """
@@ -120,15 +120,15 @@ class ReferencePagesTest {
     }
 
     @Test
-    void schema() throws IOException {
-        compareFile("compose.schema.json", LabelSchema.of(ReferencePagesTest::text));
+    void theComposeSchemaIsUpToDate() throws IOException {
+        compareFile("compose.schema.json", LabelSchema.of(ReferencePagesTest::labelDescription));
     }
 
     @Test
-    void metrics() throws IOException {
+    void theMetricsPageIsUpToDate() throws IOException {
         String rows = Stream.of(Metric.values())
                 .map(metric -> "| `%s` | %s | %s | %s |\n"
-                        .formatted(metric.word(), metric.type(), String.join(", ", metric.labels()), metric.help()))
+                        .formatted(metric.prometheusName(), metric.type(), String.join(", ", metric.labels()), metric.help()))
                 .collect(Collectors.joining());
 
         compare("metrics", """
@@ -143,7 +143,7 @@ class ReferencePagesTest {
     }
 
     @Test
-    void problems() throws Exception {
+    void theProblemsPageIsUpToDate() throws Exception {
         compare(
                 "problems",
                 """
@@ -178,11 +178,11 @@ class ReferencePagesTest {
     }
 
     /// The help of a command, and that of the commands below it.
-    private static String help(Cli cli, List<String> words) {
+    private static String renderHelp(Cli cli, List<String> words) {
         var out = new ByteArrayOutputStream();
         var stream = new PrintStream(out, true, StandardCharsets.UTF_8);
         int status = cli.run(
-                with(words, "--help"), Map.of(), new Streams(InputStream.nullInputStream(), stream, stream, false));
+                append(words, "--help"), Map.of(), new Streams(InputStream.nullInputStream(), stream, stream, false));
         String help = out.toString(StandardCharsets.UTF_8).replaceAll("(?m) +$", "");
         assertThat(status).as(help).isZero();
         // A command that reads its own words has one help for all of them.
@@ -192,28 +192,28 @@ class ReferencePagesTest {
                 .flatMap(list -> COMMAND.matcher(list.group(1)).results())
                 .map(name -> name.group(1))
                 .sorted()
-                .map(name -> help(cli, with(words, name)))
+                .map(name -> renderHelp(cli, append(words, name)))
                 .collect(Collectors.joining());
         String heading = (words.size() < 2 ? "## panal " : "### panal ") + String.join(" ", words);
         return "\n%s\n\n```text\n%s\n```\n%s".formatted(heading.strip(), help.strip(), below);
     }
 
-    private static List<String> with(List<String> words, String last) {
+    private static List<String> append(List<String> words, String last) {
         return Stream.concat(words.stream(), Stream.of(last)).toList();
     }
 
-    private static String labels(String heading, LabelPlace place, String ending) {
+    private static String renderLabelSection(String heading, LabelPlace place, String ending) {
         return "\n## %s\n\nThese labels belong to %s.\n".formatted(heading, place.directions())
                 + Settings.ALL.stream()
                         .filter(label -> label.places().getFirst() == place
                                 && label.key().matches("io\\.panal\\." + ending))
-                        .map(label -> "\n### %s\n\n%s\n%s".formatted(label, text(label), facts(label)))
+                        .map(label -> "\n### %s\n\n%s\n%s".formatted(label, labelDescription(label), facts(label)))
                         .collect(Collectors.joining());
     }
 
-    private static String text(Setting<?> label) {
+    private static String labelDescription(Setting<?> label) {
         String name = label.key().substring(Setting.PREFIX.length());
-        return comment(Label.class, "Setting<[^=]*=\\s+label\\(\\s*\"" + Pattern.quote(name) + "\"");
+        return readDocComment(Label.class, "Setting<[^=]*=\\s+label\\(\\s*\"" + Pattern.quote(name) + "\"");
     }
 
     private static String facts(Setting<?> label) {
@@ -227,14 +227,14 @@ class ReferencePagesTest {
                 .ifPresent(value -> facts.add("Default: `%s`".formatted(value.text())));
         label.prerequisite().ifPresent(other -> facts.add("Needs: `%s`".formatted(other)));
         label.places().stream().skip(1).forEach(place -> facts.add("Also for: " + place.directions()));
-        facts.add("Set by: " + users(label.access()) + (label.isVisible() ? "; viewers see it" : ""));
+        facts.add("Set by: " + permittedRoles(label.access()) + (label.isVisible() ? "; viewers see it" : ""));
         if (label.access() != Access.ADMIN) {
             facts.add("Why: " + label.access().reason());
         }
         return facts.stream().map("- %s\n"::formatted).collect(Collectors.joining());
     }
 
-    private static String users(Access access) {
+    private static String permittedRoles(Access access) {
         String role = switch (access.right()) {
             case ANYBODY -> "anybody";
             case VIEW -> "viewers and deployers";
@@ -251,17 +251,17 @@ class ReferencePagesTest {
     private static String checks(Class<?> type) {
         return Stream.of(type.getEnumConstants())
                 .map(constant -> (Enum<?>) constant)
-                .map(check -> entry(check.name().toLowerCase(Locale.ROOT).replace('_', ' '), check))
+                .map(check -> renderEntry(check.name().toLowerCase(Locale.ROOT).replace('_', ' '), check))
                 .collect(Collectors.joining());
     }
 
     /// A heading with the doc comment of a constant.
-    private static String entry(String heading, Enum<?> constant) {
-        return "\n### %s\n\n%s".formatted(heading, comment(constant.getDeclaringClass(), constant.name() + "[(,;]"));
+    private static String renderEntry(String heading, Enum<?> constant) {
+        return "\n### %s\n\n%s".formatted(heading, readDocComment(constant.getDeclaringClass(), constant.name() + "[(,;]"));
     }
 
     /// @param declaration a pattern for the code after the comment
-    private static String comment(Class<?> owner, String declaration) {
+    private static String readDocComment(Class<?> owner, String declaration) {
         String type = owner.getNestHost().getName();
         Path source = Sources.ROOT.resolve(
                 "%s/src/main/java/%s.java".formatted(type.split("\\.")[2], type.replace('.', '/')));

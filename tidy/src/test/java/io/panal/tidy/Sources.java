@@ -15,7 +15,7 @@ final class Sources {
 
     private static final List<String> NOT_OURS = List.of("target", ".git", "node_modules", "generated", "examples");
     private static final List<Path> FILES =
-            below(ROOT).filter(Files::isRegularFile).sorted().toList();
+            listRecursively(ROOT).filter(Files::isRegularFile).sorted().toList();
 
     private Sources() {}
 
@@ -32,18 +32,18 @@ final class Sources {
     }
 
     /// Files whose names end so, generated and fetched ones apart, in the order of their paths.
-    static List<Path> ending(String end) {
+    static List<Path> filesEndingWith(String end) {
         return FILES.stream()
                 .filter(path -> path.getFileName().toString().endsWith(end))
                 .toList();
     }
 
     /// Does not enter the directories in which other tests create and delete files meanwhile.
-    private static Stream<Path> below(Path directory) {
+    private static Stream<Path> listRecursively(Path directory) {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries
                     .filter(path -> !NOT_OURS.contains(path.getFileName().toString()))
-                    .flatMap(path -> Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) ? below(path) : Stream.of(path))
+                    .flatMap(path -> Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) ? listRecursively(path) : Stream.of(path))
                     .toList()
                     .stream();
         } catch (IOException unreadable) {
@@ -60,7 +60,7 @@ final class Sources {
     }
 
     /// As a reader finds it: `core/src/main/...:12`.
-    static String place(Path path, int index) {
+    static String formatLocation(Path path, int index) {
         return ROOT.relativize(path) + ":" + (index + 1);
     }
 }

@@ -38,9 +38,9 @@ class SourcesTest {
     private static final Pattern GENERATED = Pattern.compile("io\\.panal\\.(buildkit|containerd)\\..*");
 
     @Test
-    void everyPackageSaysItsInvariant() {
+    void everyPackageDocumentsItsInvariant() {
         List<String> silent = new ArrayList<>();
-        for (Path source : Sources.ending(".java")) {
+        for (Path source : Sources.filesEndingWith(".java")) {
             if (source.toString().contains("/src/main/java/")) {
                 Path description = source.resolveSibling("package-info.java");
                 if (!Sources.exists(description)
@@ -63,7 +63,7 @@ class SourcesTest {
         assertThat(EMPTY_CATCH.matcher("} catch (IOException _) {\n        }\n").find())
                 .isTrue();
         List<String> swallowed = new ArrayList<>();
-        for (Path source : Sources.ending(".java")) {
+        for (Path source : Sources.filesEndingWith(".java")) {
             String text = String.join("\n", Sources.lines(source));
             EMPTY_CATCH
                     .matcher(text)
@@ -76,17 +76,17 @@ class SourcesTest {
 
     /// The compiler does not see names in texts: of main classes in scripts, and of loaded classes in tests.
     @Test
-    void aClassThatATextNamesExists() {
-        Set<String> classes = Sources.ending(".java").stream()
+    void everyClassNamedInAStringOrScriptExists() {
+        Set<String> classes = Sources.filesEndingWith(".java").stream()
                 .map(source -> source.toString().replaceFirst(".*/java/", "").replaceFirst("\\.java$", ""))
                 .map(path -> path.replace('/', '.'))
                 .collect(Collectors.toSet());
         List<String> unknown = new ArrayList<>();
         for (String end : List.of(".java", ".sh", ".py", ".md", ".xml")) {
-            for (Path source : Sources.ending(end)) {
+            for (Path source : Sources.filesEndingWith(end)) {
                 List<String> lines = Sources.lines(source);
                 for (int i = 0; i < lines.size(); i++) {
-                    String place = Sources.place(source, i);
+                    String place = Sources.formatLocation(source, i);
                     CLASS.matcher(lines.get(i))
                             .results()
                             .map(MatchResult::group)
@@ -102,7 +102,7 @@ class SourcesTest {
 
     /// Error Prone's InvalidThrows says nothing about a name that it cannot resolve.
     @Test
-    void aClassThatThrowsNamesExists() {
+    void everyExceptionInAThrowsTagExists() {
         Set<String> known = Code.MAIN.stream()
                 .flatMap(type -> Stream.concat(
                         Stream.of(type),
@@ -121,7 +121,7 @@ class SourcesTest {
     @Test
     void aTestIsSkippedOnlyWhereTheKernelOrTheHostCannotRunIt() {
         assertThat(linesWith(SKIPPED, "/src/test/java/")).isEmpty();
-        assertThat(Sources.ending(".java").stream()
+        assertThat(Sources.filesEndingWith(".java").stream()
                         .flatMap(source -> ASSUMPTION
                                 .matcher(String.join("\n", Sources.lines(source)))
                                 .results())
@@ -132,15 +132,15 @@ class SourcesTest {
 
     /// A pause between two looks at a condition is polling; a pause alone is a guess.
     @Test
-    void noTestSleepsInPlaceOfACondition() {
+    void testsSleepOnlyInPollingLoops() {
         List<String> guesses = new ArrayList<>();
-        for (Path source : Sources.ending(".java")) {
+        for (Path source : Sources.filesEndingWith(".java")) {
             List<String> lines = Sources.lines(source);
             for (int i = 0; i < lines.size() && source.toString().contains("/src/test/java/"); i++) {
                 boolean isPolling = lines.subList(Math.max(0, i - LOOP_REACH), i).stream()
                         .anyMatch(line -> LOOP.matcher(line).matches());
                 if (PAUSE.matcher(lines.get(i)).find() && !isPolling) {
-                    guesses.add(Sources.place(source, i));
+                    guesses.add(Sources.formatLocation(source, i));
                 }
             }
         }
@@ -172,9 +172,9 @@ class SourcesTest {
     }
 
     private static List<String> codeWith(Pattern pattern) {
-        return Sources.ending(".java").stream()
+        return Sources.filesEndingWith(".java").stream()
                 .flatMap(source -> codeLinesWith(pattern, String.join("\n", Sources.lines(source))).stream()
-                        .map(index -> Sources.place(source, index)))
+                        .map(index -> Sources.formatLocation(source, index)))
                 .toList();
     }
 
@@ -189,12 +189,12 @@ class SourcesTest {
 
     private static List<String> linesWith(Pattern pattern, String where) {
         List<String> found = new ArrayList<>();
-        for (Path source : Sources.ending(".java")) {
+        for (Path source : Sources.filesEndingWith(".java")) {
             List<String> lines = Sources.lines(source);
             for (int i = 0; i < lines.size(); i++) {
                 if (source.toString().contains(where)
                         && pattern.matcher(lines.get(i)).find()) {
-                    found.add(Sources.place(source, i) + " " + lines.get(i).strip());
+                    found.add(Sources.formatLocation(source, i) + " " + lines.get(i).strip());
                 }
             }
         }

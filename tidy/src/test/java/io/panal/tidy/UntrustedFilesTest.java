@@ -40,7 +40,7 @@ class UntrustedFilesTest {
             Pattern.compile("\"/proc\\b.*[\"/]root[\"/]|Path\\.of\\(\"(/dev/shm|/tmp|/var/tmp)\\b");
 
     @Test
-    void onlyTreesOfOurOwnAreWalkedByPaths() {
+    void onlyTrustedTreesAreWalkedByPath() {
         assertThat(callers(Code.MAIN.stream(), WALKS).stream()
                         .map(caller -> caller.split("\\.", 2)[0])
                         .distinct())
@@ -58,8 +58,8 @@ class UntrustedFilesTest {
     }
 
     @Test
-    void whoHasAStrangersPathsOpensNothingByName() {
-        assertThat(openers(Code.MAIN))
+    void classesWithUntrustedPathsOpenNoFileByName() {
+        assertThat(findUnsafeOpens(Code.MAIN))
                 .containsExactlyInAnyOrder(
                         "FileArchive.unpack", // creates a new file, and fails if the name exists
                         "StepImages.isEmpty", // the container has ended
@@ -81,8 +81,8 @@ class UntrustedFilesTest {
     }
 
     @Test
-    void fewClassesNameTheRootOfAProcessOrADirectoryOfAllUsers() {
-        assertThat(Sources.ending(".java").stream()
+    void onlyListedClassesUseProcRootOrWorldWritableDirectories() {
+        assertThat(Sources.filesEndingWith(".java").stream()
                         .filter(source -> source.toString().contains("/src/main/"))
                         .filter(source -> Sources.lines(source).stream().anyMatch(SHARED_PLACE.asPredicate()))
                         .map(source -> source.getFileName().toString()))
@@ -99,7 +99,7 @@ class UntrustedFilesTest {
     void theRulesFindAnOffender() {
         JavaClasses offender = new ClassFileImporter().importClasses(Offender.class);
 
-        assertThat(openers(offender)).containsExactly("Offender.read", "Offender.walk");
+        assertThat(findUnsafeOpens(offender)).containsExactly("Offender.read", "Offender.walk");
         assertThat(callers(offender.stream(), WALKS)).containsExactly("Offender.walk");
     }
 
@@ -116,7 +116,7 @@ class UntrustedFilesTest {
     }
 
     /// A class counts together with the classes inside it.
-    private static Set<String> openers(JavaClasses classes) {
+    private static Set<String> findUnsafeOpens(JavaClasses classes) {
         Set<String> exposed = classes.stream()
                 .filter(each -> !callers(Stream.of(each), STRANGERS).isEmpty())
                 .map(UntrustedFilesTest::outermost)

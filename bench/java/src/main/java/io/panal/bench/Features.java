@@ -57,8 +57,8 @@ final class Features {
                 continue;
             }
             int rounds = Integer.getInteger("rounds", 1);
-            double[] small = best(feature, nodes, few, 5);
-            double[] large = best(feature, nodes, many, rounds);
+            double[] small = bestPhaseMillis(feature, nodes, few, 5);
+            double[] large = bestPhaseMillis(feature, nodes, many, rounds);
             double growth = 0;
             System.out.printf("%-16s", feature.getFirst());
             for (int phase = 0; phase < small.length; phase++) {
@@ -69,58 +69,58 @@ final class Features {
         }
     }
 
-    private static double[] best(List<String> feature, int nodes, int replicas, int rounds) {
-        double[] best = life(feature, nodes, replicas);
+    private static double[] bestPhaseMillis(List<String> feature, int nodes, int replicas, int rounds) {
+        double[] best = measureLifecycle(feature, nodes, replicas);
         for (int round = 1; round < rounds; round++) {
-            double[] next = life(feature, nodes, replicas);
+            double[] next = measureLifecycle(feature, nodes, replicas);
             Arrays.setAll(best, phase -> Math.min(best[phase], next[phase]));
         }
         return best;
     }
 
-    private static double[] life(List<String> feature, int nodes, int replicas) {
-        Leader leader = prepared(nodes);
+    private static double[] measureLifecycle(List<String> feature, int nodes, int replicas) {
+        Leader leader = newLeaderWithFixtures(nodes);
         IntSupplier lacking = () -> replicas - leader.view().countOf(WEB).running();
-        leader.ask(new Command.CreateService(WEB, spec(feature, replicas, 1), ""));
-        double created = spent(leader, 5, lacking);
-        double swept = spent(leader, 60, lacking);
+        leader.submit(new Command.CreateService(WEB, spec(feature, replicas, 1), ""));
+        double created = finishPhase(leader, 5, lacking);
+        double swept = finishPhase(leader, 60, lacking);
         leader.update(WEB, spec(feature, replicas, 2));
-        double updated = spent(leader, 20, lacking);
+        double updated = finishPhase(leader, 20, lacking);
         Node node = leader.view().nodes().all().stream().filter(candidate -> !candidate.isManager()).findFirst().orElseThrow();
         var drain = new Node.NodeSpec("", node.spec().labels(), node.spec().role(), Node.Availability.DRAIN);
-        leader.ask(new Command.UpdateNode(node.id(), node.meta().version().index(), drain));
-        double drained = spent(leader, 10, () -> 0);
-        leader.ask(new Command.RemoveService(WEB));
-        return new double[] {created, swept, updated, drained, spent(leader, 20, () -> leader.view().tasksOf(WEB).size())};
+        leader.submit(new Command.UpdateNode(node.id(), node.meta().version().index(), drain));
+        double drained = finishPhase(leader, 10, () -> 0);
+        leader.submit(new Command.RemoveService(WEB));
+        return new double[] {created, swept, updated, drained, finishPhase(leader, 20, () -> leader.view().tasksOf(WEB).size())};
     }
 
-    private static double spent(Leader leader, int seconds, IntSupplier unfinished) {
-        leader.pass(seconds);
+    private static double finishPhase(Leader leader, int seconds, IntSupplier unfinished) {
+        leader.advanceTime(seconds);
         if (unfinished.getAsInt() != 0) {
             throw new IllegalStateException(unfinished.getAsInt() + " tasks are not as they should be");
         }
         double millis = leader.turnMillis() + leader.commitMillis();
-        leader.forget();
+        leader.resetCounters();
         return millis;
     }
 
-    private static Leader prepared(int nodes) {
+    private static Leader newLeaderWithFixtures(int nodes) {
         Leader leader = new Leader(new Fleet(nodes).view());
-        network(leader, "ingress", 200, "'Ingress': true,");
-        network(leader, "net", 204, "");
-        network(leader, "sealed", 208, "'Options': {'encrypted': ''},");
-        leader.ask(new Command.CreateSecret(new Id<>("key"), read("{'Name': 'key', 'Data': 'eA=='}", Secret.SecretSpec.class)));
+        createNetwork(leader, "ingress", 200, "'Ingress': true,");
+        createNetwork(leader, "net", 204, "");
+        createNetwork(leader, "sealed", 208, "'Options': {'encrypted': ''},");
+        leader.submit(new Command.CreateSecret(new Id<>("key"), parseSingleQuotedJson("{'Name': 'key', 'Data': 'eA=='}", Secret.SecretSpec.class)));
         String text = "{'Name': 'text', 'Data': 'e3suVGFzay5TbG90fX0=', 'Templating': {'Name': 'golang'}}";
-        leader.ask(new Command.CreateConfig(new Id<>("text"), read(text, Config.ConfigSpec.class)));
-        leader.ask(new Command.CreateService(new Id<>("db"), Fleet.spec("db", 1), ""));
+        leader.submit(new Command.CreateConfig(new Id<>("text"), parseSingleQuotedJson(text, Config.ConfigSpec.class)));
+        leader.submit(new Command.CreateService(new Id<>("db"), Fleet.spec("db", 1), ""));
         leader.connect();
-        spent(leader, 2, () -> 0);
+        finishPhase(leader, 2, () -> 0);
         return leader;
     }
 
-    private static void network(Leader leader, String name, int octet, String more) {
+    private static void createNetwork(Leader leader, String name, int octet, String more) {
         String json = "{'Name': '%s', 'Driver': 'overlay', %s 'IPAM': {'Config': [{'Subnet': '10.%d.0.0/14'}]}}";
-        leader.ask(new Command.CreateNetwork(new Id<>(name), read(json.formatted(name, more, octet), Network.NetworkSpec.class)));
+        leader.submit(new Command.CreateNetwork(new Id<>(name), parseSingleQuotedJson(json.formatted(name, more, octet), Network.NetworkSpec.class)));
     }
 
     private static ServiceSpec spec(List<String> feature, int replicas, int edition) {
@@ -129,10 +129,10 @@ final class Features {
                 : "'Mode': {'Replicated': {'Replicas': %d}}, 'UpdateConfig': {'Parallelism': 0, 'Order': '%s'}"
                         .formatted(replicas, feature.getFirst().equals("start-first") ? "start-first" : "stop-first");
         String json = "{'Name': 'web', %s, %s 'TaskTemplate': {%s 'ContainerSpec': {%s 'Image': 'nginx:%d'}}}";
-        return read(json.formatted(mode, feature.get(1), feature.get(2), feature.get(3), edition), ServiceSpec.class);
+        return parseSingleQuotedJson(json.formatted(mode, feature.get(1), feature.get(2), feature.get(3), edition), ServiceSpec.class);
     }
 
-    private static <T> T read(String json, Class<T> type) {
+    private static <T> T parseSingleQuotedJson(String json, Class<T> type) {
         return Codec.JSON.read(json.replace('\'', '"').replace("`", "\\\"").getBytes(StandardCharsets.UTF_8), type);
     }
 }

@@ -48,11 +48,11 @@ final class Fleet {
                         "", "", new Cluster.JoinTokens("w", "m"), new Node.TlsInfo("", "", ""), Optional.empty(), ""),
                 new Cluster.Addressing(List.of(), 24, 4789),
                 Optional.empty()));
-        put(ready(MANAGER, Node.Role.MANAGER, "192.168.0.1").managingAt("192.168.0.1:2377"));
+        put(readyNode(MANAGER, Node.Role.MANAGER, "192.168.0.1").withManagerAddress("192.168.0.1:2377"));
         for (int i = 0; i < workers; i++) {
-            Id<Node> id = fresh();
+            Id<Node> id = randomId();
             nodes.add(id);
-            put(ready(id, Node.Role.WORKER, "10.%d.%d.1".formatted(i >> 8, i & 255)));
+            put(readyNode(id, Node.Role.WORKER, "10.%d.%d.1".formatted(i >> 8, i & 255)));
         }
     }
 
@@ -61,7 +61,7 @@ final class Fleet {
     }
 
     /// 25 characters of base 36, as real ones are.
-    private <T> Id<T> fresh() {
+    private <T> Id<T> randomId() {
         byte[] bytes = new byte[16];
         chance.nextBytes(bytes);
         String text = new BigInteger(1, bytes).toString(36);
@@ -78,8 +78,8 @@ final class Fleet {
                 List.of());
         }
 
-    private static Node ready(Id<Node> id, Node.Role role, String address) {
-        return Node.admitted(id, role, address).registered(description("host-" + id), address);
+    private static Node readyNode(Id<Node> id, Node.Role role, String address) {
+        return Node.create(id, role, address).markReady(description("host-" + id), address);
     }
 
     static ServiceSpec spec(String name, long replicas) {
@@ -96,27 +96,27 @@ final class Fleet {
     }
 
     /// Services whose tasks all run, dealt out over the workers.
-    Fleet running(int services, int tasksOfEach) {
+    Fleet addRunningServices(int services, int tasksOfEach) {
         int place = 0;
         for (int i = 0; i < services; i++) {
             ServiceSpec spec = spec("service-" + i, tasksOfEach);
-            Id<Service> id = fresh();
-            Revision revision = new Revision(fresh(), Meta.UNSTAMPED, id, spec.taskTemplate(), spec.hostPorts(), "");
+            Id<Service> id = randomId();
+            Revision revision = new Revision(randomId(), Meta.UNSTAMPED, id, spec.taskTemplate(), spec.hostPorts(), "");
             put(revision);
-            put(Service.created(id, spec, revision.id(), BEGIN));
+            put(Service.create(id, spec, revision.id(), BEGIN));
             for (int slot = 1; slot <= tasksOfEach; slot++) {
                 Id<Node> node = nodes.get(place++ % nodes.size());
-                put(Task.created(fresh(), new Task.Origin(id, slot, revision.id(), 0), TaskState.RUNNING, BEGIN)
-                        .allocated(List.of(), BEGIN)
+                put(Task.create(randomId(), new Task.Origin(id, slot, revision.id(), 0), TaskState.RUNNING, BEGIN)
+                        .withAllocation(List.of(), BEGIN)
                         .assignedTo(node, BEGIN)
-                        .seen(TaskStatus.of(BEGIN, TaskState.RUNNING, "started")
-                                .inContainer(new TaskStatus.ContainerStatus(container(), 4711, 0))));
+                        .withReportedStatus(TaskStatus.of(BEGIN, TaskState.RUNNING, "started")
+                                .withContainer(new TaskStatus.ContainerStatus(randomContainerId(), 4711, 0))));
             }
         }
         return this;
     }
 
-    private String container() {
+    private String randomContainerId() {
         byte[] bytes = new byte[32];
         chance.nextBytes(bytes);
         return "%064x".formatted(new BigInteger(1, bytes));

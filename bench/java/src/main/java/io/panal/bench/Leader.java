@@ -48,8 +48,8 @@ final class Leader {
         this.view = view;
         events.add(new ManagerEvent.MembersSeen(Voters.of(List.of(Fleet.MANAGER))));
         events.add(new ManagerEvent.Led(1, view, Fleet.MANAGER, new ManagerEvent.RandomSeeds(42, "a seed of the bench")));
-        settle();
-        forget();
+        runUntilIdle();
+        resetCounters();
     }
 
     View view() {
@@ -57,7 +57,7 @@ final class Leader {
     }
 
     /// Forgets what was measured so far.
-    void forget() {
+    void resetCounters() {
         batches = 0;
         turnNanos = 0;
         commitNanos = 0;
@@ -77,10 +77,10 @@ final class Leader {
         return commitNanos / 1e6;
     }
 
-    void ask(Command command) {
+    void submit(Command command) {
         requests++;
         events.add(new ManagerEvent.Asked(requests, command));
-        settle();
+        runUntilIdle();
     }
 
     /// Opens a session for each node. The nodes then acknowledge their orders, and report each new task as running.
@@ -90,23 +90,23 @@ final class Leader {
             events.add(new ManagerEvent.SessionOpened(
                     node.id(), node.id().value(), node.description().orElseThrow(), node.status().addr()));
         }
-        settle();
+        runUntilIdle();
     }
 
     /// Lets time pass, so that delayed orders are sent. The nodes' heartbeats are not measured.
-    void pass(int seconds) {
+    void advanceTime(int seconds) {
         for (int i = 0; i < seconds; i++) {
             for (Id<Node> node : sessions.keySet()) {
                 manager.on(new ManagerEvent.HeartbeatReceived(node, node.value()), now).forEach(this::perform);
             }
             now = now.plusSeconds(1);
-            settle();
+            runUntilIdle();
         }
     }
 
-    private void obey(ManagerEffect.Assign order) {
+    private void simulateNode(ManagerEffect.Assign order) {
         long begin = THREADS.getCurrentThreadCpuTime();
-        Downward told = sessions.get(order.node()).told(order.session(), order.assignments());
+        Downward told = sessions.get(order.node()).encode(order.session(), order.assignments());
         turnNanos += THREADS.getCurrentThreadCpuTime() - begin;
         List<Assignment> fresh = told instanceof Downward.Changes news
                 ? news.changes().tasks().put()
@@ -117,7 +117,7 @@ final class Leader {
             events.add(new ManagerEvent.Reported(
                     order.node(),
                     order.session(),
-                    fresh.stream().map(this::obeyed).toList()));
+                    fresh.stream().map(this::reportInDesiredState).toList()));
         }
     }
 
@@ -131,23 +131,23 @@ final class Leader {
         }
     }
 
-    private Report obeyed(Assignment order) {
+    private Report reportInDesiredState(Assignment order) {
         TaskState state = order.desired().compareTo(TaskState.RUNNING) > 0 ? TaskState.SHUTDOWN : order.desired();
         return new Report(order.task(), TaskStatus.of(now, state, "done"));
     }
 
     void update(Id<Service> id, ServiceSpec spec) {
-        ask(new Command.UpdateService(id, view.services().require(id).meta().version().index(), spec, false, ""));
+        submit(new Command.UpdateService(id, view.services().require(id).meta().version().index(), spec, false, ""));
     }
 
-    void complete(Task task) {
+    void reportCompleted(Task task) {
         Id<Node> node = task.nodeId().orElseThrow();
         Report report = new Report(task.id(), TaskStatus.of(now, TaskState.COMPLETE, "finished"));
         events.add(new ManagerEvent.Reported(node, node.value(), List.of(report)));
-        settle();
+        runUntilIdle();
     }
 
-    private void settle() {
+    private void runUntilIdle() {
         while (true) {
             while (!events.isEmpty()) {
                 ManagerEvent event = events.remove();
@@ -171,7 +171,7 @@ final class Leader {
             batches++;
             events.add(new ManagerEvent.Committed(number, view));
         } else if (effect instanceof ManagerEffect.Assign order) {
-            obey(order);
+            simulateNode(order);
         } else if (effect instanceof ManagerEffect.Reply(long _, Response response) && !(response instanceof Response.Done)) {
             throw new IllegalStateException("refused: " + response);
         }

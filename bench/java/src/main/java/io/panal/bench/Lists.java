@@ -19,7 +19,7 @@ final class Lists {
 
     private static final KeyMaker NO_KEYS = new KeyMaker() {
         @Override
-        public Cluster.Rotation rotation(
+        public Cluster.Rotation prepareRotation(
                 Cluster.RootCa present, String certificate, String key, List<ExternalCa> externals) {
             throw new IllegalStateException("lists need no certificate");
         }
@@ -38,13 +38,13 @@ final class Lists {
                     round,
                     view.services().size(),
                     view.tasks().size(),
-                    answered(view, "/services", "status=true"),
-                    answered(view, "/tasks", "filters={\"service\":{\"%s\":true}}".formatted(one)));
+                    measureRequest(view, "/services", "status=true"),
+                    measureRequest(view, "/tasks", "filters={\"service\":{\"%s\":true}}".formatted(one)));
         }
     }
 
     /// Asks about each worker, as `panal node what-if` does.
-    static void whatIf(View view) {
+    static void measureWhatIf(View view) {
         var threads = ManagementFactory.getThreadMXBean();
         List<String> paths = view.nodes().all().stream()
                 .filter(node -> !node.isManager())
@@ -54,14 +54,14 @@ final class Lists {
             String path = paths.get(round % paths.size());
             System.out.printf(
                     "round %d: service ls %s; what-if %s; of a drain %s%n",
-                    round, answered(view, "/services", "status=true"), answered(view, path, ""), answered(view, path, "drain=1"));
+                    round, measureRequest(view, "/services", "status=true"), measureRequest(view, path, ""), measureRequest(view, path, "drain=1"));
         }
         long begin = threads.getCurrentThreadCpuTime();
-        paths.forEach(path -> answered(view, path, "brief=1"));
+        paths.forEach(path -> measureRequest(view, path, "brief=1"));
         System.out.printf("what-if of all %,d nodes: %.1f s%n", paths.size(), (threads.getCurrentThreadCpuTime() - begin) / 1e9);
     }
 
-    private static String answered(View view, String path, String query) {
+    private static String measureRequest(View view, String path, String query) {
         var threads = ManagementFactory.getThreadMXBean();
         ClusterApi api = new ClusterApi(() -> "unused", NO_KEYS);
         long begin = threads.getCurrentThreadCpuTime();

@@ -47,13 +47,13 @@ public class Parts {
 
     @Setup
     public void fill() {
-        view = new Fleet(1_000).running(tasks / 100, 100).view();
+        view = new Fleet(1_000).addRunningServices(tasks / 100, 100).view();
         all = List.copyOf(view.tasks().all());
-        batch = stopping();
+        batch = randomShutdownBatch();
         entry = Codec.BINARY.write(batch);
     }
 
-    private Batch stopping() {
+    private Batch randomShutdownBatch() {
         return new Batch(
                 Fleet.BEGIN,
                 chance.ints(CHANGES, 0, tasks)
@@ -69,7 +69,7 @@ public class Parts {
     @Benchmark
     @OperationsPerInvocation(CHANGES)
     public View apply() {
-        return view.after(stopping());
+        return view.after(randomShutdownBatch());
     }
 
     @Benchmark

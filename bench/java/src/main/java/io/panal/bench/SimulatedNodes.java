@@ -54,7 +54,7 @@ public final class SimulatedNodes {
         var joining = Executors.newFixedThreadPool(JOINING_AT_ONCE, Thread.ofVirtual().factory());
         for (int i = 0; i < Integer.parseInt(arguments[0]); i++) {
             int number = i;
-            joining.execute(() -> uninterrupted(() -> new Worker(number, token, managers).start()));
+            joining.execute(() -> runExpectingNoInterrupt(() -> new Worker(number, token, managers).start()));
         }
         while (!System.out.checkError()) {
             System.out.println(CONNECTED.get() + " " + ENDED.get());
@@ -66,7 +66,7 @@ public final class SimulatedNodes {
         void run() throws InterruptedException;
     }
 
-    private static void uninterrupted(BlockingAction work) {
+    private static void runExpectingNoInterrupt(BlockingAction work) {
         try {
             work.run();
         } catch (InterruptedException interrupted) {
@@ -96,14 +96,14 @@ public final class SimulatedNodes {
 
         void start() {
             link.start();
-            Thread.startVirtualThread(() -> uninterrupted(this::sendMessages));
+            Thread.startVirtualThread(() -> runExpectingNoInterrupt(this::sendMessages));
         }
 
         /// Has its own thread, as in a real node: sending may wait until the received messages are read.
         private void sendMessages() throws InterruptedException {
             Deadline beat = Deadline.after(HEARTBEAT);
             while (true) {
-                Upward message = outgoing.poll(beat.left().toNanos(), TimeUnit.NANOSECONDS);
+                Upward message = outgoing.poll(beat.remaining().toNanos(), TimeUnit.NANOSECONDS);
                 if (message != null) {
                     link.send(Codec.BINARY.write(message));
                 }
@@ -121,14 +121,14 @@ public final class SimulatedNodes {
         }
 
         @Override
-        public void connected(String manager) {
+        public void onConnected(String manager) {
             CONNECTED.incrementAndGet();
             outgoing.clear();
             send(new Upward.Hello(description, address, ""));
         }
 
         @Override
-        public void disconnected(String reason) {
+        public void onDisconnected(String reason) {
             isWelcome = false;
             CONNECTED.decrementAndGet();
             ENDED.incrementAndGet();
@@ -136,7 +136,7 @@ public final class SimulatedNodes {
         }
 
         @Override
-        public void message(byte[] message) {
+        public void onMessage(byte[] message) {
             switch (Codec.BINARY.read(message, Downward.class)) {
                 case Downward.Welcome _ -> {
                     isWelcome = true;
@@ -144,7 +144,7 @@ public final class SimulatedNodes {
                 }
                 case Downward.Orders(String _, Assignments all, var _, var _) -> {
                     send(new Upward.Connected(all.generation()));
-                    obey(all.tasks());
+                    reportDesiredStates(all.tasks());
                 }
                 case Downward.Changes(String _, var changes, var _, var _) -> {
                     boolean hasSettings = changes.settings().filter(difference -> !difference.put().isEmpty() || !difference.gone().isEmpty()).isPresent();
@@ -153,13 +153,13 @@ public final class SimulatedNodes {
                         send(new Upward.Connected(changes.rest().generation()));
                     }
                     changes.tasks().gone().forEach(reported::remove);
-                    obey(changes.tasks().put());
+                    reportDesiredStates(changes.tasks().put());
                 }
                 case Downward.Hosted _, Downward.OfImages _, Downward.Released _, Downward.OfLeases _, Downward.Taken _, Downward.Surroundings _ -> {}
             }
         }
 
-        private void obey(List<Assignment> orders) {
+        private void reportDesiredStates(List<Assignment> orders) {
             List<Report> news = new ArrayList<>();
             for (Assignment order : orders) {
                 TaskState state = order.desired().compareTo(TaskState.RUNNING) > 0 ? TaskState.SHUTDOWN : order.desired();
@@ -168,22 +168,22 @@ public final class SimulatedNodes {
                     byte[] container = new byte[32];
                     ThreadLocalRandom.current().nextBytes(container);
                     news.add(new Report(order.task(), TaskStatus.of(Instant.now(), state, "started")
-                            .inContainer(new TaskStatus.ContainerStatus(HexFormat.of().formatHex(container), 4711, 0))));
+                            .withContainer(new TaskStatus.ContainerStatus(HexFormat.of().formatHex(container), 4711, 0))));
                     reported.put(order.task(), news.getLast());
                     if (state == TaskState.RUNNING && order.service().name().equals("crashing")) {
                         Report started = news.getLast();
-                        Thread.startVirtualThread(() -> uninterrupted(() -> crash(started)));
+                        Thread.startVirtualThread(() -> runExpectingNoInterrupt(() -> reportFailureAfterDelay(started)));
                     }
                 }
             }
             report(news);
         }
 
-        private void crash(Report started) throws InterruptedException {
+        private void reportFailureAfterDelay(Report started) throws InterruptedException {
             Thread.sleep(Duration.ofSeconds(1));
-            TaskStatus failed = TaskStatus.of(Instant.now(), TaskState.FAILED, "started").because(TaskStatus.Reason.OTHER, "task: non-zero exit (1)");
+            TaskStatus failed = TaskStatus.of(Instant.now(), TaskState.FAILED, "started").withError(TaskStatus.Reason.OTHER, "task: non-zero exit (1)");
             String container = started.status().containerStatus().orElseThrow().containerId();
-            report(List.of(new Report(started.task(), failed.inContainer(new TaskStatus.ContainerStatus(container, 0, 1)))));
+            report(List.of(new Report(started.task(), failed.withContainer(new TaskStatus.ContainerStatus(container, 0, 1)))));
         }
 
         private void report(List<Report> reports) {
@@ -193,7 +193,7 @@ public final class SimulatedNodes {
         }
 
         @Override
-        public void streamOpened(String kind, byte[] request, ByteStream stream) {
+        public void onStreamOpened(String kind, byte[] request, ByteStream stream) {
             stream.abort("a simulated node has no containers");
         }
     }

@@ -31,26 +31,26 @@ public final class Turns {
                 .mapToInt(Integer::parseInt)
                 .toArray();
         switch (arguments[0]) {
-            case "place" -> place(numbers[0], numbers[1], numbers.length > 2 ? numbers[2] : 1);
-            case "more" -> more(numbers[0], numbers[1], numbers[2]);
-            case "waiting" -> waiting(numbers[0], numbers[1], numbers[2]);
-            case "network" -> network(numbers[0], numbers[1], numbers[2]);
+            case "place" -> measureScheduling(numbers[0], numbers[1], numbers.length > 2 ? numbers[2] : 1);
+            case "more" -> measureOneMoreService(numbers[0], numbers[1], numbers[2]);
+            case "waiting" -> measureWithPendingTasks(numbers[0], numbers[1], numbers[2]);
+            case "network" -> measureOverlayUpdates(numbers[0], numbers[1], numbers[2]);
             case "features" -> Features.measure(numbers[0], numbers[1], numbers[2], System.getProperty("only", ".*"));
-            case "steps" -> steps(numbers[0], numbers[1]);
-            case "what-if" -> Lists.whatIf(new Fleet(numbers[0]).running(numbers[1], numbers[2]).view());
+            case "steps" -> measureIncrementalSteps(numbers[0], numbers[1]);
+            case "what-if" -> Lists.measureWhatIf(new Fleet(numbers[0]).addRunningServices(numbers[1], numbers[2]).view());
             case "lists" ->
                 Lists.measure(
-                        new Fleet(numbers[0]).running(numbers[1], numbers[2]).view());
+                        new Fleet(numbers[0]).addRunningServices(numbers[1], numbers[2]).view());
             default -> throw new IllegalArgumentException("no measurement is called " + arguments[0]);
         }
     }
 
-    private static void place(int nodes, int tasks, int services) {
+    private static void measureScheduling(int nodes, int tasks, int services) {
         View empty = new Fleet(nodes).view();
         for (int round = 1; round <= 3; round++) {
             Leader leader = new Leader(empty);
             for (int i = 0; i < services; i++) {
-                leader.ask(new Command.CreateService(
+                leader.submit(new Command.CreateService(
                         new Id<>("service" + i), Fleet.spec("web" + i, tasks / services), ""));
             }
             Map<String, Integer> each = new TreeMap<>();
@@ -76,17 +76,17 @@ public final class Turns {
         }
     }
 
-    private static void more(int nodes, int services, int tasksOfEach) {
-        long before = heap();
-        View view = new Fleet(nodes).running(services, tasksOfEach).view();
-        long after = heap();
+    private static void measureOneMoreService(int nodes, int services, int tasksOfEach) {
+        long before = usedHeapBytes();
+        View view = new Fleet(nodes).addRunningServices(services, tasksOfEach).view();
+        long after = usedHeapBytes();
         System.out.printf(
                 "%,d tasks run: %d bytes of heap for each%n",
                 view.tasks().size(), (after - before) / view.tasks().size());
         Leader leader = new Leader(view);
         for (int round = 0; round < 300; round++) {
-            leader.forget();
-            leader.ask(new Command.CreateService(new Id<>("one" + round), Fleet.spec("one" + round, 1), ""));
+            leader.resetCounters();
+            leader.submit(new Command.CreateService(new Id<>("one" + round), Fleet.spec("one" + round, 1), ""));
             if (round % 50 == 49) {
                 System.out.printf(
                         "one service more: turns %.2f ms, commits %.2f ms%n",
@@ -96,40 +96,40 @@ public final class Turns {
     }
 
     /// Half of the services find no node, the others no address.
-    private static void waiting(int nodes, int services, int tasksOfEach) {
+    private static void measureWithPendingTasks(int nodes, int services, int tasksOfEach) {
         Leader leader = new Leader(new Fleet(nodes).view());
         createNetwork(leader, "10.200.0.0/29");
         for (int i = 0; i < services; i++) {
-            create(leader, "waiting" + i, tasksOfEach, i % 2 == 0 ? NOWHERE : IN_NETWORK);
+            createService(leader, "waiting" + i, tasksOfEach, i % 2 == 0 ? NOWHERE : IN_NETWORK);
         }
         System.out.printf("%,d tasks wait%n", leader.view().tasks().all().stream().filter(task -> !task.isAssigned()).count());
         for (int round = 0; round < 4; round++) {
-            leader.forget();
+            leader.resetCounters();
             for (int i = 0; i < 10; i++) {
                 String name = "one" + round + i;
-                create(leader, name, 1, "");
-                leader.ask(new Command.RemoveService(new Id<>(name)));
+                createService(leader, name, 1, "");
+                leader.submit(new Command.RemoveService(new Id<>(name)));
             }
             System.out.printf("one service created and removed: turns %.2f ms%n", leader.turnMillis() / 10);
         }
     }
 
     /// Every node of the network gets orders for each new task: when it has its address, and when it runs.
-    private static void network(int nodes, int services, int tasksOfEach) {
+    private static void measureOverlayUpdates(int nodes, int services, int tasksOfEach) {
         Leader leader = new Leader(new Fleet(nodes).view());
         createNetwork(leader, "10.200.0.0/14");
         for (int i = 0; i < services; i++) {
-            create(leader, "web" + i, tasksOfEach, IN_NETWORK);
+            createService(leader, "web" + i, tasksOfEach, IN_NETWORK);
         }
         leader.connect();
         int quiet = 1 + nodes / 500;
-        leader.pass(quiet);
+        leader.advanceTime(quiet);
         System.out.printf("%,d tasks on one network%n", leader.view().tasks().size());
         List<Double> millis = new ArrayList<>();
         for (int round = 0; round < 40; round++) {
-            leader.forget();
-            create(leader, "one" + round, 1, IN_NETWORK);
-            leader.pass(quiet);
+            leader.resetCounters();
+            createService(leader, "one" + round, 1, IN_NETWORK);
+            leader.advanceTime(quiet);
             millis.add(leader.turnMillis());
         }
         System.out.printf(
@@ -142,34 +142,34 @@ public final class Turns {
     }
 
     /// One task after the other is replaced or completes; the others only exist.
-    private static void steps(int nodes, int tasks) {
+    private static void measureIncrementalSteps(int nodes, int tasks) {
         String update = "\"UpdateConfig\": {\"Parallelism\": 1, \"Delay\": 500000000}, ";
-        step("an update of %,d replicas".formatted(tasks), nodes, update, "{\"Replicated\": {\"Replicas\": %d}}".formatted(tasks));
-        step("an update of a global service on %,d nodes".formatted(nodes), nodes, update, "{\"Global\": {}}");
+        measureStep("an update of %,d replicas".formatted(tasks), nodes, update, "{\"Replicated\": {\"Replicas\": %d}}".formatted(tasks));
+        measureStep("an update of a global service on %,d nodes".formatted(nodes), nodes, update, "{\"Global\": {}}");
         String job = "{\"ReplicatedJob\": {\"MaxConcurrent\": %d, \"TotalCompletions\": %d}}";
-        step("a job with %,d tasks".formatted(tasks), nodes, "", job.formatted(tasks - 100, tasks));
+        measureStep("a job with %,d tasks".formatted(tasks), nodes, "", job.formatted(tasks - 100, tasks));
     }
 
-    private static void step(String what, int nodes, String update, String mode) {
+    private static void measureStep(String what, int nodes, String update, String mode) {
         String json = "{\"Name\": \"web\", %s\"Mode\": %s, \"TaskTemplate\": {\"ContainerSpec\": {\"Image\": \"nginx:%d\"}}}";
         Id<Service> id = new Id<>("web");
         Leader leader = new Leader(new Fleet(nodes).view());
-        leader.ask(new Command.CreateService(id, spec(json.formatted(update, mode, 1)), ""));
+        leader.submit(new Command.CreateService(id, spec(json.formatted(update, mode, 1)), ""));
         leader.connect();
-        leader.pass(3 + nodes / 500);
+        leader.advanceTime(3 + nodes / 500);
         if (!update.isEmpty()) {
             leader.update(id, spec(json.formatted(update, mode, 2)));
-            leader.pass(5 + nodes / 500);
+            leader.advanceTime(5 + nodes / 500);
         }
         Iterator<Task> running = leader.view().tasksOf(id).iterator();
         List<Double> millis = new ArrayList<>();
         long versions = leader.view().version();
         for (int second = 0; second < 40; second++) {
-            leader.forget();
+            leader.resetCounters();
             if (update.isEmpty()) {
-                leader.complete(running.next());
+                leader.reportCompleted(running.next());
             }
-            leader.pass(1);
+            leader.advanceTime(1);
             millis.add(leader.turnMillis());
         }
         System.out.printf("%s: %.2f ms for each step, with %.1f changes%n", what, median(millis), (leader.view().version() - versions) / 40.0);
@@ -179,19 +179,19 @@ public final class Turns {
         return Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), ServiceSpec.class);
     }
 
-    private static void create(Leader leader, String name, int replicas, String more) {
-        leader.ask(new Command.CreateService(new Id<>(name), Fleet.spec(name, replicas, more), ""));
+    private static void createService(Leader leader, String name, int replicas, String more) {
+        leader.submit(new Command.CreateService(new Id<>(name), Fleet.spec(name, replicas, more), ""));
     }
 
     private static void createNetwork(Leader leader, String subnet) {
         String json = """
                 {"Name": "net", "Driver": "overlay", "IPAM": {"Config": [{"Subnet": "%s"}]}}
                 """.formatted(subnet);
-        leader.ask(new Command.CreateNetwork(
+        leader.submit(new Command.CreateNetwork(
                 new Id<>("net"), Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), Network.NetworkSpec.class)));
     }
 
-    private static long heap() {
+    private static long usedHeapBytes() {
         System.gc();
         System.gc();
         return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();

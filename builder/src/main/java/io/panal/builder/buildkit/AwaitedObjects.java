@@ -53,7 +53,7 @@ final class AwaitedObjects<T> {
                         .withDescription("no such %s: %s".formatted(what, id))
                         .asRuntimeException();
             }
-            wait(Math.max(1, deadline.left().toMillis()));
+            wait(Math.max(1, deadline.remaining().toMillis()));
             thing = all.get(id);
         }
         return thing;

@@ -40,7 +40,7 @@ public final class BaseImages implements Build.BaseImageResolver {
     }
 
     public interface Pull {
-        void with(RegistryCredentials credentials, Consumer<PullProgress> progress)
+        void run(RegistryCredentials credentials, Consumer<PullProgress> progress)
                 throws IOException, InterruptedException;
     }
 
@@ -58,10 +58,10 @@ public final class BaseImages implements Build.BaseImageResolver {
         Platform platform = asked.orElse(BuildPlatform.NATIVE);
         Optional<StoredImage> tagged = builds.find(name);
         if (tagged.isPresent()) {
-            tagged = Optional.of(member(tagged.get(), platform));
+            tagged = Optional.of(selectPlatform(tagged.get(), platform));
         }
         boolean isId = name.startsWith("sha256:");
-        boolean fits = tagged.isPresent() && (asked.isEmpty() || isId || fits(tagged.get(), platform));
+        boolean fits = tagged.isPresent() && (asked.isEmpty() || isId || matchesPlatform(tagged.get(), platform));
         boolean takesTag = platform.equals(BuildPlatform.NATIVE) && (tagged.isEmpty() || fits);
         String aside = ImageStore.BUILD_STEP + "base-"
                 + Digest.of(name + " " + platform).hex();
@@ -70,7 +70,7 @@ public final class BaseImages implements Build.BaseImageResolver {
             return here.get();
         }
         if (!fresh.contains(aside)) {
-            Reference reference = reference(name);
+            Reference reference = parseReference(name);
             client.run(reference, (credentials, progress) -> {
                 if (takesTag) {
                     var _ = images.pull(reference, credentials, progress);
@@ -84,22 +84,22 @@ public final class BaseImages implements Build.BaseImageResolver {
                 .orElseThrow(() -> new BuildException("No such image: " + name));
     }
 
-    private static Reference reference(String name) throws BuildException {
+    private static Reference parseReference(String name) throws BuildException {
         try {
-            return Reference.parse(name).taggedByDefault();
+            return Reference.parse(name).withDefaultTag();
         } catch (InvalidReferenceException wrong) {
             throw new BuildException("failed to parse stage name \"%s\": %s".formatted(name, wrong.getMessage()));
         }
     }
 
-    private boolean fits(StoredImage image, Platform platform) throws IOException {
+    private boolean matchesPlatform(StoredImage image, Platform platform) throws IOException {
         Platform stored = store.platform(image);
-        return stored.architecture().isEmpty() || platform.runs(stored);
+        return stored.architecture().isEmpty() || platform.canRun(stored);
     }
 
     /// Chooses among the platforms of an image that was built for several.
-    private StoredImage member(StoredImage image, Platform platform) throws IOException {
-        List<StoredImage> members = store.members(image);
+    private StoredImage selectPlatform(StoredImage image, Platform platform) throws IOException {
+        List<StoredImage> members = store.platformImages(image);
         if (members.size() < 2) {
             return image;
         }
@@ -110,7 +110,7 @@ public final class BaseImages implements Build.BaseImageResolver {
         StoredImage chosen = platform.best(members, member -> Optional.ofNullable(platforms.get(member.digest())))
                 .orElse(members.getFirst());
         String name = ImageStore.BUILD_RESULT + Digest.of(chosen.digest()).hex();
-        try (ImageImport making = store.begin()) {
+        try (ImageImport making = store.beginImport()) {
             return making.complete(
                     List.of(name), chosen.digest(), store.manifest(chosen).mediaType(), chosen.digest());
         }

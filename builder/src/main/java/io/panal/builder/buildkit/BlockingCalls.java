@@ -11,7 +11,7 @@ final class BlockingCalls {
 
     /// Creates the answer.
     interface UnaryHandler<T> {
-        T result() throws IOException, InterruptedException;
+        T handle() throws IOException, InterruptedException;
     }
 
     /// Sends any number of answers.
@@ -19,22 +19,22 @@ final class BlockingCalls {
         void run(ClientStream<T> client) throws IOException, InterruptedException;
     }
 
-    static <T> void one(StreamObserver<T> client, UnaryHandler<T> work) {
-        many(client, outlet -> outlet.send(work.result()));
+    static <T> void serveUnary(StreamObserver<T> client, UnaryHandler<T> work) {
+        serveStreaming(client, outlet -> outlet.send(work.handle()));
     }
 
-    static <T> void many(StreamObserver<T> client, StreamingHandler<T> work) {
+    static <T> void serveStreaming(StreamObserver<T> client, StreamingHandler<T> work) {
         ClientStream<T> outlet = new ClientStream<>((ServerCallStreamObserver<T>) client);
         Thread thread = Thread.ofVirtual().name("buildkit-call").unstarted(() -> {
             try {
                 work.run(outlet);
                 client.onCompleted();
             } catch (IOException | InterruptedException | RuntimeException failed) {
-                client.onError(Failures.status(failed));
+                client.onError(Failures.toStatus(failed));
             } catch (StackOverflowError | OutOfMemoryError tooMuch) {
                 // Only this call has failed, for example because a Dockerfile is nested without end; its client
                 // must get an answer.
-                client.onError(Failures.status(new IllegalStateException(tooMuch)));
+                client.onError(Failures.toStatus(new IllegalStateException(tooMuch)));
             }
         });
         outlet.client.setOnCancelHandler(thread::interrupt);

@@ -44,7 +44,7 @@ final class BlockingStream<Q, A> implements Closeable {
             }
             next = arrived.poll();
             if (next == null) {
-                requireGoodEnd();
+                throwIfFailed();
                 return Optional.empty();
             }
         }
@@ -69,7 +69,7 @@ final class BlockingStream<Q, A> implements Closeable {
         call.sendMessage(message);
     }
 
-    private void requireGoodEnd() throws IOException {
+    private void throwIfFailed() throws IOException {
         Status status = end.orElse(Status.OK);
         if (!status.isOk()) {
             throw new IOException(status.getDescription() == null ? status.toString() : status.getDescription());

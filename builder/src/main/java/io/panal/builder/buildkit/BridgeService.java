@@ -36,12 +36,12 @@ final class BridgeService extends LLBBridgeImplBase {
 
     /// A request's work for the build to which it belongs.
     private interface JobHandler<T> {
-        T result(BuildJob job) throws IOException, InterruptedException;
+        T handle(BuildJob job) throws IOException, InterruptedException;
     }
 
     private <T> void respond(StreamObserver<T> client, JobHandler<T> work) {
         String build = CallHeaders.current().build();
-        BlockingCalls.one(client, () -> work.result(jobs.require(build).accepted()));
+        BlockingCalls.serveUnary(client, () -> work.handle(jobs.require(build).requireAccepted()));
     }
 
     @Override
@@ -49,8 +49,8 @@ final class BridgeService extends LLBBridgeImplBase {
         respond(
                 client,
                 _ -> PongResponse.newBuilder()
-                        .addAllFrontendAPICaps(Worker.gateway())
-                        .addAllLLBCaps(Worker.instructions())
+                        .addAllFrontendAPICaps(Worker.gatewayCapabilities())
+                        .addAllLLBCaps(Worker.llbCapabilities())
                         .addWorkers(worker.describe())
                         .build());
     }
@@ -58,15 +58,15 @@ final class BridgeService extends LLBBridgeImplBase {
     @Override
     public void solve(SolveRequest request, StreamObserver<SolveResponse> client) {
         respond(client, job -> {
-            StoredImage image = image(job, request);
+            StoredImage image = buildOrFindImage(job, request);
             Result.Builder result = Result.newBuilder()
-                    .setRef(Ref.newBuilder().setId(job.keep(image)).setDef(LlbDefinitions.of(image)))
-                    .putMetadata("containerimage.config", ByteString.copyFrom(store.source(image)));
+                    .setRef(Ref.newBuilder().setId(job.addResult(image)).setDef(LlbDefinitions.of(image)))
+                    .putMetadata("containerimage.config", ByteString.copyFrom(store.readConfigurationJson(image)));
             return SolveResponse.newBuilder().setResult(result).build();
         });
     }
 
-    private StoredImage image(BuildJob job, SolveRequest request) throws IOException, InterruptedException {
+    private StoredImage buildOrFindImage(BuildJob job, SolveRequest request) throws IOException, InterruptedException {
         if (request.getFrontend().isEmpty()) {
             String name = LlbDefinitions.image(request.getDefinition());
             return builds.find(name).orElseThrow(() -> new BuildException("No such image: " + name));
@@ -89,7 +89,7 @@ final class BridgeService extends LLBBridgeImplBase {
     @Override
     public void return_(ReturnRequest request, StreamObserver<ReturnResponse> client) {
         respond(client, job -> {
-            job.ends(request);
+            job.onReturn(request);
             return ReturnResponse.getDefaultInstance();
         });
     }

@@ -38,7 +38,7 @@ final class BuildJob {
         refusal = Optional.of(reason);
     }
 
-    BuildJob accepted() throws BuildException {
+    BuildJob requireAccepted() throws BuildException {
         if (refusal.isPresent()) {
             throw refusal.get();
         }
@@ -54,7 +54,7 @@ final class BuildJob {
     }
 
     /// @return id by which the client refers to the image
-    String keep(StoredImage image) {
+    String addResult(StoredImage image) {
         String id = UUID.randomUUID().toString();
         results.put(id, image);
         return id;
@@ -69,7 +69,7 @@ final class BuildJob {
     }
 
     /// Handles the client's final message.
-    void ends(ReturnRequest last) {
+    void onReturn(ReturnRequest last) {
         boolean _ = returned.offer(last);
     }
 
@@ -77,7 +77,7 @@ final class BuildJob {
     ///
     /// @return empty if the client wanted no image
     /// @throws io.grpc.StatusRuntimeException the failure that the client has already received
-    Optional<StoredImage> outcome() throws IOException, InterruptedException {
+    Optional<StoredImage> awaitResult() throws IOException, InterruptedException {
         ReturnRequest last = returned.take();
         if (last.hasError()) {
             throw StatusProto.toStatusRuntimeException(last.getError());
@@ -86,7 +86,7 @@ final class BuildJob {
         return switch (result.getResultCase()) {
             case REF -> image(result.getRef().getId());
             case REFDEPRECATED -> image(result.getRefDeprecated());
-            case REFS -> throw UnsupportedFeatures.needed("a result that the client has joined itself");
+            case REFS -> throw UnsupportedFeatures.requiresBuildkit("a result that the client has joined itself");
             case RESULT_NOT_SET -> Optional.empty();
         };
     }

@@ -51,7 +51,7 @@ final class BuildProgress {
     }
 
     /// Blocks the build's steps if the client reads slowly. While no client reads, keeps only the latest output.
-    private synchronized void tell(StatusResponse news) {
+    private synchronized void publish(StatusResponse news) {
         boolean interrupted = false;
         while (isRead && !ended && waitingBytes > MOST_WAITING_BYTES && !interrupted) {
             try {
@@ -73,20 +73,20 @@ final class BuildProgress {
     /// Begins a task that the client shows as its own vertex.
     Task begin(String name) {
         Task task = new Task(name);
-        task.show(task.vertex);
+        task.publishVertex(task.vertex);
         return task;
     }
 
     /// Warns about an option. Clients show only the warnings of a task that they know.
     void warn(String text) {
         Task task = begin("[internal] check options");
-        tell(StatusResponse.newBuilder()
+        publish(StatusResponse.newBuilder()
                 .addWarnings(VertexWarning.newBuilder()
                         .setVertex(task.digest())
                         .setLevel(1)
                         .setShort(ByteString.copyFromUtf8(Printable.line(Printable.withoutLogins(text)))))
                 .build());
-        task.ends(false);
+        task.complete(false);
     }
 
     /// Warns about something in the Dockerfile that is allowed but probably a mistake.
@@ -94,12 +94,12 @@ final class BuildProgress {
         var range = Range.newBuilder()
                 .setStart(Position.newBuilder().setLine(lines.first()))
                 .setEnd(Position.newBuilder().setLine(lines.last()));
-        tell(StatusResponse.newBuilder()
+        publish(StatusResponse.newBuilder()
                 .addWarnings(VertexWarning.newBuilder()
                         .setVertex(Digest.of(lines.text()).toString())
                         .setLevel(1)
                         .setShort(ByteString.copyFromUtf8(
-                                "%s: %s (line %d)".formatted(rule, Failures.shown(text), lines.first())))
+                                "%s: %s (line %d)".formatted(rule, Failures.sanitize(text), lines.first())))
                         .setInfo(SourceInfo.newBuilder()
                                 .setFilename(lines.file())
                                 .setData(ByteString.copyFromUtf8(lines.text()))
@@ -133,8 +133,8 @@ final class BuildProgress {
                     .build();
         }
 
-        private void show(Vertex state) {
-            tell(StatusResponse.newBuilder().addVertexes(state).build());
+        private void publishVertex(Vertex state) {
+            publish(StatusResponse.newBuilder().addVertexes(state).build());
         }
 
         String digest() {
@@ -144,7 +144,7 @@ final class BuildProgress {
         /// Reports the progress of a part of the task.
         ///
         /// @param total zero if unknown
-        void reached(String part, long current, long total, boolean complete) {
+        void reportProgress(String part, long current, long total, boolean complete) {
             VertexStatus.Builder status = VertexStatus.newBuilder()
                     .setID(part)
                     .setVertex(vertex.getDigest())
@@ -155,12 +155,12 @@ final class BuildProgress {
             if (complete) {
                 status.setCompleted(now());
             }
-            tell(StatusResponse.newBuilder().addStatuses(status).build());
+            publish(StatusResponse.newBuilder().addStatuses(status).build());
         }
 
         /// @param stream 1 for standard output, 2 for standard error
-        void prints(int stream, byte[] bytes) {
-            tell(StatusResponse.newBuilder()
+        void reportOutput(int stream, byte[] bytes) {
+            publish(StatusResponse.newBuilder()
                     .addLogs(VertexLog.newBuilder()
                             .setVertex(vertex.getDigest())
                             .setTimestamp(now())
@@ -169,15 +169,15 @@ final class BuildProgress {
                     .build());
         }
 
-        void ends(boolean cached) {
+        void complete(boolean cached) {
             ended = true;
-            show(vertex.toBuilder().setCached(cached).setCompleted(now()).build());
+            publishVertex(vertex.toBuilder().setCached(cached).setCompleted(now()).build());
         }
 
-        void fails(String message) {
+        void fail(String message) {
             ended = true;
-            show(vertex.toBuilder()
-                    .setError(Failures.shown(message))
+            publishVertex(vertex.toBuilder()
+                    .setError(Failures.sanitize(message))
                     .setCompleted(now())
                     .build());
         }
@@ -186,25 +186,25 @@ final class BuildProgress {
         @Override
         public void close() {
             if (!ended) {
-                fails("context canceled");
+                fail("context canceled");
             }
         }
     }
 
     /// Work that may fail.
     interface TaskAction<T> {
-        T result(Task task) throws IOException, InterruptedException;
+        T run(Task task) throws IOException, InterruptedException;
     }
 
     /// Runs work and shows it as a task.
-    <T> T show(String name, TaskAction<T> work) throws IOException, InterruptedException {
+    <T> T runAsTask(String name, TaskAction<T> work) throws IOException, InterruptedException {
         try (Task task = begin(name)) {
             try {
-                T result = work.result(task);
-                task.ends(false);
+                T result = work.run(task);
+                task.complete(false);
                 return result;
             } catch (IOException failed) {
-                task.fails(String.valueOf(failed.getMessage()));
+                task.fail(String.valueOf(failed.getMessage()));
                 throw failed;
             }
         }

@@ -65,8 +65,8 @@ final class BuildSecrets implements Build.SecretProvider, Closeable {
     }
 
     private void relay(String id, SocketChannel user) {
-        BlockingStream<BytesMessage, BytesMessage> agent = session.agent(id);
-        Thread responses = Thread.ofVirtual().name("ssh-agent-answers").start(() -> respond(agent, user));
+        BlockingStream<BytesMessage, BytesMessage> agent = session.openAgent(id);
+        Thread responses = Thread.ofVirtual().name("ssh-agent-answers").start(() -> relayResponses(agent, user));
         try (user) {
             ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
             while (user.read(piece) >= 0) {
@@ -84,7 +84,7 @@ final class BuildSecrets implements Build.SecretProvider, Closeable {
         }
     }
 
-    private static void respond(BlockingStream<BytesMessage, BytesMessage> agent, SocketChannel user) {
+    private static void relayResponses(BlockingStream<BytesMessage, BytesMessage> agent, SocketChannel user) {
         try (user) {
             for (Optional<BytesMessage> next = agent.read(); next.isPresent(); next = agent.read()) {
                 ByteBuffer bytes = next.get().getData().asReadOnlyByteBuffer();

@@ -80,32 +80,32 @@ final class BuildSession {
     record FileSelection(String directory, List<String> only, List<String> without) {}
 
     /// Copies a directory of the client into an archive; transfers only changes since the former context.
-    void context(FileSelection requested, ContextStore.Context context, ContextStore store, LongConsumer progress)
+    void fetchContext(FileSelection requested, ContextStore.Context context, ContextStore store, LongConsumer progress)
             throws IOException, InterruptedException {
         String key = sharedKey + "\n" + requested.directory();
-        Optional<ContextStore.Context> before = sharedKey.isEmpty() ? Optional.empty() : store.last(key);
+        Optional<ContextStore.Context> before = sharedKey.isEmpty() ? Optional.empty() : store.acquirePrevious(key);
         try (ContextChanges changes = ContextChanges.between(before, context)) {
-            files(requested, context.archive(), changes, progress);
+            fetchFiles(requested, context.archive(), changes, progress);
         } finally {
             if (before.isPresent()) {
                 before.get().close();
             }
         }
         if (!sharedKey.isEmpty()) {
-            store.keep(key, context);
+            store.cache(key, context);
         }
     }
 
     /// Copies files of the client into an archive.
     ///
     /// @param progress receives the number of bytes that have arrived
-    void files(FileSelection requested, Path archive, LongConsumer progress) throws IOException, InterruptedException {
+    void fetchFiles(FileSelection requested, Path archive, LongConsumer progress) throws IOException, InterruptedException {
         try (ContextChanges changes = ContextChanges.none()) {
-            files(requested, archive, changes, progress);
+            fetchFiles(requested, archive, changes, progress);
         }
     }
 
-    private void files(FileSelection requested, Path archive, ContextChanges changes, LongConsumer progress)
+    private void fetchFiles(FileSelection requested, Path archive, ContextChanges changes, LongConsumer progress)
             throws IOException, InterruptedException {
         Channel channel = withHeaders(Map.of(
                 "dir-name",
@@ -121,7 +121,7 @@ final class BuildSession {
     }
 
     /// Copies the client's data at a path of its session URL, such as the input of `docker build -`.
-    void upload(String path, OutputStream to) throws IOException, InterruptedException {
+    void fetchUpload(String path, OutputStream to) throws IOException, InterruptedException {
         Channel channel = withHeaders(Map.of("urlpath", List.of(path)));
         try (var call = new BlockingStream<>(channel, UploadGrpc.getPullMethod())) {
             for (var next = call.read(); next.isPresent(); next = call.read()) {
@@ -134,25 +134,25 @@ final class BuildSession {
     ///
     /// @param output number of the exporter in the client's request
     void send(int output, Path archive) throws IOException, InterruptedException {
-        try (var call = new BlockingStream<>(withHeaders(output(output)), SEND_DIRECTORY)) {
+        try (var call = new BlockingStream<>(withHeaders(exporterHeaders(output)), SEND_DIRECTORY)) {
             FileSender.send(call, archive);
         }
     }
 
-    private static Map<String, List<String>> output(int number) {
+    private static Map<String, List<String>> exporterHeaders(int number) {
         return Map.of("buildkit-attachable-exporter-id", List.of(String.valueOf(number)));
     }
 
     /// Writes bytes.
     interface ContentWriter {
-        void to(OutputStream out) throws IOException;
+        void writeTo(OutputStream out) throws IOException;
     }
 
     /// Sends a file to the client.
     void send(int output, ContentWriter file) throws IOException, InterruptedException {
-        try (var call = new BlockingStream<>(withHeaders(output(output)), FileSendGrpc.getDiffCopyMethod())) {
+        try (var call = new BlockingStream<>(withHeaders(exporterHeaders(output)), FileSendGrpc.getDiffCopyMethod())) {
             try (OutputStream out = new BufferedOutputStream(new ClientFileOutput(call), ClientFileOutput.PIECE_BYTES)) {
-                file.to(out);
+                file.writeTo(out);
             }
             call.finish();
             while (call.read().isPresent()) {
@@ -178,7 +178,7 @@ final class BuildSession {
             if (isAbsent(refused)) {
                 return RegistryCredentials.anonymous();
             }
-            throw Failures.refused(refused);
+            throw Failures.toIoException(refused);
         }
     }
 
@@ -199,7 +199,7 @@ final class BuildSession {
             if (isAbsent(refused)) {
                 return Optional.empty();
             }
-            throw Failures.refused(refused);
+            throw Failures.toIoException(refused);
         }
     }
 
@@ -214,12 +214,12 @@ final class BuildSession {
             if (isAbsent(refused) || refused.getStatus().getCode() == Status.Code.UNKNOWN) {
                 return false;
             }
-            throw Failures.refused(refused);
+            throw Failures.toIoException(refused);
         }
     }
 
     /// Opens a stream to the client's ssh agent.
-    BlockingStream<io.panal.buildkit.ssh.BytesMessage, io.panal.buildkit.ssh.BytesMessage> agent(String id) {
+    BlockingStream<io.panal.buildkit.ssh.BytesMessage, io.panal.buildkit.ssh.BytesMessage> openAgent(String id) {
         return new BlockingStream<>(
                 withHeaders(Map.of("buildkit.ssh.id", List.of(id))), SSHGrpc.getForwardAgentMethod());
     }

@@ -57,70 +57,70 @@ final class BuildSources {
         String remote = options.text("context");
         boolean isLocal = body.isEmpty() && remote.isEmpty();
         if (!isLocal) {
-            boolean _ = progress.show("[internal] load remote build context", _ -> {
+            boolean _ = progress.runAsTask("[internal] load remote build context", _ -> {
                 if (body.isPresent()) {
-                    RemoteContexts.convert(body.get(), options.file(), context.archive());
+                    RemoteContexts.convert(body.get(), options.dockerfileName(), context.archive());
                 } else {
-                    remote(remote, context.archive());
+                    fetchRemoteContext(remote, context.archive());
                 }
                 return true;
             });
             if (options.text("dockerfilekey").isEmpty()) {
-                return new BuildSteps.Source(options.file(), Builder.dockerfile(context.archive(), options.file()));
+                return new BuildSteps.Source(options.dockerfileName(), Builder.readDockerfile(context.archive(), options.dockerfileName()));
             }
         }
-        SmallFiles files = definition();
-        String text = files.text(options.file())
+        SmallFiles files = fetchDockerfile();
+        String text = files.text(options.dockerfileName())
                 .orElseThrow(() -> new BuildException(
-                        "failed to read dockerfile: open %s: no such file or directory".formatted(options.file())));
+                        "failed to read dockerfile: open %s: no such file or directory".formatted(options.dockerfileName())));
         if (text.isBlank()) {
-            throw new BuildException("the Dockerfile (%s) cannot be empty".formatted(options.file()));
+            throw new BuildException("the Dockerfile (%s) cannot be empty".formatted(options.dockerfileName()));
         }
         if (isLocal) {
             String name = options.directory("context");
-            BuildSession.FileSelection requested = new BuildSession.FileSelection(name, List.of(), ignored(name, files));
-            boolean _ = progress.show("[internal] load build context", task -> {
+            BuildSession.FileSelection requested = new BuildSession.FileSelection(name, List.of(), fetchIgnorePatterns(name, files));
+            boolean _ = progress.runAsTask("[internal] load build context", task -> {
                 TransferProgress transferred = new TransferProgress(task, "transferring context:");
-                owner(name).context(requested, context, store, transferred::reached);
-                transferred.ends();
+                sessionForDirectory(name).fetchContext(requested, context, store, transferred::onProgress);
+                transferred.complete();
                 return true;
             });
         }
-        return new BuildSteps.Source(options.file(), text);
+        return new BuildSteps.Source(options.dockerfileName(), text);
     }
 
     /// Returns the session that has a directory: several builds of one client may share a session.
-    private BuildSession owner(String name) throws InterruptedException {
+    private BuildSession sessionForDirectory(String name) throws InterruptedException {
         String id = options.text("local-sessionid:" + name);
         // The part before the colon only distinguishes builds.
         return sessions.find(id.substring(id.indexOf(':') + 1));
     }
 
-    private void remote(String address, Path archive) throws IOException, InterruptedException {
+    private void fetchRemoteContext(String address, Path archive) throws IOException, InterruptedException {
         if (!address.startsWith(UPLOADED)) {
             boolean keepsHistory = Booleans.isTrue(options.text("build-arg:BUILDKIT_CONTEXT_KEEP_GIT_DIR"));
-            RemoteContexts.fetch(new RemoteContexts.Request(address, options.file(), keepsHistory), lent, archive);
+            RemoteContexts.fetch(new RemoteContexts.Request(address, options.dockerfileName(), keepsHistory), lent, archive);
             return;
         }
         Path sent = directory.resolve("uploaded");
         try (OutputStream out = Files.newOutputStream(sent)) {
-            sessions.find("").upload(address.substring(UPLOADED.length()), out);
+            sessions.find("").fetchUpload(address.substring(UPLOADED.length()), out);
         }
-        RemoteContexts.convert(sent, options.file(), archive);
+        RemoteContexts.convert(sent, options.dockerfileName(), archive);
         Files.delete(sent);
     }
 
-    private SmallFiles definition() throws IOException, InterruptedException {
-        List<String> requested = List.of(options.file(), options.file() + IGNORED);
-        return progress.show(
-                "[internal] load build definition from " + options.file(),
-                task -> small(
+    private SmallFiles fetchDockerfile() throws IOException, InterruptedException {
+        List<String> requested = List.of(options.dockerfileName(), options.dockerfileName() + IGNORED);
+        return progress.runAsTask(
+                "[internal] load build definition from " + options.dockerfileName(),
+                task -> fetchSmallFiles(
                         new BuildSession.FileSelection(options.directory("dockerfile"), requested, List.of()),
                         task,
                         "transferring dockerfile:"));
     }
 
-    private SmallFiles small(BuildSession.FileSelection requested, BuildProgress.Task task, String what)
+    private SmallFiles fetchSmallFiles(BuildSession.FileSelection requested, BuildProgress.Task task, String what)
             throws IOException, InterruptedException {
         Path archive = directory.resolve("small.tar");
         try {
@@ -134,8 +134,8 @@ final class BuildSources {
     private void copy(BuildSession.FileSelection requested, Path archive, BuildProgress.Task task, String what)
             throws IOException, InterruptedException {
         TransferProgress transferred = new TransferProgress(task, what);
-        owner(requested.directory()).files(requested, archive, transferred::reached);
-        transferred.ends();
+        sessionForDirectory(requested.directory()).fetchFiles(requested, archive, transferred::onProgress);
+        transferred.complete();
     }
 
     /// Reports the transferred bytes, at most ten times a second.
@@ -152,31 +152,31 @@ final class BuildSources {
             this.what = what;
         }
 
-        void reached(long current) {
+        void onProgress(long current) {
             bytes = current;
             if (System.nanoTime() - toldAt > PAUSE_NANOS) {
                 toldAt = System.nanoTime();
-                task.reached(what, current, 0, false);
+                task.reportProgress(what, current, 0, false);
             }
         }
 
-        void ends() {
-            task.reached(what, bytes, 0, true);
+        void complete() {
+            task.reportProgress(what, bytes, 0, true);
         }
     }
 
     /// Returns the patterns of files to leave out of a directory.
     ///
     /// @param definition files beside the Dockerfile, which may include its own `.dockerignore`
-    private List<String> ignored(String name, SmallFiles definition) throws IOException, InterruptedException {
-        Optional<String> special = definition.text(options.file() + IGNORED);
-        return special.isPresent() ? IgnoreFile.patterns(special.get()) : ignored(name);
+    private List<String> fetchIgnorePatterns(String name, SmallFiles definition) throws IOException, InterruptedException {
+        Optional<String> special = definition.text(options.dockerfileName() + IGNORED);
+        return special.isPresent() ? IgnoreFile.patterns(special.get()) : fetchIgnorePatterns(name);
     }
 
-    private List<String> ignored(String name) throws IOException, InterruptedException {
-        SmallFiles ignoreFile = progress.show(
+    private List<String> fetchIgnorePatterns(String name) throws IOException, InterruptedException {
+        SmallFiles ignoreFile = progress.runAsTask(
                 "[internal] load " + IGNORED,
-                task -> small(
+                task -> fetchSmallFiles(
                         new BuildSession.FileSelection(name, List.of(IGNORED), List.of()), task, "transferring context:"));
         return ignoreFile.text(IGNORED).map(IgnoreFile::patterns).orElse(List.of());
     }
@@ -184,7 +184,7 @@ final class BuildSources {
     /// `--build-context`.
     ///
     /// @param inputs results of the client's other builds, by name
-    Map<String, Build.Context> contexts(Map<String, Definition> inputs) throws IOException, InterruptedException {
+    Map<String, Build.Context> fetchNamedContexts(Map<String, Definition> inputs) throws IOException, InterruptedException {
         Map<String, Build.Context> contexts = new TreeMap<>();
         for (Map.Entry<String, String> named : options.group("context:").entrySet()) {
             String from = named.getValue();
@@ -198,21 +198,21 @@ final class BuildSources {
             } else if (from.startsWith(LOCAL)) {
                 Path archive = directory.resolve("named-%d.tar".formatted(contexts.size()));
                 String local = from.substring(LOCAL.length());
-                BuildSession.FileSelection requested = new BuildSession.FileSelection(local, List.of(), ignored(local));
-                boolean _ = progress.show("[context %s] load from client".formatted(name), task -> {
+                BuildSession.FileSelection requested = new BuildSession.FileSelection(local, List.of(), fetchIgnorePatterns(local));
+                boolean _ = progress.runAsTask("[context %s] load from client".formatted(name), task -> {
                     copy(requested, archive, task, "transferring %s:".formatted(name));
                     return true;
                 });
                 contexts.put(name, new Build.Context.Files(archive));
             } else if (RemoteContexts.isRemote(from)) {
                 Path archive = directory.resolve("named-%d.tar".formatted(contexts.size()));
-                boolean _ = progress.show("[context %s] load remote build context".formatted(name), _ -> {
+                boolean _ = progress.runAsTask("[context %s] load remote build context".formatted(name), _ -> {
                     RemoteContexts.fetch(new RemoteContexts.Request(from, "context", false), lent, archive);
                     return true;
                 });
                 contexts.put(name, new Build.Context.Files(archive));
             } else {
-                throw UnsupportedFeatures.needed("the build context %s=%s".formatted(name, from));
+                throw UnsupportedFeatures.requiresBuildkit("the build context %s=%s".formatted(name, from));
             }
         }
         return contexts;

@@ -33,7 +33,7 @@ final class BuildSteps implements Build.ProgressListener {
     }
 
     @Override
-    public Build.Step begins(Build.Heading heading) {
+    public Build.Step onStepStarted(Build.Heading heading) {
         return heading.place().number() == 0 ? new HiddenStep() : new VisibleStep(heading);
     }
 
@@ -43,18 +43,18 @@ final class BuildSteps implements Build.ProgressListener {
     }
 
     /// Adds the failed lines of the Dockerfile to a failure.
-    RuntimeException located(IOException failure) {
+    RuntimeException failWithLocation(IOException failure) {
         String message = String.valueOf(failure.getMessage());
-        List.copyOf(open).forEach(step -> step.fails(message));
+        List.copyOf(open).forEach(step -> step.onFailed(message));
         return failure instanceof BuildException wrong && wrong.firstLine() > 0
-                ? Failures.at(
+                ? Failures.statusAt(
                         new Failures.SourceRange(dockerfile.name(), dockerfile.text(), wrong.firstLine(), wrong.lastLine()),
                         message)
-                : Failures.status(failure);
+                : Failures.toStatus(failure);
     }
 
     /// Like BuildKit, omits the stage's name if there is only one stage without a name.
-    private String name(Build.Heading heading) {
+    private String formatTitle(Build.Heading heading) {
         boolean isOnly = heading.stage().equals("stage-0")
                 && STAGE.matcher(dockerfile.text()).results().count() == 1;
         String stage = isOnly ? "" : heading.stage() + " ";
@@ -79,12 +79,12 @@ final class BuildSteps implements Build.ProgressListener {
         }
 
         @Override
-        public void ends(boolean cached) {
+        public void onCompleted(boolean cached) {
             // The step was never shown.
         }
 
         @Override
-        public void fails(String message) {
+        public void onFailed(String message) {
             failed.set(true);
         }
     }
@@ -93,13 +93,13 @@ final class BuildSteps implements Build.ProgressListener {
         private final BuildProgress.Task task;
 
         VisibleStep(Build.Heading heading) {
-            this.task = progress.begin(name(heading));
+            this.task = progress.begin(formatTitle(heading));
             open.add(this);
         }
 
         @Override
         public OutputReceiver output() {
-            return (stream, bytes) -> task.prints(stream == LogStream.STDERR ? 2 : 1, bytes);
+            return (stream, bytes) -> task.reportOutput(stream == LogStream.STDERR ? 2 : 1, bytes);
         }
 
         @Override
@@ -108,15 +108,15 @@ final class BuildSteps implements Build.ProgressListener {
         }
 
         @Override
-        public void ends(boolean cached) {
+        public void onCompleted(boolean cached) {
             open.remove(this);
-            task.ends(cached);
+            task.complete(cached);
         }
 
         @Override
-        public void fails(String message) {
+        public void onFailed(String message) {
             if (open.remove(this)) {
-                task.fails(failed.compareAndSet(false, true) ? message : "context canceled");
+                task.fail(failed.compareAndSet(false, true) ? message : "context canceled");
             }
         }
     }

@@ -48,7 +48,7 @@ public final class Buildkit implements Closeable {
         cache = new StepCache(images.store(), builds, contexts);
         services = List.of(
                 new ControlService(
-                        new ControlService.Parts(jobs, sessions, frontend, exports), cache, worker, this::open),
+                        new ControlService.Parts(jobs, sessions, frontend, exports), cache, worker, this::runSession),
                 new BridgeService(jobs, frontend, builds, worker, images.store()));
     }
 
@@ -76,7 +76,7 @@ public final class Buildkit implements Closeable {
     }
 
     /// `POST /grpc`: the client sends requests.
-    public void respond(Call call) throws IOException {
+    public void serveGrpc(Call call) throws IOException {
         GrpcTransport open = transport();
         try (Duplex client = upgrade(call.exchange())) {
             open.serve(client);
@@ -86,28 +86,28 @@ public final class Buildkit implements Closeable {
     /// Answers clients that speak HTTP/2 from the first byte.
     ///
     /// The beginning of their protocol looks like a request. Source: RFC 9113, section 3.4.
-    public void respondAtOnce(Call call) throws IOException {
+    public void servePriorKnowledge(Call call) throws IOException {
         GrpcTransport open = transport();
         InputStream begin = new ByteArrayInputStream("PRI * HTTP/2.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-        try (Duplex client = call.exchange().takeOver()) {
+        try (Duplex client = call.exchange().hijack()) {
             open.serve(new Duplex(new SequenceInputStream(begin, client.input()), client.output()));
         }
     }
 
     /// `POST /session`: the engine sends requests to the client.
-    public void ask(Call call) throws IOException {
+    public void serveSession(Call call) throws IOException {
         String id = call.exchange()
                 .header("X-Docker-Expose-Session-Uuid")
                 .orElseThrow(() -> new HttpRefusal(400, "a session needs an id"));
         String key = call.exchange().header("X-Docker-Expose-Session-Sharedkey").orElse("");
         try (Duplex client = upgrade(call.exchange())) {
-            open(new CallHeaders("", id, key), client);
+            runSession(new CallHeaders("", id, key), client);
         }
     }
 
-    private void open(CallHeaders who, Duplex client) throws IOException {
+    private void runSession(CallHeaders who, Duplex client) throws IOException {
         try {
-            transport().ask(client, channel -> sessions.add(who.session(), new BuildSession(channel, who.key())));
+            transport().runReverseChannel(client, channel -> sessions.add(who.session(), new BuildSession(channel, who.key())));
         } finally {
             sessions.remove(who.session());
         }

@@ -25,13 +25,13 @@ public interface Builds {
     /// @param hasHost whether a command may use this host's network; always true with the network `host`
     /// @param wishes  options for the containers, by the names of the parameters of `POST /build`
     /// @throws IOException for an option that builds do not support
-    Build.CommandRunner runs(String network, boolean hasHost, Map<String, String> wishes) throws IOException;
+    Build.CommandRunner commandRunner(String network, boolean hasHost, Map<String, String> wishes) throws IOException;
 
     /// Finds a stored image by its name or id.
     Optional<StoredImage> find(String name) throws IOException;
 
     /// Names an image after its build. Without names it is stored as `<none>`.
-    void name(StoredImage image, List<Reference> names) throws IOException;
+    void tag(StoredImage image, List<Reference> names) throws IOException;
 
     /// The address at which containers reach this host, if there is one.
     Optional<String> gateway();
@@ -43,5 +43,5 @@ public interface Builds {
     boolean removeCacheMount(String id) throws IOException;
 
     /// Publishes that cached steps were removed.
-    void pruned(long bytes);
+    void onCachePruned(long bytes);
 }

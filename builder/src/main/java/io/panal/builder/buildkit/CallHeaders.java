@@ -27,13 +27,13 @@ record CallHeaders(String build, String session, String key) {
         public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
             CallHeaders all = new CallHeaders(
-                    text(headers, "buildkit-controlapi-buildid"),
-                    text(headers, "x-docker-expose-session-uuid"),
-                    text(headers, "x-docker-expose-session-sharedkey"));
+                    headerOrEmpty(headers, "buildkit-controlapi-buildid"),
+                    headerOrEmpty(headers, "x-docker-expose-session-uuid"),
+                    headerOrEmpty(headers, "x-docker-expose-session-sharedkey"));
             return Contexts.interceptCall(Context.current().withValue(CURRENT, all), call, headers, next);
         }
 
-        private static String text(Metadata headers, String name) {
+        private static String headerOrEmpty(Metadata headers, String name) {
             String value = headers.get(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER));
             return value == null ? "" : value;
         }

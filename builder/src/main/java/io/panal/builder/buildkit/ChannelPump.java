@@ -50,9 +50,9 @@ final class ChannelPump extends ChannelInboundHandlerAdapter {
     void run(Duplex client) throws IOException {
         try {
             Channel inside = connected.take();
-            Thread input = Thread.ofVirtual().name("buildkit-input").start(() -> feed(client, inside));
+            Thread input = Thread.ofVirtual().name("buildkit-input").start(() -> copyFromClient(client, inside));
             try {
-                forward(client.output());
+                copyToClient(client.output());
             } finally {
                 input.interrupt();
                 var _ = inside.close();
@@ -62,7 +62,7 @@ final class ChannelPump extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void forward(OutputStream client) throws IOException, InterruptedException {
+    private void copyToClient(OutputStream client) throws IOException, InterruptedException {
         byte[] piece = new byte[PIECE_BYTES];
         for (Optional<ByteBuf> next = leaving.take(); next.isPresent(); next = leaving.take()) {
             ByteBuf bytes = next.get();
@@ -81,7 +81,7 @@ final class ChannelPump extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private static void feed(Duplex client, Channel inside) {
+    private static void copyFromClient(Duplex client, Channel inside) {
         byte[] piece = new byte[PIECE_BYTES];
         int unseen = 0;
         try {

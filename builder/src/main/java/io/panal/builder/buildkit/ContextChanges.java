@@ -30,7 +30,7 @@ final class ContextChanges implements Closeable {
 
         PreviousContext(ContextStore.Context context) throws IOException {
             archive = FileChannel.open(context.archive());
-            list = new DataInputStream(new BufferedInputStream(Files.newInputStream(context.list())));
+            list = new DataInputStream(new BufferedInputStream(Files.newInputStream(context.fileList())));
             advance();
         }
 
@@ -44,7 +44,7 @@ final class ContextChanges implements Closeable {
         }
 
         /// Whether the next file is this one, unchanged.
-        boolean finds(Stat file) throws IOException {
+        boolean advanceAndMatch(Stat file) throws IOException {
             while (!next.getPath().isEmpty() && isBefore(next.getPath(), file.getPath())) {
                 advance();
             }
@@ -75,7 +75,7 @@ final class ContextChanges implements Closeable {
                 before.isPresent() ? Optional.of(new PreviousContext(before.get())) : Optional.empty();
         return new ContextChanges(
                 previous,
-                Optional.of(new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(now.list())))));
+                Optional.of(new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(now.fileList())))));
     }
 
     /// Compares paths by directory: a slash comes before every other character.
@@ -83,19 +83,19 @@ final class ContextChanges implements Closeable {
         int most = Math.min(one.size(), other.size());
         for (int i = 0; i < most; i++) {
             if (one.byteAt(i) != other.byteAt(i)) {
-                return rank(one.byteAt(i)) < rank(other.byteAt(i));
+                return sortRank(one.byteAt(i)) < sortRank(other.byteAt(i));
             }
         }
         return one.size() < other.size();
     }
 
-    private static int rank(byte letter) {
+    private static int sortRank(byte letter) {
         return letter == '/' ? 0 : letter & 0xff;
     }
 
     /// The file's entry in the former context, if it has not changed.
-    Optional<RandomAccessArchive.Range> unchanged(Stat file) throws IOException {
-        return previous.isPresent() && previous.get().finds(file)
+    Optional<RandomAccessArchive.Range> findUnchanged(Stat file) throws IOException {
+        return previous.isPresent() && previous.get().advanceAndMatch(file)
                 ? Optional.of(
                         new RandomAccessArchive.Range(previous.get().archive, previous.get().start, previous.get().end))
                 : Optional.empty();

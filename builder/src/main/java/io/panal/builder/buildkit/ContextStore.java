@@ -53,7 +53,7 @@ final class ContextStore {
             return archive;
         }
 
-        Path list() {
+        Path fileList() {
             return list;
         }
 
@@ -72,7 +72,7 @@ final class ContextStore {
             }
         }
 
-        private void retire() throws IOException {
+        private void evict() throws IOException {
             isLatest = false;
             deleteUnused();
         }
@@ -85,24 +85,24 @@ final class ContextStore {
     }
 
     /// Returns the former context of a directory; the caller closes it.
-    synchronized Optional<Context> last(String key) {
+    synchronized Optional<Context> acquirePrevious(String key) {
         Optional<Context> last = Optional.ofNullable(latest.get(key));
         last.ifPresent(context -> context.users++);
         return last;
     }
 
     /// Keeps a complete context in place of the former one.
-    synchronized void keep(String key, Context context) throws IOException {
+    synchronized void cache(String key, Context context) throws IOException {
         Context before = latest.remove(key);
         context.isLatest = true;
         latest.put(key, context);
         if (before != null) {
-            before.retire();
+            before.evict();
         }
         FileStore disk = Files.getFileStore(directory);
         boolean isFull = disk.getUsableSpace() < disk.getTotalSpace() / 100 * FREE_PERCENT;
         while (latest.size() > (isFull ? 0 : CONTEXTS_MAX)) {
-            latest.pollFirstEntry().getValue().retire();
+            latest.pollFirstEntry().getValue().evict();
         }
     }
 
@@ -112,7 +112,7 @@ final class ContextStore {
         List<Context> all = new ArrayList<>(latest.values());
         latest.clear();
         for (Context context : all) {
-            context.retire();
+            context.evict();
         }
         return bytes;
     }

@@ -43,7 +43,7 @@ final class ControlService extends ControlImplBase {
 
     /// Makes a client's session available until its connection ends.
     interface SessionOpener {
-        void with(CallHeaders who, Duplex client) throws IOException;
+        void runSession(CallHeaders who, Duplex client) throws IOException;
     }
 
     /// What the builds need.
@@ -62,7 +62,7 @@ final class ControlService extends ControlImplBase {
 
     @Override
     public void info(InfoRequest request, StreamObserver<InfoResponse> client) {
-        BlockingCalls.one(
+        BlockingCalls.serveUnary(
                 client,
                 () -> InfoResponse.newBuilder()
                         .setBuildkitVersion(worker.version())
@@ -71,7 +71,7 @@ final class ControlService extends ControlImplBase {
 
     @Override
     public void listWorkers(ListWorkersRequest request, StreamObserver<ListWorkersResponse> client) {
-        BlockingCalls.one(
+        BlockingCalls.serveUnary(
                 client,
                 () -> ListWorkersResponse.newBuilder()
                         .addRecord(worker.describe())
@@ -80,7 +80,7 @@ final class ControlService extends ControlImplBase {
 
     @Override
     public void solve(SolveRequest request, StreamObserver<SolveResponse> client) {
-        BlockingCalls.one(client, () -> {
+        BlockingCalls.serveUnary(client, () -> {
             BuildJob job = new BuildJob(
                     request.getSession(), request.getEntitlementsList().contains(HOST_NETWORK));
             jobs.add(request.getRef(), job);
@@ -98,8 +98,8 @@ final class ControlService extends ControlImplBase {
     private Map<String, String> solve(SolveRequest request, BuildJob job) throws IOException, InterruptedException {
         List<Exporter> exporters = exporters(request);
         try {
-            Exports.require(exporters, job.progress());
-            requireKnown(request);
+            Exports.validate(exporters, job.progress());
+            requireSupportedFeatures(request);
         } catch (BuildException refused) {
             job.refuse(refused);
             throw refused;
@@ -109,7 +109,7 @@ final class ControlService extends ControlImplBase {
             return Map.of();
         }
         Optional<StoredImage> image = request.getFrontend().isEmpty()
-                ? job.outcome()
+                ? job.awaitResult()
                 : Optional.of(frontend.build(
                         job,
                         new Frontend.Request(
@@ -123,7 +123,7 @@ final class ControlService extends ControlImplBase {
     @Override
     public StreamObserver<BytesMessage> session(StreamObserver<BytesMessage> client) {
         CallHeaders who = CallHeaders.current();
-        return Tunnel.open(client, connection -> sessionOpener.with(who, connection));
+        return Tunnel.open(client, connection -> sessionOpener.runSession(who, connection));
     }
 
     /// Old clients, which can name only one exporter, use other fields.
@@ -137,29 +137,29 @@ final class ControlService extends ControlImplBase {
                 .build());
     }
 
-    private static void requireKnown(SolveRequest request) throws BuildException {
+    private static void requireSupportedFeatures(SolveRequest request) throws BuildException {
         if (request.getFrontend().isEmpty() && request.getDefinition().getDefCount() > 0) {
-            throw UnsupportedFeatures.needed("a build from BuildKit's own instructions (LLB)");
+            throw UnsupportedFeatures.requiresBuildkit("a build from BuildKit's own instructions (LLB)");
         }
         if (request.hasSourcePolicy()) {
-            throw UnsupportedFeatures.needed("a source policy");
+            throw UnsupportedFeatures.requiresBuildkit("a source policy");
         }
         for (String allowed : request.getEntitlementsList()) {
             if (!allowed.equals(HOST_NETWORK)) {
-                throw UnsupportedFeatures.needed("--allow " + allowed);
+                throw UnsupportedFeatures.requiresBuildkit("--allow " + allowed);
             }
         }
         for (CacheOptionsEntry cache : request.getCache().getExportsList()) {
             // `inline` asks for cache metadata inside the image, which only BuildKit reads.
             if (!cache.getType().equals("inline")) {
-                throw UnsupportedFeatures.needed("--cache-to type=" + cache.getType());
+                throw UnsupportedFeatures.requiresBuildkit("--cache-to type=" + cache.getType());
             }
         }
     }
 
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> client) {
-        BlockingCalls.many(client, outlet -> {
+        BlockingCalls.serveStreaming(client, outlet -> {
             BuildProgress progress = jobs.require(request.getRef()).progress();
             try {
                 for (var news = progress.next(); news.isPresent(); news = progress.next()) {
@@ -180,11 +180,11 @@ final class ControlService extends ControlImplBase {
 
     @Override
     public void diskUsage(DiskUsageRequest request, StreamObserver<DiskUsageResponse> client) {
-        BlockingCalls.one(client, () -> {
+        BlockingCalls.serveUnary(client, () -> {
             requireNoFilter(request.getFilterList());
             DiskUsageResponse.Builder usage = DiskUsageResponse.newBuilder();
             for (StepCache.CacheRecord step : cache.list()) {
-                usage.addRecord(record(step));
+                usage.addRecord(toUsageRecord(step));
             }
             return usage.build();
         });
@@ -199,7 +199,7 @@ final class ControlService extends ControlImplBase {
         }
     }
 
-    private static UsageRecord record(StepCache.CacheRecord step) {
+    private static UsageRecord toUsageRecord(StepCache.CacheRecord step) {
         return UsageRecord.newBuilder()
                 .setID(step.id())
                 .setSize(step.sizeBytes())
@@ -213,7 +213,7 @@ final class ControlService extends ControlImplBase {
 
     @Override
     public void prune(PruneRequest request, StreamObserver<UsageRecord> client) {
-        BlockingCalls.many(client, outlet -> {
+        BlockingCalls.serveStreaming(client, outlet -> {
             requireNoFilter(request.getFilterList());
             var limits = new StepCache.Limits(
                     Optional.of(request.getKeepDuration())
@@ -223,7 +223,7 @@ final class ControlService extends ControlImplBase {
                     request.getMaxUsedSpace(),
                     request.getMinFreeSpace());
             for (StepCache.CacheRecord step : cache.prune(limits)) {
-                outlet.send(record(step));
+                outlet.send(toUsageRecord(step));
             }
         });
     }

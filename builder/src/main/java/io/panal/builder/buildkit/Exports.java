@@ -60,7 +60,7 @@ final class Exports {
     }
 
     /// Checks the exporters before the build begins, and warns about options that Docker ignores too.
-    static void require(List<Exporter> exporters, BuildProgress progress) throws BuildException {
+    static void validate(List<Exporter> exporters, BuildProgress progress) throws BuildException {
         for (Exporter exporter : exporters) {
             String type = exporter.getType();
             boolean isImage = Set.of("moby", "image", "docker", "oci").contains(type);
@@ -68,7 +68,7 @@ final class Exports {
                 throw new BuildException("exporter \"%s\" could not be found".formatted(type));
             }
             if (isImage) {
-                requireForm(exporter);
+                validateImageForm(exporter);
             }
             for (Map.Entry<String, String> option : new TreeMap<>(exporter.getAttrsMap()).entrySet()) {
                 String text = "the option %s of the output %s".formatted(option, type);
@@ -76,10 +76,10 @@ final class Exports {
                     throw new BuildException(text + " is not supported: use --build-arg SOURCE_DATE_EPOCH");
                 }
                 if (isImage && REFUSED.matcher(option.toString()).matches()) {
-                    throw UnsupportedFeatures.needed(text);
+                    throw UnsupportedFeatures.requiresBuildkit(text);
                 }
                 if (!KNOWN.matcher(option.getKey()).matches()
-                        && !(isImage && OutputForms.reads(option.getKey()))
+                        && !(isImage && OutputForms.isFormOption(option.getKey()))
                         && !option.getValue().equals("false")) {
                     progress.warn(text + " is ignored");
                 }
@@ -87,7 +87,7 @@ final class Exports {
         }
     }
 
-    private static void requireForm(Exporter exporter) throws BuildException {
+    private static void validateImageForm(Exporter exporter) throws BuildException {
         ImageForm form = OutputForms.of(exporter.getAttrsMap());
         if (isArchive(exporter) && (form.annotates(AnnotationTarget.INDEX) || form.annotates(AnnotationTarget.INDEX_DESCRIPTOR))) {
             throw new BuildException(
@@ -107,9 +107,9 @@ final class Exports {
             Exporter exporter = exporters.get(i);
             if (Set.of("local", "tar").contains(exporter.getType())) {
                 boolean isLocal = exporter.getType().equals("local");
-                files(progress, session, parts(image, exporter), isLocal, i);
+                exportFiles(progress, session, outputDirectories(image, exporter), isLocal, i);
             } else {
-                told.putAll(image(
+                told.putAll(exportImage(
                         progress, session, image, new ImageOutput(i, exporter, OutputForms.of(exporter.getAttrsMap()))));
                 told.put("image.name", exporter.getAttrsOrDefault("name", ""));
             }
@@ -129,22 +129,22 @@ final class Exports {
     }
 
     /// An image in the usual form is compressed only if it is pushed.
-    private Map<String, String> image(BuildProgress progress, BuildSession session, StoredImage built, ImageOutput output)
+    private Map<String, String> exportImage(BuildProgress progress, BuildSession session, StoredImage built, ImageOutput output)
             throws IOException, InterruptedException {
         boolean isMulti = Frontend.isMultiPlatform(built);
         if (isMulti && isArchive(output.exporter())) {
-            throw UnsupportedFeatures.needed("an archive of an image for several platforms");
+            throw UnsupportedFeatures.requiresBuildkit("an archive of an image for several platforms");
         }
         if (!isMulti && output.form().equals(ImageForm.USUAL)) {
             return publish(progress, session, built, output);
         }
         Map<Platform, StoredImage> members = new LinkedHashMap<>();
-        for (StoredImage each : isMulti ? images.store().members(built) : List.of(built)) {
+        for (StoredImage each : isMulti ? images.store().platformImages(built) : List.of(built)) {
             members.put(platform(each), each);
         }
         requirePlatforms(output.form(), members.keySet(), progress);
         String name = ImageStore.BUILD_RESULT + UUID.randomUUID();
-        StoredImage formed = progress.show(
+        StoredImage formed = progress.runAsTask(
                 "exporting layers",
                 _ -> output.form().store(images.store(), members, isMulti || output.needsIndex(), name));
         try {
@@ -158,7 +158,7 @@ final class Exports {
     }
 
     private Platform platform(StoredImage image) throws IOException {
-        return BuildPlatform.usual(images.store().platform(image));
+        return BuildPlatform.normalize(images.store().platform(image));
     }
 
     /// Docker ignores an annotation for another platform if it builds only one.
@@ -178,7 +178,7 @@ final class Exports {
     private Map<String, String> publish(BuildProgress progress, BuildSession session, StoredImage image, ImageOutput output)
             throws IOException, InterruptedException {
         Exporter exporter = output.exporter();
-        List<Reference> names = names(exporter.getAttrsOrDefault("name", ""));
+        List<Reference> names = parseNames(exporter.getAttrsOrDefault("name", ""));
         Optional<Descriptor> pushed = Optional.empty();
         Map<String, String> annotations = isArchive(exporter)
                 ? output.form().annotations(AnnotationTarget.MANIFEST_DESCRIPTOR, Optional.of(platform(image)))
@@ -186,31 +186,31 @@ final class Exports {
         boolean isUsual = output.form().equals(ImageForm.USUAL);
         if (isArchive(exporter)) {
             var tagged = new ArchiveSave.TaggedImage(image, names);
-            boolean _ = progress.show("exporting to %s image format".formatted(exporter.getType()), _ -> {
+            boolean _ = progress.runAsTask("exporting to %s image format".formatted(exporter.getType()), _ -> {
                 session.send(output.number(), out -> {
                     if (isUsual) {
                         ArchiveSave.save(images.store(), List.of(tagged), out);
                     } else {
-                        ArchiveSave.saveFormed(images.store(), tagged, annotations, out);
+                        ArchiveSave.saveWithStoredLayers(images.store(), tagged, annotations, out);
                     }
                 });
                 return true;
             });
         } else {
-            keep(progress, image, names);
+            tagImage(progress, image, names);
             // Runs last, because clients that push by themselves expect the complete image in the store.
             if (Booleans.isTrue(exporter.getAttrsOrDefault("push", ""))) {
                 pushed = Optional.of(push(progress, session, new Push(image, names, isUsual)));
             }
         }
-        return facts(image, pushed, annotations);
+        return responseMetadata(image, pushed, annotations);
     }
 
-    private static List<Reference> names(String text) throws IOException {
+    private static List<Reference> parseNames(String text) throws IOException {
         List<Reference> names = new ArrayList<>();
         for (String name : text.isEmpty() ? List.<String>of() : List.of(text.split(",", -1))) {
             try {
-                names.add(Reference.parse(name).taggedByDefault());
+                names.add(Reference.parse(name).withDefaultTag());
             } catch (InvalidReferenceException wrong) {
                 throw new IOException("invalid name %s: %s".formatted(name, wrong.getMessage()), wrong);
             }
@@ -218,20 +218,20 @@ final class Exports {
         return names;
     }
 
-    private void keep(BuildProgress progress, StoredImage image, List<Reference> names)
+    private void tagImage(BuildProgress progress, StoredImage image, List<Reference> names)
             throws IOException, InterruptedException {
-        boolean _ = progress.show("exporting to image", task -> {
-            builds.name(image, names);
-            task.reached("writing image " + image.configuration().id(), 0, 0, true);
+        boolean _ = progress.runAsTask("exporting to image", task -> {
+            builds.tag(image, names);
+            task.reportProgress("writing image " + image.configuration().id(), 0, 0, true);
             for (Reference name : names) {
-                task.reached("naming to " + name, 0, 0, true);
+                task.reportProgress("naming to " + name, 0, 0, true);
             }
             return true;
         });
     }
 
-    /// @param isUsual whether layers without a compression get the usual one
-    private record Push(StoredImage image, List<Reference> names, boolean isUsual) {}
+    /// @param isDefaultForm whether layers without a compression get the usual one
+    private record Push(StoredImage image, List<Reference> names, boolean isDefaultForm) {}
 
     /// @return the image's descriptor in the registry
     private Descriptor push(BuildProgress progress, BuildSession session, Push push)
@@ -241,12 +241,12 @@ final class Exports {
         }
         Descriptor pushed = images.descriptor(push.image());
         for (Reference name : push.names()) {
-            pushed = progress.show("pushing " + name, task -> {
+            pushed = progress.runAsTask("pushing " + name, task -> {
                 Consumer<PullProgress> shown = line -> line.id()
                         .ifPresent(layer -> line.amount()
-                                .ifPresent(amount -> task.reached(
+                                .ifPresent(amount -> task.reportProgress(
                                         layer, amount.current(), amount.total(), amount.current() >= amount.total())));
-                return push.isUsual()
+                return push.isDefaultForm()
                         ? images.push(name, push.image(), session.credentials(name), shown)
                         : images.pushUnchanged(name, push.image(), session.credentials(name), shown);
             });
@@ -257,31 +257,31 @@ final class Exports {
     /// An image whose files go into a directory of the output.
     private record OutputDirectory(String directory, StoredImage image) {}
 
-    private List<OutputDirectory> parts(StoredImage image, Exporter exporter) throws IOException {
+    private List<OutputDirectory> outputDirectories(StoredImage image, Exporter exporter) throws IOException {
         boolean isMulti = Frontend.isMultiPlatform(image);
         boolean isSplit = Booleans.isTrue(exporter.getAttrsOrDefault("platform-split", String.valueOf(isMulti)));
         List<OutputDirectory> parts = new ArrayList<>();
-        for (StoredImage each : isMulti ? images.store().members(image) : List.of(image)) {
+        for (StoredImage each : isMulti ? images.store().platformImages(image) : List.of(image)) {
             // A base image may name any platform.
             String platform = images.store().platform(each).toString().replaceAll("[^A-Za-z0-9.-]", "_");
             parts.add(new OutputDirectory(isSplit ? platform : ".", each));
         }
         if (parts.size() > 1 && !isSplit) {
-            throw UnsupportedFeatures.needed("platform-split=false with several platforms");
+            throw UnsupportedFeatures.requiresBuildkit("platform-split=false with several platforms");
         }
         return parts;
     }
 
-    private void files(BuildProgress progress, BuildSession session, List<OutputDirectory> parts, boolean isDirectory, int output)
+    private void exportFiles(BuildProgress progress, BuildSession session, List<OutputDirectory> parts, boolean isDirectory, int output)
             throws IOException, InterruptedException {
         try (Builds.TemporaryDirectory temporary = builds.temporaryDirectory()) {
             Path archive = temporary.directory().resolve("files.tar");
             boolean _ =
-                    progress.show(isDirectory ? "exporting to client directory" : "exporting to client tarball", _ -> {
+                    progress.runAsTask(isDirectory ? "exporting to client directory" : "exporting to client tarball", _ -> {
                         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(archive), 1 << 16)) {
                             TarWriter tar = new TarWriter(out);
                             for (OutputDirectory part : parts) {
-                                containers.filesOf(Optional.of(part.image()), () -> {
+                                containers.accessImageFiles(Optional.of(part.image()), () -> {
                                     FileArchive.write(tar, Path.of("/"), part.directory());
                                     return true;
                                 });
@@ -305,7 +305,7 @@ final class Exports {
     ///
     /// @param pushed the image's descriptor in a registry
     /// @param annotations the annotations of the descriptor
-    private Map<String, String> facts(StoredImage image, Optional<Descriptor> pushed, Map<String, String> annotations)
+    private Map<String, String> responseMetadata(StoredImage image, Optional<Descriptor> pushed, Map<String, String> annotations)
             throws IOException {
         Descriptor descriptor = pushed.isPresent() ? pushed.get() : images.descriptor(image);
         ObjectNode json = JsonMapper.shared()

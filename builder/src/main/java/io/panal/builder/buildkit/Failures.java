@@ -31,12 +31,12 @@ final class Failures {
     }
 
     /// A message as a client may print it.
-    static String shown(String message) {
+    static String sanitize(String message) {
         return Printable.lines(Printable.withoutLogins(message));
     }
 
     /// A failure at these lines of the user's Dockerfile.
-    static StatusRuntimeException at(SourceRange lines, String message) {
+    static StatusRuntimeException statusAt(SourceRange lines, String message) {
         ObjectNode source = JsonMapper.shared().createObjectNode();
         source.putObject("info")
                 .put("filename", lines.file())
@@ -47,7 +47,7 @@ final class Failures {
         range.putObject("end").put("line", lines.last());
         return StatusProto.toStatusRuntimeException(com.google.rpc.Status.newBuilder()
                 .setCode(Status.Code.UNKNOWN.value())
-                .setMessage(shown(message))
+                .setMessage(sanitize(message))
                 .addDetails(Any.newBuilder()
                         .setTypeUrl(SOURCE)
                         .setValue(ByteString.copyFrom(JsonMapper.shared().writeValueAsBytes(source))))
@@ -55,14 +55,14 @@ final class Failures {
     }
 
     /// Converts a failure to the status that ends a call.
-    static RuntimeException status(Exception failure) {
+    static RuntimeException toStatus(Exception failure) {
         return switch (failure) {
             case StatusRuntimeException known -> known;
-            case InterruptedException _ -> cancelled();
-            case InterruptedIOException _ -> cancelled();
+            case InterruptedException _ -> cancellationStatus();
+            case InterruptedIOException _ -> cancellationStatus();
             case IOException told ->
                 Status.UNKNOWN
-                        .withDescription(shown(String.valueOf(told.getMessage())))
+                        .withDescription(sanitize(String.valueOf(told.getMessage())))
                         .asRuntimeException();
             default -> {
                 LOG.log(Level.ERROR, "BuildKit request failed", failure);
@@ -74,12 +74,12 @@ final class Failures {
         };
     }
 
-    private static StatusRuntimeException cancelled() {
+    private static StatusRuntimeException cancellationStatus() {
         return Status.CANCELLED.withDescription("context canceled").asRuntimeException();
     }
 
     /// Converts a failed call to the client.
-    static IOException refused(StatusRuntimeException refused) {
+    static IOException toIoException(StatusRuntimeException refused) {
         return new IOException(refused.getStatus().getDescription(), refused);
     }
 }

@@ -60,25 +60,25 @@ final class FileReceiver {
     static void receive(BlockingStream<Packet, Packet> client, Target target, LongConsumer progress)
             throws IOException, InterruptedException {
         FileReceiver receiver = new FileReceiver(client, target, progress);
-        receiver.list();
-        receiver.contents();
+        receiver.receiveFileList();
+        receiver.receiveContents();
         receiver.finish();
     }
 
-    private void list() throws IOException, InterruptedException {
+    private void receiveFileList() throws IOException, InterruptedException {
         int id = 0;
-        for (Packet next = next(); next.hasStat(); next = next()) {
+        for (Packet next = readPacket(); next.hasStat(); next = readPacket()) {
             add(id++, next.getStat());
         }
     }
 
     private void add(int id, Stat file) throws IOException {
         long start = archive.end();
-        Optional<RandomAccessArchive.Range> unchanged = changes.unchanged(file);
+        Optional<RandomAccessArchive.Range> unchanged = changes.findUnchanged(file);
         if (unchanged.isPresent()) {
             archive.addAll(unchanged.get());
         } else {
-            Optional<TarEntry> entry = entry(file);
+            Optional<TarEntry> entry = toTarEntry(file);
             if (entry.isEmpty()) {
                 return;
             }
@@ -90,7 +90,7 @@ final class FileReceiver {
         changes.record(file, start, archive.end());
     }
 
-    private Packet next() throws IOException, InterruptedException {
+    private Packet readPacket() throws IOException, InterruptedException {
         Packet packet =
                 client.read().orElseThrow(() -> new IOException("the client ended before it had sent all files"));
         if (packet.getType() == PacketType.PACKET_ERR) {
@@ -102,7 +102,7 @@ final class FileReceiver {
         return packet;
     }
 
-    private void contents() throws IOException, InterruptedException {
+    private void receiveContents() throws IOException, InterruptedException {
         Map<Integer, RequestedFile> open = new HashMap<>();
         int asked = 0;
         while (asked < requested.size() || !open.isEmpty()) {
@@ -116,31 +116,31 @@ final class FileReceiver {
                         .setID(file.id)
                         .build());
             }
-            Packet piece = next();
+            Packet piece = readPacket();
             RequestedFile file = open.get(piece.getID());
             if (file == null || piece.getType() != PacketType.PACKET_DATA) {
                 throw new IOException("the client sent what it was not asked for: " + piece.getType());
             }
             if (piece.getData().isEmpty()) {
-                complete(file);
+                requireComplete(file);
                 open.remove(file.id);
             } else {
-                take(file, piece.getData());
+                appendChunk(file, piece.getData());
             }
         }
     }
 
     /// If a file grows while it is read, as a log does, only the length from the list is used.
-    private void take(RequestedFile file, ByteString bytes) throws IOException {
+    private void appendChunk(RequestedFile file, ByteString bytes) throws IOException {
         long room = file.entry.sizeBytes() - file.arrivedBytes;
         int count = (int) Math.min(room, bytes.size());
         archive.write(bytes.substring(0, count).asReadOnlyByteBuffer(), file.place + file.arrivedBytes);
         file.arrivedBytes += count;
     }
 
-    private static void complete(RequestedFile file) throws IOException {
+    private static void requireComplete(RequestedFile file) throws IOException {
         if (file.arrivedBytes < file.entry.sizeBytes()) {
-            throw new IOException("%s became shorter while it was read".formatted(FileNames.shown(file.entry.name())));
+            throw new IOException("%s became shorter while it was read".formatted(FileNames.toDisplayName(file.entry.name())));
         }
     }
 
@@ -153,7 +153,7 @@ final class FileReceiver {
     }
 
     /// Empty for a socket, which is useless without its program.
-    private static Optional<TarEntry> entry(Stat stat) {
+    private static Optional<TarEntry> toTarEntry(Stat stat) {
         Optional<TarEntry.Kind> kind = FileModes.kind(stat);
         String link = FileNames.text(stat.getLinkname().toByteArray());
         return kind.map(one -> new TarEntry(

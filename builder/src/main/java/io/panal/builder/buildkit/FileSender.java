@@ -29,8 +29,8 @@ final class FileSender {
     private final List<IndexedEntry> files = new ArrayList<>();
 
     /// @param path  without slashes at its ends
-    /// @param place position of the content in the archive
-    private record IndexedEntry(String path, TarEntry entry, long place) {}
+    /// @param contentOffset position of the content in the archive
+    private record IndexedEntry(String path, TarEntry entry, long contentOffset) {}
 
     private FileSender(BlockingStream<Packet, Packet> client) {
         this.client = client;
@@ -38,25 +38,25 @@ final class FileSender {
 
     static void send(BlockingStream<Packet, Packet> client, Path archive) throws IOException, InterruptedException {
         FileSender sender = new FileSender(client);
-        sender.read(archive);
+        sender.indexArchive(archive);
         try (FileChannel content = FileChannel.open(archive)) {
-            sender.list();
-            sender.respond(content);
+            sender.sendFileList();
+            sender.serveContentRequests(content);
         }
     }
 
-    private void read(Path archive) throws IOException {
+    private void indexArchive(Path archive) throws IOException {
         Map<String, IndexedEntry> known = new HashMap<>();
         try (InputStream in = new BufferedInputStream(Files.newInputStream(archive), 1 << 16)) {
             TarReader tar = new TarReader(in);
             for (Optional<TarEntry> next = tar.next(); next.isPresent(); next = tar.next()) {
-                String path = plain(next.get().name());
+                String path = normalizePath(next.get().name());
                 IndexedEntry placed = new IndexedEntry(path, next.get(), tar.position());
                 if (next.get().kind() == TarEntry.Kind.HARD_LINK) {
                     // Each hard link is sent with its own content, because the client would require the first link
                     // before the others.
-                    IndexedEntry real = known.get(plain(next.get().link()));
-                    placed = real == null ? placed : new IndexedEntry(path, real.entry(), real.place());
+                    IndexedEntry real = known.get(normalizePath(next.get().link()));
+                    placed = real == null ? placed : new IndexedEntry(path, real.entry(), real.contentOffset());
                 }
                 known.put(path, placed);
                 if (!path.isEmpty()) {
@@ -68,11 +68,11 @@ final class FileSender {
         files.sort(Comparator.comparing(file -> file.path().replace('/', '\0')));
     }
 
-    private static String plain(String name) {
+    private static String normalizePath(String name) {
         return name.replaceFirst("^(\\.?/)+", "").replaceFirst("^\\.$", "").replaceFirst("/+$", "");
     }
 
-    private void list() throws InterruptedException {
+    private void sendFileList() throws InterruptedException {
         for (IndexedEntry file : files) {
             TarEntry entry = file.entry();
             send(Packet.newBuilder()
@@ -91,11 +91,11 @@ final class FileSender {
         send(Packet.newBuilder().setType(PacketType.PACKET_STAT));
     }
 
-    private void respond(FileChannel content) throws IOException, InterruptedException {
+    private void serveContentRequests(FileChannel content) throws IOException, InterruptedException {
         for (Optional<Packet> next = client.read(); next.isPresent(); next = client.read()) {
             Packet packet = next.get();
             switch (packet.getType()) {
-                case PACKET_REQ -> content(files.get(packet.getID()), packet.getID(), content);
+                case PACKET_REQ -> sendContent(files.get(packet.getID()), packet.getID(), content);
                 case PACKET_FIN -> {
                     send(Packet.newBuilder().setType(PacketType.PACKET_FIN));
                     client.finish();
@@ -108,9 +108,9 @@ final class FileSender {
         }
     }
 
-    private void content(IndexedEntry file, int id, FileChannel from) throws IOException, InterruptedException {
+    private void sendContent(IndexedEntry file, int id, FileChannel from) throws IOException, InterruptedException {
         long left = file.entry().sizeBytes();
-        long at = file.place();
+        long at = file.contentOffset();
         while (left > 0) {
             ByteBuffer piece = ByteBuffer.allocate((int) Math.min(PIECE_BYTES, left));
             int count = from.read(piece, at);

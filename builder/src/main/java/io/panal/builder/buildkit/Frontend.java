@@ -66,7 +66,7 @@ final class Frontend {
     /// @throws RuntimeException a gRPC status that shows the failed lines of the Dockerfile
     StoredImage build(BuildJob job, Request order) throws IOException, InterruptedException {
         FrontendOptions options = FrontendOptions.of(order.attributes());
-        requireDockerfile(order.frontend(), options);
+        requireDockerfileFrontend(order.frontend(), options);
         options.warnings().forEach(job.progress()::warn);
         BuildSession session = job.session(sessions);
         try (Builds.TemporaryDirectory temporary = builds.temporaryDirectory();
@@ -79,7 +79,7 @@ final class Frontend {
                     options,
                     lent);
             BuildSteps.Source dockerfile = sources.fetch(order.body(), context, contexts);
-            requireSyntax(dockerfile.text());
+            validateSyntaxDirective(dockerfile.text());
             var surroundings = new Build.Environment(
                     containers,
                     new BaseImages(
@@ -88,17 +88,17 @@ final class Frontend {
                             options.text("image-resolve-mode").equals("pull"),
                             (name, pull) -> pull(session, job.progress(), name, pull)),
                     withBuildkitMessages(
-                            builds.runs(options.text("force-network-mode"), job.hasHostNetwork(), options.wishes())),
+                            builds.commandRunner(options.text("force-network-mode"), job.hasHostNetwork(), options.containerOptions())),
                     temporary.directory());
-            Map<String, Build.Context> named = sources.contexts(order.inputs());
+            Map<String, Build.Context> named = sources.fetchNamedContexts(order.inputs());
             List<StoredImage> built = new ArrayList<>();
             for (String platform : options.platforms()) {
-                Build build = new Build(dockerfile.text(), context.archive(), named, options.build(platform), lent);
+                Build build = new Build(dockerfile.text(), context.archive(), named, options.toBuildOptions(platform), lent);
                 String shown = options.isMultiPlatform() ? platform : "";
                 built.add(run(build, surroundings, new BuildSteps(job.progress(), dockerfile, shown)));
             }
             return options.isMultiPlatform()
-                    ? job.progress().show("joining platforms", _ -> images.joined(built, JOINED + UUID.randomUUID()))
+                    ? job.progress().runAsTask("joining platforms", _ -> images.createMultiPlatformImage(built, JOINED + UUID.randomUUID()))
                     : built.getFirst();
         }
     }
@@ -113,32 +113,32 @@ final class Frontend {
         try {
             return Builder.run(build, surroundings, steps);
         } catch (IOException failed) {
-            throw steps.located(failed);
+            throw steps.failWithLocation(failed);
         }
     }
 
-    private static void requireDockerfile(String frontend, FrontendOptions options) throws BuildException {
+    private static void requireDockerfileFrontend(String frontend, FrontendOptions options) throws BuildException {
         boolean known = frontend.equals("dockerfile.v0")
                 || (frontend.equals("gateway.v0")
                         && DOCKERFILE.matcher(options.text("source")).matches());
         if (!known) {
-            throw UnsupportedFeatures.needed("the frontend %s %s"
+            throw UnsupportedFeatures.requiresBuildkit("the frontend %s %s"
                     .formatted(frontend, options.text("source"))
                     .strip());
         }
-        requireKnown(options.group("build-arg:").getOrDefault("BUILDKIT_SYNTAX", ""));
+        requireStandardFrontend(options.group("build-arg:").getOrDefault("BUILDKIT_SYNTAX", ""));
     }
 
-    private static void requireSyntax(String dockerfile) throws BuildException {
+    private static void validateSyntaxDirective(String dockerfile) throws BuildException {
         Matcher syntax = SYNTAX.matcher(dockerfile);
         if (syntax.find()) {
-            requireKnown(syntax.group(1));
+            requireStandardFrontend(syntax.group(1));
         }
     }
 
-    private static void requireKnown(String syntax) throws BuildException {
+    private static void requireStandardFrontend(String syntax) throws BuildException {
         if (!syntax.isEmpty() && !DOCKERFILE.matcher(syntax).matches()) {
-            throw UnsupportedFeatures.needed("the frontend " + syntax);
+            throw UnsupportedFeatures.requiresBuildkit("the frontend " + syntax);
         }
     }
 
@@ -165,14 +165,14 @@ final class Frontend {
 
     private static void pull(BuildSession session, BuildProgress progress, Reference name, BaseImages.Pull pull)
             throws IOException, InterruptedException {
-        boolean _ = progress.show("[internal] pull " + name, task -> {
-            pull.with(
+        boolean _ = progress.runAsTask("[internal] pull " + name, task -> {
+            pull.run(
                     session.credentials(name),
                     line -> line.id().ifPresent(layer -> {
                         Amount amount = line.amount().orElse(new Amount(0, 0));
                         boolean isThere = line.status().equals("Pull complete")
                                 || line.status().equals("Already exists");
-                        task.reached(layer, amount.current(), amount.total(), isThere);
+                        task.reportProgress(layer, amount.current(), amount.total(), isThere);
                     }));
             return true;
         });

@@ -57,13 +57,13 @@ record FrontendOptions(Map<String, String> attributes) {
             String name = each.getKey();
             String value = each.getValue();
             if (name.equals("requestid")) {
-                throw UnsupportedFeatures.needed("--call (%s)".formatted(value));
+                throw UnsupportedFeatures.requiresBuildkit("--call (%s)".formatted(value));
             }
             if (name.startsWith("attest:") && !value.matches(UNASKED)) {
-                throw UnsupportedFeatures.needed("the attestation --" + name.substring("attest:".length()));
+                throw UnsupportedFeatures.requiresBuildkit("the attestation --" + name.substring("attest:".length()));
             }
             if (REFUSED.contains(name) && !value.isEmpty()) {
-                throw UnsupportedFeatures.needed("the build option " + name);
+                throw UnsupportedFeatures.requiresBuildkit("the build option " + name);
             }
         }
         return new FrontendOptions(attributes);
@@ -72,7 +72,7 @@ record FrontendOptions(Map<String, String> attributes) {
     /// The platforms to build for, this host's first; one empty text if the client names none.
     List<String> platforms() throws BuildException {
         Set<String> platforms = new LinkedHashSet<>();
-        for (String text : list("platform")) {
+        for (String text : commaSeparatedValues("platform")) {
             BuildPlatform.parse(text).ifPresent(platform -> platforms.add(platform.toString()));
         }
         String hostPlatform = BuildPlatform.NATIVE.toString();
@@ -90,14 +90,14 @@ record FrontendOptions(Map<String, String> attributes) {
                 || Booleans.isTrue(text("build-arg:BUILDKIT_MULTI_PLATFORM"));
     }
 
-    Build.Options build(String platform) {
+    Build.Options toBuildOptions(String platform) {
         return new Build.Options(
                 group("build-arg:"),
                 group("label:"),
                 text("target"),
                 platform,
-                isCached(),
-                fresh(),
+                usesCache(),
+                noCacheStages(),
                 BuildHistory.BUILDKIT);
     }
 
@@ -123,7 +123,7 @@ record FrontendOptions(Map<String, String> attributes) {
         return text(role + "key").isEmpty() ? role : text(role + "key");
     }
 
-    String file() {
+    String dockerfileName() {
         return text("filename").isEmpty() ? "Dockerfile" : text("filename");
     }
 
@@ -139,43 +139,43 @@ record FrontendOptions(Map<String, String> attributes) {
     }
 
     /// Whether to reuse cached steps.
-    private boolean isCached() {
+    private boolean usesCache() {
         return !attributes.containsKey("no-cache") || !text("no-cache").isEmpty();
     }
 
     /// Stages that must be built without the cache.
-    private Set<String> fresh() {
+    private Set<String> noCacheStages() {
         return text("no-cache").isEmpty()
                 ? Set.of()
                 : new TreeSet<>(List.of(text("no-cache").split(",", -1)));
     }
 
     /// Options for the commands' containers, by the names of the parameters of `POST /build`.
-    Map<String, String> wishes() throws BuildException {
+    Map<String, String> containerOptions() throws BuildException {
         Map<String, String> wishes = new TreeMap<>();
         wishes.put("shmsize", text("shm-size"));
         wishes.put("cgroupparent", text("cgroup-parent"));
         List<String> hosts = new ArrayList<>();
-        for (String host : list("add-hosts")) {
+        for (String host : commaSeparatedValues("add-hosts")) {
             hosts.add(host.replaceFirst("=", ":"));
         }
         wishes.put("extrahosts", String.join(",", hosts));
         if (!text("ulimit").isEmpty()) {
-            wishes.put("ulimits", limits());
+            wishes.put("ulimits", ulimitsAsJson());
         }
         return wishes;
     }
 
-    private List<String> list(String name) {
+    private List<String> commaSeparatedValues(String name) {
         return text(name).isEmpty()
                 ? List.of()
                 : List.of(text(name).replace("\"", "").split(",", -1));
     }
 
     /// Converts `nofile=1000:2000,nproc=10` to JSON.
-    private String limits() throws BuildException {
+    private String ulimitsAsJson() throws BuildException {
         ArrayNode limits = JsonMapper.shared().createArrayNode();
-        for (String limit : list("ulimit")) {
+        for (String limit : commaSeparatedValues("ulimit")) {
             String[] parts = limit.split("[=:]", 3);
             if (parts.length < 2 || !limit.matches("[a-z]+=-?[0-9]{1,18}(:-?[0-9]{1,18})?")) {
                 throw new BuildException("invalid ulimit: " + limit);

@@ -65,11 +65,11 @@ final class GrpcTransport implements Closeable {
 
     /// Receives a channel to the client; must return at once.
     interface ChannelListener {
-        void open(ManagedChannel client);
+        void onOpen(ManagedChannel client);
     }
 
     /// Provides a channel for requests to the client until the connection ends.
-    void ask(Duplex client, ChannelListener user) throws IOException {
+    void runReverseChannel(Duplex client, ChannelListener user) throws IOException {
         LocalAddress address = new LocalAddress("session-" + UUID.randomUUID());
         ChannelPump pump = new ChannelPump();
         Channel accepting = new ServerBootstrap()
@@ -91,7 +91,7 @@ final class GrpcTransport implements Closeable {
                 .build();
         try {
             var _ = channel.getState(true);
-            user.open(channel);
+            user.onOpen(channel);
             pump.run(client);
         } finally {
             var _ = channel.shutdownNow();

@@ -65,11 +65,11 @@ final class LegacyBuildEndpoint {
     /// @param body the context, unless the parameter `remote` names another
     void build(Call call, Path body) throws IOException {
         Query query = call.query();
-        Map<String, String> attributes = attributes(query);
+        Map<String, String> attributes = toFrontendAttributes(query);
         List<Exporter> exporters = exporters(query);
         BuildJob job = new BuildJob(query.text("session"), false);
         try {
-            Exports.require(exporters, job.progress());
+            Exports.validate(exporters, job.progress());
         } catch (BuildException refused) {
             throw new HttpRefusal(400, String.valueOf(refused.getMessage()));
         }
@@ -82,24 +82,24 @@ final class LegacyBuildEndpoint {
         String id = query.text("buildid");
         running.put(id, Thread.currentThread());
         try (JsonLinesResponse lines = new JsonLinesResponse(call.exchange())) {
-            Thread told = Thread.ofVirtual().name("build-progress").start(() -> tell(job.progress(), lines));
+            Thread told = Thread.ofVirtual().name("build-progress").start(() -> streamProgress(job.progress(), lines));
             try {
                 StoredImage image =
                         frontend.build(job, new Frontend.Request("dockerfile.v0", attributes, Map.of(), context));
                 BuildSession session = job.session(sessions);
                 Map<String, String> facts = exports.run(job.progress(), session, image, exporters);
-                end(job.progress(), told);
+                finishProgress(job.progress(), told);
                 if (facts.containsKey("containerimage.config.digest")) {
-                    lines.aside(
+                    lines.sendAux(
                             "moby.image.id",
                             node -> node.putObject("aux")
                                     .put("ID", image.configuration().id()));
                 }
             } catch (StatusRuntimeException failed) {
-                end(job.progress(), told);
+                finishProgress(job.progress(), told);
                 lines.fail(String.valueOf(failed.getStatus().getDescription()));
             } catch (IOException failed) {
-                end(job.progress(), told);
+                finishProgress(job.progress(), told);
                 lines.fail(String.valueOf(failed.getMessage()));
             } finally {
                 job.progress().end();
@@ -111,23 +111,23 @@ final class LegacyBuildEndpoint {
         }
     }
 
-    private static void end(BuildProgress progress, Thread told) throws InterruptedException {
+    private static void finishProgress(BuildProgress progress, Thread told) throws InterruptedException {
         progress.end();
         told.join();
     }
 
-    private static void tell(BuildProgress progress, JsonLinesResponse lines) {
+    private static void streamProgress(BuildProgress progress, JsonLinesResponse lines) {
         try {
             for (var news = progress.next(); news.isPresent(); news = progress.next()) {
                 String trace = Base64.getEncoder().encodeToString(news.get().toByteArray());
-                lines.aside("moby.buildkit.trace", node -> node.put("aux", trace));
+                lines.sendAux("moby.buildkit.trace", node -> node.put("aux", trace));
             }
         } catch (IOException | InterruptedException gone) {
             progress.end();
         }
     }
 
-    private static Map<String, String> attributes(Query query) throws IOException {
+    private static Map<String, String> toFrontendAttributes(Query query) throws IOException {
         String remote = query.text("remote");
         if (remote.equals("upload-request")) {
             throw new HttpRefusal(501, "a context in a second request is not supported: send it as the body");
@@ -141,25 +141,25 @@ final class LegacyBuildEndpoint {
         attributes.put("shm-size", query.text("shmsize").equals("0") ? "" : query.text("shmsize"));
         attributes.put("cgroup-parent", query.text("cgroupparent"));
         attributes.put("force-network-mode", query.text("networkmode"));
-        attributes.put("ulimit", limits(json(query, "ulimits")));
+        attributes.put("ulimit", formatUlimits(parseJsonParameter(query, "ulimits")));
         if (query.isSet("nocache")) {
             attributes.put("no-cache", "");
         }
         if (query.isSet("pull")) {
             attributes.put("image-resolve-mode", "pull");
         }
-        json(query, "buildargs").properties().forEach(each -> put(attributes, "build-arg:", each));
-        json(query, "labels").properties().forEach(each -> put(attributes, "label:", each));
+        parseJsonParameter(query, "buildargs").properties().forEach(each -> putWithPrefix(attributes, "build-arg:", each));
+        parseJsonParameter(query, "labels").properties().forEach(each -> putWithPrefix(attributes, "label:", each));
         return attributes;
     }
 
-    private static void put(Map<String, String> attributes, String group, Map.Entry<String, JsonNode> each) {
+    private static void putWithPrefix(Map<String, String> attributes, String group, Map.Entry<String, JsonNode> each) {
         if (!each.getValue().isNull()) {
             attributes.put(group + each.getKey(), each.getValue().asString(""));
         }
     }
 
-    private static JsonNode json(Query query, String name) throws HttpRefusal {
+    private static JsonNode parseJsonParameter(Query query, String name) throws HttpRefusal {
         try {
             return JsonMapper.shared().readTree(query.text(name).isEmpty() ? "{}" : query.text(name));
         } catch (JacksonException malformed) {
@@ -167,7 +167,7 @@ final class LegacyBuildEndpoint {
         }
     }
 
-    private static String limits(JsonNode limits) {
+    private static String formatUlimits(JsonNode limits) {
         List<String> texts = new ArrayList<>();
         for (JsonNode limit : limits) {
             texts.add("%s=%d:%d"
@@ -182,7 +182,7 @@ final class LegacyBuildEndpoint {
     private static List<Exporter> exporters(Query query) throws HttpRefusal {
         List<Exporter> exporters = new ArrayList<>();
         String tags = String.join(",", query.all("t"));
-        for (JsonNode output : json(query, "outputs")) {
+        for (JsonNode output : parseJsonParameter(query, "outputs")) {
             Exporter.Builder exporter =
                     Exporter.newBuilder().setType(output.path("Type").asString(""));
             output.path("Attrs")
@@ -217,7 +217,7 @@ final class LegacyBuildEndpoint {
             void fill(ObjectNode node);
         }
 
-        void aside(String id, MessageFiller filling) throws IOException {
+        void sendAux(String id, MessageFiller filling) throws IOException {
             ObjectNode node = JsonMapper.shared().createObjectNode().put("id", id);
             filling.fill(node);
             send(node);

@@ -44,19 +44,19 @@ final class LlbDefinitions {
     static String image(Definition definition) throws IOException {
         Optional<String> found = Optional.empty();
         for (ByteString bytes : definition.getDefList()) {
-            Op op = op(bytes);
+            Op op = parseOp(bytes);
             if (op.hasSource() && op.getSource().getIdentifier().startsWith(IMAGE) && found.isEmpty()) {
                 found = Optional.of(op.getSource().getIdentifier().substring(IMAGE.length()));
             } else if (op.hasSource()
                     || op.getInputsCount() != 1
                     || !op.getUnknownFields().asMap().isEmpty()) {
-                throw refused();
+                throw unsupportedLlb();
             }
         }
-        return found.orElseThrow(LlbDefinitions::refused);
+        return found.orElseThrow(LlbDefinitions::unsupportedLlb);
     }
 
-    private static Op op(ByteString bytes) throws IOException {
+    private static Op parseOp(ByteString bytes) throws IOException {
         try {
             return Op.parseFrom(bytes);
         } catch (InvalidProtocolBufferException malformed) {
@@ -64,7 +64,7 @@ final class LlbDefinitions {
         }
     }
 
-    private static BuildException refused() {
-        return UnsupportedFeatures.needed("a build from BuildKit's own instructions (LLB)");
+    private static BuildException unsupportedLlb() {
+        return UnsupportedFeatures.requiresBuildkit("a build from BuildKit's own instructions (LLB)");
     }
 }

@@ -28,7 +28,7 @@ final class OutputForms {
     private OutputForms() {}
 
     /// Whether [#of] reads this option.
-    static boolean reads(String option) {
+    static boolean isFormOption(String option) {
         return OTHERS.contains(option) || ANNOTATION.matcher(option).matches();
     }
 
@@ -42,9 +42,9 @@ final class OutputForms {
         }
         boolean needsOci = annotations.stream().anyMatch(each -> each.place() != AnnotationTarget.MANIFEST);
         return new ImageForm(
-                new LayerCompression(compression(options), level(options), flag(options, "force-compression", false)),
+                new LayerCompression(compression(options), compressionLevel(options), parseBoolean(options, "force-compression", false)),
                 annotations,
-                !flag(options, "oci-mediatypes", true) && !needsOci);
+                !parseBoolean(options, "oci-mediatypes", true) && !needsOci);
     }
 
     private static Annotation annotation(Matcher key, String value) throws BuildException {
@@ -68,14 +68,14 @@ final class OutputForms {
             case "uncompressed" -> Compression.NONE;
             case "gzip" -> Compression.GZIP;
             case "zstd" -> Compression.ZSTD;
-            case "estargz" -> throw UnsupportedFeatures.needed("compression=estargz");
+            case "estargz" -> throw UnsupportedFeatures.requiresBuildkit("compression=estargz");
             default ->
                 throw new BuildException(
                         "unsupported compression type %s: use gzip, zstd or uncompressed".formatted(name));
         };
     }
 
-    private static Optional<Integer> level(Map<String, String> options) throws BuildException {
+    private static Optional<Integer> compressionLevel(Map<String, String> options) throws BuildException {
         Optional<String> level = Optional.ofNullable(options.get("compression-level"));
         if (level.isPresent() && !level.get().matches("[-+]?[0-9]{1,9}")) {
             throw new BuildException("non-integer value %s specified for compression-level".formatted(level.get()));
@@ -84,7 +84,7 @@ final class OutputForms {
     }
 
     /// An option without a value is true.
-    private static boolean flag(Map<String, String> options, String name, boolean usual) throws BuildException {
+    private static boolean parseBoolean(Map<String, String> options, String name, boolean usual) throws BuildException {
         String text = options.getOrDefault(name, String.valueOf(usual));
         return text.isEmpty()
                 || Booleans.parse(text)

@@ -32,7 +32,7 @@ final class RandomAccessArchive implements Closeable {
     long add(TarEntry entry) throws IOException {
         copyPending();
         var head = new ByteArrayOutputStream();
-        new TarWriter(head).head(entry);
+        new TarWriter(head).writeHeader(entry);
         write(ByteBuffer.wrap(head.toByteArray()), end);
         long place = end + head.size();
         end = place + (entry.sizeBytes() + BLOCK - 1) / BLOCK * BLOCK;

@@ -36,22 +36,22 @@ public final class StepCache {
         List<CacheRecord> all = new ArrayList<>();
         Set<String> counted = new HashSet<>();
         for (StoredImage step : store.list().stream().filter(StepCache::isStep).toList()) {
-            all.add(kept(step, counted));
+            all.add(describeStep(step, counted));
         }
         all.addAll(builds.cacheMounts());
         if (contexts.sizeBytes() > 0) {
-            all.add(contexts(contexts.sizeBytes()));
+            all.add(contextsRecord(contexts.sizeBytes()));
         }
         return all;
     }
 
-    private static CacheRecord contexts(long bytes) {
+    private static CacheRecord contextsRecord(long bytes) {
         return new CacheRecord("contexts", "files that clients sent", Instant.now(), bytes, false);
     }
 
     /// @param counted layers that were already counted: a step that creates no files ends with the former
     ///   step's layer
-    private static CacheRecord kept(StoredImage image, Set<String> counted) {
+    private static CacheRecord describeStep(StoredImage image, Set<String> counted) {
         boolean isNew = !image.layers().isEmpty()
                 && counted.add(image.layers().getLast().chain());
         long size = isNew ? image.layers().getLast().sizeBytes() : 0;
@@ -65,7 +65,7 @@ public final class StepCache {
     /// @param mostBytes so much of it stays at most
     /// @param freeBytes so much of the disk should be free
     public record Limits(Optional<Instant> until, long reservedBytes, long mostBytes, long freeBytes) {
-        boolean hasSize() {
+        boolean hasSizeLimit() {
             return reservedBytes > 0 || mostBytes > 0 || freeBytes > 0;
         }
 
@@ -79,7 +79,7 @@ public final class StepCache {
     /// Something to remove.
     ///
     /// @param sizes the sizes of what it holds, by a name that is the same for all entries that hold it
-    private record PruneCandidate(CacheRecord kept, Map<String, Long> sizes, Removal removal) {}
+    private record PruneCandidate(CacheRecord cacheRecord, Map<String, Long> sizes, Removal removal) {}
 
     private interface Removal {
         boolean run() throws IOException;
@@ -89,7 +89,7 @@ public final class StepCache {
     ///
     /// @return the removed entries, each with the bytes that became free
     public synchronized List<CacheRecord> prune(Limits limits) throws IOException {
-        List<PruneCandidate> entries = entries();
+        List<PruneCandidate> entries = listPruneCandidates();
         Map<String, Long> sizes = new HashMap<>();
         Map<String, Integer> holders = new HashMap<>();
         for (PruneCandidate entry : entries) {
@@ -101,9 +101,9 @@ public final class StepCache {
         List<CacheRecord> gone = new ArrayList<>();
         long left = total;
         for (PruneCandidate entry : entries) {
-            CacheRecord kept = entry.kept();
+            CacheRecord kept = entry.cacheRecord();
             boolean stays = limits.until().filter(kept.createdAt()::isAfter).isPresent()
-                    || (limits.hasSize() && (left <= allowed || entry.sizes().isEmpty()));
+                    || (limits.hasSizeLimit() && (left <= allowed || entry.sizes().isEmpty()));
             if (stays || !entry.removal().run()) {
                 continue;
             }
@@ -116,12 +116,12 @@ public final class StepCache {
                 gone.add(new CacheRecord(kept.id(), kept.description(), kept.createdAt(), freed, false));
             }
         }
-        builds.pruned(total - left);
+        builds.onCachePruned(total - left);
         return gone;
     }
 
     /// In the order of removal. A step is as young as the youngest one that continues it, and goes after that.
-    private List<PruneCandidate> entries() throws IOException {
+    private List<PruneCandidate> listPruneCandidates() throws IOException {
         List<StoredImage> all = store.list();
         Set<String> needed = new HashSet<>();
         Map<String, Instant> youngest = new HashMap<>();
@@ -151,9 +151,9 @@ public final class StepCache {
             entries.add(
                     new PruneCandidate(mount, Map.of(mount.id(), mount.sizeBytes()), () -> builds.removeCacheMount(mount.id())));
         }
-        entries.sort(Comparator.comparing(entry -> entry.kept().createdAt()));
+        entries.sort(Comparator.comparing(entry -> entry.cacheRecord().createdAt()));
         // Sending files again costs less than running steps again.
-        CacheRecord sent = contexts(contexts.sizeBytes());
+        CacheRecord sent = contextsRecord(contexts.sizeBytes());
         entries.addFirst(new PruneCandidate(sent, Map.of(sent.id(), sent.sizeBytes()), () -> contexts.clear() > 0));
         return entries;
     }

@@ -25,7 +25,7 @@ final class Tunnel implements StreamObserver<BytesMessage> {
 
     /// Uses the connection until it ends.
     interface ConnectionHandler {
-        void with(Duplex connection) throws IOException;
+        void handle(Duplex connection) throws IOException;
     }
 
     /// @return receives the client's messages
@@ -33,9 +33,9 @@ final class Tunnel implements StreamObserver<BytesMessage> {
         Tunnel tunnel = new Tunnel((ServerCallStreamObserver<BytesMessage>) responses);
         // Requests one message at a time, so that unread data stays at the client.
         tunnel.client.disableAutoRequest();
-        BlockingCalls.many(responses, outlet -> {
+        BlockingCalls.serveStreaming(responses, outlet -> {
             tunnel.client.request(1);
-            use.with(new Duplex(tunnel.new Input(), new Output(outlet)));
+            use.handle(new Duplex(tunnel.new Input(), new Output(outlet)));
         });
         return tunnel;
     }

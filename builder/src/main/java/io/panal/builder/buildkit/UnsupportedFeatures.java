@@ -7,7 +7,7 @@ final class UnsupportedFeatures {
     private UnsupportedFeatures() {}
 
     /// @param what the subject of the sentence
-    static BuildException needed(String what) {
+    static BuildException requiresBuildkit(String what) {
         return new BuildException("""
                 %s is not supported by Panal's builder. Start BuildKit in a container, and build with --builder buildkit and --push or --load:
                 docker buildx create --name buildkit --driver docker-container --bootstrap""".formatted(what));

@@ -53,7 +53,7 @@ final class Worker {
     }
 
     WorkerRecord describe() {
-        var here = io.panal.images.manifest.Platform.here();
+        var here = io.panal.images.manifest.Platform.ofHost();
         WorkerRecord.Builder worker = WorkerRecord.newBuilder()
                 .setID(id)
                 // This label tells the client that images can be exported as archives.
@@ -69,15 +69,15 @@ final class Worker {
         return worker.build();
     }
 
-    static List<APICap> gateway() {
-        return enabled(GATEWAY);
+    static List<APICap> gatewayCapabilities() {
+        return toCapabilities(GATEWAY);
     }
 
-    static List<APICap> instructions() {
-        return enabled(INSTRUCTIONS);
+    static List<APICap> llbCapabilities() {
+        return toCapabilities(INSTRUCTIONS);
     }
 
-    private static List<APICap> enabled(List<String> names) {
+    private static List<APICap> toCapabilities(List<String> names) {
         return names.stream()
                 .map(name -> APICap.newBuilder().setID(name).setEnabled(true).build())
                 .toList();

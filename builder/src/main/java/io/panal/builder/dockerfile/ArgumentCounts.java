@@ -13,7 +13,7 @@ final class ArgumentCounts {
 
     /// @throws BuildException with a message for users, but without a line number
     static void check(Instruction read) throws BuildException {
-        String word = read.word();
+        String word = read.keyword();
         boolean empty = read.rest().isEmpty();
         if (empty && AT_LEAST_ONE.contains(word)) {
             throw new BuildException(word + " requires at least one argument");
@@ -22,10 +22,10 @@ final class ArgumentCounts {
             throw new BuildException(word + " requires exactly one argument");
         }
         switch (word) {
-            case "COPY", "ADD" -> files(read);
+            case "COPY", "ADD" -> checkCopyArguments(read);
             case "RUN" -> RunMounts.check(read);
             case "SHELL" -> {
-                if (read.list().isEmpty()) {
+                if (read.jsonArguments().isEmpty()) {
                     throw new BuildException("SHELL requires the arguments to be in JSON form");
                 }
             }
@@ -33,11 +33,11 @@ final class ArgumentCounts {
                 var _ = Healthchecks.of(read);
             }
             case "ONBUILD" -> {
-                Instruction later = Dockerfile.instruction(read.place(), read.rest(), read.documents(), read.budget());
-                if (Set.of("FROM", "MAINTAINER").contains(later.word())) {
-                    throw new BuildException("%s isn't allowed as an ONBUILD trigger".formatted(later.word()));
+                Instruction later = Dockerfile.parseInstruction(read.place(), read.rest(), read.documents(), read.budget());
+                if (Set.of("FROM", "MAINTAINER").contains(later.keyword())) {
+                    throw new BuildException("%s isn't allowed as an ONBUILD trigger".formatted(later.keyword()));
                 }
-                if (later.word().equals("ONBUILD")) {
+                if (later.keyword().equals("ONBUILD")) {
                     throw new BuildException("Chaining ONBUILD via `ONBUILD ONBUILD` isn't allowed");
                 }
                 if (!read.documents().isEmpty()) {
@@ -48,15 +48,15 @@ final class ArgumentCounts {
         }
     }
 
-    private static void files(Instruction read) throws BuildException {
-        List<String> words = read.list().orElse(List.of(read.rest().split("\\s+")));
+    private static void checkCopyArguments(Instruction read) throws BuildException {
+        List<String> words = read.jsonArguments().orElse(List.of(read.rest().split("\\s+")));
         if (words.size() < 2) {
             throw new BuildException(
                     "%s requires at least two arguments, but only one was provided. Destination could not be determined"
-                            .formatted(read.word()));
+                            .formatted(read.keyword()));
         }
-        if (read.list().isEmpty() && HereDocuments.named(words.getLast()).isPresent()) {
-            throw new BuildException("%s cannot accept a heredoc as a destination".formatted(read.word()));
+        if (read.jsonArguments().isEmpty() && HereDocuments.parseMarker(words.getLast()).isPresent()) {
+            throw new BuildException("%s cannot accept a heredoc as a destination".formatted(read.keyword()));
         }
         if (read.flag("from").contains("$")) {
             throw new BuildException(

@@ -24,7 +24,7 @@ public record Build(
         Path context,
         Map<String, Context> contexts,
         Options options,
-        SecretProvider entrusted,
+        SecretProvider secrets,
         List<String> ignored) {
     public Build {
         contexts = Map.copyOf(contexts);
@@ -41,7 +41,7 @@ public record Build(
     /// @param target name of the last stage to build; empty for the last one in the Dockerfile
     /// @param platform see [BuildPlatform#parse]; empty for this host's
     /// @param cached whether to reuse the results of earlier builds
-    /// @param fresh names of stages that do not reuse results
+    /// @param noCacheStages names of stages that do not reuse results
     /// @param history the builder whose style the image's history has
     public record Options(
             Map<String, String> arguments,
@@ -49,7 +49,7 @@ public record Build(
             String target,
             String platform,
             boolean cached,
-            Set<String> fresh,
+            Set<String> noCacheStages,
             BuildHistory history) {}
 
     /// Files in addition to the main context.
@@ -86,7 +86,7 @@ public record Build(
     /// What a build uses on this host.
     ///
     /// @param scratch a directory for temporary files
-    public record Environment(Containers containers, BaseImageResolver bases, CommandRunner runs, Path scratch) {}
+    public record Environment(Containers containers, BaseImageResolver bases, CommandRunner runner, Path scratch) {}
 
     /// Finds the images that stages begin with.
     @FunctionalInterface
@@ -168,18 +168,18 @@ public record Build(
     /// Writes files into an empty directory.
     @FunctionalInterface
     public interface CacheInitializer {
-        void into(Path directory) throws IOException;
+        void populate(Path directory) throws IOException;
     }
 
     /// Reads the result from a container whose command has succeeded.
     @FunctionalInterface
     public interface ResultReader<T> {
-        T look(String container) throws IOException;
+        T read(String container) throws IOException;
     }
 
     /// Receives the progress of a build. Several threads call it, because independent stages run at the same time.
     public interface ProgressListener {
-        Step begins(Heading heading);
+        Step onStepStarted(Heading heading);
 
         /// Reports something that is allowed, but probably a mistake.
         ///
@@ -188,7 +188,7 @@ public record Build(
         void warn(String rule, String text, int line);
 
         /// Receives the last image of each stage before the target, in the order of the Dockerfile.
-        default void staged(StoredImage image) {}
+        default void onStageBuilt(StoredImage image) {}
     }
 
     /// Describes a step.
@@ -206,8 +206,8 @@ public record Build(
     /// @param number the first is 1, which is `FROM`; zero for a step that changes no files
     public record StagePosition(int number, int total) {}
 
-    /// Receives the progress of one step, on one thread except for [#output]. The last call is either [#ends] or
-    /// [#fails].
+    /// Receives the progress of one step, on one thread except for [#output]. The last call is either
+    /// [#onCompleted] or [#onFailed].
     public interface Step {
         /// Receives the output of commands.
         OutputReceiver output();
@@ -219,8 +219,8 @@ public record Build(
         void note(String line);
 
         /// @param cached whether the result of an earlier build was used
-        void ends(boolean cached);
+        void onCompleted(boolean cached);
 
-        void fails(String message);
+        void onFailed(String message);
     }
 }

@@ -52,7 +52,7 @@ public final class BuildException extends IOException {
     }
 
     /// Sets the excerpt of the Dockerfile.
-    BuildException in(String dockerfile, String name) {
+    BuildException attachExcerpt(String dockerfile, String name) {
         if (firstLine > 0 && excerpt.isEmpty()) {
             List<String> lines = Printable.withoutLogins(dockerfile).lines().toList();
             StringBuilder shown = new StringBuilder("%s:%d\n%s\n".formatted(name, firstLine, RULE));

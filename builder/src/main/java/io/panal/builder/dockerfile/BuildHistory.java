@@ -5,17 +5,17 @@ public enum BuildHistory {
     /// Docker's classic builder, which stores the result of each step as an image.
     CLASSIC {
         @Override
-        String setting(String text) {
+        String formatSetting(String text) {
             return "/bin/sh -c #(nop)  " + text;
         }
 
         @Override
-        String command(String words) {
+        String formatRun(String words) {
             return words;
         }
 
         @Override
-        String files(String instruction, String fingerprint) {
+        String formatCopy(String instruction, String fingerprint) {
             return "/bin/sh -c #(nop) " + fingerprint;
         }
 
@@ -28,17 +28,17 @@ public enum BuildHistory {
     /// BuildKit, which stores results in its cache.
     BUILDKIT {
         @Override
-        String setting(String text) {
+        String formatSetting(String text) {
             return text;
         }
 
         @Override
-        String command(String words) {
+        String formatRun(String words) {
             return "RUN %s # buildkit".formatted(words);
         }
 
         @Override
-        String files(String instruction, String fingerprint) {
+        String formatCopy(String instruction, String fingerprint) {
             return instruction + " # buildkit";
         }
 
@@ -52,14 +52,14 @@ public enum BuildHistory {
     public static final String CACHED = "buildkit.dockerfile.v0";
 
     /// The text for an instruction that changes no file, or creates the working directory.
-    abstract String setting(String text);
+    abstract String formatSetting(String text);
 
     /// @param words the command as the shell receives it
-    abstract String command(String words);
+    abstract String formatRun(String words);
 
     /// @param instruction its text in the Dockerfile
     /// @param fingerprint the instruction with a hash of its files
-    abstract String files(String instruction, String fingerprint);
+    abstract String formatCopy(String instruction, String fingerprint);
 
     abstract String comment();
 }

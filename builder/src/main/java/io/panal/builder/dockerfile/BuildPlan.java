@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 /// @param target index of the stage that becomes the image
 /// @param needed indexes of the stages to build, including the target
 record BuildPlan(
-        List<Instruction> before, Map<String, String> arguments, List<StagePlan> parts, int target, Set<Integer> needed) {
+        List<Instruction> before, Map<String, String> arguments, List<StagePlan> stages, int target, Set<Integer> needed) {
     /// A stage.
     ///
     /// @param name `stage-0` and so on if it has none
@@ -35,12 +35,12 @@ record BuildPlan(
             Instruction from,
             List<Instruction> steps) {
         /// Number of steps that change files, including `FROM`.
-        int places() {
+        int fileStepCount() {
             return 1 + (int) steps.stream().filter(StagePlan::makesFiles).count();
         }
 
         static boolean makesFiles(Instruction step) {
-            return Set.of("RUN", "COPY", "ADD", "WORKDIR").contains(step.word());
+            return Set.of("RUN", "COPY", "ADD", "WORKDIR").contains(step.keyword());
         }
     }
 
@@ -49,15 +49,15 @@ record BuildPlan(
         List<StagePlan> parts = new ArrayList<>();
         Optional<Platform> platform = BuildPlatform.parse(options.platform());
         Map<String, String> arguments =
-                BuildPlatform.arguments(platform.orElse(BuildPlatform.NATIVE), options.target());
+                BuildPlatform.predefinedArguments(platform.orElse(BuildPlatform.NATIVE), options.target());
         for (Instruction each : instructions) {
-            if (each.word().equals("FROM")) {
-                parts.add(part(parts.size(), each, arguments, platform));
+            if (each.keyword().equals("FROM")) {
+                parts.add(parseStage(parts.size(), each, arguments, platform));
             } else if (!parts.isEmpty()) {
                 parts.getLast().steps().add(each);
-            } else if (each.word().equals("ARG")) {
+            } else if (each.keyword().equals("ARG")) {
                 before.add(each);
-                for (BuildVariables.Argument argument : BuildVariables.arguments(each, arguments)) {
+                for (BuildVariables.Argument argument : BuildVariables.parseArguments(each, arguments)) {
                     Optional.ofNullable(options.arguments().get(argument.name()))
                             .or(argument::value)
                             .ifPresent(value -> arguments.put(argument.name(), value));
@@ -70,39 +70,39 @@ record BuildPlan(
             throw new BuildException(
                     instructions.isEmpty() ? "file with no instructions" : "no build stage in current context");
         }
-        int target = target(parts, options.target());
-        return new BuildPlan(before, arguments, parts, target, needed(parts, target, options.history()));
+        int target = findTargetIndex(parts, options.target());
+        return new BuildPlan(before, arguments, parts, target, findRequiredStages(parts, target, options.history()));
     }
 
-    private static StagePlan part(int index, Instruction from, Map<String, String> arguments, Optional<Platform> target)
+    private static StagePlan parseStage(int index, Instruction from, Map<String, String> arguments, Optional<Platform> target)
             throws BuildException {
         List<String> words = new ArrayList<>(List.of(from.rest().split("\\s+")));
         boolean named = words.size() == 3 && words.get(1).equalsIgnoreCase("as");
         if (from.rest().isEmpty() || (words.size() != 1 && !named)) {
-            throw from.refuse("FROM requires either one or three arguments");
+            throw from.parseError("FROM requires either one or three arguments");
         }
         String name = named ? words.getLast().toLowerCase(Locale.ROOT) : "stage-" + index;
         if (named && !name.matches("[a-z][a-z0-9-_.]*")) {
-            throw from.refuse("invalid name for build stage: \"%s\", name can't start with a number or contain symbols"
+            throw from.parseError("invalid name for build stage: \"%s\", name can't start with a number or contain symbols"
                     .formatted(words.getLast()));
         }
         try {
-            String base = from.fill(words.getFirst(), arguments);
+            String base = from.expand(words.getFirst(), arguments);
             if (base.isEmpty()) {
                 throw new BuildException("base name (%s) should not be blank".formatted(words.getFirst()));
             }
-            Optional<Platform> declared = BuildPlatform.parse(from.fill(from.flag("platform"), arguments));
+            Optional<Platform> declared = BuildPlatform.parse(from.expand(from.flag("platform"), arguments));
             return new StagePlan(index, name, named, base, declared.or(() -> target), from, new ArrayList<>());
         } catch (BuildException wrong) {
             throw wrong.at(from.place());
         }
     }
 
-    private static int target(List<StagePlan> parts, String requested) throws BuildException {
+    private static int findTargetIndex(List<StagePlan> parts, String requested) throws BuildException {
         if (requested.isEmpty()) {
             return parts.size() - 1;
         }
-        Optional<StagePlan> named = named(parts, requested, parts.size());
+        Optional<StagePlan> named = findByName(parts, requested, parts.size());
         if (named.isEmpty() && requested.matches("[0-9]{1,6}") && Integer.parseInt(requested) < parts.size()) {
             return Integer.parseInt(requested);
         }
@@ -111,26 +111,26 @@ record BuildPlan(
                 .index();
     }
 
-    private static Optional<StagePlan> named(List<StagePlan> parts, String name, int before) {
+    private static Optional<StagePlan> findByName(List<StagePlan> parts, String name, int before) {
         return parts.subList(0, before).reversed().stream()
                 .filter(part -> part.isNamed() && part.name().equalsIgnoreCase(name))
                 .findFirst();
     }
 
     /// The stage that a stage begins with; empty if it begins with an image.
-    Optional<StagePlan> base(StagePlan part) {
-        return named(parts, part.base(), part.index());
+    Optional<StagePlan> baseStage(StagePlan part) {
+        return findByName(stages, part.base(), part.index());
     }
 
     /// The stage that `--from` refers to; empty if it refers to something else.
     ///
     /// @param before index of the stage that contains `--from`; it can only use earlier stages
-    Optional<StagePlan> source(String from, int before) throws BuildException {
-        return source(parts, from, before);
+    Optional<StagePlan> sourceStage(String from, int before) throws BuildException {
+        return sourceStage(stages, from, before);
     }
 
-    private static Optional<StagePlan> source(List<StagePlan> parts, String from, int before) throws BuildException {
-        Optional<StagePlan> named = named(parts, from, before);
+    private static Optional<StagePlan> sourceStage(List<StagePlan> parts, String from, int before) throws BuildException {
+        Optional<StagePlan> named = findByName(parts, from, before);
         if (named.isPresent() || !from.matches("[0-9]{1,6}")) {
             return named;
         }
@@ -141,7 +141,7 @@ record BuildPlan(
     }
 
     /// The classic builder runs all stages up to the target, so a stage with tests counts even if no other uses it.
-    private static Set<Integer> needed(List<StagePlan> parts, int target, BuildHistory builder) throws BuildException {
+    private static Set<Integer> findRequiredStages(List<StagePlan> parts, int target, BuildHistory builder) throws BuildException {
         Set<Integer> needed = new TreeSet<>();
         Deque<Integer> open = new ArrayDeque<>(List.of(target));
         if (builder == BuildHistory.CLASSIC) {
@@ -150,11 +150,11 @@ record BuildPlan(
         while (!open.isEmpty()) {
             StagePlan part = parts.get(open.pop());
             if (needed.add(part.index())) {
-                named(parts, part.base(), part.index()).ifPresent(base -> open.push(base.index()));
+                findByName(parts, part.base(), part.index()).ifPresent(base -> open.push(base.index()));
                 for (Instruction step : part.steps()) {
                     for (String from : sources(step)) {
                         try {
-                            source(parts, from, part.index()).ifPresent(source -> open.push(source.index()));
+                            sourceStage(parts, from, part.index()).ifPresent(source -> open.push(source.index()));
                         } catch (BuildException wrong) {
                             throw wrong.at(step.place());
                         }
@@ -167,7 +167,7 @@ record BuildPlan(
 
     /// The stages and images that a step copies files from.
     private static List<String> sources(Instruction step) throws BuildException {
-        if (step.word().equals("RUN")) {
+        if (step.keyword().equals("RUN")) {
             return RunMounts.sources(step);
         }
         return step.flag("from").isEmpty() ? List.of() : List.of(step.flag("from"));

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 public final class BuildPlatform {
     /// This host's platform.
     public static final Platform NATIVE =
-            usual("linux", Platform.here().architecture(), Platform.here().variant());
+            normalize("linux", Platform.ofHost().architecture(), Platform.ofHost().variant());
 
     private static final Set<String> SYSTEMS =
             Set.of("linux", "windows", "darwin", "macos", "freebsd", "wasi", "wasip1");
@@ -41,11 +41,11 @@ public final class BuildPlatform {
             throw new BuildException("\"%s\": cannot parse platform specifier: invalid argument".formatted(text));
         }
         if (parts.length > 1) {
-            return Optional.of(usual(parts[0], parts[1], parts.length > 2 ? parts[2] : ""));
+            return Optional.of(normalize(parts[0], parts[1], parts.length > 2 ? parts[2] : ""));
         }
         Platform whole = SYSTEMS.contains(parts[0])
                 ? new Platform(parts[0], NATIVE.architecture(), NATIVE.variant())
-                : usual(NATIVE.os(), parts[0], "");
+                : normalize(NATIVE.os(), parts[0], "");
         if (!ARCHITECTURES.contains(whole.architecture())) {
             throw new BuildException(
                     "\"%s\": unknown operating system or architecture: invalid argument".formatted(text));
@@ -54,11 +54,11 @@ public final class BuildPlatform {
     }
 
     /// The usual form of an image's platform.
-    public static Platform usual(Platform platform) {
-        return usual(platform.os(), platform.architecture(), platform.variant());
+    public static Platform normalize(Platform platform) {
+        return normalize(platform.os(), platform.architecture(), platform.variant());
     }
 
-    private static Platform usual(String os, String architecture, String variant) {
+    private static Platform normalize(String os, String architecture, String variant) {
         String named = variant.matches("[0-9]") ? "v" + variant : variant;
         return switch (architecture) {
             case "i386" -> new Platform(os, "386", "");
@@ -89,7 +89,7 @@ public final class BuildPlatform {
     /// The predefined arguments of every Dockerfile.
     ///
     /// Source: the Dockerfile reference, "Automatic platform ARGs in the global scope".
-    static Map<String, String> arguments(Platform target, String stage) {
+    static Map<String, String> predefinedArguments(Platform target, String stage) {
         Map<String, String> arguments = new TreeMap<>();
         Map.of("BUILD", NATIVE, "TARGET", target).forEach((side, platform) -> {
             arguments.put(side + "PLATFORM", platform.toString());

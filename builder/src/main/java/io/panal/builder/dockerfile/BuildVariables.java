@@ -41,12 +41,12 @@ final class BuildVariables {
     /// A name in an `ARG`, with its default value if there is one.
     record Argument(String name, Optional<String> value) {}
 
-    static List<Argument> arguments(Instruction instruction, Map<String, String> variables) throws BuildException {
+    static List<Argument> parseArguments(Instruction instruction, Map<String, String> variables) throws BuildException {
         List<Argument> arguments = new ArrayList<>();
         for (String pair : instruction.split(variables)) {
             String[] parts = pair.split("=", 2);
             if (parts[0].isEmpty()) {
-                throw instruction.refuse("ARG names can not be blank");
+                throw instruction.parseError("ARG names can not be blank");
             }
             arguments.add(new Argument(parts[0], parts.length == 2 ? Optional.of(parts[1]) : Optional.empty()));
         }
@@ -54,7 +54,7 @@ final class BuildVariables {
     }
 
     void declare(Instruction instruction, Map<String, String> environment) throws BuildException {
-        for (Argument argument : arguments(instruction, variables(environment))) {
+        for (Argument argument : parseArguments(instruction, variables(environment))) {
             Optional.ofNullable(given.get(argument.name()))
                     .or(argument::value)
                     .or(() -> Optional.ofNullable(globals.get(argument.name())))
@@ -78,7 +78,7 @@ final class BuildVariables {
     }
 
     /// The arguments that a command gets in addition to the environment, `NAME=value`.
-    List<String> declared() {
+    List<String> declaredPairs() {
         return pairs(arguments);
     }
 

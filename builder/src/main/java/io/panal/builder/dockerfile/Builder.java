@@ -58,7 +58,7 @@ public final class Builder {
         this.here = here;
         this.telling = telling;
         this.plan = plan;
-        this.images = new StepImages(here.containers(), here.runs().keepsContainers());
+        this.images = new StepImages(here.containers(), here.runner().keepsContainers());
     }
 
     /// Builds a Dockerfile's image.
@@ -70,23 +70,23 @@ public final class Builder {
         try (FileSet context = FileSet.open(build.context())) {
             Dockerfile.ParseResult read = Dockerfile.read(build.dockerfile());
             BuildPlan plan = BuildPlan.of(read.instructions(), build.options());
-            Checks.of(read, plan).withArguments(build.options().arguments()).tell(telling);
-            context.leaveOut(Globs.Exclusions.of(build.ignored()));
+            Checks.of(read, plan).withArguments(build.options().arguments()).report(telling);
+            context.exclude(Globs.Exclusions.of(build.ignored()));
             return new Builder(build, here, telling, plan).run(context);
         } catch (BuildException failed) {
-            throw failed.in(build.dockerfile(), "Dockerfile");
+            throw failed.attachExcerpt(build.dockerfile(), "Dockerfile");
         }
     }
 
     /// Names of `--build-arg` that no `ARG` of the Dockerfile declares, sorted.
-    public static List<String> unused(Build build) throws BuildException {
+    public static List<String> unusedArguments(Build build) throws BuildException {
         Set<String> known =
-                new HashSet<>(BuildPlatform.arguments(BuildPlatform.NATIVE, "").keySet());
+                new HashSet<>(BuildPlatform.predefinedArguments(BuildPlatform.NATIVE, "").keySet());
         known.addAll(BuildVariables.PROXIES);
         known.add("SOURCE_DATE_EPOCH");
         for (Instruction each : Dockerfile.parse(build.dockerfile())) {
-            if (each.word().equals("ARG")) {
-                for (BuildVariables.Argument argument : BuildVariables.arguments(each, Map.of())) {
+            if (each.keyword().equals("ARG")) {
+                for (BuildVariables.Argument argument : BuildVariables.parseArguments(each, Map.of())) {
                     known.add(argument.name());
                 }
             }
@@ -101,9 +101,9 @@ public final class Builder {
     ///
     /// @param context an uncompressed archive
     /// @throws IOException with a message for users
-    public static String dockerfile(Path context, String name) throws IOException {
+    public static String readDockerfile(Path context, String name) throws IOException {
         try (FileSet files = FileSet.open(context)) {
-            String text = text(
+            String text = readText(
                             files, name.equals("Dockerfile") && files.find(name).isEmpty() ? "dockerfile" : name)
                     .orElseThrow(() -> new BuildException("Cannot locate specified Dockerfile: " + name));
             if (text.isEmpty()) {
@@ -112,7 +112,7 @@ public final class Builder {
             try {
                 var _ = Dockerfile.parse(text);
             } catch (BuildException wrong) {
-                throw wrong.in(text, name);
+                throw wrong.attachExcerpt(text, name);
             }
             return text;
         }
@@ -123,21 +123,21 @@ public final class Builder {
     /// send both.
     ///
     /// @param name the name of the Dockerfile in the context
-    public static List<String> ignored(Path context, String name) throws IOException {
+    public static List<String> readIgnorePatterns(Path context, String name) throws IOException {
         try (FileSet files = FileSet.open(context)) {
-            Optional<String> specific = text(files, name + ".dockerignore");
+            Optional<String> specific = readText(files, name + ".dockerignore");
             if (specific.isPresent()) {
                 return specific.get().lines().toList();
             }
             var usual = Globs.Exclusions.of(
-                    text(files, ".dockerignore").orElse("").lines().toList());
+                    readText(files, ".dockerignore").orElse("").lines().toList());
             return List.of(FileNames.clean(name), ".dockerignore").stream()
-                    .filter(usual::leavesOut)
+                    .filter(usual::excludes)
                     .toList();
         }
     }
 
-    private static Optional<String> text(FileSet files, String name) throws IOException {
+    private static Optional<String> readText(FileSet files, String name) throws IOException {
         Optional<FileSet.IndexedEntry> file = files.find(name);
         if (file.isPresent() && files.size(file.get()) > LARGEST_TEXT_BYTES) {
             throw new BuildException(
@@ -149,16 +149,16 @@ public final class Builder {
     }
 
     private StoredImage run(FileSet context) throws IOException, InterruptedException {
-        int total = total();
+        int total = countSteps();
         int number = 1;
         for (Instruction each : plan.before()) {
             Build.Heading heading = new Build.Heading("", number++, total, each.text(), new Build.StagePosition(0, 0));
-            telling.begins(heading).ends(false);
+            telling.onStepStarted(heading).onCompleted(false);
         }
         try (MountedFiles mounted = new MountedFiles(images, here.scratch(), context);
                 ExecutorService scope = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int index : plan.needed()) {
-                BuildPlan.StagePlan part = plan.parts().get(index);
+                BuildPlan.StagePlan part = plan.stages().get(index);
                 Stage stage = new Stage(this, part, new Stage.StepNumbers(number, total), context, mounted);
                 stages.put(index, new FutureTask<>(() -> run(stage, scope)));
                 number += 1 + part.steps().size();
@@ -169,10 +169,10 @@ public final class Builder {
             try {
                 for (int index : plan.needed()) {
                     if (index != plan.target()) {
-                        made(index).image().ifPresent(telling::staged);
+                        awaitStage(index).image().ifPresent(telling::onStageBuilt);
                     }
                 }
-                return made(plan.target())
+                return awaitStage(plan.target())
                         .image()
                         .orElseThrow(() -> new BuildException("No image was generated. Is your Dockerfile empty?"));
             } finally {
@@ -182,10 +182,10 @@ public final class Builder {
         }
     }
 
-    private int total() {
+    private int countSteps() {
         int steps = plan.before().size() + (build.options().labels().isEmpty() ? 0 : 1);
         for (int index : plan.needed()) {
-            steps += 1 + plan.parts().get(index).steps().size();
+            steps += 1 + plan.stages().get(index).steps().size();
         }
         return steps;
     }
@@ -206,11 +206,11 @@ public final class Builder {
     }
 
     /// Waits for a stage and returns its result.
-    Stage.Result made(int index) throws IOException, InterruptedException {
+    Stage.Result awaitStage(int index) throws IOException, InterruptedException {
         FutureTask<Stage.Result> stage = stages.get(index);
         if (stage == null) {
             throw new BuildException("only a trigger of the base image uses stage %s: use it in a step too"
-                    .formatted(plan.parts().get(index).name()));
+                    .formatted(plan.stages().get(index).name()));
         }
         try {
             return stage.get();
@@ -227,20 +227,20 @@ public final class Builder {
     /// Finds the files that `--from` refers to.
     ///
     /// @param index the index of the stage that contains `--from`
-    Source source(String from, int index) throws IOException, InterruptedException {
+    Source resolveSource(String from, int index) throws IOException, InterruptedException {
         Optional<Platform> platform = BuildPlatform.parse(build.options().platform());
-        Optional<Build.Context> named = context(from);
+        Optional<Build.Context> named = findNamedContext(from);
         if (named.isPresent()) {
             return switch (named.get()) {
                 case Build.Context.Files files -> new Source.Archive(files.archive());
                 case Build.Context.Image image -> new Source.Image(here.bases().image(image.name(), platform));
             };
         }
-        Optional<BuildPlan.StagePlan> stage = plan.source(from, index);
+        Optional<BuildPlan.StagePlan> stage = plan.sourceStage(from, index);
         if (stage.isEmpty()) {
             return new Source.Image(here.bases().image(from, platform));
         }
-        Stage.Result made = made(stage.get().index());
+        Stage.Result made = awaitStage(stage.get().index());
         return new Source.Image(
                 made.image().orElseThrow(() -> new BuildException("stage %s has no files".formatted(from))));
     }
@@ -253,7 +253,7 @@ public final class Builder {
     }
 
     /// The replacement for an image or stage by `--build-context`.
-    Optional<Build.Context> context(String name) {
+    Optional<Build.Context> findNamedContext(String name) {
         String brief = name.toLowerCase(Locale.ROOT).replaceFirst("^docker\\.io/(library/)?", "");
         List<String> spellings = new ArrayList<>(List.of(name, brief, brief.replaceFirst(":latest$", "")));
         return spellings.stream()
@@ -266,11 +266,11 @@ public final class Builder {
         return build;
     }
 
-    Build.Environment here() {
+    Build.Environment environment() {
         return here;
     }
 
-    Build.ProgressListener telling() {
+    Build.ProgressListener listener() {
         return telling;
     }
 
@@ -282,11 +282,11 @@ public final class Builder {
         return images;
     }
 
-    Semaphore turns() {
+    Semaphore stepPermits() {
         return turns;
     }
 
-    static String brief(StoredImage image) {
+    static String shortId(StoredImage image) {
         return image.configuration().id().replaceFirst("^sha256:", "").substring(0, 12);
     }
 }

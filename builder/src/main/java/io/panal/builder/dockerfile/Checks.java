@@ -19,12 +19,12 @@ record Checks(List<Violation> found, String directive) {
 
     static Checks of(Dockerfile.ParseResult read, BuildPlan plan) {
         List<Violation> found = new ArrayList<>();
-        for (int line : read.gaps()) {
+        for (int line : read.emptyContinuationLines()) {
             found.add(new Violation("NoEmptyContinuation", "Empty continuation line", line));
         }
-        casing(read.instructions(), found);
+        checkCasing(read.instructions(), found);
         Set<String> names = new HashSet<>();
-        for (BuildPlan.StagePlan part : plan.parts()) {
+        for (BuildPlan.StagePlan part : plan.stages()) {
             int line = part.from().line();
             if (part.isNamed() && !names.add(part.name())) {
                 found.add(new Violation(
@@ -38,17 +38,17 @@ record Checks(List<Violation> found, String directive) {
                         "Stage name should not use the same name as reserved stage \"%s\"".formatted(part.name()),
                         line));
             }
-            stage(part, plan.base(part).isPresent(), found);
+            checkStage(part, plan.baseStage(part).isPresent(), found);
         }
         return new Checks(List.copyOf(found), read.directives().check());
     }
 
-    private static void casing(List<Instruction> instructions, List<Violation> found) {
-        long small = instructions.stream().filter(Checks::isSmall).count();
+    private static void checkCasing(List<Instruction> instructions, List<Violation> found) {
+        long small = instructions.stream().filter(Checks::isLowercase).count();
         boolean mostlySmall = 2 * small > instructions.size();
         for (Instruction each : instructions) {
             String written = each.text().split("\\s+", 2)[0];
-            String expected = mostlySmall ? each.word().toLowerCase(Locale.ROOT) : each.word();
+            String expected = mostlySmall ? each.keyword().toLowerCase(Locale.ROOT) : each.keyword();
             if (!written.equals(expected)) {
                 found.add(new Violation(
                         "ConsistentInstructionCasing",
@@ -59,14 +59,14 @@ record Checks(List<Violation> found, String directive) {
         }
     }
 
-    private static boolean isSmall(Instruction instruction) {
-        return instruction.text().startsWith(instruction.word().toLowerCase(Locale.ROOT));
+    private static boolean isLowercase(Instruction instruction) {
+        return instruction.text().startsWith(instruction.keyword().toLowerCase(Locale.ROOT));
     }
 
-    private static void stage(BuildPlan.StagePlan part, boolean continues, List<Violation> found) {
+    private static void checkStage(BuildPlan.StagePlan part, boolean continues, List<Violation> found) {
         Set<String> seen = new HashSet<>();
         for (Instruction each : part.steps()) {
-            String word = each.word();
+            String word = each.keyword();
             if (LAST_COUNTS.contains(word) && !seen.add(word)) {
                 found.add(new Violation(
                         "MultipleInstructionsDisallowed",
@@ -74,7 +74,7 @@ record Checks(List<Violation> found, String directive) {
                                 .formatted(word),
                         each.line()));
             }
-            if (Set.of("CMD", "ENTRYPOINT").contains(word) && each.list().isEmpty()) {
+            if (Set.of("CMD", "ENTRYPOINT").contains(word) && each.jsonArguments().isEmpty()) {
                 found.add(new Violation(
                         "JSONArgsRecommended",
                         "JSON arguments recommended for %s to prevent unintended behavior related to OS signals"
@@ -116,8 +116,8 @@ record Checks(List<Violation> found, String directive) {
     /// Reports the mistakes, except those of the rules in `# check=skip=...`.
     ///
     /// @throws BuildException if there are any and the Dockerfile contains `# check=error=true`
-    void tell(Build.ProgressListener telling) throws BuildException {
-        Set<String> skipped = new HashSet<>(List.of(option("skip").split("\\s*,\\s*")));
+    void report(Build.ProgressListener telling) throws BuildException {
+        Set<String> skipped = new HashSet<>(List.of(directiveOption("skip").split("\\s*,\\s*")));
         Set<String> broken = new TreeSet<>();
         for (Violation each : found) {
             if (!skipped.contains("all") && !skipped.contains(each.rule())) {
@@ -125,12 +125,12 @@ record Checks(List<Violation> found, String directive) {
                 broken.add(each.rule());
             }
         }
-        if (!broken.isEmpty() && Booleans.isTrue(option("error"))) {
+        if (!broken.isEmpty() && Booleans.isTrue(directiveOption("error"))) {
             throw new BuildException("lint violation found for rules: " + String.join(", ", broken));
         }
     }
 
-    private String option(String name) {
+    private String directiveOption(String name) {
         for (String each : directive.split(";", -1)) {
             String[] parts = each.strip().split("=", 2);
             if (parts.length == 2 && parts[0].equals(name)) {

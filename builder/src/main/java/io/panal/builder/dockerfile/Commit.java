@@ -35,35 +35,35 @@ public record Commit(String comment, String author, List<String> changes, List<S
     /// Creates an image from a container's files and settings.
     ///
     /// @param settings later settings win; empty fields change nothing
-    public StoredImage of(Containers containers, Container container, List<ContainerConfig> settings)
+    public StoredImage fromContainer(Containers containers, Container container, List<ContainerConfig> settings)
             throws IOException {
         // The image's name may belong to another image now.
         StoredImage image = containers.images().describe(container.image());
         ImageDraft draft = ImageDraft.of(containers.images(), image);
         draft.recordParent(image.configuration().id());
-        container.plan().labels().forEach(draft::label);
-        settings.forEach(each -> take(draft, each));
-        change(draft, String.join(" ", container.plan().process().command().orElse(List.of())));
-        try (var making = containers.images().begin()) {
-            ImageLayer layer = containers.changes(container.id(), making);
-            List<ImageLayer> layers = ImageLayer.appended(containers.images().layers(image), layer);
-            return making.compose(layers, draft.document(), names);
+        container.plan().labels().forEach(draft::setLabel);
+        settings.forEach(each -> applySettings(draft, each));
+        applyChanges(draft, String.join(" ", container.plan().process().command().orElse(List.of())));
+        try (var making = containers.images().beginImport()) {
+            ImageLayer layer = containers.diffToLayer(container.id(), making);
+            List<ImageLayer> layers = ImageLayer.withTopLayer(containers.images().layers(image), layer);
+            return making.createImage(layers, draft.document(), names);
         }
     }
 
     /// Creates an image from an uncompressed archive.
     ///
     /// @param platform the platform of the programs in it
-    public StoredImage of(Containers containers, Path archive, Platform platform) throws IOException {
+    public StoredImage fromArchive(Containers containers, Path archive, Platform platform) throws IOException {
         ImageDraft draft = ImageDraft.scratch();
-        draft.platform(platform);
-        change(draft, "");
-        try (var making = containers.images().begin()) {
-            return making.compose(List.of(making.layer(archive)), draft.document(), names);
+        draft.setPlatform(platform);
+        applyChanges(draft, "");
+        try (var making = containers.images().beginImport()) {
+            return making.createImage(List.of(making.addLayer(archive)), draft.document(), names);
         }
     }
 
-    private void change(ImageDraft draft, String by) throws BuildException {
+    private void applyChanges(ImageDraft draft, String by) throws BuildException {
         Metadata metadata = new Metadata();
         var budget = new TextBudget();
         for (String change : changes) {
@@ -71,44 +71,44 @@ public record Commit(String comment, String author, List<String> changes, List<S
             if (!CHANGES.contains(word.toUpperCase(Locale.ROOT))) {
                 throw new BuildException(word + " is not a valid change command");
             }
-            String _ = metadata.apply(Dockerfile.instruction(change, budget), draft, draft.environment());
+            String _ = metadata.apply(Dockerfile.parseInstruction(change, budget), draft, draft.environment());
         }
         if (!author.isEmpty()) {
-            draft.author(author);
+            draft.setAuthor(author);
         }
-        draft.step(by, comment, false, Instant.now());
+        draft.addHistoryEntry(by, comment, false, Instant.now());
     }
 
-    private static void take(ImageDraft draft, ContainerConfig settings) {
+    private static void applySettings(ImageDraft draft, ContainerConfig settings) {
         ContainerConfig.Command process = settings.command();
         List<String> entrypoint = process.entrypoint().orElse(List.of());
         if (process.entrypoint().isPresent()) {
-            draft.words("Entrypoint", entrypoint.equals(List.of("")) ? List.of() : entrypoint);
+            draft.setConfigList("Entrypoint", entrypoint.equals(List.of("")) ? List.of() : entrypoint);
         }
         if (!entrypoint.isEmpty()) {
-            draft.words("Cmd", List.of());
+            draft.setConfigList("Cmd", List.of());
         }
         if (!process.cmd().isEmpty()) {
-            draft.words("Cmd", process.cmd());
+            draft.setConfigList("Cmd", process.cmd());
         }
         for (String pair : process.env()) {
             String[] parts = pair.split("=", 2);
             if (parts.length == 2) {
-                draft.environment(parts[0], parts[1]);
+                draft.setEnvironmentVariable(parts[0], parts[1]);
             }
         }
-        replace(draft, "WorkingDir", process.workingDir());
-        replace(draft, "User", process.user());
-        replace(draft, "StopSignal", process.stopSignal());
-        settings.labels().forEach(draft::label);
-        settings.exposedPorts().keySet().forEach(port -> draft.member("ExposedPorts", port));
-        settings.volumes().keySet().forEach(path -> draft.member("Volumes", path));
+        replaceUnlessEmpty(draft, "WorkingDir", process.workingDir());
+        replaceUnlessEmpty(draft, "User", process.user());
+        replaceUnlessEmpty(draft, "StopSignal", process.stopSignal());
+        settings.labels().forEach(draft::setLabel);
+        settings.exposedPorts().keySet().forEach(port -> draft.addToConfigSet("ExposedPorts", port));
+        settings.volumes().keySet().forEach(path -> draft.addToConfigSet("Volumes", path));
         settings.healthcheck().ifPresent(check -> draft.merge("Healthcheck", Codec.JSON.tree(check)));
     }
 
-    private static void replace(ImageDraft draft, String key, String text) {
+    private static void replaceUnlessEmpty(ImageDraft draft, String key, String text) {
         if (!text.isEmpty()) {
-            draft.text(key, text);
+            draft.setConfigString(key, text);
         }
     }
 }

@@ -31,9 +31,9 @@ record CopiedFiles(List<Source> sources, CopyOptions manner) {
         }
 
         /// The files of a directory by their relative paths. A single file has the empty path.
-        private Map<String, FileSet.IndexedEntry> tree(Globs.Exclusions excluded) {
-            Map<String, FileSet.IndexedEntry> tree = files.below(path);
-            tree.keySet().removeIf(excluded::leavesOut);
+        private Map<String, FileSet.IndexedEntry> listFiles(Globs.Exclusions excluded) {
+            Map<String, FileSet.IndexedEntry> tree = files.listBelow(path);
+            tree.keySet().removeIf(excluded::excludes);
             if (!isDirectory()) {
                 files.find(path).ifPresent(placed -> tree.put("", placed));
             }
@@ -57,7 +57,7 @@ record CopiedFiles(List<Source> sources, CopyOptions manner) {
             hash.update(FileNames.bytes("%s %b\n".formatted(source.name(), source.isDirectory())));
             FileSet files = source.files();
             for (Map.Entry<String, FileSet.IndexedEntry> each :
-                    source.tree(manner.excluded()).entrySet()) {
+                    source.listFiles(manner.excluded()).entrySet()) {
                 TarEntry entry = each.getValue().entry();
                 hash.update(FileNames.bytes(String.join(
                         " ",
@@ -71,7 +71,7 @@ record CopiedFiles(List<Source> sources, CopyOptions manner) {
                 }
                 if (isFile(entry)) {
                     hash.update(FileNames.bytes(entry.capabilities()));
-                    files.update(hash, each.getValue());
+                    files.updateHash(hash, each.getValue());
                 }
             }
         }
@@ -84,12 +84,12 @@ record CopiedFiles(List<Source> sources, CopyOptions manner) {
 
     /// Writes the layer. The calling thread's root must be that of the previous image.
     ///
-    /// @param archives the result of [#archives]
+    /// @param archives the result of [#openArchives]
     void write(TarWriter layer, AddedArchives archives) throws IOException {
         ImagePaths places = new ImagePaths();
         Optional<TarEntry.Owner> owner = manner.chown().isEmpty() && manner.keepsOwners()
                 ? Optional.empty()
-                : Optional.of(places.owner(manner.chown()));
+                : Optional.of(places.resolveOwner(manner.chown()));
         String destination = manner.destination();
         boolean into = destination.endsWith("/") || Files.isDirectory(Path.of(destination));
         if (!into && sources.stream().filter(source -> !source.isDirectory()).count() > 1) {
@@ -102,7 +102,7 @@ record CopiedFiles(List<Source> sources, CopyOptions manner) {
             if (archive.isPresent()) {
                 unpack(layer, places, archive.get());
             } else if (source.isDirectory() || into) {
-                tree(writing, source);
+                copyIntoDirectory(writing, source);
             } else {
                 writing.put(
                         destination,
@@ -112,19 +112,19 @@ record CopiedFiles(List<Source> sources, CopyOptions manner) {
         }
     }
 
-    private void tree(LayerWriter writing, Source source) throws IOException {
-        String to = writing.places().directory(manner.destination());
-        writing.directory(to);
+    private void copyIntoDirectory(LayerWriter writing, Source source) throws IOException {
+        String to = writing.places().resolveDirectory(manner.destination());
+        writing.ensureDirectory(to);
         String name = source.name();
         for (int end = name.indexOf('/'); end > 0; end = name.indexOf('/', end + 1)) {
-            writing.directory(to + "/" + name.substring(0, end));
+            writing.ensureDirectory(to + "/" + name.substring(0, end));
         }
         String root = name.isEmpty() ? to : to + "/" + name;
         if (source.isDirectory()) {
-            writing.directory(root);
+            writing.ensureDirectory(root);
         }
         for (Map.Entry<String, FileSet.IndexedEntry> each :
-                source.tree(manner.excluded()).entrySet()) {
+                source.listFiles(manner.excluded()).entrySet()) {
             String target = each.getKey().isEmpty() ? root : root + "/" + each.getKey();
             writing.put(target, source.files(), each.getValue());
         }
@@ -133,30 +133,30 @@ record CopiedFiles(List<Source> sources, CopyOptions manner) {
     /// The layer that is being written.
     record LayerWriter(TarWriter layer, ImagePaths places, Optional<TarEntry.Owner> owner, Permissions chmod) {
         /// Adds a directory that is not among the copied files, unless it exists.
-        void directory(String path) throws IOException {
-            if (!path.isEmpty() && !Files.isDirectory(FileNames.path(path)) && places.isFirst(path)) {
+        void ensureDirectory(String path) throws IOException {
+            if (!path.isEmpty() && !Files.isDirectory(FileNames.path(path)) && places.markCreated(path)) {
                 TarEntry.Owner newOwner = owner.orElse(TarEntry.Owner.ROOT);
-                layer.add(TarEntry.directory(places.of(path).substring(1), 0755, newOwner, Instant.now()));
+                layer.add(TarEntry.directory(places.resolveParent(path).substring(1), 0755, newOwner, Instant.now()));
             }
         }
 
         void put(String target, FileSet files, FileSet.IndexedEntry file) throws IOException {
-            TarEntry source = files.standalone(file);
-            TarEntry entry = chmod.applied(owner.map(source::ownedBy).orElse(source));
+            TarEntry source = files.standaloneEntry(file);
+            TarEntry entry = chmod.applyTo(owner.map(source::withOwner).orElse(source));
             Path there = FileNames.path(target);
             // The link must remain, because a new directory would hide the files of the one that it leads to.
             if (entry.kind() == TarEntry.Kind.DIRECTORY && Files.isSymbolicLink(there) && Files.isDirectory(there)) {
                 return;
             }
-            String name = places.of(target).substring(1);
+            String name = places.resolveParent(target).substring(1);
             try (InputStream content = files.content(file)) {
-                layer.add(entry.called(name), content);
+                layer.add(entry.withName(name), content);
             }
         }
     }
 
     /// Opens the archives to unpack.
-    AddedArchives archives() throws IOException {
+    AddedArchives openArchives() throws IOException {
         var archives = new AddedArchives();
         try {
             for (Source source : sources) {
@@ -174,14 +174,14 @@ record CopiedFiles(List<Source> sources, CopyOptions manner) {
     }
 
     private void unpack(TarWriter layer, ImagePaths places, TarReader tar) throws IOException {
-        String to = places.directory(manner.destination());
+        String to = places.resolveDirectory(manner.destination());
         for (Optional<TarEntry> next = tar.next(); next.isPresent(); next = tar.next()) {
             String path = FileNames.clean(next.get().name());
             if (!path.isEmpty()) {
-                TarEntry placed = next.get().called(places.of(to + "/" + path).substring(1));
+                TarEntry placed = next.get().withName(places.resolveParent(to + "/" + path).substring(1));
                 boolean link = placed.kind() == TarEntry.Kind.HARD_LINK;
                 String target = to + "/" + FileNames.clean(placed.link());
-                layer.add(link ? placed.linkedTo(places.of(target).substring(1)) : placed, tar.content());
+                layer.add(link ? placed.withLinkTarget(places.resolveParent(target).substring(1)) : placed, tar.content());
             }
         }
     }

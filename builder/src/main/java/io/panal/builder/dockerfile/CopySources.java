@@ -32,7 +32,7 @@ final class CopySources implements AutoCloseable {
     }
 
     /// Creates a temporary file, which is deleted when this is closed.
-    Path file() throws IOException {
+    Path createTemporaryFile() throws IOException {
         Path file = Files.createTempFile(scratch, "fetched-", "");
         fetched.add(file);
         return file;
@@ -46,21 +46,21 @@ final class CopySources implements AutoCloseable {
 
     /// Adds the files that a path or pattern matches. A pattern may match none.
     void add(FileSet files, String word) throws IOException {
-        List<String> found = files.matching(word);
+        List<String> found = files.findMatches(word);
         if (found.isEmpty() && !Globs.isPattern(word)) {
             throw new BuildException(
                     "%s failed: file not found in build context or excluded by .dockerignore: stat %s: file does not exist"
-                            .formatted(instruction.word(), FileNames.clean(word)));
+                            .formatted(instruction.keyword(), FileNames.clean(word)));
         }
         boolean unpacks =
-                instruction.word().equals("ADD") && !instruction.flag("unpack").equals("false");
+                instruction.keyword().equals("ADD") && !instruction.flag("unpack").equals("false");
         for (String path : found) {
             String real = files.resolve(path).orElse(path);
-            sources.add(new CopiedFiles.Source(files, real, name(files, word, path, real), unpacks));
+            sources.add(new CopiedFiles.Source(files, real, destinationName(files, word, path, real), unpacks));
         }
     }
 
-    private String name(FileSet files, String word, String path, String real) {
+    private String destinationName(FileSet files, String word, String path, String real) {
         if (instruction.isSet("parents")) {
             // The part before `/./` does not belong to the path that is preserved.
             int pivot = word.indexOf("/./");
@@ -73,31 +73,31 @@ final class CopySources implements AutoCloseable {
     /// Adds a here-document.
     void add(String name, String text) throws IOException {
         byte[] content = text.getBytes(StandardCharsets.UTF_8);
-        Path file = file();
+        Path file = createTemporaryFile();
         Files.write(file, content);
         // The time does not affect whether a cached result is used.
-        single(file, TarEntry.file(name, 0644, TarEntry.Owner.ROOT, Instant.now(), content.length), false);
+        addSingleFile(file, TarEntry.file(name, 0644, TarEntry.Owner.ROOT, Instant.now(), content.length), false);
     }
 
     /// Downloads a git repository or a file.
     ///
     /// @param entrusted provides the client's ssh agent
     void fetch(String address, Build.SecretProvider entrusted) throws IOException, InterruptedException {
-        Optional<Repositories.Address> repository = Repositories.address(address);
+        Optional<Repositories.Address> repository = Repositories.parseAddress(address);
         if (repository.isPresent()) {
-            Path archive = file();
+            Path archive = createTemporaryFile();
             boolean keepsGitDirectory = instruction.isSet("keep-git-dir");
             Repositories.fetch(repository.get(), keepsGitDirectory, instruction.flag("checksum"), entrusted, archive);
             sources.add(new CopiedFiles.Source(open(archive), "", "", false));
             return;
         }
-        Path file = file();
+        Path file = createTemporaryFile();
         Downloads.Download got = Downloads.fetch(address, instruction.flag("checksum"), file);
         TarEntry entry = TarEntry.file(got.name(), 0600, TarEntry.Owner.ROOT, got.modified(), Files.size(file));
-        single(file, entry, instruction.isSet("unpack"));
+        addSingleFile(file, entry, instruction.isSet("unpack"));
     }
 
-    private void single(Path file, TarEntry entry, boolean unpacks) throws IOException {
+    private void addSingleFile(Path file, TarEntry entry, boolean unpacks) throws IOException {
         FileSet files = FileSet.single(file, entry);
         opened.add(files);
         String name = FileNames.clean(entry.name());

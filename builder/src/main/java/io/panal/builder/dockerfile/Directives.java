@@ -24,7 +24,7 @@ record Directives(char escape, String check) {
                 break;
             }
             if (found.put(name, directive.group(2)) != null) {
-                throw wrong(i + 1, "only one %s parser directive can be used".formatted(name));
+                throw parseError(i + 1, "only one %s parser directive can be used".formatted(name));
             }
             check(name, directive.group(2), i + 1);
         }
@@ -33,17 +33,17 @@ record Directives(char escape, String check) {
 
     private static void check(String name, String value, int line) throws BuildException {
         if (name.equals("escape") && !value.equals("\\") && !value.equals("`")) {
-            throw wrong(line, "invalid escape token '%s' does not match ` or \\".formatted(value));
+            throw parseError(line, "invalid escape token '%s' does not match ` or \\".formatted(value));
         }
         if (name.equals("syntax") && !OURS.matcher(value).matches()) {
-            throw wrong(
+            throw parseError(
                     line,
                     "syntax %s is not supported: this builder reads Dockerfiles (docker/dockerfile) itself and loads no other frontend"
                             .formatted(value));
         }
     }
 
-    private static BuildException wrong(int line, String reason) {
+    private static BuildException parseError(int line, String reason) {
         return new BuildException("dockerfile parse error on line %d: %s".formatted(line, reason))
                 .at(new Instruction.Location(line, line, '\\'));
     }

@@ -56,8 +56,8 @@ final class Dockerfile {
         this.directives = directives;
     }
 
-    /// @param gaps lines of instructions that continue after an empty line; the first line is 1
-    record ParseResult(Directives directives, List<Instruction> instructions, List<Integer> gaps) {}
+    /// @param emptyContinuationLines lines of instructions that continue after an empty line; the first line is 1
+    record ParseResult(Directives directives, List<Instruction> instructions, List<Integer> emptyContinuationLines) {}
 
     static List<Instruction> parse(String text) throws BuildException {
         return read(text).instructions();
@@ -69,7 +69,7 @@ final class Dockerfile {
         List<String> lines = List.of(text.replaceFirst("^\ufeff", "").split("\r?\n", -1));
         Dockerfile file = new Dockerfile(lines, Directives.of(lines), budget);
         while (file.at < lines.size()) {
-            file.next();
+            file.parseNextInstruction();
         }
         return new ParseResult(file.directives, List.copyOf(file.instructions), List.copyOf(file.gaps));
     }
@@ -78,7 +78,7 @@ final class Dockerfile {
         return line.stripLeading().startsWith("#");
     }
 
-    private void next() throws BuildException {
+    private void parseNextInstruction() throws BuildException {
         int first = at + 1;
         StringBuilder open = new StringBuilder();
         boolean goesOn = true;
@@ -103,19 +103,19 @@ final class Dockerfile {
         }
         String text = open.toString().strip();
         if (!text.isEmpty()) {
-            List<Document> documents = documents(text, first);
-            instructions.add(instruction(new Location(first, at, directives.escape()), text, documents, budget));
+            List<Document> documents = readHereDocuments(text, first);
+            instructions.add(parseInstruction(new Location(first, at, directives.escape()), text, documents, budget));
         }
     }
 
-    private List<Document> documents(String text, int first) throws BuildException {
+    private List<Document> readHereDocuments(String text, int first) throws BuildException {
         List<Document> documents = new ArrayList<>();
         if (!DOCUMENTED.matcher(text).matches()) {
             return documents;
         }
         for (HereDocuments.Marker named : HereDocuments.of(text)) {
             StringBuilder content = new StringBuilder();
-            while (at < lines.size() && !named.endsWith(lines.get(at))) {
+            while (at < lines.size() && !named.isTerminator(lines.get(at))) {
                 content.append(lines.get(at++)).append('\n');
             }
             if (at == lines.size()) {
@@ -123,23 +123,23 @@ final class Dockerfile {
                         .at(new Location(first, first, directives.escape()));
             }
             at++;
-            documents.add(named.of(content.toString()));
+            documents.add(named.toDocument(content.toString()));
         }
         return documents;
     }
 
     /// Reads an instruction that is not from a Dockerfile.
-    static Instruction instruction(String text) throws BuildException {
-        return instruction(text, new TextBudget());
+    static Instruction parseInstruction(String text) throws BuildException {
+        return parseInstruction(text, new TextBudget());
     }
 
-    /// As [#instruction(String)], for one of several.
-    static Instruction instruction(String text, TextBudget budget) throws BuildException {
-        return instruction(Location.NONE, text, List.of(), budget);
+    /// As [#parseInstruction(String)], for one of several.
+    static Instruction parseInstruction(String text, TextBudget budget) throws BuildException {
+        return parseInstruction(Location.NONE, text, List.of(), budget);
     }
 
     /// @param text the instruction on one line
-    static Instruction instruction(Location place, String text, List<Document> documents, TextBudget budget)
+    static Instruction parseInstruction(Location place, String text, List<Document> documents, TextBudget budget)
             throws BuildException {
         budget.spend(4, text.length());
         String[] parts = text.split("\\s+", 2);
@@ -147,22 +147,22 @@ final class Dockerfile {
         String operands = parts.length == 2 ? parts[1].strip() : "";
         Instruction bare = new Instruction(place, text, word, Map.of(), operands, Optional.empty(), documents, budget);
         if (!WORDS.contains(word)) {
-            throw bare.refuse("unknown instruction: " + parts[0] + Suggestions.of(word, WORDS));
+            throw bare.parseError("unknown instruction: " + parts[0] + Suggestions.of(word, WORDS));
         }
         try {
             Flags flags = Flags.of(word, bare.rest(), place.escape());
-            Optional<List<String>> list = LISTS.contains(word) ? list(flags.rest()) : Optional.empty();
+            Optional<List<String>> list = LISTS.contains(word) ? parseJsonArray(flags.rest()) : Optional.empty();
             budget.spend(list.map(List::size).orElse(0), 0);
             Instruction read =
                     new Instruction(place, text, word, flags.values(), flags.rest(), list, documents, budget);
             ArgumentCounts.check(read);
             return read;
         } catch (BuildException wrong) {
-            throw wrong.firstLine() > 0 ? wrong : bare.refuse(String.valueOf(wrong.getMessage()));
+            throw wrong.firstLine() > 0 ? wrong : bare.parseError(String.valueOf(wrong.getMessage()));
         }
     }
 
-    private static Optional<List<String>> list(String rest) throws BuildException {
+    private static Optional<List<String>> parseJsonArray(String rest) throws BuildException {
         if (!rest.startsWith("[")) {
             return Optional.empty();
         }

@@ -45,7 +45,7 @@ final class DownloadLimit {
     }
 
     /// @param file the file or directory to write to
-    void checkRoom(Path file) throws IOException {
+    void checkFreeSpace(Path file) throws IOException {
         if (Files.getFileStore(file).getUsableSpace() < LEAST_FREE_BYTES) {
             throw new BuildException("%s does not fit on this host's disk: a build leaves at least %d MiB free"
                     .formatted(address, LEAST_FREE_BYTES >> 20));

@@ -35,7 +35,7 @@ final class Downloads {
     /// @param modified the server's time; without one, the beginning of 1970, so that a cached result can be used
     record Download(String name, Instant modified) {}
 
-    static boolean isAddress(String word) {
+    static boolean isHttpUrl(String word) {
         return word.matches("https?://.*");
     }
 
@@ -55,7 +55,7 @@ final class Downloads {
         String path = uri.getPath() == null ? "" : uri.getPath();
         String name = path.substring(path.lastIndexOf('/') + 1);
         try (var client = new WebClient(OutboundSettings.ofProcess(), CONNECT_TIMEOUT)) {
-            HttpResponse<InputStream> response = follow(client, uri, !checksum.isEmpty());
+            HttpResponse<InputStream> response = sendFollowingRedirects(client, uri, !checksum.isEmpty());
             try (InputStream body = response.body()) {
                 if (response.statusCode() >= FIRST_ERROR) {
                     throw new BuildException(
@@ -73,7 +73,7 @@ final class Downloads {
             }
             return new Download(
                     name.isEmpty() ? "download" : name,
-                    modified(response.headers().firstValue("Last-Modified").orElse("")));
+                    parseLastModified(response.headers().firstValue("Last-Modified").orElse("")));
         } catch (BuildException known) {
             throw known;
         } catch (IOException | IllegalArgumentException failed) {
@@ -83,7 +83,7 @@ final class Downloads {
     }
 
     /// Follows redirects, but from HTTPS to HTTP only if a checksum protects the content.
-    private static HttpResponse<InputStream> follow(WebClient client, URI first, boolean isChecked)
+    private static HttpResponse<InputStream> sendFollowingRedirects(WebClient client, URI first, boolean isChecked)
             throws IOException, InterruptedException {
         URI uri = first;
         for (int hop = 0; ; hop++) {
@@ -116,7 +116,7 @@ final class Downloads {
             for (int count = body.read(piece); count >= 0; count = body.read(piece)) {
                 // True about once in 16 MiB.
                 if (bytes % LOOK_AGAIN_BYTES < piece.length) {
-                    allowance.checkRoom(file);
+                    allowance.checkFreeSpace(file);
                 }
                 bytes += count;
                 allowance.check(bytes);
@@ -127,7 +127,7 @@ final class Downloads {
         return HexFormat.of().formatHex(hash.digest());
     }
 
-    private static Instant modified(String date) {
+    private static Instant parseLastModified(String date) {
         try {
             return date.isEmpty()
                     ? Instant.EPOCH

@@ -45,7 +45,7 @@ final class FileSet implements AutoCloseable {
             for (Optional<TarEntry> next = tar.next(); next.isPresent(); next = tar.next()) {
                 owner = owner.equals(next.get().owner()) ? owner : next.get().owner();
                 TarEntry entry =
-                        next.get().called(FileNames.clean(next.get().name())).ownedBy(owner);
+                        next.get().withName(FileNames.clean(next.get().name())).withOwner(owner);
                 set.budget.spend(entry.name(), entry.link(), entry.capabilities());
                 set.files.put(entry.name(), new IndexedEntry(entry, tar.position()));
             }
@@ -66,10 +66,10 @@ final class FileSet implements AutoCloseable {
     }
 
     /// Removes ignored files from the set.
-    void leaveOut(Globs.Exclusions ignored) {
+    void exclude(Globs.Exclusions ignored) {
         files.entrySet()
-                .removeIf(each -> ignored.leavesOut(each.getKey())
-                        && (each.getValue().entry().kind() != TarEntry.Kind.DIRECTORY || !ignored.bringsBack()));
+                .removeIf(each -> ignored.excludes(each.getKey())
+                        && (each.getValue().entry().kind() != TarEntry.Kind.DIRECTORY || !ignored.hasNegation()));
     }
 
     /// Finds a file by path, and follows links inside the archive.
@@ -98,7 +98,7 @@ final class FileSet implements AutoCloseable {
             found = here;
         }
         boolean there =
-                found.isEmpty() || files.containsKey(found) || !below(found).isEmpty();
+                found.isEmpty() || files.containsKey(found) || !listBelow(found).isEmpty();
         return there ? Optional.of(found) : Optional.empty();
     }
 
@@ -108,7 +108,7 @@ final class FileSet implements AutoCloseable {
     }
 
     /// All files below a directory, by relative path.
-    Map<String, IndexedEntry> below(String directory) {
+    Map<String, IndexedEntry> listBelow(String directory) {
         String prefix = directory.isEmpty() ? "" : directory + "/";
         Map<String, IndexedEntry> below = new TreeMap<>();
         for (Map.Entry<String, IndexedEntry> each : files.tailMap(prefix, true).entrySet()) {
@@ -123,12 +123,12 @@ final class FileSet implements AutoCloseable {
     }
 
     /// The paths that a pattern matches. A path without wildcards matches itself.
-    List<String> matching(String pattern) throws BuildException {
+    List<String> findMatches(String pattern) throws BuildException {
         String cleaned = FileNames.clean(pattern);
         if (!Globs.isPattern(cleaned)) {
             return resolve(cleaned).isPresent() ? List.of(cleaned) : List.of();
         }
-        Glob requested = Globs.path(cleaned);
+        Glob requested = Globs.compilePath(cleaned);
         return files.keySet().stream()
                 .filter(path -> !path.isEmpty() && requested.matches(path))
                 .toList();
@@ -139,13 +139,13 @@ final class FileSet implements AutoCloseable {
         IndexedEntry real = placed.entry().kind() == TarEntry.Kind.HARD_LINK
                 ? Optional.ofNullable(files.get(FileNames.clean(placed.entry().link())))
                         .orElseThrow(() -> new BuildException("the context contains a hard link to a missing file: "
-                                + FileNames.shown(placed.entry().link())))
+                                + FileNames.toDisplayName(placed.entry().link())))
                 : placed;
         return new Slice(channel, real.offset(), real.entry().sizeBytes());
     }
 
     /// The entry of a file for another archive, where a hard link becomes a file of its own.
-    TarEntry standalone(IndexedEntry placed) {
+    TarEntry standaloneEntry(IndexedEntry placed) {
         TarEntry entry = placed.entry();
         if (entry.kind() != TarEntry.Kind.HARD_LINK) {
             return entry;
@@ -154,7 +154,7 @@ final class FileSet implements AutoCloseable {
                 .entry()
                 .capabilities();
         return TarEntry.file(entry.name(), entry.mode(), entry.owner(), entry.modified(), size(placed))
-                .capableOf(capabilities);
+                .withCapabilities(capabilities);
     }
 
     /// The size of a file. A hard link has the size of its target.
@@ -166,7 +166,7 @@ final class FileSet implements AutoCloseable {
     }
 
     /// Adds a file's content to a hash.
-    void update(MessageDigest hash, IndexedEntry placed) throws IOException {
+    void updateHash(MessageDigest hash, IndexedEntry placed) throws IOException {
         try (InputStream content = content(placed)) {
             byte[] piece = new byte[Math.clamp(size(placed), 1, 1 << 16)];
             for (int count = content.read(piece); count >= 0; count = content.read(piece)) {

@@ -55,20 +55,20 @@ record Flags(Map<String, List<String>> values, String rest) {
         Map<String, List<String>> values = new LinkedHashMap<>();
         String rest = text;
         while (rest.startsWith("--")) {
-            int end = end(rest, escape);
-            String flag = WordSplitter.fill(
+            int end = findWordEnd(rest, escape);
+            String flag = WordSplitter.expand(
                     rest.substring(0, end).replace("$", escape + "$"), Map.of(), escape, new TextBudget());
             rest = rest.substring(end).stripLeading();
             if (flag.equals("--")) {
                 break;
             }
-            take(word, flag, values);
+            parseFlag(word, flag, values);
         }
         return new Flags(values, rest);
     }
 
     /// The end of a word whose quotes may contain spaces.
-    private static int end(String text, char escape) {
+    private static int findWordEnd(String text, char escape) {
         char quote = 0;
         for (int i = 0; i < text.length(); i++) {
             char next = text.charAt(i);
@@ -85,7 +85,7 @@ record Flags(Map<String, List<String>> values, String rest) {
         return text.length();
     }
 
-    private static void take(String word, String flag, Map<String, List<String>> values) throws BuildException {
+    private static void parseFlag(String word, String flag, Map<String, List<String>> values) throws BuildException {
         String[] parts = flag.substring(2).split("=", 2);
         String name = parts[0];
         Map<String, Kind> known = KNOWN.getOrDefault(word, Map.of());

@@ -9,17 +9,17 @@ import java.util.List;
 final class Globs {
     private Globs() {}
 
-    static Glob text(String pattern) throws BuildException {
+    static Glob compileText(String pattern) throws BuildException {
         try {
-            return Glob.text(pattern);
+            return Glob.compileForText(pattern);
         } catch (Glob.Malformed wrong) {
             throw new BuildException(String.valueOf(wrong.getMessage()));
         }
     }
 
-    static Glob path(String pattern) throws BuildException {
+    static Glob compilePath(String pattern) throws BuildException {
         try {
-            return Glob.path(pattern);
+            return Glob.compileForPath(pattern);
         } catch (Glob.Malformed wrong) {
             throw new BuildException(String.valueOf(wrong.getMessage()));
         }
@@ -48,22 +48,22 @@ final class Globs {
                     budget.spend(4, 8L * pattern.length());
                     boolean back = pattern.startsWith("!");
                     String cleaned = FileNames.clean(back ? pattern.substring(1).strip() : pattern);
-                    rules.add(new Rule(path(cleaned), !back));
+                    rules.add(new Rule(compilePath(cleaned), !back));
                 }
             }
             return new Exclusions(List.copyOf(rules));
         }
 
-        boolean leavesOut(String path) {
+        boolean excludes(String path) {
             boolean out = false;
             for (Rule rule : rules) {
-                out = rule.pattern().covers(path) ? rule.leavesOut() : out;
+                out = rule.pattern().matchesPathOrParent(path) ? rule.leavesOut() : out;
             }
             return out;
         }
 
         /// Whether a pattern may include an excluded file again.
-        boolean bringsBack() {
+        boolean hasNegation() {
             return rules.stream().anyMatch(rule -> !rule.leavesOut());
         }
     }

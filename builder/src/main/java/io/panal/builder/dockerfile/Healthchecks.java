@@ -24,17 +24,17 @@ final class Healthchecks {
             throw new BuildException(
                     "Unknown type \"%s\" in HEALTHCHECK (try CMD)".formatted(parts[0].toUpperCase(Locale.ROOT)));
         }
-        Instruction command = Dockerfile.instruction("CMD " + parts[1]);
-        if (command.list().isPresent()) {
+        Instruction command = Dockerfile.parseInstruction("CMD " + parts[1]);
+        if (command.jsonArguments().isPresent()) {
             test.add("CMD");
-            command.list().get().forEach(test::add);
+            command.jsonArguments().get().forEach(test::add);
         } else {
             test.add("CMD-SHELL").add(command.rest());
         }
-        span(instruction, "interval", check, "Interval");
-        span(instruction, "timeout", check, "Timeout");
-        span(instruction, "start-period", check, "StartPeriod");
-        span(instruction, "start-interval", check, "StartInterval");
+        copyDurationFlag(instruction, "interval", check, "Interval");
+        copyDurationFlag(instruction, "timeout", check, "Timeout");
+        copyDurationFlag(instruction, "start-period", check, "StartPeriod");
+        copyDurationFlag(instruction, "start-interval", check, "StartInterval");
         String retries = instruction.flag("retries");
         if (!retries.isEmpty()) {
             if (!retries.matches("[0-9]{1,6}")) {
@@ -45,13 +45,13 @@ final class Healthchecks {
         return check;
     }
 
-    private static void span(Instruction instruction, String flag, ObjectNode check, String key) throws BuildException {
+    private static void copyDurationFlag(Instruction instruction, String flag, ObjectNode check, String key) throws BuildException {
         String text = instruction.flag(flag);
         if (text.isEmpty()) {
             return;
         }
         Duration span = Durations.parse(text)
-                .orElseThrow(() -> new BuildException(Durations.refusal(text).orElseThrow()));
+                .orElseThrow(() -> new BuildException(Durations.parseError(text).orElseThrow()));
         if (span.isZero()) {
             return;
         }

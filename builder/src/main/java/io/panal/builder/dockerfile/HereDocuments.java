@@ -18,25 +18,25 @@ final class HereDocuments {
     private HereDocuments() {}
 
     /// A here-document whose lines are not read yet.
-    record Marker(String name, boolean fills, boolean stripsTabs) {
+    record Marker(String name, boolean expandsVariables, boolean stripsTabs) {
         /// Whether a line ends the document.
-        boolean endsWith(String line) {
+        boolean isTerminator(String line) {
             return (stripsTabs ? line.replaceFirst("^\t+", "") : line).equals(name);
         }
 
-        Document of(String text) {
+        Document toDocument(String text) {
             return new Document(
-                    name, fills, stripsTabs ? LEADING_TABS.matcher(text).replaceAll("") : text);
+                    name, expandsVariables, stripsTabs ? LEADING_TABS.matcher(text).replaceAll("") : text);
         }
     }
 
     /// The here-document that a word refers to; empty for any other word.
-    static Optional<Marker> named(String word) throws BuildException {
+    static Optional<Marker> parseMarker(String word) throws BuildException {
         Matcher named = NAMED.matcher(word);
         if (!named.matches()) {
             return Optional.empty();
         }
-        String name = WordSplitter.fill(named.group(2), Map.of(), '\\', new TextBudget());
+        String name = WordSplitter.expand(named.group(2), Map.of(), '\\', new TextBudget());
         return name.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Marker(
@@ -47,15 +47,15 @@ final class HereDocuments {
     static List<Marker> of(String line) throws BuildException {
         List<Marker> found = new ArrayList<>();
         if (line.contains("<<")) {
-            for (String word : raw(line)) {
-                named(word).ifPresent(found::add);
+            for (String word : splitKeepingQuotes(line)) {
+                parseMarker(word).ifPresent(found::add);
             }
         }
         return found;
     }
 
     /// Splits a line into words with their quotes, because `"<<EOF"` is not a here-document.
-    private static List<String> raw(String line) {
+    private static List<String> splitKeepingQuotes(String line) {
         List<String> words = new ArrayList<>();
         StringBuilder word = new StringBuilder();
         char quote = 0;

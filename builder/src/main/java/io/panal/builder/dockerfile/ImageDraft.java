@@ -28,7 +28,7 @@ final class ImageDraft {
 
     /// Begins with an image's configuration.
     static ImageDraft of(ImageStore store, StoredImage image) throws ContainersException {
-        return ConfigurationDocument.read(store.source(image)) instanceof ObjectNode known
+        return ConfigurationDocument.read(store.readConfigurationJson(image)) instanceof ObjectNode known
                 ? new ImageDraft(known)
                 : scratch();
     }
@@ -39,7 +39,7 @@ final class ImageDraft {
         document.put("architecture", BuildPlatform.NATIVE.architecture());
         document.put("os", "linux");
         ImageDraft draft = new ImageDraft(document);
-        draft.words("Env", List.of(DEFAULT_PATH));
+        draft.setConfigList("Env", List.of(DEFAULT_PATH));
         return draft;
     }
 
@@ -47,8 +47,8 @@ final class ImageDraft {
         return Platform.of(document);
     }
 
-    void platform(Platform platform) {
-        platform.describe(document);
+    void setPlatform(Platform platform) {
+        platform.writeTo(document);
     }
 
     /// A copy that can be changed independently.
@@ -61,24 +61,24 @@ final class ImageDraft {
         return document.withObjectProperty("config");
     }
 
-    private List<String> words(String key) {
+    private List<String> configList(String key) {
         return config().path(key).valueStream().map(JsonNode::asString).toList();
     }
 
-    void words(String key, List<String> words) {
+    void setConfigList(String key, List<String> words) {
         ArrayNode list = config().putArray(key);
         words.forEach(list::add);
     }
 
-    void text(String key, String text) {
+    void setConfigString(String key, String text) {
         config().put(key, text);
     }
 
-    String text(String key) {
+    String configString(String key) {
         return config().path(key).asString("");
     }
 
-    void member(String key, String name) {
+    void addToConfigSet(String key, String name) {
         config().withObjectProperty(key).putObject(name);
     }
 
@@ -86,7 +86,7 @@ final class ImageDraft {
         return List.copyOf(config().path("Volumes").propertyNames());
     }
 
-    void label(String name, String value) {
+    void setLabel(String name, String value) {
         config().withObjectProperty("Labels").put(name, value);
     }
 
@@ -104,23 +104,23 @@ final class ImageDraft {
     }
 
     List<String> shell() {
-        List<String> shell = words("Shell");
+        List<String> shell = configList("Shell");
         return shell.isEmpty() ? DEFAULT_SHELL : shell;
     }
 
     Map<String, String> environment() {
         Map<String, String> variables = new LinkedHashMap<>();
-        for (String pair : words("Env")) {
+        for (String pair : configList("Env")) {
             String[] parts = pair.split("=", 2);
             variables.put(parts[0], parts.length == 2 ? parts[1] : "");
         }
         return variables;
     }
 
-    void environment(String name, String value) {
+    void setEnvironmentVariable(String name, String value) {
         Map<String, String> variables = environment();
         variables.put(name, value);
-        words(
+        setConfigList(
                 "Env",
                 variables.entrySet().stream()
                         .map(entry -> entry.getKey() + "=" + entry.getValue())
@@ -129,18 +129,18 @@ final class ImageDraft {
 
     /// Removes and returns the `ONBUILD` triggers.
     List<String> takeTriggers() {
-        List<String> triggers = new ArrayList<>(words("OnBuild"));
+        List<String> triggers = new ArrayList<>(configList("OnBuild"));
         config().remove("OnBuild");
         return triggers;
     }
 
-    void trigger(String text) {
-        List<String> triggers = new ArrayList<>(words("OnBuild"));
+    void addTrigger(String text) {
+        List<String> triggers = new ArrayList<>(configList("OnBuild"));
         triggers.add(text);
-        words("OnBuild", triggers);
+        setConfigList("OnBuild", triggers);
     }
 
-    void author(String name) {
+    void setAuthor(String name) {
         document.put("author", name);
     }
 
@@ -148,7 +148,7 @@ final class ImageDraft {
     ///
     /// @param by the text that `docker history` shows
     /// @param empty whether it changed no files
-    void step(String by, String comment, boolean empty, Instant now) {
+    void addHistoryEntry(String by, String comment, boolean empty, Instant now) {
         document.put("created", now.toString());
         ObjectNode step = document.withArrayProperty("history").addObject();
         step.put("created", now.toString());

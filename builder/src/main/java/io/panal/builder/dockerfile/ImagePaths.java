@@ -27,33 +27,33 @@ final class ImagePaths {
     private Path lastReal = last;
 
     /// Whether this is the first call for a path.
-    boolean isFirst(String path) {
+    boolean markCreated(String path) {
         return made.add(path);
     }
 
     /// The path after links of its directories were followed, but not the last part.
-    String of(String path) throws IOException {
+    String resolveParent(String path) throws IOException {
         Path whole = FileNames.path(path).normalize();
         Path parent = whole.getParent();
-        return FileNames.text(parent == null ? whole : real(parent).resolve(whole.getFileName()));
+        return FileNames.text(parent == null ? whole : resolveCached(parent).resolve(whole.getFileName()));
     }
 
     /// The path after all links were followed, without a slash at its end.
-    String directory(String path) throws IOException {
-        String real = FileNames.text(real(FileNames.path(path).normalize()));
+    String resolveDirectory(String path) throws IOException {
+        String real = FileNames.text(resolveCached(FileNames.path(path).normalize()));
         return real.equals("/") ? "" : real;
     }
 
-    private Path real(Path directory) throws IOException {
+    private Path resolveCached(Path directory) throws IOException {
         if (!directory.equals(last)) {
-            lastReal = real(directory, 0);
+            lastReal = resolveSymlinks(directory, 0);
             last = directory;
         }
         return lastReal;
     }
 
     /// Also follows a link whose target does not exist yet, as Docker does.
-    private static Path real(Path path, int links) throws IOException {
+    private static Path resolveSymlinks(Path path, int links) throws IOException {
         if (links > MOST_LINKS || path.toString().length() > LONGEST_PATH) {
             throw new BuildException("a path in the image is too long, or has too many levels of symbolic links");
         }
@@ -63,7 +63,7 @@ final class ImagePaths {
             if (Files.isSymbolicLink(here)) {
                 Path target = done.resolve(Files.readSymbolicLink(here));
                 int count = path.getNameCount();
-                return real(i + 1 == count ? target : target.resolve(path.subpath(i + 1, count)), links + 1);
+                return resolveSymlinks(i + 1 == count ? target : target.resolve(path.subpath(i + 1, count)), links + 1);
             }
             done = here;
         }
@@ -71,12 +71,12 @@ final class ImagePaths {
     }
 
     /// @param text `user[:group]`, names or numbers; empty for root. A number alone is also the group
-    TarEntry.Owner owner(String text) throws IOException {
+    TarEntry.Owner resolveOwner(String text) throws IOException {
         if (text.isEmpty()) {
             return TarEntry.Owner.ROOT;
         }
         try {
-            var identity = Accounts.under(Path.of("/")).resolve(text.replaceFirst("^[0-9]+$", "$0:$0"), List.of());
+            var identity = Accounts.readFromRoot(Path.of("/")).resolve(text.replaceFirst("^[0-9]+$", "$0:$0"), List.of());
             return new TarEntry.Owner(identity.uid(), identity.gid());
         } catch (ContainersException unknown) {
             throw new BuildException("unable to convert uid/gid chown string to host mapping: " + unknown.text());

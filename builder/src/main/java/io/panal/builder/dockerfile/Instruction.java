@@ -9,19 +9,19 @@ import java.util.Optional;
 ///
 /// @param place where it is in the Dockerfile
 /// @param text the whole instruction on one line
-/// @param word its name in upper case
+/// @param keyword its name in upper case
 /// @param flags values of `--name=value`, in order; a flag without value has an empty one
 /// @param rest the text after the flags
-/// @param list the rest as a list of words, if it is in JSON form
+/// @param jsonArguments the rest as a list of words, if it is in JSON form
 /// @param documents here-documents, in the order of their names
 /// @param budget one budget for all instructions of a build
 record Instruction(
         Location place,
         String text,
-        String word,
+        String keyword,
         Map<String, List<String>> flags,
         String rest,
-        Optional<List<String>> list,
+        Optional<List<String>> jsonArguments,
         List<Document> documents,
         TextBudget budget) {
     /// @param first its first line; the first of the Dockerfile is 1, and zero means that it is not from a
@@ -34,15 +34,15 @@ record Instruction(
 
     /// A here-document.
     ///
-    /// @param fills whether variables in it are replaced, which is so if its name has no quotes
+    /// @param expandsVariables whether variables in it are replaced, which is so if its name has no quotes
     /// @param text its lines, without leading tabs for `<<-`
-    record Document(String name, boolean fills, String text) {}
+    record Document(String name, boolean expandsVariables, String text) {}
 
     int line() {
         return place.first();
     }
 
-    BuildException refuse(String reason) {
+    BuildException parseError(String reason) {
         return new BuildException("dockerfile parse error on line %d: %s".formatted(line(), reason)).at(place);
     }
 
@@ -63,18 +63,18 @@ record Instruction(
 
     /// The words of its JSON list, or else of its text, with variables filled in.
     List<String> words(Map<String, String> variables) throws BuildException {
-        if (list().isEmpty()) {
+        if (jsonArguments().isEmpty()) {
             return split(variables);
         }
         List<String> filled = new ArrayList<>();
-        for (String word : list().get()) {
-            filled.add(fill(word, variables));
+        for (String word : jsonArguments().get()) {
+            filled.add(expand(word, variables));
         }
         return filled;
     }
 
     /// Replaces variables in a part of the instruction.
-    String fill(String part, Map<String, String> variables) throws BuildException {
-        return WordSplitter.fill(part, variables, place.escape(), budget);
+    String expand(String part, Map<String, String> variables) throws BuildException {
+        return WordSplitter.expand(part, variables, place.escape(), budget);
     }
 }

@@ -18,56 +18,56 @@ final class Metadata {
     ///
     /// @return the text for `docker history`
     String apply(Instruction instruction, ImageDraft draft, Map<String, String> variables) throws BuildException {
-        return switch (instruction.word()) {
+        return switch (instruction.keyword()) {
             case "ENV" -> {
-                Map<String, String> pairs = pairs(instruction, variables);
-                pairs.forEach(draft::environment);
-                yield "ENV" + shown(pairs);
+                Map<String, String> pairs = parsePairs(instruction, variables);
+                pairs.forEach(draft::setEnvironmentVariable);
+                yield "ENV" + formatPairs(pairs);
             }
             case "LABEL" -> {
-                Map<String, String> pairs = pairs(instruction, variables);
-                pairs.forEach(draft::label);
-                yield "LABEL" + shown(pairs);
+                Map<String, String> pairs = parsePairs(instruction, variables);
+                pairs.forEach(draft::setLabel);
+                yield "LABEL" + formatPairs(pairs);
             }
             case "CMD" -> {
                 hasCommand = true;
-                draft.words("Cmd", words(instruction, draft));
-                yield "CMD " + quoted(words(instruction, draft));
+                draft.setConfigList("Cmd", commandArguments(instruction, draft));
+                yield "CMD " + formatQuotedList(commandArguments(instruction, draft));
             }
             case "ENTRYPOINT" -> {
-                draft.words("Entrypoint", words(instruction, draft));
+                draft.setConfigList("Entrypoint", commandArguments(instruction, draft));
                 if (!hasCommand) {
-                    draft.words("Cmd", List.of());
+                    draft.setConfigList("Cmd", List.of());
                 }
-                yield "ENTRYPOINT " + quoted(words(instruction, draft));
+                yield "ENTRYPOINT " + formatQuotedList(commandArguments(instruction, draft));
             }
             case "SHELL" -> {
                 List<String> shell = instruction
-                        .list()
-                        .orElseThrow(() -> instruction.refuse("SHELL requires the arguments to be in JSON form"));
-                draft.words("Shell", shell);
+                        .jsonArguments()
+                        .orElseThrow(() -> instruction.parseError("SHELL requires the arguments to be in JSON form"));
+                draft.setConfigList("Shell", shell);
                 yield "SHELL [%s]".formatted(String.join(" ", shell));
             }
-            default -> plain(instruction, draft, variables);
+            default -> applyOtherInstruction(instruction, draft, variables);
         };
     }
 
-    private static String plain(Instruction instruction, ImageDraft draft, Map<String, String> variables)
+    private static String applyOtherInstruction(Instruction instruction, ImageDraft draft, Map<String, String> variables)
             throws BuildException {
-        return switch (instruction.word()) {
+        return switch (instruction.keyword()) {
             case "WORKDIR" -> {
-                String directory = instruction.fill(instruction.rest(), variables);
-                Path from = Path.of(draft.text("WorkingDir").isEmpty() ? "/" : draft.text("WorkingDir"));
-                draft.text("WorkingDir", from.resolve(directory).normalize().toString());
-                yield "WORKDIR " + draft.text("WorkingDir");
+                String directory = instruction.expand(instruction.rest(), variables);
+                Path from = Path.of(draft.configString("WorkingDir").isEmpty() ? "/" : draft.configString("WorkingDir"));
+                draft.setConfigString("WorkingDir", from.resolve(directory).normalize().toString());
+                yield "WORKDIR " + draft.configString("WorkingDir");
             }
             case "USER" -> {
-                draft.text("User", instruction.fill(instruction.rest(), variables));
-                yield "USER " + draft.text("User");
+                draft.setConfigString("User", instruction.expand(instruction.rest(), variables));
+                yield "USER " + draft.configString("User");
             }
             case "STOPSIGNAL" -> {
-                draft.text("StopSignal", instruction.fill(instruction.rest(), variables));
-                yield "STOPSIGNAL " + draft.text("StopSignal");
+                draft.setConfigString("StopSignal", instruction.expand(instruction.rest(), variables));
+                yield "STOPSIGNAL " + draft.configString("StopSignal");
             }
             case "EXPOSE" -> {
                 List<String> ports = instruction.split(variables);
@@ -78,7 +78,7 @@ final class Metadata {
             }
             case "VOLUME" -> {
                 List<String> volumes = instruction.words(variables);
-                volumes.forEach(volume -> draft.member("Volumes", volume));
+                volumes.forEach(volume -> draft.addToConfigSet("Volumes", volume));
                 yield "VOLUME [%s]".formatted(String.join(" ", volumes));
             }
             case "HEALTHCHECK" -> {
@@ -86,14 +86,14 @@ final class Metadata {
                 yield instruction.text();
             }
             case "ONBUILD" -> {
-                draft.trigger(instruction.rest());
+                draft.addTrigger(instruction.rest());
                 yield instruction.text();
             }
             case "MAINTAINER" -> {
-                draft.author(instruction.rest());
+                draft.setAuthor(instruction.rest());
                 yield instruction.text();
             }
-            default -> throw instruction.refuse(instruction.word() + " is not a valid change command");
+            default -> throw instruction.parseError(instruction.keyword() + " is not a valid change command");
         };
     }
 
@@ -107,26 +107,26 @@ final class Metadata {
             throw new BuildException("invalid proto: %s: use tcp, udp or sctp".formatted(protocol));
         }
         for (int each = range.first(); each <= range.last(); each++) {
-            draft.member("ExposedPorts", budget.spend(each + "/" + protocol));
+            draft.addToConfigSet("ExposedPorts", budget.spend(each + "/" + protocol));
         }
     }
 
     /// Names of the variables that an `ENV` sets.
     static Set<String> names(Instruction instruction, Map<String, String> variables) throws BuildException {
-        return pairs(instruction, variables).keySet();
+        return parsePairs(instruction, variables).keySet();
     }
 
     /// Reads `A=1 B=2`, or the old form `A the rest`.
-    private static Map<String, String> pairs(Instruction instruction, Map<String, String> variables)
+    private static Map<String, String> parsePairs(Instruction instruction, Map<String, String> variables)
             throws BuildException {
         Map<String, String> pairs = new LinkedHashMap<>();
         String first = instruction.rest().split("\\s+", 2)[0];
         if (!first.contains("=")) {
             String[] old = instruction.rest().split("\\s+", 2);
             if (old.length < 2) {
-                throw new BuildException(instruction.word() + " must have two arguments");
+                throw new BuildException(instruction.keyword() + " must have two arguments");
             }
-            pairs.put(instruction.fill(old[0], variables), instruction.fill(old[1], variables));
+            pairs.put(instruction.expand(old[0], variables), instruction.expand(old[1], variables));
             return pairs;
         }
         for (String word : instruction.split(variables)) {
@@ -136,29 +136,29 @@ final class Metadata {
                         "Syntax error - can't find = in \"%s\". Must be of the form: name=value".formatted(word));
             }
             if (parts[0].isEmpty()) {
-                throw instruction.refuse(instruction.word() + " names can not be blank");
+                throw instruction.parseError(instruction.keyword() + " names can not be blank");
             }
             pairs.put(parts[0], parts[1]);
         }
         return pairs;
     }
 
-    private static String shown(Map<String, String> pairs) {
+    private static String formatPairs(Map<String, String> pairs) {
         StringBuilder shown = new StringBuilder();
         pairs.forEach((key, value) -> shown.append(" %s=%s".formatted(key, value)));
         return shown.toString();
     }
 
-    private static String quoted(List<String> words) {
+    private static String formatQuotedList(List<String> words) {
         return words.stream()
                 .map(word -> "\"" + word.replace("\\", "\\\\").replace("\"", "\\\"") + "\"")
                 .collect(Collectors.joining(" ", "[", "]"));
     }
 
     /// The words of a command. If it is not a JSON list, the shell runs it.
-    static List<String> words(Instruction instruction, ImageDraft draft) {
-        if (instruction.list().isPresent()) {
-            return instruction.list().get();
+    static List<String> commandArguments(Instruction instruction, ImageDraft draft) {
+        if (instruction.jsonArguments().isPresent()) {
+            return instruction.jsonArguments().get();
         }
         List<String> words = new ArrayList<>(draft.shell());
         words.add(instruction.rest());

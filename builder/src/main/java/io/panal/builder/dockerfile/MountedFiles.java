@@ -28,32 +28,32 @@ final class MountedFiles implements AutoCloseable {
     /// Unpacks a file or directory of the main context.
     ///
     /// @param shared whether several commands may use the same copy
-    synchronized Path ofContext(String path, boolean shared) throws IOException {
-        return unpacked(context, "context\n" + FileNames.clean(path), path, shared, false);
+    synchronized Path extractFromContext(String path, boolean shared) throws IOException {
+        return extract(context, "context\n" + FileNames.clean(path), path, shared, false);
     }
 
     /// Unpacks a file or directory of an archive.
-    synchronized Path ofArchive(Path archive, String path, boolean shared) throws IOException {
+    synchronized Path extractFromArchive(Path archive, String path, boolean shared) throws IOException {
         String key = archive + "\n" + FileNames.clean(path);
         if (shared && known.containsKey(key)) {
             return known.get(key);
         }
         try (FileSet files = FileSet.open(archive)) {
-            return unpacked(files, key, path, shared, false);
+            return extract(files, key, path, shared, false);
         }
     }
 
     /// Unpacks a file or directory of an image.
-    synchronized Path ofImage(StoredImage image, String path, boolean shared) throws IOException {
+    synchronized Path extractFromImage(StoredImage image, String path, boolean shared) throws IOException {
         String key = image.digest() + "\n" + FileNames.clean(path);
         if (shared && known.containsKey(key)) {
             return known.get(key);
         }
         Path archive = Files.createTempFile(scratch, "mounted-", ".tar");
         try {
-            images.files(image, List.of(path), archive);
+            images.exportFiles(image, List.of(path), archive);
             try (FileSet files = FileSet.open(archive)) {
-                return unpacked(files, key, path, shared, true);
+                return extract(files, key, path, shared, true);
             }
         } finally {
             Files.delete(archive);
@@ -86,7 +86,7 @@ final class MountedFiles implements AutoCloseable {
         Path archive = Files.createTempFile(scratch, "mounted-", ".tar");
         try {
             if (source instanceof Builder.Source.Image(StoredImage image)) {
-                images.files(image, List.of(path), archive);
+                images.exportFiles(image, List.of(path), archive);
             }
             Path from = source instanceof Builder.Source.Archive(Path given) ? given : archive;
             try (FileSet files = FileSet.open(from)) {
@@ -97,7 +97,7 @@ final class MountedFiles implements AutoCloseable {
         }
     }
 
-    private Path unpacked(FileSet files, String key, String path, boolean shared, boolean keepsOwners)
+    private Path extract(FileSet files, String key, String path, boolean shared, boolean keepsOwners)
             throws IOException {
         if (shared && known.containsKey(key)) {
             return known.get(key);

@@ -26,11 +26,11 @@ record Permissions(String requested) {
         return new Permissions(requested);
     }
 
-    TarEntry applied(TarEntry entry) {
+    TarEntry applyTo(TarEntry entry) {
         if (requested.isEmpty() || entry.kind() == TarEntry.Kind.SYMBOLIC_LINK) {
             return entry;
         }
-        return entry.permitting(mode(entry.mode(), entry.kind() == TarEntry.Kind.DIRECTORY));
+        return entry.withMode(mode(entry.mode(), entry.kind() == TarEntry.Kind.DIRECTORY));
     }
 
     int mode(int before, boolean isDirectory) {
@@ -44,13 +44,13 @@ record Permissions(String requested) {
         for (String text : requested.split(",", -1)) {
             Matcher clause = CLAUSE.matcher(text);
             if (clause.matches()) {
-                mode = changed(mode, clause, isDirectory);
+                mode = applyClause(mode, clause, isDirectory);
             }
         }
         return mode;
     }
 
-    private static int changed(int before, Matcher clause, boolean isDirectory) {
+    private static int applyClause(int before, Matcher clause, boolean isDirectory) {
         String who = clause.group(1).isEmpty() || clause.group(1).contains("a") ? "ugo" : clause.group(1);
         int classes =
                 (who.contains("u") ? 04700 : 0) | (who.contains("g") ? 02070 : 0) | (who.contains("o") ? 01007 : 0);

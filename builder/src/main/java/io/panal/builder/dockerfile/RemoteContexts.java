@@ -26,11 +26,11 @@ public final class RemoteContexts {
     public record Request(String address, String dockerfile, boolean keepsHistory) {}
 
     public static boolean isRemote(String address) {
-        return Downloads.isAddress(address) || repository(address).isPresent();
+        return Downloads.isHttpUrl(address) || repository(address).isPresent();
     }
 
     private static Optional<Repositories.Address> repository(String address) {
-        return Repositories.address(address.replaceFirst("^(github\\.com/[^#]+?)(\\.git)?(#|$)", "https://$1.git$3"));
+        return Repositories.parseAddress(address.replaceFirst("^(github\\.com/[^#]+?)(\\.git)?(#|$)", "https://$1.git$3"));
     }
 
     /// @param lent the client's ssh agent and tokens, for private repositories
@@ -42,7 +42,7 @@ public final class RemoteContexts {
             Repositories.fetch(repository.get(), request.keepsHistory(), "", lent, archive);
             return;
         }
-        if (!Downloads.isAddress(request.address())) {
+        if (!Downloads.isHttpUrl(request.address())) {
             throw new BuildException("remoteURL (%s) could not be recognized as URL".formatted(request.address()));
         }
         Path download = archive.resolveSibling(archive.getFileName() + ".download");

@@ -50,7 +50,7 @@ final class Repositories {
         }
     }
 
-    static Optional<Address> address(String word) {
+    static Optional<Address> parseAddress(String word) {
         Matcher parts = ADDRESS.matcher(word);
         return parts.matches()
                 ? Optional.of(new Address(
@@ -127,9 +127,9 @@ final class Repositories {
                 "GIT_CONFIG_VALUE_0",
                 site));
         for (String suffix : List.of("." + server.group(2), "")) {
-            Optional<String> header = text(lent, "GIT_AUTH_HEADER" + suffix);
+            Optional<String> header = readSecret(lent, "GIT_AUTH_HEADER" + suffix);
             if (header.isEmpty()) {
-                header = text(lent, "GIT_AUTH_TOKEN" + suffix)
+                header = readSecret(lent, "GIT_AUTH_TOKEN" + suffix)
                         .map(token -> ("x-access-token:" + token).getBytes(StandardCharsets.UTF_8))
                         .map(login -> "basic " + Base64.getEncoder().encodeToString(login));
             }
@@ -143,7 +143,7 @@ final class Repositories {
         return variables;
     }
 
-    private static Optional<String> text(Build.SecretProvider lent, String secret) throws IOException {
+    private static Optional<String> readSecret(Build.SecretProvider lent, String secret) throws IOException {
         return lent.secret(secret).map(bytes -> new String(bytes, StandardCharsets.UTF_8).replaceAll("\\p{Cntrl}", ""));
     }
 
@@ -162,9 +162,9 @@ final class Repositories {
 
     /// Runs git without any configuration of the host, user or repository, because it could name programs to run.
     ///
-    /// @param place directory for git's own files
+    /// @param home directory for git's own files
     /// @param files the working directory
-    private record Git(Path place, Path files, Map<String, String> credentials, DownloadLimit allowance) {
+    private record Git(Path home, Path files, Map<String, String> credentials, DownloadLimit limit) {
         private static final String SSH =
                 "ssh -F /dev/null -o BatchMode=yes -o IdentityFile=/dev/null -o StrictHostKeyChecking=yes";
 
@@ -179,8 +179,8 @@ final class Repositories {
                     "-c",
                     "http.lowSpeedTime=" + DownloadLimit.SILENCE_LIMIT.toSeconds()));
             command.addAll(List.of(words));
-            Path printed = place.resolve("printed");
-            Path complaints = place.resolve("complaints");
+            Path printed = home.resolve("printed");
+            Path complaints = home.resolve("complaints");
             ProcessBuilder builder = new ProcessBuilder(command)
                     .directory(files.toFile())
                     .redirectOutput(printed.toFile())
@@ -198,7 +198,7 @@ final class Repositories {
                     "GIT_CONFIG_GLOBAL", "/dev/null",
                     "GIT_ALLOW_PROTOCOL", "http:https:git:ssh",
                     "GIT_SSH_COMMAND", SSH,
-                    "HOME", place.toString()));
+                    "HOME", home.toString()));
             environment.putAll(credentials);
             Process process;
             try {
@@ -209,17 +209,17 @@ final class Repositories {
             }
             try {
                 while (!process.waitFor(1, TimeUnit.SECONDS)) {
-                    allowance.check(0);
-                    allowance.checkRoom(files);
+                    limit.check(0);
+                    limit.checkFreeSpace(files);
                 }
                 if (process.exitValue() != 0) {
-                    String said = beginning(complaints);
+                    String said = readTruncated(complaints);
                     String advice = UNVERIFIED.matcher(said).find()
                             ? "; if the server has a private CA, put its PEM certificate " + TlsFailures.SYSTEM
                             : "";
                     throw new BuildException("git %s failed: %s%s".formatted(words[0], said, advice));
                 }
-                return beginning(printed);
+                return readTruncated(printed);
             } finally {
                 // git's child processes for the connection would otherwise continue.
                 process.descendants().forEach(ProcessHandle::destroyForcibly);
@@ -227,7 +227,7 @@ final class Repositories {
             }
         }
 
-        private static String beginning(Path file) throws IOException {
+        private static String readTruncated(Path file) throws IOException {
             try (InputStream in = Files.newInputStream(file)) {
                 return new String(in.readNBytes(LONGEST_TEXT), StandardCharsets.UTF_8).strip();
             }

@@ -111,13 +111,13 @@ final class RunMounts {
         return sources;
     }
 
-    static List<MountSpec> wishes(Instruction instruction, Map<String, String> variables) throws BuildException {
+    static List<MountSpec> parseAndExpand(Instruction instruction, Map<String, String> variables) throws BuildException {
         List<MountSpec> wishes = new ArrayList<>();
         for (String text : instruction.flags().getOrDefault("mount", List.of())) {
             Map<String, String> filled = new LinkedHashMap<>();
             MountSpec wish = parse(text);
             for (Map.Entry<String, String> field : wish.fields().entrySet()) {
-                filled.put(field.getKey(), instruction.fill(field.getValue(), variables));
+                filled.put(field.getKey(), instruction.expand(field.getValue(), variables));
             }
             wishes.add(new MountSpec(wish.type(), filled));
         }

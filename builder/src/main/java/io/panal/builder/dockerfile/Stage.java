@@ -65,27 +65,27 @@ final class Stage {
     }
 
     Result run() throws IOException, InterruptedException {
-        step(part.from(), this::begin);
+        runStep(part.from(), this::executeFrom);
         for (Instruction each : part.steps()) {
-            step(each, () -> follow(each));
+            runStep(each, () -> execute(each));
         }
         if (part.index() == builder.plan().target()) {
             Map<String, String> labels = builder.build().options().labels();
             if (!labels.isEmpty()) {
                 StringBuilder line = new StringBuilder("LABEL");
                 labels.forEach((name, value) -> line.append(" %s=%s".formatted(name, value)));
-                step(Dockerfile.instruction(line.toString().replace('\n', ' ')), () -> {
-                    labels.forEach(draft::label);
-                    configure(line.toString());
+                runStep(Dockerfile.parseInstruction(line.toString().replace('\n', ' ')), () -> {
+                    labels.forEach(draft::setLabel);
+                    recordMetadataStep(line.toString());
                 });
             }
             // As with BuildKit, the image is for the requested platform even if its last stage is not.
-            BuildPlatform.parse(builder.build().options().platform()).ifPresent(this::declare);
+            BuildPlatform.parse(builder.build().options().platform()).ifPresent(this::setPlatform);
         }
         if (part.index() == builder.plan().target() || history() == BuildHistory.CLASSIC) {
             finish();
         }
-        decide(false);
+        completePendingSteps(false);
         return new Result(image, draft, List.copyOf(settings));
     }
 
@@ -93,16 +93,16 @@ final class Stage {
         void run() throws IOException, InterruptedException;
     }
 
-    private void step(Instruction instruction, StepAction work) throws IOException, InterruptedException {
-        boolean makesFiles = instruction.word().equals("FROM") || BuildPlan.StagePlan.makesFiles(instruction);
+    private void runStep(Instruction instruction, StepAction work) throws IOException, InterruptedException {
+        boolean makesFiles = instruction.keyword().equals("FROM") || BuildPlan.StagePlan.makesFiles(instruction);
         place += makesFiles ? 1 : 0;
-        Build.Step step = builder.telling()
-                .begins(new Build.Heading(
+        Build.Step step = builder.listener()
+                .onStepStarted(new Build.Heading(
                         part.name(),
                         number++,
                         numbers.total(),
                         instruction.text(),
-                        new Build.StagePosition(makesFiles ? place : 0, part.places())));
+                        new Build.StagePosition(makesFiles ? place : 0, part.fileStepCount())));
         told = Optional.of(step);
         isCached = false;
         isSetting = false;
@@ -111,100 +111,100 @@ final class Stage {
             if (isSetting && !makesFiles) {
                 undecided.add(step);
             } else {
-                decide(false);
-                step.ends(isCached);
+                completePendingSteps(false);
+                step.onCompleted(isCached);
             }
         } catch (BuildException failed) {
-            step.fails(String.valueOf(failed.getMessage()));
+            step.onFailed(String.valueOf(failed.getMessage()));
             throw failed.at(instruction.place());
         } catch (InvalidPathException invalid) {
             String message = "invalid file name: " + invalid.getReason();
-            step.fails(message);
+            step.onFailed(message);
             throw new BuildException(message).at(instruction.place());
         } catch (IOException failed) {
-            step.fails(String.valueOf(failed.getMessage()));
+            step.onFailed(String.valueOf(failed.getMessage()));
             throw failed;
         } catch (InterruptedException stopped) {
-            step.fails("canceled");
+            step.onFailed("canceled");
             throw stopped;
         }
     }
 
-    private void decide(boolean cached) {
+    private void completePendingSteps(boolean cached) {
         for (Build.Step step : undecided) {
             if (cached) {
                 step.note(USING_CACHE);
             }
-            step.ends(cached);
+            step.onCompleted(cached);
         }
         undecided.clear();
     }
 
-    private void note(String line) {
+    private void reportStatus(String line) {
         told.ifPresent(step -> step.note(line));
     }
 
     /// Finds the image or stage that this one begins with, and runs its triggers.
-    private void begin() throws IOException, InterruptedException {
-        Optional<Build.Context> replaced = builder.context(part.base());
+    private void executeFrom() throws IOException, InterruptedException {
+        Optional<Build.Context> replaced = builder.findNamedContext(part.base());
         Optional<BuildPlan.StagePlan> stage =
-                replaced.isPresent() ? Optional.empty() : builder.plan().base(part);
+                replaced.isPresent() ? Optional.empty() : builder.plan().baseStage(part);
         if (stage.isPresent()) {
-            Result made = builder.made(stage.get().index());
+            Result made = builder.awaitStage(stage.get().index());
             image = made.image();
             draft = made.draft().copy();
             settings = new ArrayList<>(made.settings());
         } else if (replaced.isPresent() && replaced.get() instanceof Build.Context.Files) {
-            part.platform().ifPresent(this::declare);
-            copy(Dockerfile.instruction("COPY --from=%s / /".formatted(part.base())));
+            part.platform().ifPresent(this::setPlatform);
+            executeCopy(Dockerfile.parseInstruction("COPY --from=%s / /".formatted(part.base())));
         } else if (!part.base().equals("scratch")) {
             String name = replaced.isPresent() && replaced.get() instanceof Build.Context.Image(String other)
                     ? other
                     : part.base();
-            image = Optional.of(builder.here().bases().image(name, part.platform()));
-            draft = ImageDraft.of(builder.here().containers().images(), image.orElseThrow());
+            image = Optional.of(builder.environment().bases().image(name, part.platform()));
+            draft = ImageDraft.of(builder.environment().containers().images(), image.orElseThrow());
         } else {
-            part.platform().ifPresent(this::declare);
+            part.platform().ifPresent(this::setPlatform);
         }
-        note(" ---> " + image.map(Builder::brief).orElse(""));
+        reportStatus(" ---> " + image.map(Builder::shortId).orElse(""));
         part.from().budget().spend(draft.document());
         List<String> triggers = draft.takeTriggers();
         if (!triggers.isEmpty()) {
             // This text distinguishes the next step from the same step on the image with its triggers.
             settings.add("triggers taken");
-            note("# Executing %d build trigger%s".formatted(triggers.size(), triggers.size() == 1 ? "" : "s"));
+            reportStatus("# Executing %d build trigger%s".formatted(triggers.size(), triggers.size() == 1 ? "" : "s"));
         }
         for (String trigger : triggers) {
-            follow(Dockerfile.instruction(trigger, part.from().budget()));
+            execute(Dockerfile.parseInstruction(trigger, part.from().budget()));
         }
     }
 
     /// Says for which platform the image is. It keeps its variant if only the architecture is named.
-    private void declare(Platform requested) {
+    private void setPlatform(Platform requested) {
         Platform imagePlatform = draft.platform();
         if (!requested.equals(imagePlatform)
                 && !requested.equals(new Platform(imagePlatform.os(), imagePlatform.architecture(), ""))) {
-            draft.platform(requested);
+            draft.setPlatform(requested);
             settings.add("platform " + requested);
         }
     }
 
-    private void follow(Instruction instruction) throws IOException, InterruptedException {
-        switch (instruction.word()) {
-            case "RUN" -> run(instruction);
-            case "COPY", "ADD" -> copy(instruction);
+    private void execute(Instruction instruction) throws IOException, InterruptedException {
+        switch (instruction.keyword()) {
+            case "RUN" -> executeRun(instruction);
+            case "COPY", "ADD" -> executeCopy(instruction);
             case "ARG" -> {
                 scope.declare(instruction, draft.environment());
-                configure(instruction.text());
+                recordMetadataStep(instruction.text());
             }
-            case "WORKDIR" -> directory(metadata.apply(instruction, draft, variables()));
+            case "WORKDIR" -> ensureWorkingDirectory(metadata.apply(instruction, draft, variables()));
             case "ENV" -> {
                 Set<String> names = Metadata.names(instruction, variables());
                 String text = metadata.apply(instruction, draft, variables());
                 scope.hide(names);
-                configure(text);
+                recordMetadataStep(text);
             }
-            default -> configure(metadata.apply(instruction, draft, variables()));
+            default -> recordMetadataStep(metadata.apply(instruction, draft, variables()));
         }
     }
 
@@ -214,8 +214,8 @@ final class Stage {
 
     /// @param by the text that `docker history` shows
     /// @param empty whether the step changed no files
-    private void note(String by, boolean empty) throws BuildException {
-        draft.step(part.from().budget().spend(by), history().comment(), empty, now());
+    private void addHistoryEntry(String by, boolean empty) throws BuildException {
+        draft.addHistoryEntry(part.from().budget().spend(by), history().comment(), empty, now());
     }
 
     private Map<String, String> variables() {
@@ -231,8 +231,8 @@ final class Stage {
     }
 
     /// Records a step that changes no files.
-    private void configure(String text) throws IOException {
-        note(history().setting(text), true);
+    private void recordMetadataStep(String text) throws IOException {
+        addHistoryEntry(history().formatSetting(text), true);
         settings.add(text);
         isSetting = true;
     }
@@ -240,69 +240,69 @@ final class Stage {
     /// Creates an image with the collected instructions.
     private void finish() throws IOException, InterruptedException {
         if (!settings.isEmpty()) {
-            become(END, name -> builder.images().configured(image, draft, name));
+            reuseOrCreateImage(END, name -> builder.images().createWithConfiguration(image, draft, name));
         }
     }
 
     /// Creates the working directory if it does not exist. It belongs to the image's user.
-    private void directory(String text) throws IOException, InterruptedException {
-        String directory = draft.text("WorkingDir");
+    private void ensureWorkingDirectory(String text) throws IOException, InterruptedException {
+        String directory = draft.configString("WorkingDir");
         if (builder.images().hasDirectory(image, directory)) {
-            configure(text);
+            recordMetadataStep(text);
             return;
         }
-        note(history().setting(text), false);
-        String user = draft.text("User");
+        addHistoryEntry(history().formatSetting(text), false);
+        String user = draft.configString("User");
         Instant made = now();
-        become(
+        reuseOrCreateImage(
                 List.of(text),
-                name -> builder.images().written(image, draft, name, layer -> {
+                name -> builder.images().createWithLayer(image, draft, name, layer -> {
                     ImagePaths places = new ImagePaths();
                     layer.add(TarEntry.directory(
-                            places.directory(directory).substring(1), 0755, places.owner(user), made));
+                            places.resolveDirectory(directory).substring(1), 0755, places.resolveOwner(user), made));
                 }));
     }
 
     /// Creates the image of a step.
     private interface ImageFactory {
-        StoredImage image(String name) throws IOException, InterruptedException;
+        StoredImage create(String name) throws IOException, InterruptedException;
     }
 
     /// Uses the cached image of a step, or creates it.
     ///
     /// @param keys each identifies the step; the one that is computed fastest comes first
-    private void become(List<String> keys, ImageFactory making) throws IOException, InterruptedException {
+    private void reuseOrCreateImage(List<String> keys, ImageFactory making) throws IOException, InterruptedException {
         List<String> names =
-                keys.stream().map(key -> StepImages.name(image, settings, key)).toList();
-        Optional<StoredImage> made = found(names);
-        decide(made.isPresent());
+                keys.stream().map(key -> StepImages.cacheName(image, settings, key)).toList();
+        Optional<StoredImage> made = findCached(names);
+        completePendingSteps(made.isPresent());
         if (made.isEmpty()) {
-            builder.turns().acquire();
+            builder.stepPermits().acquire();
             try {
-                made = Optional.of(making.image(ImageStore.BUILD_RESULT + UUID.randomUUID()));
+                made = Optional.of(making.create(ImageStore.BUILD_RESULT + UUID.randomUUID()));
             } finally {
-                builder.turns().release();
+                builder.stepPermits().release();
             }
         } else {
             isCached = true;
             if (!keys.equals(END)) {
-                note(USING_CACHE);
+                reportStatus(USING_CACHE);
             }
         }
         for (String name : names) {
             if (!made.get().names().contains(name)) {
-                builder.images().alsoCalled(made.get(), name);
+                builder.images().tag(made.get(), name);
             }
         }
         image = made;
-        draft = ImageDraft.of(builder.here().containers().images(), image.orElseThrow());
+        draft = ImageDraft.of(builder.environment().containers().images(), image.orElseThrow());
         settings = new ArrayList<>();
-        note(" ---> " + Builder.brief(made.get()));
+        reportStatus(" ---> " + Builder.shortId(made.get()));
     }
 
-    private Optional<StoredImage> found(List<String> names) throws IOException {
+    private Optional<StoredImage> findCached(List<String> names) throws IOException {
         Build.Options options = builder.build().options();
-        if (options.cached() && !options.fresh().contains(part.name())) {
+        if (options.cached() && !options.noCacheStages().contains(part.name())) {
             for (String name : names) {
                 Optional<StoredImage> known = builder.images().find(name);
                 if (known.isPresent()) {
@@ -313,16 +313,16 @@ final class Stage {
         return Optional.empty();
     }
 
-    private void run(Instruction instruction) throws IOException, InterruptedException {
+    private void executeRun(Instruction instruction) throws IOException, InterruptedException {
         StoredImage base = image.orElseThrow(() -> new BuildException("RUN needs files: nothing is in the image yet"));
         try (StageCommands.PreparedCommand prepared = commands.prepare(instruction, draft, scope)) {
-            note(history().command(prepared.shown()), false);
-            become(List.of(prepared.key()), name -> {
-                Build.Command command = prepared.command(base.lastingName());
-                List<String> stubs = builder.images().missing(base, command.mounts());
-                return builder.here().runs().run(command, told.orElseThrow(), container -> {
-                    builder.images().clear(container, stubs);
-                    return builder.images().changed(image, draft, name, container);
+            addHistoryEntry(history().formatRun(prepared.historyText()), false);
+            reuseOrCreateImage(List.of(prepared.cacheKey()), name -> {
+                Build.Command command = prepared.command(base.stableName());
+                List<String> stubs = builder.images().findMissingMountPoints(base, command.mounts());
+                return builder.environment().runner().run(command, told.orElseThrow(), container -> {
+                    builder.images().removeMountPoints(container, stubs);
+                    return builder.images().createFromContainer(image, draft, name, container);
                 });
             });
         } catch (BuildException failed) {
@@ -339,25 +339,25 @@ final class Stage {
         }
     }
 
-    private void copy(Instruction instruction) throws IOException, InterruptedException {
+    private void executeCopy(Instruction instruction) throws IOException, InterruptedException {
         var variables = variables();
         try (StageCopies copies = new StageCopies(builder, part.index(), context, instruction, variables)) {
             Optional<String> quick = copies.quickKey();
             if (quick.isPresent()) {
-                Optional<StoredImage> known = found(List.of(StepImages.name(image, settings, quick.get())));
+                Optional<StoredImage> known = findCached(List.of(StepImages.cacheName(image, settings, quick.get())));
                 if (known.isPresent()) {
-                    become(List.of(quick.get()), _ -> known.get());
+                    reuseOrCreateImage(List.of(quick.get()), _ -> known.get());
                     return;
                 }
             }
-            CopiedFiles all = copies.gathered(draft.text("WorkingDir"));
-            String what = copies.shown(all);
-            note(history().files(instruction.text(), what), false);
+            CopiedFiles all = copies.collectFiles(draft.configString("WorkingDir"));
+            String what = copies.historyText(all);
+            addHistoryEntry(history().formatCopy(instruction.text(), what), false);
             List<String> keys = new ArrayList<>(quick.stream().toList());
             keys.add(what);
-            become(keys, name -> {
-                try (AddedArchives archives = all.archives()) {
-                    return builder.images().written(image, draft, name, layer -> all.write(layer, archives));
+            reuseOrCreateImage(keys, name -> {
+                try (AddedArchives archives = all.openArchives()) {
+                    return builder.images().createWithLayer(image, draft, name, layer -> all.write(layer, archives));
                 }
             });
         }

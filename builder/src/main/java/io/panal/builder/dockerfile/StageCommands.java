@@ -32,13 +32,13 @@ final class StageCommands {
     /// The parts of a command, before it is known whether it must run.
     ///
     /// @param words the program comes first
-    /// @param known the build's arguments, as `docker history` shows them before the command
+    /// @param historyPrefix the build's arguments, as `docker history` shows them before the command
     /// @param script a file that the command runs; empty for none
     /// @param mounts the mounts with the sources of their files
-    record CommandParts(List<String> words, String known, Optional<Path> script, List<MountRequest> mounts) {}
+    record CommandParts(List<String> words, String historyPrefix, Optional<Path> script, List<MountRequest> mounts) {}
 
     /// @param source empty for the context, and for mounts without files
-    private record MountRequest(RunMounts.MountSpec wish, Optional<Builder.Source> source) {}
+    private record MountRequest(RunMounts.MountSpec spec, Optional<Builder.Source> source) {}
 
     final class PreparedCommand implements AutoCloseable {
         private final Instruction instruction;
@@ -51,23 +51,23 @@ final class StageCommands {
             this.instruction = instruction;
             this.draft = draft.copy();
             this.words = words;
-            this.environment = scope.declared();
+            this.environment = scope.declaredPairs();
             this.proxies = scope.proxies(draft.environment());
         }
 
         /// The text for `docker history`. It contains no mounts, and therefore no secrets.
-        String shown() {
-            return words.known() + String.join(" ", words.words());
+        String historyText() {
+            return words.historyPrefix() + String.join(" ", words.words());
         }
 
         /// Identifies the command for the cache. The content of secrets and cache mounts does not count.
-        String key() throws IOException {
-            StringBuilder key = new StringBuilder(shown());
+        String cacheKey() throws IOException {
+            StringBuilder key = new StringBuilder(historyText());
             instruction.documents().forEach(document -> key.append('\n').append(document.text()));
             key.append("\n").append(instruction.flags());
             volumes().forEach(volume -> key.append("\nvolume ").append(volume));
             for (MountRequest mount : words.mounts()) {
-                if (mount.wish().type().equals("bind")) {
+                if (mount.spec().type().equals("bind")) {
                     key.append('\n').append(fingerprint(mount));
                 }
             }
@@ -75,10 +75,10 @@ final class StageCommands {
         }
 
         private String fingerprint(MountRequest mount) throws IOException {
-            String path = mount.wish().field("source");
+            String path = mount.spec().field("source");
             return switch (mount.source()
                     .orElse(new Builder.Source.Archive(builder.build().context()))) {
-                case Builder.Source.Image(StoredImage image) -> StageCopies.files(image);
+                case Builder.Source.Image(StoredImage image) -> StageCopies.chainId(image);
                 case Builder.Source.Archive(Path archive) ->
                     mount.source().isPresent() ? mounted.fingerprint(archive, path) : mounted.fingerprint(path);
             };
@@ -92,7 +92,7 @@ final class StageCommands {
             all.addAll(proxies);
             List<Build.Mount> mounts = new ArrayList<>();
             for (MountRequest mount : words.mounts()) {
-                mounts.addAll(mount(mount, draft.text("WorkingDir"), all));
+                mounts.addAll(prepareMount(mount, draft.configString("WorkingDir"), all));
             }
             words.script()
                     .ifPresent(file ->
@@ -101,8 +101,8 @@ final class StageCommands {
                     image,
                     words.words(),
                     all,
-                    draft.text("WorkingDir"),
-                    draft.text("User"),
+                    draft.configString("WorkingDir"),
+                    draft.configString("User"),
                     instruction.flag("network").equals("default") ? "" : instruction.flag("network"),
                     mounts,
                     volumes());
@@ -125,21 +125,21 @@ final class StageCommands {
             throws IOException, InterruptedException {
         Map<String, String> variables = scope.variables(draft.environment());
         List<MountRequest> mounts = new ArrayList<>();
-        for (RunMounts.MountSpec wish : RunMounts.wishes(instruction, variables)) {
+        for (RunMounts.MountSpec wish : RunMounts.parseAndExpand(instruction, variables)) {
             String from = wish.field("from");
             mounts.add(new MountRequest(
-                    wish, from.isEmpty() ? Optional.empty() : Optional.of(builder.source(from, stage))));
+                    wish, from.isEmpty() ? Optional.empty() : Optional.of(builder.resolveSource(from, stage))));
         }
-        List<String> declared = scope.declared();
+        List<String> declared = scope.declaredPairs();
         String known = declared.isEmpty() ? "" : "|%d %s ".formatted(declared.size(), String.join(" ", declared));
-        List<String> words = new ArrayList<>(Metadata.words(instruction, draft));
+        List<String> words = new ArrayList<>(Metadata.commandArguments(instruction, draft));
         Optional<Path> script = Optional.empty();
         List<Instruction.Document> documents = instruction.documents();
         if (!documents.isEmpty()) {
-            boolean alone = HereDocuments.named(instruction.rest()).isPresent();
+            boolean alone = HereDocuments.parseMarker(instruction.rest()).isPresent();
             Instruction.Document first = documents.getFirst();
             if (alone && first.text().startsWith("#!")) {
-                script = Optional.of(script(first.text()));
+                script = Optional.of(writeScript(first.text()));
                 words.set(words.size() - 1, SCRIPTS + first.name().replace('/', '_'));
             } else if (alone) {
                 words.set(words.size() - 1, first.text());
@@ -152,37 +152,37 @@ final class StageCommands {
         return new PreparedCommand(instruction, draft, new CommandParts(words, known, script, mounts), scope);
     }
 
-    private Path script(String text) throws IOException {
-        Path file = Files.createTempFile(builder.here().scratch(), "script-", "");
+    private Path writeScript(String text) throws IOException {
+        Path file = Files.createTempFile(builder.environment().scratch(), "script-", "");
         Files.writeString(file, text);
         return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
     /// @param environment receives the variables that the mount needs
-    private List<Build.Mount> mount(MountRequest requested, String directory, List<String> environment)
+    private List<Build.Mount> prepareMount(MountRequest requested, String directory, List<String> environment)
             throws IOException {
-        RunMounts.MountSpec wish = requested.wish();
+        RunMounts.MountSpec wish = requested.spec();
         return switch (wish.type()) {
-            case "tmpfs" -> List.of(new Build.Mount.Tmpfs(wish.target(directory, ""), size(wish.field("size"))));
-            case "cache" -> List.of(cache(requested, directory));
-            case "secret" -> secret(wish, directory, environment);
-            case "ssh" -> agent(wish, directory, environment);
+            case "tmpfs" -> List.of(new Build.Mount.Tmpfs(wish.target(directory, ""), parseTmpfsSize(wish.field("size"))));
+            case "cache" -> List.of(prepareCacheMount(requested, directory));
+            case "secret" -> prepareSecretMount(wish, directory, environment);
+            case "ssh" -> prepareSshMount(wish, directory, environment);
             default -> {
                 boolean shared = !wish.isSet("readwrite");
                 String path = wish.field("source");
                 Path files = requested.source().isEmpty()
-                        ? mounted.ofContext(path, shared)
+                        ? mounted.extractFromContext(path, shared)
                         : switch (requested.source().get()) {
-                            case Builder.Source.Image(StoredImage image) -> mounted.ofImage(image, path, shared);
-                            case Builder.Source.Archive(Path archive) -> mounted.ofArchive(archive, path, shared);
+                            case Builder.Source.Image(StoredImage image) -> mounted.extractFromImage(image, path, shared);
+                            case Builder.Source.Archive(Path archive) -> mounted.extractFromArchive(archive, path, shared);
                         };
                 yield List.of(new Build.Mount.Files(files, wish.target(directory, ""), shared));
             }
         };
     }
 
-    private Build.Mount cache(MountRequest requested, String directory) throws BuildException {
-        RunMounts.MountSpec wish = requested.wish();
+    private Build.Mount prepareCacheMount(MountRequest requested, String directory) throws BuildException {
+        RunMounts.MountSpec wish = requested.spec();
         String target = wish.target(directory, "");
         Build.CacheInitializer fill = requested.source().isEmpty()
                 ? _ -> {}
@@ -197,7 +197,7 @@ final class StageCommands {
         return new Build.Mount.Cache(cacheId, target, wish.isSet("readonly"), sharing, wish.access("0755"), fill);
     }
 
-    private List<Build.Mount> secret(RunMounts.MountSpec wish, String directory, List<String> environment)
+    private List<Build.Mount> prepareSecretMount(RunMounts.MountSpec wish, String directory, List<String> environment)
             throws IOException {
         String named = wish.field("id").isEmpty() ? wish.field("source") : wish.field("id");
         Path target = Path.of("/", wish.field("target"));
@@ -207,7 +207,7 @@ final class StageCommands {
         if (id.isEmpty()) {
             throw new BuildException("one of source, target required");
         }
-        Optional<byte[]> content = builder.build().entrusted().secret(id);
+        Optional<byte[]> content = builder.build().secrets().secret(id);
         if (content.isEmpty()) {
             if (wish.isSet("required")) {
                 throw new BuildException("secret %s: not found".formatted(id));
@@ -224,10 +224,10 @@ final class StageCommands {
                 ByteBuffer.wrap(content.get()), wish.target(directory, "/run/secrets/" + id), wish.access("0400")));
     }
 
-    private List<Build.Mount> agent(RunMounts.MountSpec wish, String directory, List<String> environment)
+    private List<Build.Mount> prepareSshMount(RunMounts.MountSpec wish, String directory, List<String> environment)
             throws IOException {
         String id = wish.field("id").isEmpty() ? "default" : wish.field("id");
-        Optional<Path> socket = builder.build().entrusted().agent(id);
+        Optional<Path> socket = builder.build().secrets().agent(id);
         if (socket.isEmpty() && wish.isSet("required")) {
             throw new BuildException("unset ssh forward key " + id);
         }
@@ -247,7 +247,7 @@ final class StageCommands {
     }
 
     /// @param text such as `10m`; empty for the kernel's default
-    private static long size(String text) throws BuildException {
+    private static long parseTmpfsSize(String text) throws BuildException {
         return text.isEmpty()
                 ? 0
                 : Sizes.parse(text).orElseThrow(() -> new BuildException("invalid size: '%s'".formatted(text)));

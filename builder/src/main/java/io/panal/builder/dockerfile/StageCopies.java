@@ -26,61 +26,61 @@ final class StageCopies implements AutoCloseable {
         this.variables = variables;
         this.words = instruction.words(variables);
         String source = instruction.flag("from");
-        this.from = source.isEmpty() ? Optional.empty() : Optional.of(builder.source(source, stage));
-        this.gathering = new CopySources(instruction, builder.here().scratch());
+        this.from = source.isEmpty() ? Optional.empty() : Optional.of(builder.resolveSource(source, stage));
+        this.gathering = new CopySources(instruction, builder.environment().scratch());
     }
 
     /// Identifies all files of an image.
-    static String files(StoredImage image) {
+    static String chainId(StoredImage image) {
         return image.layers().isEmpty() ? "" : image.layers().getLast().chain();
     }
 
     /// Identifies the step without reading any file; empty if files must be read.
     Optional<String> quickKey() {
         return from.isPresent() && from.get() instanceof Builder.Source.Image(StoredImage image)
-                ? Optional.of("%s %s %s %s".formatted(instruction.word(), instruction.flags(), words, files(image)))
+                ? Optional.of("%s %s %s %s".formatted(instruction.keyword(), instruction.flags(), words, chainId(image)))
                 : Optional.empty();
     }
 
     /// @param directory the stage's working directory
-    CopiedFiles gathered(String directory) throws IOException, InterruptedException {
+    CopiedFiles collectFiles(String directory) throws IOException, InterruptedException {
         List<String> named = words.subList(0, words.size() - 1);
         String checksum = instruction.flag("checksum");
         if (from.isPresent()) {
-            FileSet files = files(from.get(), named);
+            FileSet files = openSource(from.get(), named);
             for (String word : named) {
                 gathering.add(files, word);
             }
         } else {
             for (String word : named) {
-                add(word, !checksum.isEmpty());
+                addSource(word, !checksum.isEmpty());
             }
         }
         return new CopiedFiles(
                 gathering.sources(),
                 new CopiedFiles.CopyOptions(
                         destination(directory, words.getLast()),
-                        filled("chown"),
-                        Permissions.of(filled("chmod")),
+                        expandFlag("chown"),
+                        Permissions.of(expandFlag("chmod")),
                         Globs.Exclusions.of(instruction.flags().getOrDefault("exclude", List.of())),
                         from.isPresent()));
     }
 
-    private void add(String word, boolean isChecked) throws IOException, InterruptedException {
-        Optional<HereDocuments.Marker> document = HereDocuments.named(word);
+    private void addSource(String word, boolean isChecked) throws IOException, InterruptedException {
+        Optional<HereDocuments.Marker> document = HereDocuments.parseMarker(word);
         if (document.isPresent()) {
             for (Instruction.Document each : instruction.documents()) {
                 if (each.name().equals(document.get().name())) {
-                    String text = each.fills()
-                            ? WordSplitter.document(
+                    String text = each.expandsVariables()
+                            ? WordSplitter.expandHereDocument(
                                     each.text(), variables, instruction.place().escape(), instruction.budget())
                             : each.text();
                     gathering.add(each.name(), text);
                 }
             }
-        } else if (instruction.word().equals("ADD")
-                && (Downloads.isAddress(word) || Repositories.address(word).isPresent())) {
-            gathering.fetch(word, builder.build().entrusted());
+        } else if (instruction.keyword().equals("ADD")
+                && (Downloads.isHttpUrl(word) || Repositories.parseAddress(word).isPresent())) {
+            gathering.fetch(word, builder.build().secrets());
         } else if (isChecked) {
             throw new BuildException("checksum requires HTTP(S) or Git sources");
         } else {
@@ -88,19 +88,19 @@ final class StageCopies implements AutoCloseable {
         }
     }
 
-    private FileSet files(Builder.Source source, List<String> requested) throws IOException {
+    private FileSet openSource(Builder.Source source, List<String> requested) throws IOException {
         return switch (source) {
             case Builder.Source.Archive(Path archive) -> gathering.open(archive);
             case Builder.Source.Image(StoredImage image) -> {
-                Path archive = gathering.file();
-                builder.images().files(image, requested, archive);
+                Path archive = gathering.createTemporaryFile();
+                builder.images().exportFiles(image, requested, archive);
                 yield gathering.open(archive);
             }
         };
     }
 
-    private String filled(String flag) throws BuildException {
-        return instruction.fill(instruction.flag(flag), variables);
+    private String expandFlag(String flag) throws BuildException {
+        return instruction.expand(instruction.flag(flag), variables);
     }
 
     private static String destination(String directory, String last) {
@@ -112,11 +112,11 @@ final class StageCopies implements AutoCloseable {
 
     /// The text for `docker history`. It also identifies the step for the cache, because it contains a hash of the
     /// files.
-    String shown(CopiedFiles copies) throws IOException {
-        StringBuilder shown = new StringBuilder(instruction.word()).append(' ');
+    String historyText(CopiedFiles copies) throws IOException {
+        StringBuilder shown = new StringBuilder(instruction.keyword()).append(' ');
         for (String flag : List.of("chown", "chmod")) {
-            if (!filled(flag).isEmpty()) {
-                shown.append("--%s=%s ".formatted(flag, filled(flag)));
+            if (!expandFlag(flag).isEmpty()) {
+                shown.append("--%s=%s ".formatted(flag, expandFlag(flag)));
             }
         }
         return shown.append("multi:%s in %s "

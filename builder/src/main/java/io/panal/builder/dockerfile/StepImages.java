@@ -23,7 +23,7 @@ final class StepImages {
     private final Containers containers;
     private final boolean keepsContainers;
 
-    /// @param keepsContainers whether containers still need their files after [#changed]
+    /// @param keepsContainers whether containers still need their files after [#createFromContainer]
     StepImages(Containers containers, boolean keepsContainers) {
         this.keepsContainers = keepsContainers;
         this.containers = containers;
@@ -37,7 +37,7 @@ final class StepImages {
     ///
     /// @param before the image that the step changes
     /// @param settings instructions after that image that changed no files
-    static String name(Optional<StoredImage> before, List<String> settings, String what) {
+    static String cacheName(Optional<StoredImage> before, List<String> settings, String what) {
         String id = before.map(image -> image.configuration().id()).orElse("scratch");
         return ImageStore.BUILD_STEP + Hashes.hex(id + "\n" + String.join("\n", settings) + "\n" + what);
     }
@@ -47,14 +47,14 @@ final class StepImages {
     }
 
     /// Gives the result of a step another name.
-    void alsoCalled(StoredImage image, String name) throws IOException {
-        store().tag(image.lastingName(), name);
+    void tag(StoredImage image, String name) throws IOException {
+        store().tag(image.stableName(), name);
     }
 
     /// Creates an image that differs from another one only in its configuration.
-    StoredImage configured(Optional<StoredImage> before, ImageDraft draft, String name) throws IOException {
-        try (var making = store().begin()) {
-            return making.compose(layers(before), draft.document(), List.of(name));
+    StoredImage createWithConfiguration(Optional<StoredImage> before, ImageDraft draft, String name) throws IOException {
+        try (var making = store().beginImport()) {
+            return making.createImage(layers(before), draft.document(), List.of(name));
         }
     }
 
@@ -63,12 +63,12 @@ final class StepImages {
     }
 
     /// Creates an image with a container's changes as an additional layer.
-    StoredImage changed(Optional<StoredImage> before, ImageDraft draft, String name, String container)
+    StoredImage createFromContainer(Optional<StoredImage> before, ImageDraft draft, String name, String container)
             throws IOException {
-        try (var making = store().begin()) {
+        try (var making = store().beginImport()) {
             ImageLayer layer =
-                    keepsContainers ? containers.changes(container, making) : containers.takeChanges(container, making);
-            return making.compose(ImageLayer.appended(layers(before), layer), draft.document(), List.of(name));
+                    keepsContainers ? containers.diffToLayer(container, making) : containers.takeChanges(container, making);
+            return making.createImage(ImageLayer.withTopLayer(layers(before), layer), draft.document(), List.of(name));
         }
     }
 
@@ -79,30 +79,30 @@ final class StepImages {
     }
 
     /// Creates an image with written files as an additional layer.
-    StoredImage written(Optional<StoredImage> before, ImageDraft draft, String name, Layer files)
+    StoredImage createWithLayer(Optional<StoredImage> before, ImageDraft draft, String name, Layer files)
             throws IOException, InterruptedException {
-        try (var making = store().begin()) {
-            ImageLayer layer = making.layer(out -> {
+        try (var making = store().beginImport()) {
+            ImageLayer layer = making.addLayer(out -> {
                 TarWriter tar = new TarWriter(out);
-                boolean _ = containers.filesOf(before, () -> {
+                boolean _ = containers.accessImageFiles(before, () -> {
                     files.write(tar);
                     return true;
                 });
                 tar.finish();
             });
-            return making.compose(ImageLayer.appended(layers(before), layer), draft.document(), List.of(name));
+            return making.createImage(ImageLayer.withTopLayer(layers(before), layer), draft.document(), List.of(name));
         }
     }
 
     boolean hasDirectory(Optional<StoredImage> image, String directory) throws IOException {
-        return containers.filesOf(image, () -> Files.isDirectory(Path.of(directory)));
+        return containers.accessImageFiles(image, () -> Files.isDirectory(Path.of(directory)));
     }
 
     /// The mount points, and directories above them, that an image does not contain; the longest paths come first.
-    List<String> missing(StoredImage image, List<Build.Mount> mounts) throws IOException {
+    List<String> findMissingMountPoints(StoredImage image, List<Build.Mount> mounts) throws IOException {
         List<String> missing = new ArrayList<>();
         if (!mounts.isEmpty()) {
-            boolean _ = containers.filesOf(Optional.of(image), () -> {
+            boolean _ = containers.accessImageFiles(Optional.of(image), () -> {
                 for (Build.Mount mount : mounts) {
                     Path place = Path.of(mount.target());
                     while (place != null && !Files.exists(place)) {
@@ -118,9 +118,9 @@ final class StepImages {
     }
 
     /// Deletes empty mount points that the runtime has created.
-    void clear(String container, List<String> places) throws IOException {
+    void removeMountPoints(String container, List<String> places) throws IOException {
         if (!places.isEmpty()) {
-            boolean _ = containers.writtenFiles(container, () -> {
+            boolean _ = containers.accessWritableLayer(container, () -> {
                 for (String place : places) {
                     Path path = Path.of(place);
                     boolean empty = Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)
@@ -142,10 +142,10 @@ final class StepImages {
     }
 
     /// Writes an image's files into an archive: all that the paths or patterns may match.
-    void files(StoredImage image, List<String> requested, Path archive) throws IOException {
+    void exportFiles(StoredImage image, List<String> requested, Path archive) throws IOException {
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(archive), 1 << 16)) {
             TarWriter tar = new TarWriter(out);
-            containers.filesOf(Optional.of(image), () -> {
+            containers.accessImageFiles(Optional.of(image), () -> {
                 ImageFiles.write(tar, requested);
                 return true;
             });

@@ -31,8 +31,8 @@ final class UnpackedFiles {
             return;
         }
         FileArchive.loadClasses();
-        boolean _ = PrivateRoot.in(Files.createDirectories(target), List.of(), () -> {
-            for (Map.Entry<String, FileSet.IndexedEntry> each : files.below(real).entrySet()) {
+        boolean _ = PrivateRoot.run(Files.createDirectories(target), List.of(), () -> {
+            for (Map.Entry<String, FileSet.IndexedEntry> each : files.listBelow(real).entrySet()) {
                 write(files, each.getValue(), each.getKey(), keepsOwners);
             }
             if (itself.isPresent()) {
@@ -44,11 +44,11 @@ final class UnpackedFiles {
 
     /// Mounts contain no devices, because their meaning depends on the host.
     private static void write(FileSet files, FileSet.IndexedEntry file, String name, boolean keepsOwners) throws IOException {
-        TarEntry entry = files.standalone(file).called(name);
+        TarEntry entry = files.standaloneEntry(file).withName(name);
         if (List.of(TarEntry.Kind.DIRECTORY, TarEntry.Kind.FILE, TarEntry.Kind.SYMBOLIC_LINK)
                 .contains(entry.kind())) {
             try (InputStream content = files.content(file)) {
-                FileArchive.unpack(keepsOwners ? entry : entry.ownedBy(TarEntry.Owner.ROOT), content, ROOT, false);
+                FileArchive.unpack(keepsOwners ? entry : entry.withOwner(TarEntry.Owner.ROOT), content, ROOT, false);
             }
         }
     }

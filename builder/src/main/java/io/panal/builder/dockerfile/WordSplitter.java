@@ -34,22 +34,22 @@ final class WordSplitter {
     /// Splits a text into words.
     static List<String> split(String text, Map<String, String> variables, char escape, TextBudget budget)
             throws BuildException {
-        return new WordSplitter(text, variables, escape, true, budget).words();
+        return new WordSplitter(text, variables, escape, true, budget).readWords();
     }
 
     /// Reads a text as one word.
-    static String fill(String text, Map<String, String> variables, char escape, TextBudget budget)
+    static String expand(String text, Map<String, String> variables, char escape, TextBudget budget)
             throws BuildException {
-        return new WordSplitter(text, variables, escape, true, budget).word(END, false, false);
+        return new WordSplitter(text, variables, escape, true, budget).readWord(END, false, false);
     }
 
     /// Replaces variables in a text but keeps its quotes, as in a here-document.
-    static String document(String text, Map<String, String> variables, char escape, TextBudget budget)
+    static String expandHereDocument(String text, Map<String, String> variables, char escape, TextBudget budget)
             throws BuildException {
-        return new WordSplitter(text, variables, escape, false, budget).word(END, false, false);
+        return new WordSplitter(text, variables, escape, false, budget).readWord(END, false, false);
     }
 
-    private List<String> words() throws BuildException {
+    private List<String> readWords() throws BuildException {
         List<String> words = new ArrayList<>();
         while (true) {
             while (at < text.length() && Character.isWhitespace(text.charAt(at))) {
@@ -59,7 +59,7 @@ final class WordSplitter {
                 return words;
             }
             budget.spend(1, 0);
-            words.add(word(END, true, false));
+            words.add(readWord(END, true, false));
         }
     }
 
@@ -69,7 +69,7 @@ final class WordSplitter {
 
     /// @param stop the character that ends the word, and is skipped; [#END] to read until the text's end
     /// @param raw whether escape characters remain, for patterns
-    private String word(char stop, boolean endsAtSpace, boolean raw) throws BuildException {
+    private String readWord(char stop, boolean endsAtSpace, boolean raw) throws BuildException {
         StringBuilder word = new StringBuilder();
         while (at < text.length()) {
             char next = text.charAt(at);
@@ -82,12 +82,12 @@ final class WordSplitter {
             }
             at++;
             if (quotes && next == '\'') {
-                word.append(text, at, closing('\''));
-                at = closing('\'') + 1;
+                word.append(text, at, findClosingQuote('\''));
+                at = findClosingQuote('\'') + 1;
             } else if (quotes && next == '"') {
-                quoted(word);
+                readDoubleQuoted(word);
             } else if (next == '$') {
-                word.append(budget.spend(variable()));
+                word.append(budget.spend(expandVariable()));
             } else if (next == escape && at < text.length()) {
                 word.append(raw ? String.valueOf(next) : "").append(text.charAt(at++));
             } else {
@@ -103,26 +103,26 @@ final class WordSplitter {
         return word.toString();
     }
 
-    private int closing(char quote) throws BuildException {
+    private int findClosingQuote(char quote) throws BuildException {
         int end = text.indexOf(quote, at);
         if (end < 0) {
-            throw unmatched(quote == '\'' ? "single" : "double");
+            throw unmatchedQuoteError(quote == '\'' ? "single" : "double");
         }
         return end;
     }
 
-    private static BuildException unmatched(String quote) {
+    private static BuildException unmatchedQuoteError(String quote) {
         return new BuildException("unexpected end of statement while looking for matching %s-quote".formatted(quote));
     }
 
-    private void quoted(StringBuilder word) throws BuildException {
+    private void readDoubleQuoted(StringBuilder word) throws BuildException {
         while (peek() != '"') {
             if (at == text.length()) {
-                throw unmatched("double");
+                throw unmatchedQuoteError("double");
             }
             char next = text.charAt(at++);
             if (next == '$') {
-                word.append(budget.spend(variable()));
+                word.append(budget.spend(expandVariable()));
             } else if (next == escape && (peek() == '"' || peek() == '$' || peek() == escape)) {
                 word.append(text.charAt(at++));
             } else {
@@ -132,9 +132,9 @@ final class WordSplitter {
         at++;
     }
 
-    private String variable() throws BuildException {
+    private String expandVariable() throws BuildException {
         if (peek() != '{') {
-            String name = name();
+            String name = readVariableName();
             return name.isEmpty() ? "$" : variables.getOrDefault(name, "");
         }
         at++;
@@ -144,7 +144,7 @@ final class WordSplitter {
         if ("{}:".indexOf(peek()) >= 0) {
             throw new BuildException("syntax error: bad substitution");
         }
-        String name = name();
+        String name = readVariableName();
         Optional<String> value = Optional.ofNullable(variables.get(name));
         char how = peek();
         at++;
@@ -152,7 +152,7 @@ final class WordSplitter {
             return value.orElse("");
         }
         if (how == '/') {
-            return replaced(value.orElse(""));
+            return replacePattern(value.orElse(""));
         }
         boolean emptyIsUnset = how == ':';
         if (emptyIsUnset) {
@@ -162,15 +162,15 @@ final class WordSplitter {
         Optional<String> set = value.filter(text -> !(emptyIsUnset && text.isEmpty()));
         return switch (how) {
             case '-' -> {
-                String otherwise = word('}', false, false);
+                String otherwise = readWord('}', false, false);
                 yield set.orElse(otherwise);
             }
             case '+' -> {
-                String instead = word('}', false, false);
+                String instead = readWord('}', false, false);
                 yield set.isPresent() ? instead : "";
             }
             case '?' -> {
-                String reason = word('}', false, false);
+                String reason = readWord('}', false, false);
                 yield set.orElseThrow(() -> new BuildException("%s: %s"
                         .formatted(
                                 name,
@@ -178,7 +178,7 @@ final class WordSplitter {
                                         ? reason
                                         : "is not allowed to be " + (value.isPresent() ? "empty" : "unset"))));
             }
-            case '#', '%' -> trimmed(value.orElse(""), how, word('}', false, true));
+            case '#', '%' -> trimPattern(value.orElse(""), how, readWord('}', false, true));
             default ->
                 throw new BuildException(
                         how == END
@@ -190,21 +190,21 @@ final class WordSplitter {
 
     /// Removes the beginning (`#`) or end (`%`) that a pattern matches: the shortest match, or the longest one if
     /// the sign is doubled.
-    private static String trimmed(String value, char how, String pattern) throws BuildException {
+    private static String trimPattern(String value, char how, String pattern) throws BuildException {
         boolean longest = !pattern.isEmpty() && pattern.charAt(0) == how;
-        return Globs.text(longest ? pattern.substring(1) : pattern).trimmed(value, how == '%', longest);
+        return Globs.compileText(longest ? pattern.substring(1) : pattern).trimMatch(value, how == '%', longest);
     }
 
-    private String replaced(String value) throws BuildException {
+    private String replacePattern(String value) throws BuildException {
         boolean all = peek() == '/';
         at += all ? 1 : 0;
-        Glob pattern = Globs.text(word('/', false, true));
-        String replacement = word('}', false, true);
+        Glob pattern = Globs.compileText(readWord('/', false, true));
+        String replacement = readWord('}', false, true);
         budget.spend(0, all ? (long) pattern.count(value) * replacement.length() : 0);
-        return pattern.replaced(value, replacement, all);
+        return pattern.replace(value, replacement, all);
     }
 
-    private String name() {
+    private String readVariableName() {
         int start = at;
         if (SPECIAL.indexOf(peek()) >= 0 && at < text.length()) {
             at++;

@@ -39,7 +39,7 @@ class BuildSecretsTest {
         void run() throws IOException;
     }
 
-    private static Thread begin(Task task) {
+    private static Thread startInBackground(Task task) {
         return Thread.ofPlatform().daemon().start(() -> {
             try {
                 task.run();
@@ -59,18 +59,18 @@ class BuildSecretsTest {
         try (GrpcTransport answering =
                         new GrpcTransport(List.of(new Secrets(), new Agent()), new CallHeaders.Interceptor());
                 GrpcTransport asking = new GrpcTransport(List.of(), new CallHeaders.Interceptor())) {
-            begin(() -> answering.serve(client));
-            begin(() -> asking.ask(engine, channel -> sessions.add(new BuildSession(channel, ""))));
+            startInBackground(() -> answering.serve(client));
+            startInBackground(() -> asking.runReverseChannel(engine, channel -> sessions.add(new BuildSession(channel, ""))));
             try (BuildSecrets lent = new BuildSecrets(sessions.take(), directory)) {
                 assertThat(lent.secret("token")).contains("a secret".getBytes(UTF_8));
                 assertThat(lent.secret("other")).isEmpty();
                 assertThat(lent.agent("other")).isEmpty();
-                assertThat(ask(lent.agent("default").orElseThrow())).isEqualTo("HELLO");
+                assertThat(sendHello(lent.agent("default").orElseThrow())).isEqualTo("HELLO");
             }
         }
     }
 
-    private static String ask(Path agent) throws IOException {
+    private static String sendHello(Path agent) throws IOException {
         try (SocketChannel socket = SocketChannel.open(UnixDomainSocketAddress.of(agent))) {
             socket.write(ByteBuffer.wrap("hello".getBytes(UTF_8)));
             ByteBuffer response = ByteBuffer.allocate(5);

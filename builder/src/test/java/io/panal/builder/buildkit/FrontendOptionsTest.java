@@ -23,11 +23,11 @@ class FrontendOptionsTest {
     }
 
     @Test
-    void containerOptionsHaveTheNamesOfTheClassicBuilder() throws BuildException {
+    void containerOptionsAreMappedToClassicBuilderNames() throws BuildException {
         FrontendOptions options = FrontendOptions.of(Map.of(
                 "add-hosts", "db=10.0.0.7,other=10.0.0.8", "ulimit", "nofile=1000:2000,nproc=10", "shm-size", "64"));
 
-        assertThat(options.wishes())
+        assertThat(options.containerOptions())
                 .containsEntry("extrahosts", "db:10.0.0.7,other:10.0.0.8")
                 .containsEntry("shmsize", "64")
                 .containsEntry(

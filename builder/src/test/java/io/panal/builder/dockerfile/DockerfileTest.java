@@ -28,13 +28,13 @@ class DockerfileTest {
                 CMD [not json
                 """);
 
-        assertThat(read).extracting(Instruction::word).containsExactly("FROM", "RUN", "COPY", "CMD", "CMD");
+        assertThat(read).extracting(Instruction::keyword).containsExactly("FROM", "RUN", "COPY", "CMD", "CMD");
         assertThat(read).extracting(Instruction::line).containsExactly(2, 4, 8, 9, 10);
         assertThat(read.get(1).rest()).isEqualTo("echo a     && echo b");
         assertThat(read.get(2).flags()).containsEntry("chown", List.of("1:2")).containsEntry("from", List.of("one"));
         assertThat(read.get(2).rest()).isEqualTo("a b /c/");
-        assertThat(read.get(3).list()).contains(List.of("x", "y z"));
-        assertThat(read.get(4).list()).isEmpty();
+        assertThat(read.get(3).jsonArguments()).contains(List.of("x", "y z"));
+        assertThat(read.get(4).jsonArguments()).isEmpty();
     }
 
     @Test
@@ -69,7 +69,7 @@ class DockerfileTest {
             # syntax=some/other:1         | syntax some/other:1 is not supported
             # escape=x                    | invalid escape token 'x' does not match
             """)
-    void whatCannotBeReadIsRefusedWithItsLine(String text, String reason) {
+    void aSyntaxErrorIsReportedWithItsLine(String text, String reason) {
         assertThatThrownBy(() -> Dockerfile.parse(text))
                 .hasMessageStartingWith("dockerfile parse error on line 1: ")
                 .hasMessageContaining(reason);
@@ -108,7 +108,7 @@ class DockerfileTest {
             "x                 | unexpected end of statement while looking for matching double-quote
             """)
     void aWrongVariableIsRefused(String text, String reason) {
-        assertThatThrownBy(() -> WordSplitter.fill(text, Map.of("X", "one", "E", ""), '\\', new TextBudget()))
+        assertThatThrownBy(() -> WordSplitter.expand(text, Map.of("X", "one", "E", ""), '\\', new TextBudget()))
                 .hasMessage(reason);
     }
 
@@ -159,7 +159,7 @@ class DockerfileTest {
         assertThat(plan(text, "").needed()).containsExactly(0, 1, 3);
         assertThat(plan(text, "Three").needed()).containsExactly(0, 2);
         assertThat(plan(text, "0").needed()).containsExactly(0);
-        assertThat(plan(text, "").parts().getFirst().base())
+        assertThat(plan(text, "").stages().getFirst().base())
                 .isEqualTo("given:given-" + BuildPlatform.NATIVE.architecture());
         assertThatThrownBy(() -> plan(text, "four")).hasMessage("target stage \"four\" could not be found");
         assertThatThrownBy(() -> plan("FROM a\nCOPY --from=1 a /\n", "")).hasMessage("invalid stage index 1");
@@ -185,13 +185,13 @@ class DockerfileTest {
             d !d/e         | d/f      | true
             [a-c]?         | b1       | true
             """)
-    void patternsLeaveFilesOut(String patterns, String path, boolean out) throws BuildException {
-        assertThat(Globs.Exclusions.of(List.of(patterns.split(" "))).leavesOut(path))
+    void exclusionPatternsExcludeFiles(String patterns, String path, boolean out) throws BuildException {
+        assertThat(Globs.Exclusions.of(List.of(patterns.split(" "))).excludes(path))
                 .isEqualTo(out);
     }
 
     @Test
-    void whatIsSurelyNotMeantIsTold() throws BuildException {
+    void lintViolationsAreReported() throws BuildException {
         String text = """
                 # check=skip=MaintainerDeprecated;error=true
                 FROM busybox AS one
@@ -204,7 +204,7 @@ class DockerfileTest {
         List<String> told = new ArrayList<>();
         Build.ProgressListener telling = new Build.ProgressListener() {
             @Override
-            public Build.Step begins(Build.Heading heading) {
+            public Build.Step onStepStarted(Build.Heading heading) {
                 throw new IllegalStateException("no step is made: " + heading);
             }
 
@@ -215,22 +215,22 @@ class DockerfileTest {
         };
         Dockerfile.ParseResult read = Dockerfile.read(text);
 
-        assertThatThrownBy(() -> Checks.of(read, plan(text, "")).tell(telling))
+        assertThatThrownBy(() -> Checks.of(read, plan(text, "")).report(telling))
                 .hasMessageStartingWith("lint violation found for rules: ConsistentInstructionCasing, JSONArgs");
         assertThat(told)
                 .containsExactly("NoEmptyContinuation 4", "ConsistentInstructionCasing 4", "JSONArgsRecommended 7");
     }
 
     @Test
-    void variablesThatHoldEachOtherManyTimesDoNotFillTheMemory() {
+    void exponentialVariableExpansionIsRejected() {
         assertThatThrownBy(() -> {
                     String value = "a";
                     for (int i = 0; i < 40; i++) {
-                        value = WordSplitter.fill("$A$A", Map.of("A", value), '\\', new TextBudget());
+                        value = WordSplitter.expand("$A$A", Map.of("A", value), '\\', new TextBudget());
                     }
                 })
                 .hasMessageContaining("too long");
-        assertThatThrownBy(() -> WordSplitter.fill(
+        assertThatThrownBy(() -> WordSplitter.expand(
                         "${A//a/%s}".formatted("b".repeat(5000)),
                         Map.of("A", "a".repeat(1_000_000)),
                         '\\',
@@ -254,7 +254,7 @@ class DockerfileTest {
     void nestedTriggersAndLongPatternsAreRefused() {
         assertThatThrownBy(() -> Dockerfile.parse("ONBUILD ".repeat(100_000) + "USER a"))
                 .hasMessageContaining("too long");
-        assertThatThrownBy(() -> WordSplitter.fill("${A#$A}", Map.of("A", "a".repeat(70_000)), '\\', new TextBudget()))
+        assertThatThrownBy(() -> WordSplitter.expand("${A#$A}", Map.of("A", "a".repeat(70_000)), '\\', new TextBudget()))
                 .hasMessageContaining("a pattern is too long");
     }
 

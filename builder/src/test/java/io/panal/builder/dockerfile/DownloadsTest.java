@@ -29,7 +29,7 @@ class DownloadsTest {
     private String address;
 
     @BeforeEach
-    void serve() throws IOException {
+    void startServer() throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
             exchange.sendResponseHeaders(200, 0);
@@ -47,12 +47,12 @@ class DownloadsTest {
     }
 
     @AfterEach
-    void end() {
+    void stopServer() {
         server.stop(0);
     }
 
     @Test
-    void aFileWithoutEndIsGivenUpAtItsLargestSize() throws Exception {
+    void anEndlessDownloadIsAbortedAtTheSizeLimit() throws Exception {
         Path file = directory.resolve("file");
 
         assertThatThrownBy(() ->
@@ -65,7 +65,7 @@ class DownloadsTest {
     }
 
     @Test
-    void aRedirectThatIsNotFollowedIsNotTheFile() {
+    void anUnfollowedRedirectFailsTheDownload() {
         server.createContext("/endless", exchange -> {
             exchange.getResponseHeaders().add("Location", address);
             exchange.sendResponseHeaders(302, -1);
@@ -77,7 +77,7 @@ class DownloadsTest {
     }
 
     @Test
-    void aFileWithoutEndIsGivenUpAfterItsTime() throws Exception {
+    void anEndlessDownloadIsAbortedAtTheTimeout() throws Exception {
         assertThatThrownBy(() -> Downloads.fetch(
                         address,
                         "",

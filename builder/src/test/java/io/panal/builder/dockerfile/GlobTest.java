@@ -29,22 +29,22 @@ class GlobTest {
             [^a-c]     | b       | false
             a.c        | abc     | false
             """)
-    void pathsFitAsGoSays(String pattern, String path, boolean fits) throws BuildException {
-        assertThat(Globs.path(pattern).matches(path)).isEqualTo(fits);
+    void pathsMatchAsInGo(String pattern, String path, boolean fits) throws BuildException {
+        assertThat(Globs.compilePath(pattern).matches(path)).isEqualTo(fits);
     }
 
     @Test
-    void aBackslashKeepsTheNextLetter() throws BuildException {
-        assertThat(Globs.path("\\*").matches("*")).isTrue();
-        assertThat(Globs.path("\\*").matches("a")).isFalse();
-        assertThat(Globs.path("[x\\]]").matches("]")).isTrue();
-        assertThat(Globs.text("\\*").replaced("a*", "X", true)).isEqualTo("aX");
+    void aBackslashEscapesTheNextCharacter() throws BuildException {
+        assertThat(Globs.compilePath("\\*").matches("*")).isTrue();
+        assertThat(Globs.compilePath("\\*").matches("a")).isFalse();
+        assertThat(Globs.compilePath("[x\\]]").matches("]")).isTrue();
+        assertThat(Globs.compileText("\\*").replace("a*", "X", true)).isEqualTo("aX");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"[", "[a", "[]a]", "[a-]", "[-a]", "[a\\"})
     void anOpenBracketIsRefused(String pattern) {
-        assertThatThrownBy(() -> Globs.path(pattern)).hasMessage("syntax error in pattern: " + pattern);
+        assertThatThrownBy(() -> Globs.compilePath(pattern)).hasMessage("syntax error in pattern: " + pattern);
     }
 
     @ParameterizedTest(name = "{0} in {1}")
@@ -55,30 +55,30 @@ class GlobTest {
             x    | banana | banana | banana
             *    | banana | X      | X
             """)
-    void placesInAValueAreReplaced(String pattern, String value, String first, String all) throws BuildException {
-        Glob glob = Globs.text(pattern);
+    void firstOrAllMatchesInAValueAreReplaced(String pattern, String value, String first, String all) throws BuildException {
+        Glob glob = Globs.compileText(pattern);
 
-        assertThat(List.of(glob.replaced(value, "X", false), glob.replaced(value, "X", true)))
+        assertThat(List.of(glob.replace(value, "X", false), glob.replace(value, "X", true)))
                 .containsExactly(first, all);
     }
 
     /// A regular expression would try all ways to divide the letters among the stars.
     @Test
     @Timeout(20)
-    void manyStarsTakeNoLongerThanTheirNumber() throws BuildException {
+    void manyStarsCauseNoExponentialBacktracking() throws BuildException {
         String path = "a/".repeat(1000) + "a";
         String pattern = "**/*a*".repeat(30) + "b";
         String value = "a".repeat(100_000);
 
-        assertThat(Globs.path(pattern).covers(path)).isFalse();
-        assertThat(Globs.Exclusions.of(List.of(pattern)).leavesOut(path)).isFalse();
-        assertThat(Globs.text("*a".repeat(30) + "b").replaced(value, "", true)).isEqualTo(value);
-        assertThat(Globs.text("*a".repeat(30) + "b").trimmed(value, true, true)).isEqualTo(value);
+        assertThat(Globs.compilePath(pattern).matchesPathOrParent(path)).isFalse();
+        assertThat(Globs.Exclusions.of(List.of(pattern)).excludes(path)).isFalse();
+        assertThat(Globs.compileText("*a".repeat(30) + "b").replace(value, "", true)).isEqualTo(value);
+        assertThat(Globs.compileText("*a".repeat(30) + "b").trimMatch(value, true, true)).isEqualTo(value);
     }
 
     @Test
     void aLongCharacterClassNeedsNoDeepStack() throws Exception {
-        Glob glob = Glob.path("[" + "a".repeat(60_000) + "z]");
+        Glob glob = Glob.compileForPath("[" + "a".repeat(60_000) + "z]");
 
         assertThat(glob.matches("z")).isTrue();
         assertThat(glob.matches("b")).isFalse();

@@ -12,16 +12,16 @@ class HealthchecksTest {
     @ParameterizedTest
     @CsvSource({"0, ''", ".5s, 500000000", "1m30s, 90000000000"})
     void anIntervalIsADurationOfGo(String text, String nanos) throws BuildException {
-        assertThat(check(text).path("Interval").asString("")).isEqualTo(nanos);
+        assertThat(parseWithInterval(text).path("Interval").asString("")).isEqualTo(nanos);
     }
 
     @ParameterizedTest
     @CsvSource({"500us, cannot be less than 1ms", "-1s, cannot be less than 1ms", "5, missing unit in duration"})
     void anUnusableIntervalIsRefused(String text, String reason) {
-        assertThatThrownBy(() -> check(text)).hasMessageContaining(reason);
+        assertThatThrownBy(() -> parseWithInterval(text)).hasMessageContaining(reason);
     }
 
-    private static ObjectNode check(String interval) throws BuildException {
-        return Healthchecks.of(Dockerfile.instruction("HEALTHCHECK --interval=" + interval + " CMD true"));
+    private static ObjectNode parseWithInterval(String interval) throws BuildException {
+        return Healthchecks.of(Dockerfile.parseInstruction("HEALTHCHECK --interval=" + interval + " CMD true"));
     }
 }

@@ -34,7 +34,7 @@ class RepositoriesTest {
         assertThat(git.waitFor()).isZero();
     }
 
-    private static int free() throws IOException {
+    private static int findFreePort() throws IOException {
         try (ServerSocket any = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return any.getLocalPort();
         }
@@ -59,7 +59,7 @@ class RepositoriesTest {
         try {
             Path archive = directory.resolve("files.tar");
             String remote = "127.0.0.1:%d/own.git".formatted(server.getAddress().getPort());
-            var address = Repositories.address("http://me:marker-word@" + remote);
+            var address = Repositories.parseAddress("http://me:marker-word@" + remote);
 
             Repositories.fetch(address.orElseThrow(), true, "", Build.SecretProvider.NOTHING, archive);
 
@@ -74,7 +74,7 @@ class RepositoriesTest {
     /// Such settings could name programs to run on this host. Git fails if it reads invalid settings, so its
     /// success shows that it has not read these.
     @Test
-    void settingsAmongARepositorysFilesAreNotThoseOfGit() throws Exception {
+    void gitConfigFilesInARepositoryAreIgnored() throws Exception {
         Path served = Files.createDirectory(directory.resolve("served"));
         Files.writeString(served.resolve(".gitconfig"), "no settings\n");
         Files.createDirectories(served.resolve(".config/git"));
@@ -82,7 +82,7 @@ class RepositoriesTest {
         git("init", "--quiet");
         git("add", ".");
         git("commit", "--quiet", "-m", "all");
-        int port = free();
+        int port = findFreePort();
         Process server = new ProcessBuilder(
                         "git",
                         "daemon",
@@ -97,7 +97,7 @@ class RepositoriesTest {
             assertThat(said.readLine()).contains("Ready");
             Path archive = directory.resolve("scratch/files.tar");
             Files.createDirectory(directory.resolve("scratch"));
-            var address = Repositories.address("git://127.0.0.1:%d/served".formatted(port));
+            var address = Repositories.parseAddress("git://127.0.0.1:%d/served".formatted(port));
 
             Repositories.fetch(address.orElseThrow(), false, "", Build.SecretProvider.NOTHING, archive);
 

@@ -96,19 +96,19 @@ public final class AddressCommands {
                                         "",
                                         CommandUsage.Arity.SOME),
                                 (arguments, session) -> OneByOne.run(arguments.operands(), each -> {
-                                    session.engine().delete(Operation.ADDRESS_REMOVE, address(each));
+                                    session.engine().delete(Operation.ADDRESS_REMOVE, parseAddress(each));
                                     session.out().println(each);
                                 }));
                     default -> null;
                 });
     }
 
-    private static String address(String operand) throws CommandFailure {
-        return IpAddresses.unicast(operand).orElseThrow(() -> CommandFailure.because(IpAddresses.refusal(operand)));
+    private static String parseAddress(String operand) throws CommandFailure {
+        return IpAddresses.normalizeUnicast(operand).orElseThrow(() -> CommandFailure.because(IpAddresses.invalidAddressMessage(operand)));
     }
 
     private static int add(Arguments arguments, Session session) throws CommandFailure, IOException {
-        String address = address(arguments.operand(0));
+        String address = parseAddress(arguments.operand(0));
         session.engine()
                 .post(
                         RequestPath.of(Operation.ADDRESS_CREATE, address),
@@ -121,7 +121,7 @@ public final class AddressCommands {
                                 arguments.isOn("hook-on-workers")));
         session.out().println(address);
         if (!arguments.isOn("detach")) {
-            JsonObject held = await(address, session);
+            JsonObject held = awaitSettled(address, session);
             session.err()
                     .println("Node %s holds it. Candidates: %s. Status: %s."
                             .formatted(
@@ -132,8 +132,8 @@ public final class AddressCommands {
         return 0;
     }
 
-    private static JsonObject await(String address, Session session) throws CommandFailure, IOException {
-        Duration end = session.elapsed().plus(TIMEOUT);
+    private static JsonObject awaitSettled(String address, Session session) throws CommandFailure, IOException {
+        Duration end = session.monotonicTime().plus(TIMEOUT);
         for (int settled = 0; ; ) {
             Interrupts.runOrFail(() -> session.pause(POLL_INTERVAL), "interrupted");
             JsonObject status = session.engine().list(Operation.ADDRESS_LIST).stream()
@@ -144,7 +144,7 @@ public final class AddressCommands {
             if (settled == SETTLED_POLLS) {
                 return status;
             }
-            if (settled == 0 && session.elapsed().compareTo(end) > 0) {
+            if (settled == 0 && session.monotonicTime().compareTo(end) > 0) {
                 throw CommandFailure.because(
                         "address %s is added, but does not work yet (%s). The nodes keep trying; `panal doctor` says what to do"
                                 .formatted(address, status.text("Status")));

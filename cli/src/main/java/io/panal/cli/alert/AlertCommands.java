@@ -102,9 +102,9 @@ public final class AlertCommands {
         if (name.contains("/")) {
             throw CommandFailure.because("the name comes before the URL: panal alert add NAME URL");
         }
-        Map<String, String> labels = settings(arguments);
+        Map<String, String> labels = labelsFromOptions(arguments);
         EngineClient engine = session.engine();
-        Optional<JsonObject> secret = secret(name, engine);
+        Optional<JsonObject> secret = findSecret(name, engine);
         if (ProblemList.read(engine, false).isEmpty()) {
             throw CommandFailure.because("this daemon sends no alerts: it is Docker, or an older Panal");
         }
@@ -125,7 +125,7 @@ public final class AlertCommands {
             relabel(secret.get(), labels, engine);
         } else {
             labels.put(Label.ALERT_OWNED.key(), "true");
-            String encoded = Base64.getEncoder().encodeToString(address(arguments.operand(1), session));
+            String encoded = Base64.getEncoder().encodeToString(readWebhookUrl(arguments.operand(1), session));
             engine.post(Operation.SECRET_CREATE, Map.of("Name", name, "Labels", labels, "Data", encoded));
         }
         session.out().println(name);
@@ -133,7 +133,7 @@ public final class AlertCommands {
         return 0;
     }
 
-    private static Map<String, String> settings(Arguments arguments) throws CommandFailure {
+    private static Map<String, String> labelsFromOptions(Arguments arguments) throws CommandFailure {
         String word = arguments.text("format", "json");
         AlertFormat format = Settings.of(Map.of(Label.ALERT_FORMAT.key(), word), LabelPlace.SECRET)
                 .find(Label.ALERT_FORMAT)
@@ -153,7 +153,7 @@ public final class AlertCommands {
         return new TreeMap<>(Map.of(Label.ALERT_FORMAT.key(), word, Label.ALERT_PERIOD.key(), period));
     }
 
-    private static byte[] address(String operand, Session session) throws CommandFailure, IOException {
+    private static byte[] readWebhookUrl(String operand, Session session) throws CommandFailure, IOException {
         String text = (operand.equals("-") ? new String(session.in().readAllBytes(), StandardCharsets.UTF_8) : operand)
                 .strip();
         try {
@@ -197,7 +197,7 @@ public final class AlertCommands {
     }
 
     private static void remove(String name, Session session) throws CommandFailure, IOException {
-        JsonObject secret = secret(name, session.engine())
+        JsonObject secret = findSecret(name, session.engine())
                 .filter(AlertCommands::isReceiver)
                 .orElseThrow(
                         () -> CommandFailure.because("there is no receiver %s: see `panal alert ls`".formatted(name)));
@@ -211,7 +211,7 @@ public final class AlertCommands {
         session.out().println(name);
     }
 
-    private static Optional<JsonObject> secret(String name, EngineClient engine) throws IOException {
+    private static Optional<JsonObject> findSecret(String name, EngineClient engine) throws IOException {
         return engine.list(RequestPath.of(Operation.SECRET_LIST).filters(Map.of("name", List.of(name)))).stream()
                 .filter(secret -> secret.text("Spec.Name").equals(name))
                 .findFirst();

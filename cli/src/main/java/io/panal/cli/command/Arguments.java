@@ -28,7 +28,7 @@ public final class Arguments {
         try {
             reader.read(words);
         } catch (CommandFailure wrong) {
-            throw CommandFailure.exiting(125, wrong.text() + "\n\n" + usage.line() + "\n\n" + more("Run", usage));
+            throw CommandFailure.withExitCode(125, wrong.text() + "\n\n" + usage.line() + "\n\n" + helpHint("Run", usage));
         }
         return new Arguments(usage, reader.values, reader.operands);
     }
@@ -45,26 +45,26 @@ public final class Arguments {
         if (most == 0) {
             expected = "accepts no arguments";
         } else if (least == most) {
-            expected = "requires " + counted(least);
+            expected = "requires " + formatArgumentCount(least);
         } else if (most == Integer.MAX_VALUE) {
-            expected = "requires at least " + counted(least);
+            expected = "requires at least " + formatArgumentCount(least);
         } else if (least == 0) {
-            expected = "requires at most " + counted(most);
+            expected = "requires at most " + formatArgumentCount(most);
         } else {
-            expected = "requires at least " + least + " and at most " + counted(most);
+            expected = "requires at least " + least + " and at most " + formatArgumentCount(most);
         }
         // The docker client says "See" here and "Run" everywhere else.
         String verb = most == Integer.MAX_VALUE ? "See" : "Run";
         String program = usage.path().substring(0, usage.path().indexOf(' '));
         throw CommandFailure.because(
-                program + ": '" + usage.path() + "' " + expected + "\n\n" + usage.line() + "\n\n" + more(verb, usage));
+                program + ": '" + usage.path() + "' " + expected + "\n\n" + usage.line() + "\n\n" + helpHint(verb, usage));
     }
 
-    private static String counted(int count) {
+    private static String formatArgumentCount(int count) {
         return count + (count == 1 ? " argument" : " arguments");
     }
 
-    private static String more(String verb, CommandUsage usage) {
+    private static String helpHint(String verb, CommandUsage usage) {
         return verb + " '" + usage.path() + " --help' for more information";
     }
 
@@ -133,10 +133,10 @@ public final class Arguments {
     public CommandFailure invalid(String flag, String value, String reason) {
         for (Flag known : usage.flags()) {
             if (known.name().equals(flag)) {
-                return CommandFailure.exiting(
+                return CommandFailure.withExitCode(
                         125,
                         Reader.invalid(known, value, reason).text() + "\n\n" + usage.line() + "\n\n"
-                                + more("Run", usage));
+                                + helpHint("Run", usage));
             }
         }
         throw new IllegalStateException("no such flag: " + flag);
@@ -167,9 +167,9 @@ public final class Arguments {
                     return;
                 }
                 if (word.startsWith("--")) {
-                    at += longFlag(words, at);
+                    at += readLongFlag(words, at);
                 } else if (word.startsWith("-") && word.length() > 1) {
-                    at += shorthands(words, at);
+                    at += readShorthands(words, at);
                 } else {
                     operands.add(word);
                     at++;
@@ -181,7 +181,7 @@ public final class Arguments {
             }
         }
 
-        private int longFlag(List<String> words, int at) throws CommandFailure {
+        private int readLongFlag(List<String> words, int at) throws CommandFailure {
             String word = words.get(at).substring(2);
             int equals = word.indexOf('=');
             String name = equals < 0 ? word : word.substring(0, equals);
@@ -204,7 +204,7 @@ public final class Arguments {
             return 2;
         }
 
-        private int shorthands(List<String> words, int at) throws CommandFailure {
+        private int readShorthands(List<String> words, int at) throws CommandFailure {
             String letters = words.get(at).substring(1);
             for (int i = 0; i < letters.length(); i++) {
                 Flag flag = findShort(letters.substring(i, i + 1));
@@ -233,7 +233,7 @@ public final class Arguments {
         }
 
         private void put(Flag flag, String value) throws CommandFailure {
-            String wrong = OptionValues.refusal(flag.type(), value);
+            String wrong = OptionValues.validationError(flag.type(), value);
             if (!wrong.isEmpty()) {
                 throw invalid(flag, value, wrong);
             }
@@ -247,7 +247,7 @@ public final class Arguments {
 
         static CommandFailure invalid(Flag flag, String value, String reason) {
             return CommandFailure.because(
-                    "invalid argument \"" + value + "\" for \"" + flag.called() + "\" flag: " + reason);
+                    "invalid argument \"" + value + "\" for \"" + flag.displayName() + "\" flag: " + reason);
         }
 
         private @Nullable Flag find(String name) {

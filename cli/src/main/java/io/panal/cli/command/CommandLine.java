@@ -25,7 +25,7 @@ public final class CommandLine {
     }
 
     /// The options before the command; its operands are the command's words.
-    public Arguments globals(List<String> words) throws CommandFailure {
+    public Arguments parseGlobals(List<String> words) throws CommandFailure {
         return Arguments.read(root, words);
     }
 
@@ -39,20 +39,20 @@ public final class CommandLine {
             return help(words.subList(1, words.size()), session);
         }
         String word = words.getFirst();
-        Subcommand command = lookup.find(word).orElseThrow(() -> DockerOnlyCommands.unknown(root.path(), words, session));
+        Subcommand command = lookup.find(word).orElseThrow(() -> DockerOnlyCommands.unknownCommandError(root.path(), words, session));
         return run(command, words.subList(1, words.size()), session);
     }
 
     private int run(Subcommand command, List<String> words, Session session) throws CommandFailure, IOException {
         // Avoid a switch over types here: the first one takes as long as the rest of a short command.
         return command instanceof Subcommand.Leaf leaf
-                ? leaf(leaf, words, session)
-                : group((Subcommand.Group) command, words, session);
+                ? runLeaf(leaf, words, session)
+                : runGroup((Subcommand.Group) command, words, session);
     }
 
-    private static int leaf(Subcommand.Leaf leaf, List<String> words, Session session)
+    private static int runLeaf(Subcommand.Leaf leaf, List<String> words, Session session)
             throws CommandFailure, IOException {
-        if (asksHelp(words, leaf.usage(), session)) {
+        if (isHelpRequested(words, leaf.usage(), session)) {
             session.out().print(Help.of(leaf.usage(), StandardStreams.width() - 1));
             return 0;
         }
@@ -62,7 +62,7 @@ public final class CommandLine {
     }
 
     /// Whether the command's own arguments contain `--help`.
-    private static boolean asksHelp(List<String> words, CommandUsage usage, Session session) {
+    private static boolean isHelpRequested(List<String> words, CommandUsage usage, Session session) {
         for (int i = 0; i < words.size(); i++) {
             String word = words.get(i);
             if (word.equals("--") || (usage.arity().optionsFirst() && !word.startsWith("-") && !isValue(words, i))) {
@@ -84,7 +84,7 @@ public final class CommandLine {
         return at > 0 && words.get(at - 1).startsWith("-") && words.get(at - 1).indexOf('=') < 0;
     }
 
-    private int group(Subcommand.Group group, List<String> words, Session session) throws CommandFailure, IOException {
+    private int runGroup(Subcommand.Group group, List<String> words, Session session) throws CommandFailure, IOException {
         if (words.isEmpty()) {
             // As in docker, a missing command prints nothing into a pipe.
             session.err().print(Help.of(group));
@@ -95,7 +95,7 @@ public final class CommandLine {
             return 0;
         }
         if (!group.shared().isEmpty() && words.getFirst().startsWith("-")) {
-            return afterShared(group, words, session);
+            return runWithSharedOptions(group, words, session);
         }
         String word = words.getFirst();
         String tail = "\n\nUsage:  " + group.path() + "\n\nRun '" + group.path() + " --help' for more information";
@@ -103,7 +103,7 @@ public final class CommandLine {
             String wrong = word.startsWith("--")
                     ? "unknown flag: " + word
                     : "unknown shorthand flag: '" + word.charAt(1) + "' in " + word;
-            throw CommandFailure.exiting(125, wrong + tail);
+            throw CommandFailure.withExitCode(125, wrong + tail);
         }
         Optional<Subcommand> found = group.lookup().find(word);
         if (found.isEmpty()) {
@@ -113,13 +113,13 @@ public final class CommandLine {
     }
 
     /// Moves options from before a subcommand to after it, where they are parsed.
-    private int afterShared(Subcommand.Group group, List<String> words, Session session)
+    private int runWithSharedOptions(Subcommand.Group group, List<String> words, Session session)
             throws CommandFailure, IOException {
         var arity = new CommandUsage.Arity(0, Integer.MAX_VALUE, true);
         var usage = CommandUsage.of(group.path(), "[OPTIONS] COMMAND", group.summary(), group.shared(), arity);
         Arguments given = Arguments.read(usage, words);
         if (given.operands().isEmpty()) {
-            return group(group, List.of(), session);
+            return runGroup(group, List.of(), session);
         }
         List<String> moved = new ArrayList<>();
         moved.add(given.operand(0));
@@ -131,7 +131,7 @@ public final class CommandLine {
             }
         }
         moved.addAll(given.operands().subList(1, given.operands().size()));
-        return group(group, moved, session);
+        return runGroup(group, moved, session);
     }
 
     private int help(List<String> topic, Session session) throws CommandFailure, IOException {
@@ -169,7 +169,7 @@ public final class CommandLine {
     }
 
     /// The command that the words select so far.
-    private Optional<Subcommand> meant(List<String> words) {
+    private Optional<Subcommand> findCommand(List<String> words) {
         Optional<Subcommand> command = lookup.find(words.getFirst());
         for (String word : words.subList(1, words.size())) {
             if (command.orElse(null) instanceof Subcommand.Group group) {
@@ -181,7 +181,7 @@ public final class CommandLine {
 
     /// The arguments in the usage line of the selected command; empty without one.
     public String operands(List<String> words) {
-        return !words.isEmpty() && meant(words).orElse(null) instanceof Subcommand.Leaf leaf
+        return !words.isEmpty() && findCommand(words).orElse(null) instanceof Subcommand.Leaf leaf
                 ? leaf.usage().operands()
                 : "";
     }
@@ -193,7 +193,7 @@ public final class CommandLine {
             sections.names().forEach(found::addAll);
             return found;
         }
-        switch (meant(words).orElse(null)) {
+        switch (findCommand(words).orElse(null)) {
             case Subcommand.Group group -> found.addAll(group.names());
             case Subcommand.Leaf leaf -> leaf.usage().flags().forEach(flag -> found.add("--" + flag.name()));
             case null -> {}

@@ -69,7 +69,7 @@ public record CommandUsage(
                 Flag last = flags.removeLast();
                 flags.add(new Flag(last.name(), last.shorthand(), last.type(), last.help() + "\n" + line.strip()));
             } else {
-                flags.add(flag(line));
+                flags.add(parseFlag(line));
             }
         }
         return flags;
@@ -87,7 +87,7 @@ public record CommandUsage(
         return lines;
     }
 
-    private static Flag flag(String line) {
+    private static Flag parseFlag(String line) {
         int gap = line.indexOf(HELP_GAP);
         String left = gap < 0 ? line : line.substring(0, gap);
         String help = gap < 0 ? "" : line.substring(gap).stripLeading();

@@ -8,7 +8,7 @@ public final class Confirmation {
     private Confirmation() {}
 
     /// Whether the answer begins with y; the end of input means no.
-    public static boolean given(Session session, String question) throws IOException {
+    public static boolean confirm(Session session, String question) throws IOException {
         session.out().print(question);
         session.out().flush();
         var line = new StringBuilder();

@@ -17,13 +17,13 @@ final class DockerOnlyCommands {
     private DockerOnlyCommands() {}
 
     /// The error message for an unknown command.
-    static CommandFailure unknown(String program, List<String> words, Session session) {
+    static CommandFailure unknownCommandError(String program, List<String> words, Session session) {
         String first = words.getFirst();
         if (!ALL.contains(first)) {
             return CommandFailure.because("%1$s: unknown command: %1$s %2$s\n\nRun '%1$s --help' for more information"
                     .formatted(program, first));
         }
-        String host = session.variable("DOCKER_HOST").isEmpty() ? "DOCKER_HOST=%s ".formatted(session.usualHost()) : "";
+        String host = session.variable("DOCKER_HOST").isEmpty() ? "DOCKER_HOST=%s ".formatted(session.defaultHost()) : "";
         try {
             host = session.context().equals(DockerContexts.DEFAULT)
                     ? host

@@ -12,12 +12,12 @@ public record Flag(String name, String shorthand, String type, String help) {
     }
 
     /// Its name in error messages.
-    String called() {
+    String displayName() {
         return shorthand.isEmpty() ? "--" + name : "-" + shorthand + ", --" + name;
     }
 
     /// The left column of its line in the help.
-    String shown() {
+    String helpLabel() {
         String start = shorthand.isEmpty() ? "      --" : "  -" + shorthand + ", --";
         return start + name + (type.isEmpty() ? "" : " " + type);
     }

@@ -53,10 +53,10 @@ public final class Help {
     static void appendFlags(StringBuilder out, List<Flag> flags, int width) {
         int widest = 0;
         for (Flag flag : flags) {
-            widest = Math.max(widest, flag.shown().length());
+            widest = Math.max(widest, flag.helpLabel().length());
         }
         for (Flag flag : flags) {
-            String shown = flag.shown();
+            String shown = flag.helpLabel();
             out.append(shown).repeat(' ', widest - shown.length() + 3);
             out.append(wrap(widest + 3, width, flag.help())).append('\n');
         }
@@ -81,7 +81,7 @@ public final class Help {
         String rest = text;
         boolean first = true;
         while (first || !rest.isEmpty()) {
-            int cut = cut(rest, most, slop);
+            int cut = findLineBreak(rest, most, slop);
             String line = cut < 0 ? rest : rest.substring(0, cut);
             rest = cut < 0 ? "" : rest.substring(cut + 1);
             out.append(first ? "" : margin).append(line.replace("\n", margin));
@@ -92,7 +92,7 @@ public final class Help {
 
     /// The position of the line break in a text that is longer than `most`; negative if the text may stay on one
     /// line.
-    private static int cut(String text, int most, int slop) {
+    private static int findLineBreak(String text, int most, int slop) {
         if (most + slop > text.length()) {
             return -1;
         }

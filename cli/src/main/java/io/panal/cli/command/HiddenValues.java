@@ -31,12 +31,12 @@ public final class HiddenValues {
     }
 
     /// To hide a name that the reader knows would tell that a variable has this value.
-    public void except(Collection<String> names) {
+    public void exempt(Collection<String> names) {
         names.forEach(texts::remove);
     }
 
     /// Whether a value of a compose file may have been made from one of these.
-    public boolean isIn(String value) {
+    public boolean occursIn(String value) {
         return texts.stream()
                 .filter(value::contains)
                 .anyMatch(text -> text.length() >= SHORTEST
@@ -57,7 +57,7 @@ public final class HiddenValues {
     }
 
     /// Masks texts; bytes pass as they are.
-    PrintStream masking(PrintStream stream) {
+    PrintStream wrap(PrintStream stream) {
         return new PrintStream(stream, false, stream.charset()) {
             @Override
             public void print(@Nullable String text) {

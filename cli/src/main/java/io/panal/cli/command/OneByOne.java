@@ -12,7 +12,7 @@ public final class OneByOne {
 
     /// The action on one object.
     public interface ObjectAction {
-        void on(String reference) throws CommandFailure, IOException;
+        void apply(String reference) throws CommandFailure, IOException;
     }
 
     /// @return 0, the exit code
@@ -21,7 +21,7 @@ public final class OneByOne {
         List<String> errors = new ArrayList<>();
         for (String reference : references) {
             try {
-                work.on(reference);
+                work.apply(reference);
             } catch (RefusedException refused) {
                 errors.add(String.valueOf(refused.getMessage()));
             }

@@ -13,41 +13,41 @@ final class OptionValues {
     private OptionValues() {}
 
     /// Go's error message if a value does not match its type; otherwise empty.
-    static String refusal(String type, String value) {
+    static String validationError(String type, String value) {
         return switch (type) {
-            case "" -> Booleans.parse(value).isPresent() ? "" : Booleans.refusal(value);
-            case "uint", "uint32" -> whole("ParseUint", value, false);
-            case "int" -> whole("ParseInt", value, true);
-            case "float" -> isDecimal(value) ? "" : syntax("ParseFloat", value);
-            case "duration" -> Durations.refusal(value).orElse("");
+            case "" -> Booleans.parse(value).isPresent() ? "" : Booleans.parseError(value);
+            case "uint", "uint32" -> integerError("ParseUint", value, false);
+            case "int" -> integerError("ParseInt", value, true);
+            case "float" -> isDecimal(value) ? "" : syntaxError("ParseFloat", value);
+            case "duration" -> Durations.parseError(value).orElse("");
             case "bytes" -> Sizes.parse(value).isEmpty() ? "invalid size: '" + value + "'" : "";
-            case "decimal" -> isDecimal(value) ? nano(value) : "failed to parse " + value + " as a rational number";
+            case "decimal" -> isDecimal(value) ? precisionError(value) : "failed to parse " + value + " as a rational number";
             default -> "";
         };
     }
 
-    private static String nano(String value) {
+    private static String precisionError(String value) {
         return new BigDecimal(value).scale() > 9
                         && new BigDecimal(value).stripTrailingZeros().scale() > 9
                 ? "value is too precise"
                 : "";
     }
 
-    private static String syntax(String function, String value) {
+    private static String syntaxError(String function, String value) {
         return "strconv." + function + ": parsing \"" + value + "\": invalid syntax";
     }
 
-    private static String whole(String function, String value, boolean signed) {
+    private static String integerError(String function, String value, boolean signed) {
         try {
             var number = new BigInteger(value);
             if ((number.signum() < 0 || value.startsWith("+") || value.startsWith("-")) && !signed) {
-                return syntax(function, value);
+                return syntaxError(function, value);
             }
             return number.compareTo(LARGEST) < 0
                     ? ""
                     : "strconv." + function + ": parsing \"" + value + "\": value out of range";
         } catch (NumberFormatException _) {
-            return syntax(function, value);
+            return syntaxError(function, value);
         }
     }
 

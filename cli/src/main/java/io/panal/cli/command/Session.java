@@ -79,7 +79,7 @@ public final class Session implements ClientSession, AutoCloseable {
     /// Lets time pass.
     @FunctionalInterface
     public interface Sleeper {
-        void last(Duration duration) throws InterruptedException;
+        void sleep(Duration duration) throws InterruptedException;
     }
 
     /// @param options the global options (`-H`, `--tlsverify`, ...)
@@ -97,12 +97,12 @@ public final class Session implements ClientSession, AutoCloseable {
 
     @Override
     public PrintStream out() {
-        return isHidingValues ? hidden.masking(streams.out()) : streams.out();
+        return isHidingValues ? hidden.wrap(streams.out()) : streams.out();
     }
 
     @Override
     public PrintStream err() {
-        return isHidingValues ? hidden.masking(streams.err()) : streams.err();
+        return isHidingValues ? hidden.wrap(streams.err()) : streams.err();
     }
 
     /// From now on, differences have no values, and the streams mask those of [#hidden].
@@ -168,13 +168,13 @@ public final class Session implements ClientSession, AutoCloseable {
     }
 
     @Override
-    public Duration elapsed() {
+    public Duration monotonicTime() {
         return surroundings.elapsed().get();
     }
 
     @Override
     public void pause(Duration duration) throws InterruptedException {
-        surroundings.pause().last(duration);
+        surroundings.pause().sleep(duration);
     }
 
     /// The context that the docker client would use: `--context`; none with `-H` or `DOCKER_HOST`;
@@ -214,7 +214,7 @@ public final class Session implements ClientSession, AutoCloseable {
             }
         }
         String host = hosts.isEmpty() ? variable("DOCKER_HOST") : hosts.getFirst();
-        return endpoint(host.isEmpty() ? usualHost() : host, options);
+        return endpoint(host.isEmpty() ? defaultHost() : host, options);
     }
 
     /// The daemons in a command's own `--host` options, with its own `--tls...` options. Without `--host`, this
@@ -239,7 +239,7 @@ public final class Session implements ClientSession, AutoCloseable {
     }
 
     /// Returns the default daemon's address: Docker's only on a host that has nothing of Panal's daemon.
-    public String usualHost() {
+    public String defaultHost() {
         return defaultHost(path -> Files.exists(Path.of(path)));
     }
 
@@ -256,20 +256,20 @@ public final class Session implements ClientSession, AutoCloseable {
         if (!verify && !given.isOn("tls") && variable("DOCKER_TLS").isEmpty() && !named) {
             return Optional.empty();
         }
-        Path directory = certificates();
+        Path directory = certificateDirectory();
         return Optional.of(new DaemonAddress.Tls(
                 verify,
-                file(given, "tlscacert", directory.resolve("ca.pem")),
-                file(given, "tlscert", directory.resolve("cert.pem")),
-                file(given, "tlskey", directory.resolve("key.pem"))));
+                pathOption(given, "tlscacert", directory.resolve("ca.pem")),
+                pathOption(given, "tlscert", directory.resolve("cert.pem")),
+                pathOption(given, "tlskey", directory.resolve("key.pem"))));
     }
 
-    private Path file(Arguments given, String option, Path otherwise) {
+    private Path pathOption(Arguments given, String option, Path otherwise) {
         // `$(panal machine config NAME)` keeps the quotes, as with docker-machine.
         return given.has(option) ? Path.of(given.text(option).replaceFirst("^([\"'])(.*)\\1$", "$2")) : otherwise;
     }
 
-    private Path certificates() {
+    private Path certificateDirectory() {
         String path = variable("DOCKER_CERT_PATH");
         return path.isEmpty() ? configuration() : Path.of(path);
     }

@@ -15,21 +15,21 @@ final class ConnectionChecks {
     private ConnectionChecks() {}
 
     /// Checks whether other nodes accept connections from this host, and whether full-size packets reach them.
-    static List<Finding> ways(InspectedHost host, List<JsonObject> nodes) {
+    static List<Finding> checkNodes(InspectedHost host, List<JsonObject> nodes) {
         List<Finding> findings = new ArrayList<>();
         Set<String> asked = new TreeSet<>();
         for (JsonObject node : nodes) {
             String address = node.text("Status.Addr");
             if (node.text("Status.State").equals("ready") && asked.add(address)) {
-                way(host, node, address, findings);
+                checkNode(host, node, address, findings);
             }
         }
         return findings;
     }
 
-    private static void way(InspectedHost host, JsonObject node, String address, List<Finding> findings) {
+    private static void checkNode(InspectedHost host, JsonObject node, String address, List<Finding> findings) {
         for (int port : ports(node)) {
-            if (!host.reach().reaches(address, port)) {
+            if (!host.reach().isReachable(address, port)) {
                 findings.add(
                         new Finding(
                                 "port %d/tcp of node %s (%s) accepts no connections from here"
@@ -38,11 +38,11 @@ final class ConnectionChecks {
             }
         }
         int whole = mtu(host, address) - HEADERS_BYTES;
-        boolean responds = host.run("ping", "-c", "1", "-W", "1", address).isGood();
+        boolean responds = host.run("ping", "-c", "1", "-W", "1", address).isSuccess();
         if (responds
                 && whole > 0
                 && !host.run("ping", "-c", "1", "-W", "1", "-M", "do", "-s", "" + whole, address)
-                        .isGood()) {
+                        .isSuccess()) {
             findings.add(
                     new Finding(
                             "packets of %d bytes do not reach node %s (%s): large requests between tasks hang"

@@ -75,14 +75,14 @@ public final class DoctorCommand implements Subcommand.Action {
             fix(session, isHere, arguments.isOn("json") ? session.err()::println : session.out()::println);
         }
         if (isHere) {
-            look(checks);
+            runHostChecks(checks);
         }
         boolean isPartial = false;
         try {
-            isPartial = ask(session.engine(), isHere, checks);
+            isPartial = runDaemonChecks(session.engine(), isHere, checks);
         } catch (IOException silent) {
             if (isHere) {
-                checks.putIfAbsent("disk", HostChecks.disk(host, "/var/lib/panal"));
+                checks.putIfAbsent("disk", HostChecks.checkDisk(host, "/var/lib/panal"));
             }
             checks.put(
                     "daemon",
@@ -91,7 +91,7 @@ public final class DoctorCommand implements Subcommand.Action {
                             "run `systemctl restart panal`; `journalctl -u panal` says what has happened")));
         }
         if (arguments.isOn("json")) {
-            session.out().println(Json.indented(shown(checks, session), "    "));
+            session.out().println(Json.prettyPrint(toJson(checks, session), "    "));
         } else {
             print(session, checks);
         }
@@ -113,7 +113,7 @@ public final class DoctorCommand implements Subcommand.Action {
         if (!isHere) {
             throw CommandFailure.because("--fix changes the host on which it runs: run it on the node itself");
         }
-        Path file = host.at(FirewallPermission.FILE);
+        Path file = host.resolve(FirewallPermission.FILE);
         if (!Files.exists(file)) {
             try {
                 Files.createDirectories(file.resolveSibling(""));
@@ -131,19 +131,19 @@ public final class DoctorCommand implements Subcommand.Action {
         }
     }
 
-    private void look(Map<String, List<Finding>> checks) {
-        checks.put("clock", HostChecks.clock(host));
+    private void runHostChecks(Map<String, List<Finding>> checks) {
+        checks.put("clock", HostChecks.checkClock(host));
 
-        checks.put(HostCheck.PROGRAMS.words(), HostChecks.programs(host));
-        checks.put(HostCheck.KERNEL.words(), KernelChecks.version(host));
-        checks.put(HostCheck.MODULES.words(), KernelChecks.modules(host));
-        checks.put(HostCheck.NFTABLES.words(), KernelChecks.nftables(host));
-        checks.put(HostCheck.CONTROL_GROUPS.words(), KernelChecks.controlGroups(host));
-        checks.put("ports", PortChecks.taken(host));
+        checks.put(HostCheck.PROGRAMS.displayName(), HostChecks.checkPrograms(host));
+        checks.put(HostCheck.KERNEL.displayName(), KernelChecks.checkVersion(host));
+        checks.put(HostCheck.MODULES.displayName(), KernelChecks.checkModules(host));
+        checks.put(HostCheck.NFTABLES.displayName(), KernelChecks.checkNftables(host));
+        checks.put(HostCheck.CONTROL_GROUPS.displayName(), KernelChecks.checkCgroups(host));
+        checks.put("ports", PortChecks.findConflicts(host));
     }
 
     /// A daemon that hangs is what this command must report, not share.
-    private static <T> T inTime(Callable<T> question) throws IOException {
+    private static <T> T callWithTimeout(Callable<T> question) throws IOException {
         var response = new FutureTask<>(question);
         Thread.ofPlatform().daemon().start(response);
         try {
@@ -160,8 +160,8 @@ public final class DoctorCommand implements Subcommand.Action {
     /// Only what was observed gets a line, because a line without a problem says ok.
     ///
     /// @return whether the node is in a swarm of which it knows only itself
-    private boolean ask(EngineClient engine, boolean isHere, Map<String, List<Finding>> checks) throws IOException {
-        ProblemList list = inTime(() -> ProblemList.read(engine, true))
+    private boolean runDaemonChecks(EngineClient engine, boolean isHere, Map<String, List<Finding>> checks) throws IOException {
+        ProblemList list = callWithTimeout(() -> ProblemList.read(engine, true))
                 .orElseThrow(() -> new IOException("this daemon lists no problems: it is Docker, or an older Panal"));
         boolean isInSwarm = !list.node().isEmpty();
         if (isInSwarm) {
@@ -179,19 +179,19 @@ public final class DoctorCommand implements Subcommand.Action {
                         new Finding(entry.text("Cause"), entry.text("Cure"), entry, list.causeOf(entry))));
         if (checks.getOrDefault("daemon", List.of()).isEmpty()
                 && checks.getOrDefault("runtime", List.of()).isEmpty()) {
-            String runtime = inTime(() -> engine.get(Operation.SYSTEM_INFO)).text("DefaultRuntime");
+            String runtime = callWithTimeout(() -> engine.get(Operation.SYSTEM_INFO)).text("DefaultRuntime");
             checks.put("new containers run by " + runtime, List.of());
             if (runtime.equals("crun")) {
                 checks.computeIfPresent(
-                        HostCheck.PROGRAMS.words(),
+                        HostCheck.PROGRAMS.displayName(),
                         (_, found) -> found.stream()
-                                .filter(Predicate.not(HostChecks.runc(host)::contains))
+                                .filter(Predicate.not(HostChecks.checkRunc(host)::contains))
                                 .toList());
             }
         }
         if (isHere
                 && checks.getOrDefault("daemon", List.of()).isEmpty()
-                && inTime(() -> engine.get(OWN_NETWORKS)).isTrue("OpenRouter")) {
+                && callWithTimeout(() -> engine.get(OWN_NETWORKS)).isTrue("OpenRouter")) {
             add(
                     checks,
                     "networks",
@@ -212,11 +212,11 @@ public final class DoctorCommand implements Subcommand.Action {
             Set<String> explained = list.problems().stream()
                     .map(problem -> problem.text("Object.ID"))
                     .collect(Collectors.toSet());
-            List<JsonObject> others = inTime(() -> engine.list(Operation.NODE_LIST)).stream()
+            List<JsonObject> others = callWithTimeout(() -> engine.list(Operation.NODE_LIST)).stream()
                     .filter(node -> !explained.contains(node.text("ID"))
                             && !node.text("ID").equals(list.node()))
                     .toList();
-            checks.put(HostCheck.CONNECTIONS_TO_OTHER_NODES.words(), ConnectionChecks.ways(host, others));
+            checks.put(HostCheck.CONNECTIONS_TO_OTHER_NODES.displayName(), ConnectionChecks.checkNodes(host, others));
         }
         return isInSwarm && !list.isOfSwarm();
     }
@@ -238,50 +238,50 @@ public final class DoctorCommand implements Subcommand.Action {
                     .filter(finding -> finding.cause().isEmpty())
                     .toList();
             for (Finding cause : causes) {
-                session.out().print(lines(name, cause, session));
+                session.out().print(formatFinding(name, cause, session));
                 checks.values().stream()
                         .flatMap(List::stream)
                         .filter(effect ->
                                 effect.cause().equals(Optional.of(cause.listed().text("ID"))))
                         .sorted(Comparator.comparing(Finding::isNote))
-                        .map(effect -> lines(effect.listed().text("Kind"), effect, session))
+                        .map(effect -> formatFinding(effect.listed().text("Kind"), effect, session))
                         .forEach(lines -> session.out().print(lines.indent(7)));
             }
             if (!causes.isEmpty()) {
-                session.out().println("       see " + entry(name, session));
+                session.out().println("       see " + manualUrl(name, session));
             }
         });
     }
 
-    private static String lines(String check, Finding finding, Session session) {
+    private static String formatFinding(String check, Finding finding, Session session) {
         JsonObject listed = finding.listed();
         String since = listed.has("Since") && !finding.isNote()
                 ? " (%s, began %s)"
                         .formatted(
                                 listed.text("Severity"),
-                                Text.ago(listed.text("Since"), session.now()).toLowerCase(Locale.ROOT))
+                                Text.formatAge(listed.text("Since"), session.now()).toLowerCase(Locale.ROOT))
                 : "";
         return "%-6s %s: %s%s\n       > %s\n"
-                .formatted(finding.isNote() ? "note" : "WRONG", check, finding.what(), since, finding.cure());
+                .formatted(finding.isNote() ? "note" : "WRONG", check, finding.description(), since, finding.remedy());
     }
 
     /// The address of a check's entry in the manual: in the source tree that the program runs from, or else where the
     /// package puts it.
-    private static String entry(String check, Session session) {
+    private static String manualUrl(String check, Session session) {
         Path source = Path.of(session.variable("PANAL_LAUNCHER"), "docs/reference/problems.md");
         Path page = source.isAbsolute() && Files.exists(source) ? source : INSTALLED_PAGE;
         return page.toUri() + "#" + check.replace(' ', '-');
     }
 
-    private static List<Map<String, @Nullable Object>> shown(Map<String, List<Finding>> checks, Session session) {
+    private static List<Map<String, @Nullable Object>> toJson(Map<String, List<Finding>> checks, Session session) {
         List<Map<String, @Nullable Object>> shown = new ArrayList<>();
         checks.forEach((name, findings) -> {
             List<Map<String, @Nullable Object>> found = new ArrayList<>();
             for (Finding finding : findings) {
                 Map<String, @Nullable Object> one = new LinkedHashMap<>();
-                one.put("What", finding.what());
-                one.put("Cure", finding.cure());
-                one.put("Manual", entry(name, session));
+                one.put("What", finding.description());
+                one.put("Cure", finding.remedy());
+                one.put("Manual", manualUrl(name, session));
                 finding.listed().map().forEach(one::putIfAbsent);
                 one.remove("Cause");
                 found.add(one);

@@ -5,11 +5,11 @@ import java.util.Optional;
 
 /// A problem.
 ///
-/// @param what one sentence
-/// @param cure a command that solves it, or other advice
+/// @param description one sentence
+/// @param remedy a command that solves it, or other advice
 /// @param listed its entry in the daemon's list of problems; empty if this command has found it on its host
 /// @param cause the id of the listed problem from which it follows
-record Finding(String what, String cure, JsonObject listed, Optional<String> cause) {
+record Finding(String description, String remedy, JsonObject listed, Optional<String> cause) {
     Finding(String what, String cure) {
         this(what, cure, JsonObject.empty(), Optional.empty());
     }

@@ -39,7 +39,7 @@ enum HostCheck {
     CONNECTIONS_TO_OTHER_NODES;
 
     /// Its name in the command's output.
-    String words() {
+    String displayName() {
         return name().toLowerCase(Locale.ROOT).replace('_', ' ');
     }
 }

@@ -26,7 +26,7 @@ final class HostChecks {
     private HostChecks() {}
 
     /// Certificates have a validity period, and a correct clock makes the logs of several nodes comparable.
-    static List<Finding> clock(InspectedHost host) {
+    static List<Finding> checkClock(InspectedHost host) {
         InspectedHost.Outcome asked = host.run("timedatectl", "show", "--property=NTPSynchronized", "--value");
         return asked.out().strip().equals("no")
                 ? List.of(new Finding("the clock is not synchronised", "timedatectl set-ntp true"))
@@ -34,7 +34,7 @@ final class HostChecks {
     }
 
     /// @param data the daemon's data root
-    static List<Finding> disk(InspectedHost host, String data) {
+    static List<Finding> checkDisk(InspectedHost host, String data) {
         String place = host.has(data) ? data : "/";
         List<Finding> findings = new ArrayList<>();
         String clean = "run docker system prune, or use a larger disk for " + data;
@@ -46,11 +46,11 @@ final class HostChecks {
                     "the disk of %s takes no writes, so the daemon cannot start".formatted(data),
                     "dmesg says why; repair the file system"));
         }
-        int room = used(host.run("df", "-P", place));
+        int room = parseUsedPercent(host.run("df", "-P", place));
         if (room > 100 - LEAST_FREE) {
             findings.add(new Finding("the disk of %s is %d %% full".formatted(data, room), clean));
         }
-        int files = used(host.run("df", "-P", "-i", place));
+        int files = parseUsedPercent(host.run("df", "-P", "-i", place));
         if (files > 100 - LEAST_FREE) {
             findings.add(new Finding(
                     "%d %% of the inodes of %s are in use: soon no file can be created, although there is free space"
@@ -63,7 +63,7 @@ final class HostChecks {
     /// The fifth word in the second line, as defined by POSIX.
     ///
     /// @return 0 for file systems that do not report it
-    private static int used(InspectedHost.Outcome response) {
+    private static int parseUsedPercent(InspectedHost.Outcome response) {
         List<String> lines = response.out().lines().toList();
         String[] words = lines.size() < 2 ? new String[0] : lines.get(1).strip().split("\\s+", -1);
         return words.length > 4 && words[4].matches("[0-9]+%")
@@ -71,7 +71,7 @@ final class HostChecks {
                 : 0;
     }
 
-    static List<Finding> programs(InspectedHost host) {
+    static List<Finding> checkPrograms(InspectedHost host) {
         List<Finding> findings = new ArrayList<>();
         PROGRAMS.forEach((program, debian) -> {
             if (host.run(program, "--version").isMissing()
@@ -79,12 +79,12 @@ final class HostChecks {
                 findings.add(new Finding("the program %s is missing".formatted(program), "apt-get install " + debian));
             }
         });
-        findings.addAll(runc(host));
+        findings.addAll(checkRunc(host));
         return findings;
     }
 
     /// Distributions add fixes to old versions. Only their changelog can tell, and only if it names the advisory.
-    static List<Finding> runc(InspectedHost host) {
+    static List<Finding> checkRunc(InspectedHost host) {
         String said = host.run("runc", "--version").out()
                 + host.run("/usr/sbin/runc", "--version").out();
         Matcher version = RUNC.matcher(said);

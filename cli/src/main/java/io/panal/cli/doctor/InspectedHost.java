@@ -24,7 +24,7 @@ record InspectedHost(Path root, ProgramRunner programs, PortProbe reach) {
     record Outcome(int code, String out) {
         static final Outcome MISSING = new Outcome(127, "");
 
-        boolean isGood() {
+        boolean isSuccess() {
             return code == 0;
         }
 
@@ -40,15 +40,15 @@ record InspectedHost(Path root, ProgramRunner programs, PortProbe reach) {
 
     @FunctionalInterface
     interface PortProbe {
-        boolean reaches(String address, int port);
+        boolean isReachable(String address, int port);
     }
 
     /// The host of this process.
     static InspectedHost local() {
-        return new InspectedHost(Path.of("/"), InspectedHost::start, InspectedHost::connects);
+        return new InspectedHost(Path.of("/"), InspectedHost::runProgram, InspectedHost::probePort);
     }
 
-    private static Outcome start(List<String> words) {
+    private static Outcome runProgram(List<String> words) {
         try {
             Process process = new ProcessBuilder(words)
                     .redirectErrorStream(true)
@@ -66,7 +66,7 @@ record InspectedHost(Path root, ProgramRunner programs, PortProbe reach) {
         }
     }
 
-    private static boolean connects(String address, int port) {
+    private static boolean probePort(String address, int port) {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(address, port), TIMEOUT_MILLIS);
             return true;
@@ -80,20 +80,20 @@ record InspectedHost(Path root, ProgramRunner programs, PortProbe reach) {
         return programs.run(List.of(words));
     }
 
-    Path at(String path) {
+    Path resolve(String path) {
         return root.resolve(path.substring(1));
     }
 
     /// The lines of a file; empty if it is unreadable.
     List<String> lines(String path) {
         try {
-            return Files.readAllLines(at(path), StandardCharsets.ISO_8859_1);
+            return Files.readAllLines(resolve(path), StandardCharsets.ISO_8859_1);
         } catch (IOException _) {
             return List.of();
         }
     }
 
     boolean has(String path) {
-        return Files.exists(at(path));
+        return Files.exists(resolve(path));
     }
 }

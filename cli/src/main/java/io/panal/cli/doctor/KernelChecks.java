@@ -14,7 +14,7 @@ final class KernelChecks {
 
     private KernelChecks() {}
 
-    static List<Finding> version(InspectedHost host) {
+    static List<Finding> checkVersion(InspectedHost host) {
         return host.lines("/proc/sys/kernel/osrelease").stream()
                 .filter(release -> release.matches("[0-9]+\\.[0-9]+.*"))
                 .flatMap(release -> new KernelVersion(release).findRefusal().stream())
@@ -23,11 +23,11 @@ final class KernelChecks {
     }
 
     /// Devices and file systems for networks and images.
-    static List<Finding> modules(InspectedHost host) {
+    static List<Finding> checkModules(InspectedHost host) {
         List<Finding> findings = new ArrayList<>();
         if (host.lines("/proc/filesystems").stream()
                         .noneMatch(line -> line.strip().endsWith("overlay"))
-                && !host.run("modprobe", "-n", "overlay").isGood()) {
+                && !host.run("modprobe", "-n", "overlay").isSuccess()) {
             findings.add(new Finding("the kernel has no overlayfs: images cannot run", MODULES.formatted("overlay")));
         }
         if (!isRoot(host)) {
@@ -49,7 +49,7 @@ final class KernelChecks {
         return findings;
     }
 
-    static List<Finding> nftables(InspectedHost host) {
+    static List<Finding> checkNftables(InspectedHost host) {
         return isRoot(host) && isRefused(host.run("unshare", "--net", "--", "nft", "add", "table", "inet", "doctor"))
                 ? List.of(new Finding(
                         "the kernel has no nf_tables: ports cannot be published", MODULES.formatted("nf_tables")))
@@ -58,14 +58,14 @@ final class KernelChecks {
 
     /// Another check reports missing programs.
     private static boolean isRefused(InspectedHost.Outcome outcome) {
-        return !outcome.isGood() && !outcome.isMissing() && !outcome.out().contains("No such file or directory");
+        return !outcome.isSuccess() && !outcome.isMissing() && !outcome.out().contains("No such file or directory");
     }
 
     private static boolean isRoot(InspectedHost host) {
         return host.run("id", "-u").out().strip().equals("0");
     }
 
-    static List<Finding> controlGroups(InspectedHost host) {
+    static List<Finding> checkCgroups(InspectedHost host) {
         List<String> unified = host.lines("/sys/fs/cgroup/cgroup.controllers").stream()
                 .flatMap(line -> Arrays.stream(line.split(" ", -1)))
                 .toList();

@@ -8,9 +8,9 @@ import java.util.List;
 final class PortChecks {
     private static final String DAEMON = "io.panal.program.Main";
 
-    /// @param what the port's purpose
+    /// @param purpose the port's purpose
     /// @param option chooses another port
-    private record Port(String protocol, int number, String what, String option) {}
+    private record Port(String protocol, int number, String purpose, String option) {}
 
     private static final List<Port> PORTS = List.of(
             new Port("tcp", 2377, "managers", "--listen-addr 0.0.0.0:PORT of swarm init and join"),
@@ -20,8 +20,8 @@ final class PortChecks {
     private PortChecks() {}
 
     /// Checks the default ports. A socket without a visible process may be one of Panal's overlays.
-    static List<Finding> taken(InspectedHost host) {
-        var owners = new PortOwners(host.at("/proc"), host.at("/proc/net"));
+    static List<Finding> findConflicts(InspectedHost host) {
+        var owners = new PortOwners(host.resolve("/proc"), host.resolve("/proc/net"));
         List<Finding> findings = new ArrayList<>();
         for (Port port : PORTS) {
             if (owners.find(port.protocol(), port.number()).orElse(null) instanceof PortOwners.Owner.Program program
@@ -29,7 +29,7 @@ final class PortChecks {
                             .contains(DAEMON)) {
                 findings.add(new Finding(
                         "port %d/%s, for %s, is in use by %s"
-                                .formatted(port.number(), port.protocol(), port.what(), program.shown()),
+                                .formatted(port.number(), port.protocol(), port.purpose(), program.description()),
                         program.name().equals("dockerd")
                                 ? "give Panal another port, as \"Migrate from Docker Swarm\" in the manual describes: "
                                         + port.option()

@@ -30,7 +30,7 @@ final class ActiveCommand implements Subcommand.Action {
         var machines = Storages.open(arguments, session);
         for (var name : machines.names()) {
             var isActive = machines.state(name) == MachineState.RUNNING
-                    && machines.existing(name).url().equals(session.variable("DOCKER_HOST"));
+                    && machines.require(name).url().equals(session.variable("DOCKER_HOST"));
             if (isActive) {
                 session.out().println(name);
                 return 0;

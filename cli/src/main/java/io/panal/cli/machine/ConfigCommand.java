@@ -21,7 +21,7 @@ final class ConfigCommand implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         var machines = Storages.open(arguments, session);
-        var name = Storages.one(arguments, machines);
+        var name = Storages.selectMachine(arguments, machines);
         if (machines.state(name) != MachineState.RUNNING) {
             throw CommandFailure.because("Error checking TLS connection: Host is not running");
         }
@@ -32,7 +32,7 @@ final class ConfigCommand implements Subcommand.Action {
                         --tlscert="%1$s/cert.pem"
                         --tlskey="%1$s/key.pem"
                         -H=%2$s
-                        """.formatted(certificates, machines.existing(name).url()));
+                        """.formatted(certificates, machines.require(name).url()));
         return 0;
     }
 }

@@ -57,9 +57,9 @@ final class CopyCommand implements Subcommand.Action {
             throw CommandFailure.because("Error: Improper number of arguments");
         }
         var machines = Storages.open(arguments, session);
-        var source = end(arguments.operand(0), machines);
-        var target = end(arguments.operand(1), machines);
-        check(arguments, machines, source);
+        var source = parseLocation(arguments.operand(0), machines);
+        var target = parseLocation(arguments.operand(1), machines);
+        validateSource(arguments, machines, source);
         var lastName = Path.of(source.path()).normalize().getFileName();
         if (lastName == null) {
             throw CommandFailure.because("scp: %s: not a file or directory with a name".formatted(source.path()));
@@ -79,22 +79,22 @@ final class CopyCommand implements Subcommand.Action {
             return packed == 0 ? unpacked : packed;
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw CommandFailure.exiting(130, "interrupted");
+            throw CommandFailure.withExitCode(130, "interrupted");
         }
     }
 
     /// scp's messages for missing files and missing `-r`.
-    private static void check(Arguments arguments, Machines machines, Location source) throws CommandFailure, IOException {
-        if (!is("-e", machines, source)) {
+    private static void validateSource(Arguments arguments, Machines machines, Location source) throws CommandFailure, IOException {
+        if (!testPath("-e", machines, source)) {
             throw CommandFailure.because("scp: %s: No such file or directory".formatted(source.path()));
         }
-        if (!arguments.isOn("recursive") && is("-d", machines, source)) {
+        if (!arguments.isOn("recursive") && testPath("-d", machines, source)) {
             throw CommandFailure.because(
                     "scp: %s: not a regular file (use -r for a directory)".formatted(source.path()));
         }
     }
 
-    private static boolean is(String test, Machines machines, Location end) throws IOException {
+    private static boolean testPath(String test, Machines machines, Location end) throws IOException {
         if (end.machine().isPresent()) {
             var words = List.of("test", test, end.path());
             return machines.execute(end.machine().orElseThrow(), words).status() == 0;
@@ -108,13 +108,13 @@ final class CopyCommand implements Subcommand.Action {
     }
 
     /// `[[user@]machine:]path`; the user is ignored, because the machine has its own.
-    private static Location end(String text, Machines machines) throws IOException {
+    private static Location parseLocation(String text, Machines machines) throws IOException {
         var colon = text.indexOf(':');
         if (colon < 0 || text.substring(0, colon).contains("/")) {
             return new Location(Optional.empty(), text);
         }
         var name = text.substring(text.lastIndexOf('@', colon) + 1, colon);
         var path = text.substring(colon + 1);
-        return new Location(Optional.of(Storages.existing(name, machines)), path.isEmpty() ? "." : path);
+        return new Location(Optional.of(Storages.requireExisting(name, machines)), path.isEmpty() ? "." : path);
     }
 }

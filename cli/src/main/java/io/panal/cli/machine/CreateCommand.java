@@ -70,13 +70,13 @@ final class CreateCommand implements Subcommand.Action {
         if (arguments.operands().isEmpty()) {
             throw CommandFailure.because("Error: No machine name specified");
         }
-        var driver = Drivers.chosen(arguments, session);
+        var driver = Drivers.choose(arguments, session);
         for (var warning : UnusedFlags.warnings(arguments)) {
             session.err().println(warning);
         }
         List<MachinePlan> plans;
         try {
-            refuseOthers(arguments.all("engine-opt"));
+            validateEngineOptions(arguments.all("engine-opt"));
             var settings = new Settings(arguments, session);
             plans = driver.equals(Driver.Generic.NAME)
                     ? List.of(GenericOptions.plan(arguments, settings))
@@ -85,7 +85,7 @@ final class CreateCommand implements Subcommand.Action {
             throw CommandFailure.because("Error creating machine: " + wrong.getMessage());
         }
         var machines = Storages.open(arguments, session);
-        var progress = ParallelActions.printing(session.out(), plans.size());
+        var progress = ParallelActions.progressPrinter(session.out(), plans.size());
         machines.create(plans, (name, step) -> {
             progress.report(name, step);
             if (step.equals(Machines.UP)) {
@@ -96,7 +96,7 @@ final class CreateCommand implements Subcommand.Action {
     }
 
     /// With any other option, the new machine's daemon would crash again and again.
-    private static void refuseOthers(List<String> flags) throws CommandFailure {
+    private static void validateEngineOptions(List<String> flags) throws CommandFailure {
         for (String flag : flags) {
             String name = flag.split("=", 2)[0];
             if (!ENGINE_FLAGS.contains(name)) {
@@ -111,10 +111,10 @@ final class CreateCommand implements Subcommand.Action {
                         settings.text("cpus", "virtualbox-cpu-count", "VIRTUALBOX_CPU_COUNT", ""),
                         settings.text("memory", "virtualbox-memory", "VIRTUALBOX_MEMORY_SIZE", ""),
                         settings.text("disk-size", "virtualbox-disk-size", "VIRTUALBOX_DISK_SIZE", ""))
-                .within(Runtime.getRuntime().availableProcessors());
+                .validateCpus(Runtime.getRuntime().availableProcessors());
         var cidr = settings.text("cidr", "virtualbox-hostonly-cidr", "VIRTUALBOX_HOSTONLY_CIDR", "");
         var subnet = cidr.isEmpty()
-                ? usual(driver, Storages.open(arguments, settings.session()))
+                ? defaultSubnet(driver, Storages.open(arguments, settings.session()))
                 : MachineSubnet.parse(cidr);
         var engine = new EngineOptions(
                 arguments.all("engine-opt"),
@@ -133,8 +133,8 @@ final class CreateCommand implements Subcommand.Action {
                         Hypervisor.of(driver).orElseThrow(),
                         subnet,
                         limits,
-                        GenericOptions.file("qemu-image", arguments.text("qemu-image")),
-                        GenericOptions.file("panal-package", arguments.text("panal-package")));
+                        GenericOptions.resolveReadableFile("qemu-image", arguments.text("qemu-image")),
+                        GenericOptions.resolveReadableFile("panal-package", arguments.text("panal-package")));
         var plans = new ArrayList<MachinePlan>();
         for (var name : new LinkedHashSet<>(arguments.operands())) {
             plans.add(new MachinePlan(MachineName.of(name), made, engine, arguments.all("tls-san")));
@@ -143,7 +143,7 @@ final class CreateCommand implements Subcommand.Action {
     }
 
     /// The network that all machines of the storage share, if there is one.
-    private static MachineSubnet usual(String driver, Machines machines) throws IOException {
+    private static MachineSubnet defaultSubnet(String driver, Machines machines) throws IOException {
         if (driver.equals(Hypervisor.VIRTUALBOX.driverName())) {
             return MachineSubnet.parse(VIRTUALBOX_CIDR);
         }

@@ -20,14 +20,14 @@ final class Drivers {
     /// The driver's name.
     ///
     /// @throws CommandFailure if the driver is unknown, or options of another one were given
-    static String chosen(Arguments arguments, Session session) throws CommandFailure {
+    static String choose(Arguments arguments, Session session) throws CommandFailure {
         var variable = session.variable("MACHINE_DRIVER");
         var driver = arguments.text("driver", variable.isEmpty() ? Driver.Local.NAME : variable);
         switch (driver) {
-            case Driver.Local.NAME, Driver.Generic.NAME, QEMU -> requireOwn(arguments, driver);
+            case Driver.Local.NAME, Driver.Generic.NAME, QEMU -> validateOptions(arguments, driver);
             case VIRTUALBOX -> {
-                if (Requirements.has(VirtualBox.PROGRAM)) {
-                    requireOwn(arguments, driver);
+                if (Requirements.hasProgram(VirtualBox.PROGRAM)) {
+                    validateOptions(arguments, driver);
                     return driver;
                 }
                 // Older courses use this name.
@@ -38,13 +38,13 @@ final class Drivers {
             }
             default -> throw CommandFailure.because("""
                         Error loading driver "%1$s": Driver "%1$s" not found. Panal's machines need neither a hypervisor nor a cloud. Type
-                          %2$s""".formatted(driver, line(arguments)));
+                          %2$s""".formatted(driver, suggestCommand(arguments)));
         }
         return driver;
     }
 
     /// Refuses options without an effect, so that nobody relies on them.
-    private static void requireOwn(Arguments arguments, String driver) throws CommandFailure {
+    private static void validateOptions(Arguments arguments, String driver) throws CommandFailure {
         for (var flag : arguments.usage().flags()) {
             if (arguments.has(flag.name())) {
                 var reason = refusal(flag.name(), driver);
@@ -73,23 +73,23 @@ final class Drivers {
     }
 
     /// The same command with a driver that exists.
-    private static String line(Arguments arguments) {
+    private static String suggestCommand(Arguments arguments) {
         var line = new StringBuilder("panal machine create --driver ").append(Driver.Local.NAME);
         for (var flag : arguments.usage().flags()) {
             if (!flag.name().equals("driver")) {
                 for (var value : arguments.all(flag.name())) {
                     line.append(" --").append(flag.name());
                     if (!flag.type().isEmpty()) {
-                        line.append(' ').append(word(value));
+                        line.append(' ').append(shellQuote(value));
                     }
                 }
             }
         }
-        arguments.operands().forEach(name -> line.append(' ').append(word(name)));
+        arguments.operands().forEach(name -> line.append(' ').append(shellQuote(name)));
         return line.toString();
     }
 
-    private static String word(String text) {
+    private static String shellQuote(String text) {
         return text.matches("[A-Za-z0-9_./:=@%+,-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 }

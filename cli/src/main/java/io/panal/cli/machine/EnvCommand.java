@@ -39,23 +39,23 @@ final class EnvCommand implements Subcommand.Action {
             if (!arguments.operands().isEmpty()) {
                 throw CommandFailure.because("Error: Expected no machine name when the -u flag is present");
             }
-            session.out().print(unset(shell, arguments, session));
+            session.out().print(formatUnsets(shell, arguments, session));
             return 0;
         }
         if (arguments.operands().size() > 1) {
             throw CommandFailure.because("Error: Expected one machine name as an argument");
         }
         var machines = Storages.open(arguments, session);
-        var name = Storages.one(arguments, machines);
+        var name = Storages.selectMachine(arguments, machines);
         if (machines.state(name) != MachineState.RUNNING) {
             throw CommandFailure.because("Error checking TLS connection: Host is not running");
         }
-        session.out().print(set(shell, machines, name, new NoProxyVariable(arguments, session)));
+        session.out().print(formatExports(shell, machines, name, new NoProxyVariable(arguments, session)));
         return 0;
     }
 
-    private static String set(Shell shell, Machines machines, MachineName name, NoProxyVariable proxy) throws IOException {
-        var machine = machines.existing(name);
+    private static String formatExports(Shell shell, Machines machines, MachineName name, NoProxyVariable proxy) throws IOException {
+        var machine = machines.require(name);
         var text = shell.set("DOCKER_TLS_VERIFY", "1")
                 + shell.set("DOCKER_HOST", machine.url())
                 + shell.set("DOCKER_CERT_PATH", machines.certificates(name).toString())
@@ -63,10 +63,10 @@ final class EnvCommand implements Subcommand.Action {
         if (proxy.isRequested()) {
             text += shell.set(proxy.variable(), proxy.listWith(machine.address().toString()));
         }
-        return text + shell.hint(line(proxy.arguments()));
+        return text + shell.hint(originalCommand(proxy.arguments()));
     }
 
-    private static String unset(Shell shell, Arguments arguments, Session session) {
+    private static String formatUnsets(Shell shell, Arguments arguments, Session session) {
         var text = shell.unset("DOCKER_TLS_VERIFY")
                 + shell.unset("DOCKER_HOST")
                 + shell.unset("DOCKER_CERT_PATH")
@@ -75,11 +75,11 @@ final class EnvCommand implements Subcommand.Action {
         if (proxy.isRequested()) {
             text += shell.unset(proxy.variable());
         }
-        return text + shell.hint(line(arguments));
+        return text + shell.hint(originalCommand(arguments));
     }
 
     /// The command as the user typed it, for the hint.
-    private static String line(Arguments arguments) {
+    private static String originalCommand(Arguments arguments) {
         var line = new StringBuilder("panal machine env");
         for (var flag : arguments.usage().flags()) {
             for (var value : arguments.all(flag.name())) {

@@ -44,8 +44,8 @@ final class GenericOptions {
         var login = new SshLogin(
                 settings.text("generic-ssh-user", "GENERIC_SSH_USER", SshLogin.ROOT),
                 Integer.parseInt(port),
-                file("generic-ssh-key", settings.text("generic-ssh-key", "GENERIC_SSH_KEY", "")));
-        var address = address(host);
+                resolveReadableFile("generic-ssh-key", settings.text("generic-ssh-key", "GENERIC_SSH_KEY", "")));
+        var address = resolveIpv4(host);
         var names = new ArrayList<>(arguments.all("tls-san"));
         if (!host.equals(address.toString())) {
             names.add(host);
@@ -57,12 +57,12 @@ final class GenericOptions {
                 arguments.all("engine-label"),
                 arguments.all("engine-registry-mirror"),
                 "");
-        var driver = new Driver.Generic(address, login, file("panal-package", arguments.text("panal-package")));
+        var driver = new Driver.Generic(address, login, resolveReadableFile("panal-package", arguments.text("panal-package")));
         return new MachinePlan(MachineName.of(arguments.operand(0)), driver, engine, List.copyOf(names));
     }
 
     /// The absolute path, because later commands may run in another directory.
-    static String file(String option, String name) throws MachineFailure {
+    static String resolveReadableFile(String option, String name) throws MachineFailure {
         if (name.isEmpty()) {
             return name;
         }
@@ -73,7 +73,7 @@ final class GenericOptions {
         return path.toString();
     }
 
-    private static Address address(String host) throws MachineFailure {
+    private static Address resolveIpv4(String host) throws MachineFailure {
         try {
             for (var address : InetAddress.getAllByName(host)) {
                 if (address instanceof Inet4Address) {

@@ -27,12 +27,12 @@ final class InspectCommand implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         var machines = Storages.open(arguments, session);
-        var record = machines.inspect(Storages.one(arguments, machines));
+        var record = machines.inspect(Storages.selectMachine(arguments, machines));
         var format = arguments.text("format");
         session.out()
                 .println(
                         format.isEmpty()
-                                ? Json.indented(record, "    ")
+                                ? Json.prettyPrint(record, "    ")
                                 : FormatTemplates.parse(format).render(record));
         return 0;
     }

@@ -56,7 +56,7 @@ final class ListCommand implements Subcommand.Action {
         var filters = ListFilters.parse(arguments.all("filter"));
         var machines = Storages.open(arguments, session);
         var seconds = arguments.has("timeout") ? Integer.parseInt(arguments.text("timeout")) : DEFAULT_TIMEOUT_SECONDS;
-        if (arguments.isOn("quiet") && filters.needNoListing()) {
+        if (arguments.isOn("quiet") && filters.isNameOnly()) {
             for (var name : machines.names()) {
                 if (filters.acceptName(name)) {
                     session.out().println(name);
@@ -64,7 +64,7 @@ final class ListCommand implements Subcommand.Action {
             }
             return 0;
         }
-        var listings = listings(machines, Duration.ofSeconds(Math.max(seconds, 1)));
+        var listings = queryMachines(machines, Duration.ofSeconds(Math.max(seconds, 1)));
         var shown = listings.stream().filter(filters::accept).toList();
         if (arguments.isOn("quiet")) {
             shown.forEach(listing -> session.out().println(listing.name()));
@@ -74,7 +74,7 @@ final class ListCommand implements Subcommand.Action {
         return 0;
     }
 
-    private static List<MachineListing> listings(Machines machines, Duration timeout)
+    private static List<MachineListing> queryMachines(Machines machines, Duration timeout)
             throws CommandFailure, IOException {
         var asked = new LinkedHashMap<MachineName, Future<MachineListing>>();
         var listings = new ArrayList<MachineListing>();
@@ -90,11 +90,11 @@ final class ListCommand implements Subcommand.Action {
                 listings.add(entry.getValue().get(Math.max(deadline - System.nanoTime(), 1), TimeUnit.NANOSECONDS));
             } catch (TimeoutException late) {
                 entry.getValue().cancel(true);
-                listings.add(unanswered(entry.getKey(), MachineState.TIMEOUT, "", timeout));
+                listings.add(failedListing(entry.getKey(), MachineState.TIMEOUT, "", timeout));
             } catch (ExecutionException failed) {
                 var reason = String.valueOf(
                         failed.getCause() == null ? failed : failed.getCause().getMessage());
-                listings.add(unanswered(entry.getKey(), MachineState.ERROR, reason, Duration.ZERO));
+                listings.add(failedListing(entry.getKey(), MachineState.ERROR, reason, Duration.ZERO));
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
                 throw CommandFailure.because("interrupted");
@@ -103,7 +103,7 @@ final class ListCommand implements Subcommand.Action {
         return listings;
     }
 
-    private static MachineListing unanswered(MachineName name, MachineState state, String error, Duration time) {
+    private static MachineListing failedListing(MachineName name, MachineState state, String error, Duration time) {
         return new MachineListing(name, Optional.empty(), state, Optional.empty(), error, time);
     }
 
@@ -158,7 +158,7 @@ final class ListCommand implements Subcommand.Action {
         row.put(
                 "EngineOptions",
                 listing.machine()
-                        .map(machine -> MachineConfigJson.engine(machine.plan().engine()))
+                        .map(machine -> MachineConfigJson.writeEngineOptions(machine.plan().engine()))
                         .orElse(Map.of()));
         row.put("Error", listing.error().replace("\n", " "));
         row.put(

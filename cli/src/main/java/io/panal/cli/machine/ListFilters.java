@@ -45,7 +45,7 @@ record ListFilters(
         }
     }
 
-    boolean needNoListing() {
+    boolean isNameOnly() {
         return drivers.isEmpty() && states.isEmpty() && labels.isEmpty() && roles.isEmpty();
     }
 

@@ -38,7 +38,7 @@ public final class MachineRehearsal {
                         .run(command, variables, new Streams(InputStream.nullInputStream(), out, out, false));
             }
             MachineWarmUp.run(directory);
-            io.panal.cli.CommandWarmUp.overTls(directory);
+            io.panal.cli.CommandWarmUp.runOverTls(directory);
         } finally {
             for (Path file : Directories.list(directory)) {
                 Files.delete(file);

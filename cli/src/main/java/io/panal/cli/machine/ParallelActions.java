@@ -18,7 +18,7 @@ final class ParallelActions {
     /// The action on one machine.
     @FunctionalInterface
     interface MachineAction {
-        void to(MachineName name) throws IOException;
+        void apply(MachineName name) throws IOException;
     }
 
     /// Runs the action on all machines. After the last has finished, it throws an exception with a line for each
@@ -28,7 +28,7 @@ final class ParallelActions {
         var reasons = new ArrayList<String>();
         try (var threads = CommandThreads.perTask()) {
             for (var name : names) {
-                deeds.add(threads.submit(() -> reason(name, deed)));
+                deeds.add(threads.submit(() -> runAndCaptureError(name, deed)));
             }
             for (var done : deeds) {
                 var reason = done.get();
@@ -47,9 +47,9 @@ final class ParallelActions {
         }
     }
 
-    private static String reason(MachineName name, MachineAction deed) {
+    private static String runAndCaptureError(MachineName name, MachineAction deed) {
         try {
-            deed.to(name);
+            deed.apply(name);
             return "";
         } catch (IOException failure) {
             return String.valueOf(failure.getMessage());
@@ -57,7 +57,7 @@ final class ParallelActions {
     }
 
     /// Prints each step; with several machines, after the machine's name.
-    static StepProgress printing(PrintStream out, int machines) {
+    static StepProgress progressPrinter(PrintStream out, int machines) {
         return (name, step) -> {
             var named = machines == 1 || step.contains("\"" + name + "\"") || step.startsWith("(" + name + ")");
             out.println(named ? step : "(%s) %s".formatted(name, step));

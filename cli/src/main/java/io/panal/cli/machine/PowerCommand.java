@@ -52,8 +52,8 @@ final class PowerCommand implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         var machines = Storages.open(arguments, session);
-        var names = Storages.named(arguments, machines);
-        var progress = ParallelActions.printing(session.out(), names.size());
+        var names = Storages.selectMachines(arguments, machines);
+        var progress = ParallelActions.progressPrinter(session.out(), names.size());
         ParallelActions.apply(names, name -> change.apply(machines, name, progress));
         return 0;
     }

@@ -26,7 +26,7 @@ final class PropertyCommand implements Subcommand.Action {
 
     @FunctionalInterface
     private interface Property {
-        String of(MachineName name, Machines machines) throws IOException;
+        String read(MachineName name, Machines machines) throws IOException;
     }
 
     static Subcommand address() {
@@ -34,7 +34,7 @@ final class PropertyCommand implements Subcommand.Action {
                 "ip",
                 "Get the IP address of a machine",
                 (name, machines) ->
-                        running(name, machines).existing(name).address().toString());
+                        requireRunning(name, machines).require(name).address().toString());
     }
 
     static Subcommand status() {
@@ -48,13 +48,13 @@ final class PropertyCommand implements Subcommand.Action {
         return command(
                 "url",
                 "Get the URL of a machine",
-                (name, machines) -> running(name, machines).existing(name).url());
+                (name, machines) -> requireRunning(name, machines).require(name).url());
     }
 
     /// Without a name, prints this program's own version.
     static Subcommand version() {
         var ofEngine = new PropertyCommand((name, machines) ->
-                running(name, machines).engine(machines.existing(name), TIMEOUT).version());
+                requireRunning(name, machines).queryEngine(machines.require(name), TIMEOUT).version());
         return new Subcommand.Leaf(
                 Storages.usage(
                         "version", NAMES, "Show the version, or the version of a machine's engine", "", Arity.ANY),
@@ -74,13 +74,13 @@ final class PropertyCommand implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         var machines = Storages.open(arguments, session);
-        for (var name : Storages.named(arguments, machines)) {
-            session.out().println(fact.of(name, machines));
+        for (var name : Storages.selectMachines(arguments, machines)) {
+            session.out().println(fact.read(name, machines));
         }
         return 0;
     }
 
-    private static Machines running(MachineName name, Machines machines) throws IOException {
+    private static Machines requireRunning(MachineName name, Machines machines) throws IOException {
         if (machines.state(name) != MachineState.RUNNING) {
             throw new MachineFailure("Host is not running");
         }

@@ -30,9 +30,9 @@ final class RegenerateCommand implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         var machines = Storages.open(arguments, session);
-        var names = Storages.named(arguments, machines);
+        var names = Storages.selectMachines(arguments, machines);
         if (!arguments.isOn("force")
-                && !Confirmation.given(
+                && !Confirmation.confirm(
                         session, "Regenerate TLS machine certs?  Warning: this is irreversible. (y/n): ")) {
             return 0;
         }

@@ -39,7 +39,7 @@ final class RemoveCommand implements Subcommand.Action {
         var names = new ArrayList<MachineName>();
         for (var operand : arguments.operands()) {
             try {
-                names.add(Storages.existing(operand, machines));
+                names.add(Storages.requireExisting(operand, machines));
             } catch (IOException unknown) {
                 missing.add("Error removing host \"%s\": %s".formatted(operand, unknown.getMessage()));
             }
@@ -49,7 +49,7 @@ final class RemoveCommand implements Subcommand.Action {
         }
         session.out().println("About to remove " + String.join(", ", arguments.operands()));
         warn(names, machines, session);
-        if (!force && !arguments.isOn("yes") && !Confirmation.given(session, "Are you sure? (y/n): ")) {
+        if (!force && !arguments.isOn("yes") && !Confirmation.confirm(session, "Are you sure? (y/n): ")) {
             return 0;
         }
         remove(names, session, name -> machines.remove(name));
@@ -63,7 +63,7 @@ final class RemoveCommand implements Subcommand.Action {
     private static void warn(List<MachineName> names, Machines machines, Session session) {
         var others = names.size();
         for (var name : names) {
-            if (isOwnHost(name, machines)) {
+            if (isGenericServer(name, machines)) {
                 others--;
                 session.out()
                         .println(
@@ -77,9 +77,9 @@ final class RemoveCommand implements Subcommand.Action {
         }
     }
 
-    private static boolean isOwnHost(MachineName name, Machines machines) {
+    private static boolean isGenericServer(MachineName name, Machines machines) {
         try {
-            return machines.existing(name).plan().driver() instanceof Driver.Generic;
+            return machines.require(name).plan().driver() instanceof Driver.Generic;
         } catch (IOException unreadable) {
             // The machine is removed anyway, with everything that has its name.
             return false;
@@ -88,7 +88,7 @@ final class RemoveCommand implements Subcommand.Action {
 
     private static void remove(List<MachineName> names, Session session, ParallelActions.MachineAction deed) throws CommandFailure {
         ParallelActions.apply(names, name -> {
-            deed.to(name);
+            deed.apply(name);
             session.out().println("Successfully removed " + name);
             session.out().flush();
         });

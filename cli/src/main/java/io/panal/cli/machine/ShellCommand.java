@@ -35,8 +35,8 @@ final class ShellCommand implements Subcommand.Action {
         var machines = Storages.open(arguments, session);
         var operands = arguments.operands();
         var name = operands.isEmpty()
-                ? Storages.one(arguments, machines)
-                : Storages.existing(operands.getFirst(), machines);
+                ? Storages.selectMachine(arguments, machines)
+                : Storages.requireExisting(operands.getFirst(), machines);
         var words = operands.subList(Math.min(1, operands.size()), operands.size());
         if (!words.isEmpty() && words.getFirst().equals("--")) {
             words = words.subList(1, words.size());
@@ -52,6 +52,6 @@ final class ShellCommand implements Subcommand.Action {
                         ? List.of("/bin/sh", "-c", LOGIN)
                         : List.of("/bin/sh", "-c", RUN, "ssh", String.join(" ", words)));
         session.out().flush();
-        return StandardStreams.handTo(command);
+        return StandardStreams.runInForeground(command);
     }
 }

@@ -40,40 +40,40 @@ final class Storages {
         if (home.isEmpty()) {
             throw new MachineFailure("PANAL_HOME is not set: start this program with its launcher, panal");
         }
-        return MachineSite.installed(storage, Path.of(home));
+        return MachineSite.forInstallation(storage, Path.of(home));
     }
 
     /// The named machines, or the one called `default`.
-    static List<MachineName> named(Arguments arguments, Machines machines) throws CommandFailure, IOException {
+    static List<MachineName> selectMachines(Arguments arguments, Machines machines) throws CommandFailure, IOException {
         var names = new ArrayList<MachineName>();
         for (var operand : arguments.operands()) {
-            names.add(existing(operand, machines));
+            names.add(requireExisting(operand, machines));
         }
         if (names.isEmpty()) {
-            names.add(otherwise(machines));
+            names.add(defaultMachine(machines));
         }
         return names;
     }
 
     /// The named machine, or the one called `default`.
-    static MachineName one(Arguments arguments, Machines machines) throws CommandFailure, IOException {
+    static MachineName selectMachine(Arguments arguments, Machines machines) throws CommandFailure, IOException {
         if (arguments.operands().size() > 1) {
             throw CommandFailure.because("Error: Expected one machine name as an argument");
         }
-        return named(arguments, machines).getFirst();
+        return selectMachines(arguments, machines).getFirst();
     }
 
     /// An invalid name cannot belong to a machine.
-    static MachineName existing(String operand, Machines machines) throws IOException {
+    static MachineName requireExisting(String operand, Machines machines) throws IOException {
         for (var name : machines.names()) {
             if (name.text().equals(operand)) {
                 return name;
             }
         }
-        throw MachineFailure.missing(operand);
+        throw MachineFailure.notFound(operand);
     }
 
-    private static MachineName otherwise(Machines machines) throws CommandFailure, IOException {
+    private static MachineName defaultMachine(Machines machines) throws CommandFailure, IOException {
         for (var name : machines.names()) {
             if (name.text().equals(DEFAULT_NAME)) {
                 return name;

@@ -47,13 +47,13 @@ final class NetworkConnect implements Subcommand.Action {
             addresses.put("IPv6Address", arguments.text("ip6"));
         }
         if (arguments.has("link-local-ip")) {
-            addresses.put("LinkLocalIPs", split(arguments.all("link-local-ip")));
+            addresses.put("LinkLocalIPs", splitAtCommas(arguments.all("link-local-ip")));
         }
         // The daemon fills in the rest of an endpoint; docker sends it empty too.
         JsonObject place = JsonObject.empty()
                 .put("IPAMConfig", addresses.map())
                 .put("Links", arguments.has("link") ? arguments.all("link") : null)
-                .put("Aliases", split(arguments.all("alias")))
+                .put("Aliases", splitAtCommas(arguments.all("alias")))
                 .put("MacAddress", "")
                 .put("DriverOpts", driverOptions(arguments))
                 .put("GwPriority", arguments.has("gw-priority") ? Long.parseLong(arguments.text("gw-priority")) : 0)
@@ -74,7 +74,7 @@ final class NetworkConnect implements Subcommand.Action {
 
     private static Map<String, String> driverOptions(Arguments arguments) throws CommandFailure {
         Map<String, String> options = new LinkedHashMap<>();
-        for (String pair : split(arguments.all("driver-opt"))) {
+        for (String pair : splitAtCommas(arguments.all("driver-opt"))) {
             int equals = pair.indexOf('=');
             if (equals < 0) {
                 throw CommandFailure.because("invalid key/value pair format in driver options");
@@ -86,7 +86,7 @@ final class NetworkConnect implements Subcommand.Action {
         return options;
     }
 
-    private static List<String> split(List<String> values) {
+    private static List<String> splitAtCommas(List<String> values) {
         return values.stream().flatMap(value -> Stream.of(value.split(",", -1))).toList();
     }
 }

@@ -51,7 +51,7 @@ final class NetworkCreate implements Subcommand.Action {
         JsonObject addresses = JsonObject.empty()
                 .put("Driver", arguments.text("ipam-driver", "default"))
                 .put("Options", arguments.pairs("ipam-opt"))
-                .put("Config", ranges(arguments));
+                .put("Config", ipamConfigs(arguments));
         JsonObject request = JsonObject.empty()
                 .put("Name", arguments.operand(0))
                 .put("Driver", arguments.text("driver", "bridge"))
@@ -85,25 +85,25 @@ final class NetworkCreate implements Subcommand.Action {
     }
 
     /// Ranges, gateways and auxiliary addresses belong to the subnet that contains them.
-    private static List<Map<String, @Nullable Object>> ranges(Arguments arguments) throws CommandFailure {
+    private static List<Map<String, @Nullable Object>> ipamConfigs(Arguments arguments) throws CommandFailure {
         Map<String, JsonObject> configurations = new LinkedHashMap<>();
-        for (String subnet : split(arguments.all("subnet"))) {
+        for (String subnet : splitAtCommas(arguments.all("subnet"))) {
             if (configurations.keySet().stream()
                     .anyMatch(other -> contains(other, subnet) || contains(subnet, other))) {
                 throw CommandFailure.because("multiple overlapping subnet configuration is not supported");
             }
             configurations.put(subnet, JsonObject.empty().put("Subnet", subnet));
         }
-        for (String range : split(arguments.all("ip-range"))) {
-            holder("range", range, configurations).getValue().put("IPRange", range);
+        for (String range : splitAtCommas(arguments.all("ip-range"))) {
+            findContainingSubnet("range", range, configurations).getValue().put("IPRange", range);
         }
-        for (String gateway : split(arguments.all("gateway"))) {
-            holder("gateway", gateway, configurations).getValue().put("Gateway", gateway);
+        for (String gateway : splitAtCommas(arguments.all("gateway"))) {
+            findContainingSubnet("gateway", gateway, configurations).getValue().put("Gateway", gateway);
         }
         Map<String, Map<String, String>> kept = new LinkedHashMap<>();
         for (Map.Entry<String, String> named : arguments.pairs("aux-address").entrySet()) {
             String subnet =
-                    holder("aux-address", named.getValue(), configurations).getKey();
+                    findContainingSubnet("aux-address", named.getValue(), configurations).getKey();
             kept.computeIfAbsent(subnet, _ -> new LinkedHashMap<>()).put(named.getKey(), named.getValue());
         }
         configurations.forEach((subnet, configuration) -> {
@@ -114,7 +114,7 @@ final class NetworkCreate implements Subcommand.Action {
         return configurations.values().stream().map(JsonObject::map).toList();
     }
 
-    private static Map.Entry<String, JsonObject> holder(
+    private static Map.Entry<String, JsonObject> findContainingSubnet(
             String what, String address, Map<String, JsonObject> configurations) throws CommandFailure {
         for (Map.Entry<String, JsonObject> configuration : configurations.entrySet()) {
             if (contains(configuration.getKey(), address)) {
@@ -127,13 +127,13 @@ final class NetworkCreate implements Subcommand.Action {
     private static boolean contains(String subnet, String address) {
         Optional<Subnet> narrow = Subnet.parse(subnet);
         return narrow.isPresent()
-                ? Subnet.address(address).filter(narrow.get()::contains).isPresent()
+                ? Subnet.parseAddress(address).filter(narrow.get()::contains).isPresent()
                 : Ipv6Subnet.parse(subnet)
                         .flatMap(wide -> Ipv6Subnet.parse(address).filter(wide::contains))
                         .isPresent();
     }
 
-    private static List<String> split(List<String> values) {
+    private static List<String> splitAtCommas(List<String> values) {
         List<String> parts = new ArrayList<>();
         for (String value : values) {
             parts.addAll(List.of(value.split(",", -1)));

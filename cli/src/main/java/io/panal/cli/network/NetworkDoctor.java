@@ -60,7 +60,7 @@ final class NetworkDoctor implements Subcommand.Action {
         List<JsonObject> nodes = found.trees("Nodes");
         List<Map<String, @Nullable Object>> differences = rows(found, false);
         print(session, talks && fix ? "Remaining differences:" : "", format, differences);
-        boolean troubled = isTold(session, nodes);
+        boolean troubled = printNodeErrors(session, nodes);
         if (found.text("Scope").equals("node") && !nodes.getFirst().text("ID").isEmpty()) {
             session.err()
                     .println(
@@ -70,12 +70,12 @@ final class NetworkDoctor implements Subcommand.Action {
             return 1;
         }
         if (talks) {
-            session.out().println(asDesired(nodes));
+            session.out().println(noDifferencesMessage(nodes));
         }
         return 0;
     }
 
-    private static String asDesired(List<JsonObject> nodes) {
+    private static String noDifferencesMessage(List<JsonObject> nodes) {
         return nodes.size() == 1
                 ? "The networks of %s have no differences.".formatted(name(nodes.getFirst()))
                 : "The networks of %d nodes have no differences.".formatted(nodes.size());
@@ -84,7 +84,7 @@ final class NetworkDoctor implements Subcommand.Action {
     /// Prints which nodes did not answer, and what nodes cannot do.
     ///
     /// @return whether it printed anything
-    private static boolean isTold(Session session, List<JsonObject> nodes) {
+    private static boolean printNodeErrors(Session session, List<JsonObject> nodes) {
         boolean any = false;
         for (JsonObject node : nodes) {
             String error = node.text("Error");

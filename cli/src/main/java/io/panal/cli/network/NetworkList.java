@@ -75,7 +75,7 @@ final class NetworkList implements Subcommand.Action {
         row.put("IPv4", Boolean.toString(network.isTrue("EnableIPv4")));
         row.put("IPv6", Boolean.toString(network.isTrue("EnableIPv6")));
         row.put("Internal", Boolean.toString(network.isTrue("Internal")));
-        row.put("Labels", LabelColumn.shown(network.strings("Labels")));
+        row.put("Labels", LabelColumn.format(network.strings("Labels")));
         row.put("CreatedAt", network.text("Created").replace('T', ' ').replace("Z", " +0000 UTC"));
         row.put("Label", LabelColumn.lookup(network.strings("Labels")));
         return row;

@@ -30,7 +30,7 @@ final class NetworkPrune implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        if (!arguments.isOn("force") && !Confirmation.given(session, WARNING)) {
+        if (!arguments.isOn("force") && !Confirmation.confirm(session, WARNING)) {
             return 0;
         }
         List<String> removed = session.engine()

@@ -39,7 +39,7 @@ public final class NodeCommands {
     /// The id of the daemon's own node for `self`; other references stay as they are.
     ///
     /// @throws CommandFailure if the daemon is in no swarm
-    static String resolved(EngineClient engine, String reference) throws CommandFailure, IOException {
+    static String resolveSelf(EngineClient engine, String reference) throws CommandFailure, IOException {
         if (!reference.equals("self")) {
             return reference;
         }
@@ -53,7 +53,7 @@ public final class NodeCommands {
         return id;
     }
 
-    static JsonObject node(EngineClient engine, String reference) throws IOException {
+    static JsonObject inspect(EngineClient engine, String reference) throws IOException {
         return engine.get(Operation.NODE_INSPECT, reference);
     }
 }

@@ -33,7 +33,7 @@ final class NodeInspect implements Subcommand.Action {
             throw CommandFailure.because("--format is incompatible with human friendly format");
         }
         Inspection.Lookup lookup =
-                reference -> NodeCommands.node(session.engine(), NodeCommands.resolved(session.engine(), reference));
+                reference -> NodeCommands.inspect(session.engine(), NodeCommands.resolveSelf(session.engine(), reference));
         return format.equals("pretty")
                 ? Inspection.run(arguments.operands(), NodePretty::show, lookup, session)
                 : Inspection.run(arguments.operands(), format, KIND, lookup, session);

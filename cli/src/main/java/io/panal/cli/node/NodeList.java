@@ -72,11 +72,11 @@ final class NodeList implements Subcommand.Action {
         row.put("ID", node.text("ID"));
         row.put("Self", node.text("ID").equals(info.text("Swarm.NodeID")));
         row.put("Hostname", node.text("Description.Hostname"));
-        row.put("Status", Text.capital(node.text("Status.State")));
-        row.put("Availability", Text.capital(node.text("Spec.Availability")));
+        row.put("Status", Text.capitalize(node.text("Status.State")));
+        row.put("Availability", Text.capitalize(node.text("Spec.Availability")));
         row.put(
                 "ManagerStatus",
-                node.isTrue("ManagerStatus.Leader") ? "Leader" : Text.capital(node.text("ManagerStatus.Reachability")));
+                node.isTrue("ManagerStatus.Leader") ? "Leader" : Text.capitalize(node.text("ManagerStatus.Reachability")));
         row.put("EngineVersion", node.text("Description.Engine.EngineVersion"));
         row.put("TLSStatus", tlsStatus(node, info));
         return row;

@@ -22,28 +22,28 @@ final class NodePretty {
         Map<String, String> labels = new TreeMap<>(node.strings("Spec.Labels"));
         if (!labels.isEmpty()) {
             out.append("Labels:\n");
-            labels.forEach((key, value) -> label(out, key, value));
+            labels.forEach((key, value) -> appendLabel(out, key, value));
         }
         out.append("Hostname:              \t").append(node.text("Description.Hostname"));
-        out.append("\nJoined at:             \t").append(time(node.text("CreatedAt")));
-        out.append("\nStatus:\n State:\t\t\t").append(Text.capital(node.text("Status.State")));
+        out.append("\nJoined at:             \t").append(formatTime(node.text("CreatedAt")));
+        out.append("\nStatus:\n State:\t\t\t").append(Text.capitalize(node.text("Status.State")));
         String message = node.text("Status.Message");
         if (!message.isEmpty()) {
-            out.append("\n Message:              \t").append(Text.capital(message));
+            out.append("\n Message:              \t").append(Text.capitalize(message));
         }
-        out.append("\n Availability:         \t").append(Text.capital(node.text("Spec.Availability")));
+        out.append("\n Availability:         \t").append(Text.capitalize(node.text("Spec.Availability")));
         String address = node.text("Status.Addr");
         if (!address.isEmpty()) {
             out.append("\n Address:\t\t").append(address);
         }
         out.append('\n');
-        manager(out, node);
-        platform(out, node);
-        tls(out, node.tree("Description.TLSInfo"));
+        appendManagerStatus(out, node);
+        appendDescription(out, node);
+        appendTlsInfo(out, node.tree("Description.TLSInfo"));
         return out.toString();
     }
 
-    private static void label(StringBuilder out, String key, String value) {
+    private static void appendLabel(StringBuilder out, String key, String value) {
         out.append(" - ").append(key);
         if (!value.isEmpty()) {
             out.append('=').append(value);
@@ -52,40 +52,40 @@ final class NodePretty {
     }
 
     /// `2026-11-22T13:34:38.677611028Z` is printed as `2026-11-22 13:34:38.677611028 +0000 utc`.
-    private static String time(String timestamp) {
+    private static String formatTime(String timestamp) {
         return timestamp.replace('T', ' ').replace("Z", "") + " +0000 utc";
     }
 
-    private static void manager(StringBuilder out, JsonObject node) {
+    private static void appendManagerStatus(StringBuilder out, JsonObject node) {
         if (!node.has("ManagerStatus")) {
             return;
         }
         out.append("Manager Status:\n Address:\t\t").append(node.text("ManagerStatus.Addr"));
-        out.append("\n Raft Status:\t\t").append(Text.capital(node.text("ManagerStatus.Reachability")));
+        out.append("\n Raft Status:\t\t").append(Text.capitalize(node.text("ManagerStatus.Reachability")));
         out.append("\n Leader:\t\t")
                 .append(node.isTrue("ManagerStatus.Leader") ? "Yes" : "No")
                 .append('\n');
     }
 
-    private static void platform(StringBuilder out, JsonObject node) {
+    private static void appendDescription(StringBuilder out, JsonObject node) {
         JsonObject description = node.tree("Description");
         out.append("Platform:\n Operating System:\t").append(description.text("Platform.OS"));
         out.append("\n Architecture:\t\t").append(description.text("Platform.Architecture"));
         out.append("\nResources:\n CPUs:\t\t\t").append(description.number("Resources.NanoCPUs") / 1_000_000_000L);
         out.append("\n Memory:\t\t").append(Sizes.binary(description.number("Resources.MemoryBytes")));
         out.append('\n');
-        plugins(out, description);
+        appendPlugins(out, description);
         out.append("Engine Version:\t\t")
                 .append(description.text("Engine.EngineVersion"))
                 .append('\n');
         Map<String, String> labels = new TreeMap<>(description.strings("Engine.Labels"));
         if (!labels.isEmpty()) {
             out.append("Engine Labels:\n");
-            labels.forEach((key, value) -> label(out, key, value));
+            labels.forEach((key, value) -> appendLabel(out, key, value));
         }
     }
 
-    private static void plugins(StringBuilder out, JsonObject description) {
+    private static void appendPlugins(StringBuilder out, JsonObject description) {
         Map<String, List<String>> byType = new TreeMap<>();
         for (JsonObject plugin : description.trees("Engine.Plugins")) {
             List<String> names = byType.get(plugin.text("Type"));
@@ -106,7 +106,7 @@ final class NodePretty {
                 .append('\n'));
     }
 
-    private static void tls(StringBuilder out, JsonObject tls) {
+    private static void appendTlsInfo(StringBuilder out, JsonObject tls) {
         if (tls.text("TrustRoot").isEmpty()) {
             return;
         }

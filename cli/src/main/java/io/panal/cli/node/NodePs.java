@@ -43,8 +43,8 @@ final class NodePs implements Subcommand.Action {
         List<String> errors = new ArrayList<>();
         for (String reference : references) {
             try {
-                String resolved = NodeCommands.resolved(session.engine(), reference);
-                ids.add(NodeCommands.node(session.engine(), resolved).text("ID"));
+                String resolved = NodeCommands.resolveSelf(session.engine(), reference);
+                ids.add(NodeCommands.inspect(session.engine(), resolved).text("ID"));
             } catch (RefusedException refused) {
                 errors.add(String.valueOf(refused.getMessage()));
             }

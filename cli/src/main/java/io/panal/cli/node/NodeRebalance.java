@@ -47,7 +47,7 @@ final class NodeRebalance implements Subcommand.Action {
         }
         RequestPath path = path(Operation.REBALANCE_LIST, arguments);
         if (arguments.isOn("dry-run")) {
-            table(plan.trees("Moves"), session);
+            printMoves(plan.trees("Moves"), session);
         } else {
             // The leader plans again, so its moves are shown. An earlier rebalance that still runs is among them.
             Set<String> over = engine.list(path).stream()
@@ -55,10 +55,10 @@ final class NodeRebalance implements Subcommand.Action {
                     .map(NodeRebalance::identity)
                     .collect(Collectors.toSet());
             var _ = engine.post(path(Operation.REBALANCE_BEGIN, arguments), null);
-            List<JsonObject> begun = current(engine, path, over);
-            table(moves(begun), session);
+            List<JsonObject> begun = listCurrentRebalances(engine, path, over);
+            printMoves(moves(begun), session);
             if (!arguments.isOn("detach") && !begun.isEmpty()) {
-                conclude(follow(session, path, over), session);
+                reportOutcome(follow(session, path, over), session);
             }
         }
         if (plan.isTrue("Partial")) {
@@ -75,7 +75,7 @@ final class NodeRebalance implements Subcommand.Action {
         return rebalance.text("Service") + " " + rebalance.text("StartedAt");
     }
 
-    private static List<JsonObject> current(EngineClient engine, RequestPath path, Set<String> over)
+    private static List<JsonObject> listCurrentRebalances(EngineClient engine, RequestPath path, Set<String> over)
             throws IOException {
         return engine.list(path).stream()
                 .filter(one -> !over.contains(identity(one)))
@@ -86,7 +86,7 @@ final class NodeRebalance implements Subcommand.Action {
         return rebalances.stream().flatMap(one -> one.trees("Moves").stream()).toList();
     }
 
-    private static void table(List<JsonObject> moves, Session session) {
+    private static void printMoves(List<JsonObject> moves, Session session) {
         String rows = moves.stream()
                 .map(move -> "%s\t%s\t%s\n".formatted(move.text("Task"), move.text("From"), move.text("To")))
                 .sorted(Text.NATURAL)
@@ -100,9 +100,9 @@ final class NodeRebalance implements Subcommand.Action {
             throws CommandFailure, IOException {
         Map<String, String> said = new HashMap<>();
         while (true) {
-            List<JsonObject> now = current(session.engine(), path, over);
+            List<JsonObject> now = listCurrentRebalances(session.engine(), path, over);
             for (JsonObject move : moves(now)) {
-                String line = line(move);
+                String line = describeMove(move);
                 if (!line.isEmpty() && !line.equals(said.put(move.text("Task"), line))) {
                     session.out().println(move.text("Task") + ": " + line);
                 }
@@ -120,7 +120,7 @@ final class NodeRebalance implements Subcommand.Action {
         }
     }
 
-    private static String line(JsonObject move) {
+    private static String describeMove(JsonObject move) {
         String reason =
                 move.text("Err").isEmpty() ? "" : " (" + move.text("Err").replace('\n', ' ') + ")";
         return switch (move.text("State")) {
@@ -132,7 +132,7 @@ final class NodeRebalance implements Subcommand.Action {
         };
     }
 
-    private static void conclude(List<JsonObject> ended, Session session) throws CommandFailure {
+    private static void reportOutcome(List<JsonObject> ended, Session session) throws CommandFailure {
         List<JsonObject> moves = moves(ended);
         long moved = moves.stream()
                 .filter(move -> move.text("State").equals("moved"))

@@ -11,8 +11,8 @@ import java.io.IOException;
 /// `node promote` and `node demote`.
 ///
 /// @param role the nodes' new role
-/// @param done the message for each changed node, after its name
-record NodeRoleChange(String role, String before, String done) implements Subcommand.Action {
+/// @param messageSuffix the message for each changed node, after its name
+record NodeRoleChange(String role, String messagePrefix, String messageSuffix) implements Subcommand.Action {
     static Subcommand promote() {
         CommandUsage usage = CommandUsage.of(
                 "panal node promote",
@@ -37,14 +37,14 @@ record NodeRoleChange(String role, String before, String done) implements Subcom
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         for (String reference : arguments.operands()) {
-            JsonObject node = NodeCommands.node(session.engine(), reference);
+            JsonObject node = NodeCommands.inspect(session.engine(), reference);
             if (node.text("Spec.Role").equals(role)) {
                 session.out().println("Node " + node.text("ID") + " is already a " + role + ".");
                 continue;
             }
             node.tree("Spec").put("Role", role);
             NodeUpdate.send(session.engine(), node);
-            session.out().println(before + reference + done);
+            session.out().println(messagePrefix + reference + messageSuffix);
         }
         return 0;
     }

@@ -32,7 +32,7 @@ final class NodeUpdate implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         String reference = arguments.operand(0);
-        JsonObject node = NodeCommands.node(session.engine(), reference);
+        JsonObject node = NodeCommands.inspect(session.engine(), reference);
         JsonObject spec = node.tree("Spec");
         if (arguments.has("role")) {
             spec.put("Role", arguments.text("role"));

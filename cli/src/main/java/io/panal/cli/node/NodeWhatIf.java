@@ -49,14 +49,14 @@ final class NodeWhatIf implements Subcommand.Action {
         String format = arguments.text("format");
         GoTemplate template = FormatTemplates.parse(format);
         List<JsonObject> forecasts =
-                isOfAll ? ofAll(isDrain, session) : List.of(ofOne(arguments.operand(0), isDrain, session.engine()));
+                isOfAll ? fetchAllForecasts(isDrain, session) : List.of(fetchForecast(arguments.operand(0), isDrain, session.engine()));
         if (forecasts.isEmpty()) {
-            throw unsupported();
+            throw unsupportedDaemonError();
         }
         if (format.isEmpty()) {
             forecasts.stream()
                     .filter(forecast -> !isOfAll || !isHarmless(forecast))
-                    .forEach(forecast -> session.out().println(shown(forecast, isDrain)));
+                    .forEach(forecast -> session.out().println(formatForecast(forecast, isDrain)));
             session.out().println(isOfAll ? summary(forecasts, isDrain) : verdict(forecasts.getFirst(), isDrain));
             if (forecasts.getFirst().isTrue("Partial")) {
                 session.out().println("This covers only the stacks that you may see.");
@@ -77,7 +77,7 @@ final class NodeWhatIf implements Subcommand.Action {
         try {
             JsonObject forecast = session.engine().get(path(id, true).with("brief", true));
             if (!isHarmless(forecast)) {
-                session.err().print("With %s drained:\n%s".formatted(forecast.text("Hostname"), lines(forecast)));
+                session.err().print("With %s drained:\n%s".formatted(forecast.text("Hostname"), formatConsequences(forecast)));
             }
         } catch (RefusedException refused) {
             if (!refused.isNotFound()) {
@@ -91,20 +91,20 @@ final class NodeWhatIf implements Subcommand.Action {
         return RequestPath.of(Operation.NODE_WHAT_IF, id).with("drain", isDrain);
     }
 
-    private static JsonObject ofOne(String reference, boolean isDrain, EngineClient engine)
+    private static JsonObject fetchForecast(String reference, boolean isDrain, EngineClient engine)
             throws CommandFailure, IOException {
-        String name = NodeCommands.resolved(engine, reference);
+        String name = NodeCommands.resolveSelf(engine, reference);
         Optional<JsonObject> forecast = find(path(name, isDrain), engine);
         if (forecast.isEmpty()) {
             // If it is the node that is unknown, this says so.
-            JsonObject _ = NodeCommands.node(engine, name);
-            throw unsupported();
+            JsonObject _ = NodeCommands.inspect(engine, name);
+            throw unsupportedDaemonError();
         }
         return forecast.get();
     }
 
     /// One request for each node lets others have their turn, and leaves no work behind after an interrupt.
-    private static List<JsonObject> ofAll(boolean isDrain, Session session) throws CommandFailure, IOException {
+    private static List<JsonObject> fetchAllForecasts(boolean isDrain, Session session) throws CommandFailure, IOException {
         List<JsonObject> nodes = session.engine().list(Operation.NODE_LIST);
         List<JsonObject> forecasts = new ArrayList<>();
         for (JsonObject node : nodes) {
@@ -133,7 +133,7 @@ final class NodeWhatIf implements Subcommand.Action {
         }
     }
 
-    private static CommandFailure unsupported() {
+    private static CommandFailure unsupportedDaemonError() {
         return CommandFailure.because(
                 "this daemon cannot say what would happen: ask a manager with Panal 0.3.0 or later");
     }
@@ -143,8 +143,8 @@ final class NodeWhatIf implements Subcommand.Action {
                 .allMatch(consequence -> consequence.text("Severity").equals("note"));
     }
 
-    private static String shown(JsonObject forecast, boolean isDrain) {
-        String lines = lines(forecast);
+    private static String formatForecast(JsonObject forecast, boolean isDrain) {
+        String lines = formatConsequences(forecast);
         return "If %s %s now:\n%s"
                 .formatted(
                         forecast.text("Hostname"),
@@ -152,7 +152,7 @@ final class NodeWhatIf implements Subcommand.Action {
                         lines.isEmpty() ? "  nothing changes\n" : lines);
     }
 
-    private static String lines(JsonObject forecast) {
+    private static String formatConsequences(JsonObject forecast) {
         var text = new StringBuilder();
         for (JsonObject consequence : forecast.trees("Consequences")) {
             String object = (consequence.text("Object.Type") + " " + consequence.text("Object.Name")).strip();

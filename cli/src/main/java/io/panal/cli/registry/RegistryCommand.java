@@ -44,7 +44,7 @@ public final class RegistryCommand implements Subcommand.Action {
             case "" -> open(session);
             case "status" -> status(session);
             case "stop" -> {
-                keep(session.engine(), "");
+                assignStorageNode(session.engine(), "");
                 session.out().println("The registry is closed. Its images are available again after `panal registry`.");
                 yield 0;
             }
@@ -60,10 +60,10 @@ public final class RegistryCommand implements Subcommand.Action {
         EngineClient engine = session.engine();
         String keeper =
                 engine.get(Operation.SWARM_INSPECT).strings("Spec.Labels").getOrDefault(LABEL, "");
-        JsonObject now = keeper.isEmpty() || isGone(engine, keeper)
-                ? keep(engine, engine.get(Operation.SYSTEM_INFO).text("Swarm.NodeID"))
+        JsonObject now = keeper.isEmpty() || isUnavailable(engine, keeper)
+                ? assignStorageNode(engine, engine.get(Operation.SYSTEM_INFO).text("Swarm.NodeID"))
                 : engine.get(Operation.REGISTRY);
-        int status = tell(session, now);
+        int status = printStatus(session, now);
         if (status == 0) {
             session.out().print("""
 
@@ -79,7 +79,7 @@ public final class RegistryCommand implements Subcommand.Action {
 
     /// Whether the node that stores the images is missing, not ready or no manager. Another node then takes over
     /// with an empty registry.
-    private static boolean isGone(EngineClient engine, String keeper) throws IOException {
+    private static boolean isUnavailable(EngineClient engine, String keeper) throws IOException {
         return engine.list(Operation.NODE_LIST).stream()
                 .noneMatch(node -> node.text("ID").equals(keeper)
                         && node.text("Spec.Role").equals("manager")
@@ -88,7 +88,7 @@ public final class RegistryCommand implements Subcommand.Action {
 
     /// @param keeper the node that stores the images; empty closes the registry
     /// @return the registry's state on the daemon's node
-    private static JsonObject keep(EngineClient engine, String keeper) throws IOException {
+    private static JsonObject assignStorageNode(EngineClient engine, String keeper) throws IOException {
         JsonObject swarm = engine.get(Operation.SWARM_INSPECT);
         Map<String, @Nullable Object> labels = new TreeMap<>(swarm.strings("Spec.Labels"));
         if (keeper.isEmpty()) {
@@ -107,16 +107,16 @@ public final class RegistryCommand implements Subcommand.Action {
             session.out().println("The swarm has no registry. `panal registry` on a manager opens one.");
             return 1;
         }
-        return tell(session, now);
+        return printStatus(session, now);
     }
 
-    private static int tell(Session session, JsonObject now) throws CommandFailure {
+    private static int printStatus(Session session, JsonObject now) throws CommandFailure {
         if (!now.text("Problem").isEmpty()) {
             throw CommandFailure.because("the registry cannot be reached on this node: " + now.text("Problem"));
         }
         session.out()
                 .println("The swarm's registry is at %s on every node. Node %s stores the images."
-                        .formatted(now.text("Address"), keeper(now)));
+                        .formatted(now.text("Address"), storageNodeName(now)));
         return 0;
     }
 
@@ -127,19 +127,19 @@ public final class RegistryCommand implements Subcommand.Action {
         boolean isOther = !now.text("Keeper").isEmpty()
                 && !now.text("Keeper").equals(engine.get(Operation.SYSTEM_INFO).text("Swarm.NodeID"));
         if (!isOther && !now.text("Keeper").isEmpty()) {
-            keep(engine, "");
+            assignStorageNode(engine, "");
         }
         engine.delete(Operation.REGISTRY_REMOVE);
         session.out()
                 .println(
                         isOther
                                 ? "Node %s stores the registry's images. Run this command there to delete them."
-                                        .formatted(keeper(now))
+                                        .formatted(storageNodeName(now))
                                 : "The registry is closed, and its images on this node are deleted.");
         return 0;
     }
 
-    private static String keeper(JsonObject now) {
+    private static String storageNodeName(JsonObject now) {
         return now.text("Hostname").isEmpty() ? now.text("Keeper") : now.text("Hostname");
     }
 }

@@ -24,17 +24,17 @@ public final class RouteCommands {
     private static Optional<Subcommand> find(String name) {
         return Optional.ofNullable(
                 switch (name) {
-                    case "ca" -> authority();
-                    case "logs" -> logs();
+                    case "ca" -> caCommand();
+                    case "logs" -> logsCommand();
                     case "ls", "list" -> RouteList.command();
                     case "preview" -> RoutePreview.command();
-                    case "renew" -> renew();
+                    case "renew" -> renewCommand();
                     case "settings" -> RouteSettings.command();
                     default -> null;
                 });
     }
 
-    private static Subcommand authority() {
+    private static Subcommand caCommand() {
         var usage = CommandUsage.of(
                 "panal route ca",
                 "",
@@ -47,7 +47,7 @@ public final class RouteCommands {
         });
     }
 
-    private static Subcommand renew() {
+    private static Subcommand renewCommand() {
         var usage = CommandUsage.of(
                 "panal route renew",
                 "HOST",
@@ -65,7 +65,7 @@ public final class RouteCommands {
         });
     }
 
-    private static Subcommand logs() {
+    private static Subcommand logsCommand() {
         var usage = CommandUsage.of(
                 "panal route logs",
                 "[OPTIONS]",
@@ -77,7 +77,7 @@ public final class RouteCommands {
             List<String> lines = new ArrayList<>();
             for (JsonObject node : session.engine()
                     .list(RequestPath.of(Operation.ROUTE_PROXIES).with("requests", count))) {
-                SwarmRoutes.problem(node).ifPresent(problem -> session.err().println("Warning: " + problem));
+                SwarmRoutes.nodeProblem(node).ifPresent(problem -> session.err().println("Warning: " + problem));
                 for (String line : node.texts("Requests")) {
                     int end = line.indexOf(' ') + 1;
                     lines.add(line.substring(0, end) + node.text("Hostname") + " " + line.substring(end));

@@ -44,7 +44,7 @@ final class RouteList implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         SwarmRoutes.StatusReport survey =
-                SwarmRoutes.survey(session.engine(), session.engine().list(Operation.ROUTE_LIST));
+                SwarmRoutes.fetchStatus(session.engine(), session.engine().list(Operation.ROUTE_LIST));
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
         for (JsonObject route : survey.routes()) {
             boolean isRoute = !route.text("Name").isEmpty();
@@ -64,7 +64,7 @@ final class RouteList implements Subcommand.Action {
             String serving = route.has("End") ? "ok" : "getting a certificate";
             row.put(
                     "Status",
-                    SwarmRoutes.trouble(route, session.now()).orElse(route.number("Ready") == 0 ? idle : serving));
+                    SwarmRoutes.routeProblem(route, session.now()).orElse(route.number("Ready") == 0 ? idle : serving));
             if (isRoute || !arguments.isOn("quiet")) {
                 rows.add(row);
             }

@@ -51,7 +51,7 @@ final class RoutePreview implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         boolean isOfFiles = arguments.has("compose-file");
-        Map<String, String> labels = RouteSettings.changed(
+        Map<String, String> labels = RouteSettings.applyOptions(
                 isOfFiles
                         ? Map.of()
                         : session.engine().get(Operation.SWARM_INSPECT).strings("Spec.Labels"),
@@ -68,13 +68,13 @@ final class RoutePreview implements Subcommand.Action {
                 ? ServiceSource.of(arguments.all("compose-file"), session)
                 : ServiceSource.of(session.engine(), session.endpoint());
         Optional<TraefikFiles> read = TraefikReader.read(source, arguments, session);
-        if (read.isEmpty() && settings.traefikSecret().isPresent() && !TraefikReader.isDeclined(arguments)) {
+        if (read.isEmpty() && settings.traefikSecret().isPresent() && !TraefikReader.isLabelsOnly(arguments)) {
             throw CommandFailure.because(
                     "the swarm keeps Traefik's files in a secret, which no client can read: see `panal route ls`, or name them with --traefik-file");
         }
         TraefikFiles files = read.orElse(TraefikFiles.NONE);
         List<ServiceSpec> services = source.specs();
-        RouteResolver resolver = RouteResolver.among(services, settings, files);
+        RouteResolver resolver = RouteResolver.forServices(services, settings, files);
         Map<String, String> owners = new HashMap<>();
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
         Map<String, List<String>> warnings = new TreeMap<>();
@@ -87,7 +87,7 @@ final class RoutePreview implements Subcommand.Action {
         }
         warnings.forEach((text, names) ->
                 session.err().println("Warning: %s (%s)".formatted(text, String.join(", ", names))));
-        if (!files.knowsEntryPoints()) {
+        if (!files.hasEntryPoints()) {
             session.err().println(TraefikReader.NO_ENTRY_POINTS);
         }
         if (!owners.isEmpty()) {

@@ -72,8 +72,8 @@ final class RouteSettings implements Subcommand.Action {
         boolean isWaiting = session.engine().list(Operation.ROUTE_LIST).stream()
                 .anyMatch(route -> !route.text("Problem").isEmpty());
         JsonObject swarm = session.engine().get(Operation.SWARM_INSPECT);
-        Map<String, String> labels = changed(swarm.strings("Spec.Labels"), arguments);
-        Optional<TraefikFiles> files = traefikFiles(new HttpsSettings(labels), arguments, session);
+        Map<String, String> labels = applyOptions(swarm.strings("Spec.Labels"), arguments);
+        Optional<TraefikFiles> files = readTraefikFilesIfNeeded(new HttpsSettings(labels), arguments, session);
         if (arguments.isOn("traefik-labels")
                 && findOlderNode(session.engine(), Route.EXTENDED_RELEASE).isEmpty()) {
             acceptConstraintLabels(labels);
@@ -96,18 +96,18 @@ final class RouteSettings implements Subcommand.Action {
                 Its files:         %s
                 """.formatted(
                         settings.directory(),
-                        word(!settings.directoryCa().isEmpty()),
-                        word(settings.areTermsAccepted()),
+                        yesOrNo(!settings.directoryCa().isEmpty()),
+                        yesOrNo(settings.areTermsAccepted()),
                         settings.email().isEmpty() ? "none" : settings.email(),
-                        word(settings.checksNames()),
+                        yesOrNo(settings.checksNames()),
                         settings.eabSecret().orElse("none"),
-                        list(settings.dnsSecrets().entrySet()),
-                        list(settings.trustedProxies()),
-                        word(settings.expectsProxyProtocol()),
+                        formatList(settings.dnsSecrets().entrySet()),
+                        formatList(settings.trustedProxies()),
+                        yesOrNo(settings.expectsProxyProtocol()),
                         settings.clientLimit().map(String::valueOf).orElse("by each node's memory"),
-                        word(settings.readsTraefikLabels()),
+                        yesOrNo(settings.readsTraefikLabels()),
                         settings.traefikSecret().isEmpty() || labels.containsKey(Label.HTTPS_TRAEFIK_ENTRYPOINTS.key())
-                                ? list(settings.traefikEntryPoints())
+                                ? formatList(settings.traefikEntryPoints())
                                 : "by its files",
                         settings.traefikSecret().map("in the secret "::concat).orElse("none")));
         if (arguments.isOn("traefik-labels") || files.isPresent()) {
@@ -124,7 +124,7 @@ final class RouteSettings implements Subcommand.Action {
     }
 
     /// Files that are stored stay until the user names others, because Traefik may be gone by now.
-    private static Optional<TraefikFiles> traefikFiles(HttpsSettings settings, Arguments arguments, Session session)
+    private static Optional<TraefikFiles> readTraefikFilesIfNeeded(HttpsSettings settings, Arguments arguments, Session session)
             throws CommandFailure, IOException {
         boolean isFirst =
                 arguments.isOn("traefik-labels") && settings.traefikSecret().isEmpty();
@@ -141,7 +141,7 @@ final class RouteSettings implements Subcommand.Action {
         } else {
             files = TraefikReader.read(ServiceSource.of(session.engine(), session.endpoint()), arguments, session);
         }
-        if (files.filter(TraefikFiles::knowsEntryPoints).isEmpty()) {
+        if (files.filter(TraefikFiles::hasEntryPoints).isEmpty()) {
             if (files.isPresent() && settings.traefikSecret().isPresent()) {
                 throw CommandFailure.because(
                         "these files would replace all that is stored, also the guards of entry points: name Traefik's static file too");
@@ -167,7 +167,7 @@ final class RouteSettings implements Subcommand.Action {
                     Map.of("Name", secret, "Data", files.get().secretData()));
             boolean isOn = new HttpsSettings(labels).readsTraefikLabels();
             labels.put(Label.HTTPS_TRAEFIK_FILES.key(), secret);
-            switchTraefik(labels, isOn);
+            toggleTraefikLabels(labels, isOn);
         }
         if (labels.equals(previous.labels())) {
             return;
@@ -216,7 +216,7 @@ final class RouteSettings implements Subcommand.Action {
     }
 
     /// Writes the label only where it is needed: see [HttpsSettings#readsTraefikLabels].
-    private static void switchTraefik(Map<String, String> labels, boolean isOn) {
+    private static void toggleTraefikLabels(Map<String, String> labels, boolean isOn) {
         labels.remove(Label.HTTPS_TRAEFIK_LABELS.key());
         if (new HttpsSettings(labels).readsTraefikLabels() != isOn) {
             labels.put(Label.HTTPS_TRAEFIK_LABELS.key(), Boolean.toString(isOn));
@@ -224,7 +224,7 @@ final class RouteSettings implements Subcommand.Action {
     }
 
     /// The swarm's labels with the options among the arguments.
-    static Map<String, String> changed(Map<String, String> present, Arguments arguments) throws CommandFailure {
+    static Map<String, String> applyOptions(Map<String, String> present, Arguments arguments) throws CommandFailure {
         Map<String, String> labels = new TreeMap<>(present);
         BiConsumer<String, String> set =
                 (label, value) -> labels.compute(label, (_, _) -> value.isEmpty() ? null : value);
@@ -236,7 +236,7 @@ final class RouteSettings implements Subcommand.Action {
             }
         }
         if (arguments.has("directory-ca")) {
-            set.accept(Label.HTTPS_DIRECTORY_CA.key(), certificates(arguments.text("directory-ca")));
+            set.accept(Label.HTTPS_DIRECTORY_CA.key(), readCertificates(arguments.text("directory-ca")));
         }
         Map.of(
                         "email",
@@ -274,17 +274,17 @@ final class RouteSettings implements Subcommand.Action {
         if (arguments.has("check-names")) {
             set.accept(Label.HTTPS_CHECK_NAMES.key(), arguments.isOn("check-names") ? "" : "false");
         }
-        if (TraefikReader.isDeclined(arguments)) {
+        if (TraefikReader.isLabelsOnly(arguments)) {
             labels.remove(Label.HTTPS_TRAEFIK_FILES.key());
         }
         if (arguments.has("traefik-labels")) {
-            switchTraefik(labels, arguments.isOn("traefik-labels"));
+            toggleTraefikLabels(labels, arguments.isOn("traefik-labels"));
         }
         return labels;
     }
 
     /// Only the certificates of the file: it may have a key too, and the swarm's labels are no secret.
-    private static String certificates(String file) throws CommandFailure {
+    private static String readCertificates(String file) throws CommandFailure {
         try {
             return file.isEmpty() ? "" : Pem.text(Pem.certificates(Path.of(file)));
         } catch (NoSuchFileException _) {
@@ -294,11 +294,11 @@ final class RouteSettings implements Subcommand.Action {
         }
     }
 
-    private static String list(Collection<?> items) {
+    private static String formatList(Collection<?> items) {
         return items.isEmpty() ? "none" : items.stream().map(String::valueOf).collect(Collectors.joining(", "));
     }
 
-    private static String word(boolean isSo) {
+    private static String yesOrNo(boolean isSo) {
         return isSo ? "yes" : "no";
     }
 }

@@ -48,8 +48,8 @@ record ServiceSource(List<JsonObject> services, Optional<EngineClient> engine, b
                     .replaceAll("[^a-z0-9]+", "-");
             Optional<String> ofFile =
                     stem.matches("-.*|(docker-)?(compose|stack)") ? Optional.empty() : Optional.of(stem);
-            JsonObject project = JsonObject.of(TraefikDocument.plain(
-                    StackCommands.project(file, parts.length == 2 ? Optional.of(parts[0]) : ofFile, session)));
+            JsonObject project = JsonObject.of(TraefikDocument.toPlainObjects(
+                    StackCommands.readProject(file, parts.length == 2 ? Optional.of(parts[0]) : ofFile, session)));
             project.tree("services")
                     .map()
                     .forEach((name, service) -> services.add(ofCompose(name, JsonObject.of(service), project)));

@@ -34,7 +34,7 @@ final class TraefikBackends {
     TraefikBackends(List<ServiceSpec> services, Optional<ServiceSpec> traefik) {
         this.services = services;
         this.traefik = traefik;
-        this.resolver = RouteResolver.among(services, HttpsSettings.NONE);
+        this.resolver = RouteResolver.forServices(services, HttpsSettings.NONE);
     }
 
     /// Adds an entry of `http.services`. Two different entries with one name cancel each other.
@@ -106,7 +106,7 @@ final class TraefikBackends {
     /// Resolves a name as DNS does for Traefik's service. Without that service, the name must be unique.
     private Optional<String> resolveHost(String host) {
         if (traefik.isPresent()) {
-            return resolver.authService(host, traefik.get())
+            return resolver.resolveAuthService(host, traefik.get())
                     .filter(name -> !name.equals(traefik.get().name()));
         }
         List<ServiceSpec> candidates = resolver.services().apply(RouteLink.IS_CALLED, host);

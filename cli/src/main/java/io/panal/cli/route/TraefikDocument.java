@@ -44,10 +44,10 @@ record TraefikDocument(String name, String text) {
         try {
             boolean isToml = name.endsWith(".toml")
                     || (!name.matches(".*\\.ya?ml") && TABLE.matcher(text).find());
-            return JsonObject.of(lowered(
+            return JsonObject.of(lowercaseKeys(
                     isToml
                             ? new TomlMapper().readValue(expanded.toString(), Map.class)
-                            : plain(Projects.yaml(name, expanded.toString()))));
+                            : toPlainObjects(Projects.parseYaml(name, expanded.toString()))));
         } catch (JacksonException wrong) {
             throw CommandFailure.because("%s is not TOML: %s".formatted(name, wrong.getOriginalMessage()));
         } catch (IllegalArgumentException wrong) {
@@ -71,26 +71,26 @@ record TraefikDocument(String name, String text) {
     }
 
     /// Maps, lists and texts.
-    static Object plain(Tree tree) {
+    static Object toPlainObjects(Tree tree) {
         return switch (tree) {
             case Scalar scalar -> scalar.text();
             case Sequence sequence ->
-                sequence.items().stream().map(TraefikDocument::plain).toList();
+                sequence.items().stream().map(TraefikDocument::toPlainObjects).toList();
             case Mapping mapping -> {
                 Map<String, Object> members = new LinkedHashMap<>();
-                mapping.entries().forEach((key, entry) -> members.put(key, plain(entry.value())));
+                mapping.entries().forEach((key, entry) -> members.put(key, toPlainObjects(entry.value())));
                 yield members;
             }
         };
     }
 
-    private Object lowered(Object tree) {
+    private Object lowercaseKeys(Object tree) {
         if (!(tree instanceof Map<?, ?> members)) {
             return tree;
         }
         Map<String, Object> lowered = new TreeMap<>();
         members.forEach((key, member) -> {
-            if (lowered.put(key.toString().toLowerCase(Locale.ROOT), lowered(member)) != null) {
+            if (lowered.put(key.toString().toLowerCase(Locale.ROOT), lowercaseKeys(member)) != null) {
                 throw new IllegalArgumentException(
                         "%s has the key %s in two spellings: rename one".formatted(name, key));
             }
@@ -99,11 +99,11 @@ record TraefikDocument(String name, String text) {
     }
 
     /// A part of the content as labels and flags spell it: keys with dots, and lists with commas.
-    static Map<String, String> options(@Nullable Object part) {
+    static Map<String, String> flatten(@Nullable Object part) {
         Map<String, String> options = new TreeMap<>();
         JsonObject.of(part).map().forEach((key, member) -> {
             if (member instanceof Map<?, ?> members && !members.isEmpty()) {
-                options(member).forEach((below, text) -> options.put(key + "." + below, text));
+                flatten(member).forEach((below, text) -> options.put(key + "." + below, text));
             } else if (member instanceof List<?> elements) {
                 options.put(key, elements.stream().map(String::valueOf).collect(Collectors.joining(",")));
             } else {

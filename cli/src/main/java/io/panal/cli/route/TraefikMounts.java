@@ -48,7 +48,7 @@ final class TraefikMounts {
         for (JsonObject mount : container.trees("Mounts")) {
             String source = mount.text("Source");
             sources.put(
-                    inside(mount.text("Target")),
+                    containerPath(mount.text("Target")),
                     switch (mount.text("Type")) {
                         case ServiceSource.TEXT -> new Source.Text(source);
                         case "bind", "" ->
@@ -75,46 +75,46 @@ final class TraefikMounts {
             throw CommandFailure.because("--traefik-file: there is no file " + copy);
         }
         sources.put(
-                inside(target),
+                containerPath(target),
                 isConfig ? new Source.Config(copy.substring(CONFIG.length())) : new Source.Local(Path.of(copy)));
     }
 
     /// Whether a mount has just this path.
     boolean isMounted(String path) {
-        return sources.containsKey(inside(path));
+        return sources.containsKey(containerPath(path));
     }
 
     /// @return empty if no mount has the file
     /// @throws CommandFailure if a mount that cannot be read may have it
-    Optional<TraefikDocument> file(String path) throws CommandFailure, IOException {
-        Optional<Map.Entry<Path, Source>> mount = mountOf(inside(path));
+    Optional<TraefikDocument> readFile(String path) throws CommandFailure, IOException {
+        Optional<Map.Entry<Path, Source>> mount = mountOf(containerPath(path));
         if (mount.isEmpty()) {
             return Optional.empty();
         }
         Path target = mount.get().getKey();
         return switch (mount.get().getValue()) {
             case Source.Text(String text) -> Optional.of(new TraefikDocument(path, text));
-            case Source.Unreadable(String place) -> throw unreadable(target, place);
-            case Source.Config(String name) -> Optional.of(config(name, target));
+            case Source.Unreadable(String place) -> throw unreadableError(target, place);
+            case Source.Config(String name) -> Optional.of(readConfig(name, target));
             case Source.Local(Path top) -> {
-                Path file = top.resolve(target.relativize(inside(path)));
+                Path file = top.resolve(target.relativize(containerPath(path)));
                 if (!Files.isReadable(top)) {
-                    throw unreadable(target, top + " on a node");
+                    throw unreadableError(target, top + " on a node");
                 }
                 yield Files.isDirectory(file) || (Files.notExists(file) && !Files.isSymbolicLink(file))
                         ? Optional.empty()
-                        : Optional.of(local(file, target));
+                        : Optional.of(readLocalFile(file, target));
             }
         };
     }
 
     /// A file, or the files of YAML and TOML in and below a directory.
-    List<TraefikDocument> files(String path) throws CommandFailure, IOException {
-        Optional<TraefikDocument> single = file(path);
+    List<TraefikDocument> readFiles(String path) throws CommandFailure, IOException {
+        Optional<TraefikDocument> single = readFile(path);
         if (single.isPresent()) {
             return List.of(single.get());
         }
-        Path top = inside(path);
+        Path top = containerPath(path);
         Set<Path> paths = new TreeSet<>(namesBelow(top));
         for (Path target : sources.keySet()) {
             if (target.startsWith(top)) {
@@ -123,16 +123,16 @@ final class TraefikMounts {
             }
         }
         if (paths.isEmpty()) {
-            throw unreadable(top, "its image, or missing");
+            throw unreadableError(top, "its image, or missing");
         }
         List<TraefikDocument> documents = new ArrayList<>();
         for (Path below : paths) {
             if (below.toString().matches("(?i).*\\.(ya?ml|toml)")) {
-                file(below.toString()).ifPresent(documents::add);
+                readFile(below.toString()).ifPresent(documents::add);
             } else if (sources.containsKey(below)
                     && !String.valueOf(below.getFileName()).contains(".")) {
                 // Fails for a directory that cannot be read.
-                var _ = file(below.toString());
+                var _ = readFile(below.toString());
             }
         }
         return documents;
@@ -147,22 +147,22 @@ final class TraefikMounts {
         try (Stream<Path> all = Files.isDirectory(local) ? Files.walk(local) : Stream.empty()) {
             return all.map(file -> path.resolve(local.relativize(file))).toList();
         } catch (IOException | UncheckedIOException _) {
-            throw unreadable(path, local.normalize() + ", which you may not list");
+            throw unreadableError(path, local.normalize() + ", which you may not list");
         }
     }
 
-    private TraefikDocument config(String name, Path target) throws CommandFailure, IOException {
+    private TraefikDocument readConfig(String name, Path target) throws CommandFailure, IOException {
         JsonObject config = engine.isEmpty() ? JsonObject.empty() : engine.get().get(Operation.CONFIG_INSPECT, name);
         if (engine.isEmpty() || config.strings("Spec.Labels").containsKey(Label.COPY_OF.key())) {
-            throw unreadable(target, "the config " + name);
+            throw unreadableError(target, "the config " + name);
         }
         return new TraefikDocument(
                 CONFIG + name, new String(Base64.getDecoder().decode(config.text("Spec.Data")), UTF_8));
     }
 
-    private static TraefikDocument local(Path file, Path target) throws CommandFailure, IOException {
+    private static TraefikDocument readLocalFile(Path file, Path target) throws CommandFailure, IOException {
         if (!Files.isReadable(file)) {
-            throw unreadable(target, file + ", which you may not read");
+            throw unreadableError(target, file + ", which you may not read");
         }
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(BYTES_MAX + 1);
@@ -179,11 +179,11 @@ final class TraefikMounts {
                 .findFirst();
     }
 
-    private Path inside(String path) {
+    private Path containerPath(String path) {
         return directory.resolve(path).normalize();
     }
 
-    static CommandFailure unreadable(Path target, String place) {
+    static CommandFailure unreadableError(Path target, String place) {
         return CommandFailure.because(
                 "cannot read Traefik's %1$s, and it may have guards: it is in %2$s. Name a copy with --traefik-file %1$s=COPY"
                         .formatted(target, place));

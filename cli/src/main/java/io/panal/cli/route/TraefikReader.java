@@ -64,14 +64,14 @@ final class TraefikReader {
     }
 
     /// `--traefik-file ""` asks for the labels alone.
-    static boolean isDeclined(Arguments arguments) {
+    static boolean isLabelsOnly(Arguments arguments) {
         return arguments.all("traefik-file").equals(List.of(""));
     }
 
     /// @return empty if there is neither a service of Traefik nor a file
     static Optional<TraefikFiles> read(ServiceSource swarm, Arguments arguments, Session session)
             throws CommandFailure, IOException {
-        if (isDeclined(arguments)) {
+        if (isLabelsOnly(arguments)) {
             return Optional.empty();
         }
         Optional<TraefikService> traefik = TraefikService.find(swarm, arguments.text("traefik-service"));
@@ -81,19 +81,19 @@ final class TraefikReader {
     }
 
     private TraefikFiles read(List<String> named) throws CommandFailure, IOException {
-        traefik.ifPresent(service -> say("Reading the service " + service.name()));
-        List<JsonObject> dynamic = named(named);
+        traefik.ifPresent(service -> printNotice("Reading the service " + service.name()));
+        List<JsonObject> dynamic = readFileOptions(named);
         if (options.isEmpty() && traefik.isPresent()) {
             options.putAll(staticOptions(traefik.get()));
         }
         String provided = options.getOrDefault("providers.file.directory", option("providers.file.filename"));
         if (dynamic.isEmpty() && !provided.isEmpty()) {
-            for (TraefikDocument document : mounts.files(provided)) {
+            for (TraefikDocument document : mounts.readFiles(provided)) {
                 dynamic.add(parse(document));
             }
         }
         for (JsonObject content : dynamic) {
-            add(content);
+            addDynamicConfiguration(content);
         }
         routerOptions.forEach(this::addRouter);
         traefik.ifPresent(service -> addLabels(ServiceSource.spec(service.spec())));
@@ -102,7 +102,7 @@ final class TraefikReader {
                 middlewares,
                 routers,
                 tlsOptions,
-                users(),
+                readUsersFiles(),
                 entryPoints(),
                 option(providerPrefix() + "constraints"),
                 exposesByDefault(),
@@ -119,7 +119,7 @@ final class TraefikReader {
     }
 
     /// @return the dynamic files among them, which take the place of all that Traefik names
-    private List<JsonObject> named(List<String> named) throws CommandFailure, IOException {
+    private List<JsonObject> readFileOptions(List<String> named) throws CommandFailure, IOException {
         List<JsonObject> dynamic = new ArrayList<>();
         for (String written : named) {
             String[] parts = written.split("=", 2);
@@ -129,13 +129,13 @@ final class TraefikReader {
             }
             var alone = new TraefikMounts(JsonObject.empty(), swarm);
             alone.replace("/", written);
-            for (TraefikDocument document : alone.files("/")) {
+            for (TraefikDocument document : alone.readFiles("/")) {
                 JsonObject content = parse(document);
                 if (!content.has("entrypoints") && !content.has("providers")) {
                     dynamic.add(content);
                 } else if (options.isEmpty()) {
-                    options.putAll(TraefikDocument.options(content.map()));
-                    add(content);
+                    options.putAll(TraefikDocument.flatten(content.map()));
+                    addDynamicConfiguration(content);
                 } else {
                     throw CommandFailure.because(
                             "%s is a second static file: name only one".formatted(document.name()));
@@ -156,38 +156,38 @@ final class TraefikReader {
         List<String> mounted = STATIC_FILES.stream().filter(mounts::isMounted).toList();
         List<String> usual = mounted.stream().anyMatch(path -> path.startsWith("/etc/")) ? mounted : STATIC_FILES;
         for (String path : named.isEmpty() ? usual : List.of(named)) {
-            Optional<TraefikDocument> file = mounts.file(path);
+            Optional<TraefikDocument> file = mounts.readFile(path);
             if (file.isPresent()) {
-                return TraefikDocument.options(parse(file.get()).map());
+                return TraefikDocument.flatten(parse(file.get()).map());
             }
         }
-        Map<String, String> found = flags.isEmpty() ? service.variables() : flags;
+        Map<String, String> found = flags.isEmpty() ? service.environmentOptions() : flags;
         if (!named.isEmpty() || found.keySet().stream().noneMatch(name -> name.startsWith("providers."))) {
-            throw TraefikMounts.unreadable(
+            throw TraefikMounts.unreadableError(
                     Path.of(named.isEmpty() ? "/etc/traefik/traefik.yml" : named), "its image, or missing");
         }
         return found;
     }
 
     private JsonObject parse(TraefikDocument document) throws CommandFailure {
-        say("Reading " + document.name());
+        printNotice("Reading " + document.name());
         return document.parse(traefik.map(TraefikService::environment).orElse(session.environment()));
     }
 
-    private void add(JsonObject content) throws CommandFailure {
+    private void addDynamicConfiguration(JsonObject content) throws CommandFailure {
         content.tree("http.middlewares")
                 .map()
                 .forEach((name, part) -> middlewares.merge(
                         name + TraefikFiles.PROVIDER,
-                        new TraefikMiddleware(qualified(TraefikDocument.options(part), "chain.middlewares")),
+                        new TraefikMiddleware(qualifyMiddlewareNames(TraefikDocument.flatten(part), "chain.middlewares")),
                         (first, next) -> first.equals(next) ? first : new TraefikMiddleware(Map.of())));
         content.tree("tls.options")
                 .map()
                 .forEach((name, part) -> tlsOptions
                         .computeIfAbsent(name, _ -> new ArrayList<>())
-                        .addAll(TraefikDocument.options(part).keySet()));
+                        .addAll(TraefikDocument.flatten(part).keySet()));
         for (var entry : content.tree("http.routers").map().entrySet()) {
-            Map<String, String> router = qualified(TraefikDocument.options(entry.getValue()), "middlewares");
+            Map<String, String> router = qualifyMiddlewareNames(TraefikDocument.flatten(entry.getValue()), "middlewares");
             String name = entry.getKey() + TraefikFiles.PROVIDER;
             if (!router.getOrDefault("priority", "0").matches("-?[0-9]{1,18}")) {
                 throw CommandFailure.because("the priority of Traefik's router %s is no number".formatted(name));
@@ -198,10 +198,10 @@ final class TraefikReader {
         }
         content.tree("http.services").map().forEach((name, part) -> backends.define(name, JsonObject.of(part)));
         if (content.has("tcp.routers") || content.has("udp.routers")) {
-            say("Warning: Panal does not serve the routers for TCP and UDP in Traefik's files");
+            printNotice("Warning: Panal does not serve the routers for TCP and UDP in Traefik's files");
         }
         if (content.has("tls.certificates") || content.has("tls.stores")) {
-            say(
+            printNotice(
                     "Warning: Panal orders its own certificates; to keep one of Traefik's, use the label io.panal.https.certificate");
         }
     }
@@ -209,33 +209,33 @@ final class TraefikReader {
     /// Adds a router of the files. One that Panal cannot serve stays without a target, because it may be a guard.
     private void addRouter(String name, Map<String, String> router) {
         try {
-            requireUnderstood(router);
+            requireSupportedRouter(router);
             TraefikBackends.Backend backend = backends.find(router.getOrDefault("service", ""));
             var served = RouteClaim.Router.of(router, backend.port(), false);
             routers.put(name, backend.usesTls() ? served.withBackendTls() : served);
             targets.put(name, backend.service());
             backends.ignoredOptions(router.getOrDefault("service", ""))
-                    .forEach(option -> say(
+                    .forEach(option -> printNotice(
                             "Warning: the option %s of the service behind %s has no effect".formatted(option, name)));
         } catch (CommandFailure unserved) {
             routers.put(name, RouteClaim.Router.of(router, 1, false));
-            say("Warning: the router %s gets no route: %s".formatted(name, unserved.text()));
+            printNotice("Warning: the router %s gets no route: %s".formatted(name, unserved.text()));
         }
     }
 
-    private static void requireUnderstood(Map<String, String> router) throws CommandFailure {
+    private static void requireSupportedRouter(Map<String, String> router) throws CommandFailure {
         for (String option : router.keySet()) {
             if (!ROUTER_OPTION.matcher(option).matches()) {
                 throw CommandFailure.because("Panal does not understand its option " + option);
             }
         }
-        if (!RouteClaim.Router.understands(router.getOrDefault("rule", ""))) {
+        if (!RouteClaim.Router.isRuleSupported(router.getOrDefault("rule", ""))) {
             throw CommandFailure.because("Panal does not understand its rule");
         }
     }
 
     /// In a file, a name without a provider means a middleware of the files.
-    private static Map<String, String> qualified(Map<String, String> options, String list) {
+    private static Map<String, String> qualifyMiddlewareNames(Map<String, String> options, String list) {
         options.computeIfPresent(
                 list,
                 (_, names) -> Stream.of(names.split(",", -1))
@@ -249,18 +249,18 @@ final class TraefikReader {
     private void addLabels(ServiceSpec spec) {
         TraefikMiddleware.allOf(spec.labels(), exposesByDefault()).forEach(middlewares::putIfAbsent);
         spec.routeClaim().routers().stream()
-                .filter(RouteClaim.Router::reachesBeyondKeys)
+                .filter(RouteClaim.Router::mayOverlapOtherKeys)
                 .forEach(router -> routers.put("%d of service %s".formatted(routers.size() + 1, spec.name()), router));
-        RouteResolver resolver = RouteResolver.among(swarm.specs(), HttpsSettings.NONE);
+        RouteResolver resolver = RouteResolver.forServices(swarm.specs(), HttpsSettings.NONE);
         middlewares.replaceAll((_, middleware) -> middleware
                 .authService()
-                .flatMap(auth -> resolver.authService(auth.service(), spec).map(auth::withService))
+                .flatMap(auth -> resolver.resolveAuthService(auth.service(), spec).map(auth::withService))
                 .map(middleware::withAuthService)
                 .orElse(middleware));
     }
 
     /// A file that is missing closes only the routes that need it.
-    private Map<String, String> users() throws IOException {
+    private Map<String, String> readUsersFiles() throws IOException {
         Map<String, String> users = new TreeMap<>();
         List<String> paths = Stream.concat(
                         middlewares.values().stream(),
@@ -273,7 +273,7 @@ final class TraefikReader {
                 .toList();
         for (String path : paths) {
             try {
-                mounts.file(path)
+                mounts.readFile(path)
                         .ifPresent(file -> users.put(
                                 path,
                                 file.text()
@@ -282,7 +282,7 @@ final class TraefikReader {
                                         .filter(line -> !line.isEmpty() && !line.startsWith("#"))
                                         .collect(Collectors.joining(","))));
             } catch (CommandFailure unreadable) {
-                say("Warning: " + unreadable.text());
+                printNotice("Warning: " + unreadable.text());
             }
         }
         return users;
@@ -313,10 +313,10 @@ final class TraefikReader {
             entryPoints.put(
                     name,
                     new TraefikFiles.EntryPoint(
-                            traefik.isPresent() ? traefik.get().published(port, swarm) : port,
+                            traefik.isPresent() ? traefik.get().publishedWebPort(port, swarm) : port,
                             defaults.isEmpty() ? !name.equals("traefik") : defaults.contains(name),
                             !option(prefix + "http.redirections.entrypoint.to").isEmpty(),
-                            TraefikMiddleware.names(listed),
+                            TraefikMiddleware.parseNames(listed),
                             option(prefix + "http.tls.options")));
         }
         return entryPoints;
@@ -324,10 +324,10 @@ final class TraefikReader {
 
     private void warnOfOptions() {
         if (hasOption("entrypoints\\..*\\.(forwardedheaders|proxyprotocol)\\..*")) {
-            say("Warning: Traefik trusts proxies before it; Panal trusts only those of --trusted-proxies");
+            printNotice("Warning: Traefik trusts proxies before it; Panal trusts only those of --trusted-proxies");
         }
         if (hasOption("providers\\.(?!docker|swarm|file|providersthrottle).*")) {
-            say(
+            printNotice(
                     "Warning: Traefik has providers beside labels and files; Panal cannot read them, so check them for guards");
         }
     }
@@ -340,7 +340,7 @@ final class TraefikReader {
         return options.getOrDefault(name, "");
     }
 
-    private void say(String line) {
+    private void printNotice(String line) {
         session.err().println(Printable.line(line, 500));
     }
 }

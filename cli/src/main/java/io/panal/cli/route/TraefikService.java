@@ -65,7 +65,7 @@ record TraefikService(JsonObject spec) {
     }
 
     /// The options among its variables, named as flags.
-    Map<String, String> variables() {
+    Map<String, String> environmentOptions() {
         Map<String, String> options = new TreeMap<>();
         environment().forEach((name, text) -> {
             if (name.startsWith("TRAEFIK_")) {
@@ -102,7 +102,7 @@ record TraefikService(JsonObject spec) {
     }
 
     /// The port 80 or 443 of the nodes that leads to a port of its container, or 0.
-    int published(int port, ServiceSource swarm) throws IOException {
+    int publishedWebPort(int port, ServiceSource swarm) throws IOException {
         for (JsonObject network : spec.trees("TaskTemplate.Networks")) {
             String target = network.text("Target");
             String name = swarm.engine().isEmpty()
@@ -135,7 +135,7 @@ record TraefikService(JsonObject spec) {
 
     private boolean isTraefik() {
         return IMAGE.matcher(container().text("Image")).matches()
-                || Stream.concat(flags().keySet().stream(), variables().keySet().stream())
+                || Stream.concat(flags().keySet().stream(), environmentOptions().keySet().stream())
                         .anyMatch(option -> option.matches("providers\\.(docker|swarm).*"));
     }
 }

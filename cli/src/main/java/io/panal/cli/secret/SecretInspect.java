@@ -55,8 +55,8 @@ record SecretInspect(FileKind kind) implements Subcommand.Action {
             out.append("\nDriver:            ").append(object.text("Spec.Driver.Name"));
         }
         String gap = secret ? "        " : "            \t";
-        out.append("\nCreated at:").append(gap).append(time(object.text("CreatedAt")));
-        out.append("\nUpdated at:").append(gap).append(time(object.text("UpdatedAt")));
+        out.append("\nCreated at:").append(gap).append(formatTime(object.text("CreatedAt")));
+        out.append("\nUpdated at:").append(gap).append(formatTime(object.text("UpdatedAt")));
         if (!secret) {
             byte[] data = Base64.getDecoder().decode(object.text("Spec.Data"));
             out.append("\nData:\n")
@@ -66,7 +66,7 @@ record SecretInspect(FileKind kind) implements Subcommand.Action {
         return out.append('\n').toString();
     }
 
-    private static String time(String timestamp) {
+    private static String formatTime(String timestamp) {
         return timestamp.replace('T', ' ').replace("Z", "") + " +0000 utc";
     }
 }

@@ -52,9 +52,9 @@ record SecretList(FileKind kind) implements Subcommand.Action {
             Map<String, @Nullable Object> row = new HashMap<>();
             row.put("ID", object.text("ID"));
             row.put("Name", object.text("Spec.Name"));
-            row.put("CreatedAt", Text.ago(object.text("CreatedAt"), session.now()));
-            row.put("UpdatedAt", Text.ago(object.text("UpdatedAt"), session.now()));
-            row.put("Labels", LabelColumn.shown(object.strings("Spec.Labels")));
+            row.put("CreatedAt", Text.formatAge(object.text("CreatedAt"), session.now()));
+            row.put("UpdatedAt", Text.formatAge(object.text("UpdatedAt"), session.now()));
+            row.put("Labels", LabelColumn.format(object.strings("Spec.Labels")));
             row.put("Label", LabelColumn.lookup(object.strings("Spec.Labels")));
             if (kind == FileKind.SECRET) {
                 row.put("Driver", object.text("Spec.Driver.Name"));

@@ -38,35 +38,35 @@ final class CrashLoops {
 
     /// @param tasks the tasks of the current specification, including ended ones
     /// @return empty if no slot is in a crash loop
-    List<String> of(JsonObject service, List<JsonObject> tasks) throws IOException {
+    List<String> describe(JsonObject service, List<JsonObject> tasks) throws IOException {
         List<JsonObject> looping = tasks.stream()
                 .filter(task -> task.has("CrashLoop") && !isStable(task))
-                .sorted(Comparator.comparing(CrashLoops::place, Text.NATURAL))
+                .sorted(Comparator.comparing(CrashLoops::slotOrNodeId, Text.NATURAL))
                 .toList();
         String name = service.text("Spec.Name");
         List<String> lines = new ArrayList<>();
         for (JsonObject task : looping.subList(0, Math.min(MOST_SLOTS, looping.size()))) {
             lines.add("%s.%s is in a crash loop: %d tasks in a row ended within a minute; %s"
-                    .formatted(name, place(task), task.number("CrashLoop.Count"), nextAttempt(task)));
+                    .formatted(name, slotOrNodeId(task), task.number("CrashLoop.Count"), nextAttempt(task)));
         }
         if (looping.size() > MOST_SLOTS) {
             lines.add("%s: and %d more crash loops".formatted(name, looping.size() - MOST_SLOTS));
         }
-        Set<String> places = looping.stream().map(CrashLoops::place).collect(Collectors.toSet());
+        Set<String> places = looping.stream().map(CrashLoops::slotOrNodeId).collect(Collectors.toSet());
         Optional<JsonObject> last = tasks.stream()
-                .filter(task -> places.contains(place(task)) && hasExited(task))
-                .max(Comparator.comparing(CrashLoops::since));
+                .filter(task -> places.contains(slotOrNodeId(task)) && hasExited(task))
+                .max(Comparator.comparing(CrashLoops::statusTime));
         if (last.isPresent()) {
-            lines.addAll(output(name + "." + place(last.get()), last.get()));
+            lines.addAll(describeLastOutput(name + "." + slotOrNodeId(last.get()), last.get()));
         }
         return lines;
     }
 
-    private static String place(JsonObject task) {
+    private static String slotOrNodeId(JsonObject task) {
         return task.number("Slot") == 0 ? Text.shortId(task.text("NodeID")) : Long.toString(task.number("Slot"));
     }
 
-    private static Instant since(JsonObject task) {
+    private static Instant statusTime(JsonObject task) {
         return Instant.parse(task.text("Status.Timestamp"));
     }
 
@@ -79,7 +79,7 @@ final class CrashLoops {
     private boolean isStable(JsonObject task) {
         String state = task.text("Status.State");
         return (state.equals("running")
-                        && since(task).plus(Task.Timing.STABLE_RUN).isBefore(now))
+                        && statusTime(task).plus(Task.Timing.STABLE_RUN).isBefore(now))
                 || (state.equals("complete") && task.text("DesiredState").equals("complete"));
     }
 
@@ -90,7 +90,7 @@ final class CrashLoops {
                 : "the next attempt is under way";
     }
 
-    private List<String> output(String name, JsonObject task) throws IOException {
+    private List<String> describeLastOutput(String name, JsonObject task) throws IOException {
         RequestPath path = RequestPath.of(Operation.TASK_LOGS, task.text("ID"))
                 .with("stdout", 1)
                 .with("stderr", 1)
@@ -113,7 +113,7 @@ final class CrashLoops {
         List<String> lines = new ArrayList<>();
         lines.add("The last output of %s, which ended with status %d:".formatted(name, code));
         // A container must not send commands to the user's terminal.
-        text.toString().lines().forEach(line -> lines.add("    " + Text.cut(Printable.line(line), LONGEST_LINE)));
+        text.toString().lines().forEach(line -> lines.add("    " + Text.truncate(Printable.line(line), LONGEST_LINE)));
         return lines;
     }
 }

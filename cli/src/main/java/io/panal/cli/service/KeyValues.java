@@ -36,10 +36,10 @@ final class KeyValues {
             throws CommandFailure {
         List<String> all = new ArrayList<>();
         for (String file : files) {
-            all.addAll(file(file, environment));
+            all.addAll(readEnvFile(file, environment));
         }
         for (String pair : given) {
-            all.add(completed(pair, environment));
+            all.add(inheritValue(pair, environment));
         }
         List<String> last = new ArrayList<>();
         for (String pair : all) {
@@ -58,12 +58,12 @@ final class KeyValues {
         String value(String name);
     }
 
-    static String completed(String pair, Variables environment) {
+    static String inheritValue(String pair, Variables environment) {
         boolean named = pair.indexOf('=') < 0 && !environment.value(pair).isEmpty();
         return named ? pair + "=" + environment.value(pair) : pair;
     }
 
-    private static List<String> file(String path, Variables environment) throws CommandFailure {
+    private static List<String> readEnvFile(String path, Variables environment) throws CommandFailure {
         List<String> pairs = new ArrayList<>();
         for (String line : OptionFiles.read(path).lines().toList()) {
             String text = line.stripLeading();
@@ -77,7 +77,7 @@ final class KeyValues {
             if (text.indexOf('=') >= 0) {
                 pairs.add(text);
             } else if (!environment.value(text).isEmpty()) {
-                pairs.add(completed(text, environment));
+                pairs.add(inheritValue(text, environment));
             }
         }
         return pairs;

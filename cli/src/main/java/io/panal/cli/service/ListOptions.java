@@ -69,7 +69,7 @@ final class ListOptions {
     }
 
     /// `nofile=1000:2000`.
-    static List<JsonObject> limits(Arguments arguments, String flag) throws CommandFailure {
+    static List<JsonObject> ulimits(Arguments arguments, String flag) throws CommandFailure {
         List<JsonObject> limits = new ArrayList<>();
         for (String value : arguments.all(flag)) {
             String bounds = KeyValues.value(value);

@@ -31,12 +31,12 @@ public final class LogPrefixes {
     }
 
     /// The name of a removed service cannot be looked up.
-    void nameService(String name) {
+    void useServiceName(String name) {
         removedService = name;
     }
 
     /// Replaces the details of a line by its origin.
-    public String named(String line) throws CommandFailure, IOException {
+    public String format(String line) throws CommandFailure, IOException {
         String rest = line;
         String time = "";
         if (arguments.isOn("timestamps")) {
@@ -48,14 +48,14 @@ public final class LogPrefixes {
         if (blank < 0) {
             throw CommandFailure.because("invalid context in log message: " + line.strip());
         }
-        var details = FrameReader.details(rest.substring(0, blank));
+        var details = FrameReader.parseDetails(rest.substring(0, blank));
         String node = details.remove("com.docker.swarm.node.id");
         String service = details.remove("com.docker.swarm.service.id");
         String task = details.remove("com.docker.swarm.task.id");
         if (node == null || service == null || task == null) {
             throw CommandFailure.because("missing node id in details: " + line.strip());
         }
-        String extra = arguments.isOn("details") ? LabelColumn.shown(details) + " " : "";
+        String extra = arguments.isOn("details") ? LabelColumn.format(details) + " " : "";
         return time + origin(node, service, task) + "    | " + extra + rest.substring(blank + 1);
     }
 
@@ -64,7 +64,7 @@ public final class LogPrefixes {
         if (known == null) {
             String nodeName = names.node(node);
             String serviceName = removedService.isEmpty() ? names.service(service) : removedService;
-            String slot = slot(task);
+            String slot = fetchSlot(task);
             String shownTask = arguments.isOn("no-trunc") ? task : Text.shortId(task);
             String id = arguments.isOn("no-task-ids") ? "" : "." + shownTask;
             int padding = Math.max(0, digits - slot.length());
@@ -75,7 +75,7 @@ public final class LogPrefixes {
     }
 
     /// A task that fails again and again may have left the history since its line was sent.
-    private String slot(String task) throws CommandFailure, IOException {
+    private String fetchSlot(String task) throws CommandFailure, IOException {
         try {
             return Long.toString(
                     session.engine().get(Operation.TASK_INSPECT, task).number("Slot"));

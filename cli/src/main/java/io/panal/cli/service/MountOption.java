@@ -20,10 +20,10 @@ final class MountOption {
         this.flag = flag;
     }
 
-    List<JsonObject> all() throws CommandFailure {
+    List<JsonObject> parseAll() throws CommandFailure {
         List<JsonObject> mounts = new ArrayList<>();
         for (String value : arguments.all(flag)) {
-            mounts.add(mount(value));
+            mounts.add(parseMount(value));
         }
         return mounts;
     }
@@ -32,7 +32,7 @@ final class MountOption {
         return arguments.invalid(flag, value, reason);
     }
 
-    private JsonObject mount(String value) throws CommandFailure {
+    private JsonObject parseMount(String value) throws CommandFailure {
         JsonObject mount = JsonObject.empty().put("Type", "volume");
         for (String field : CsvFields.of(value)) {
             String key = KeyValues.key(field).strip().toLowerCase(Locale.ROOT);
@@ -40,7 +40,7 @@ final class MountOption {
             if (bare && !isSwitch(key)) {
                 throw invalid(value, "invalid field '" + field + "' must be a key=value pair");
             }
-            field(value, mount, key, bare ? "true" : KeyValues.value(field));
+            applyField(value, mount, key, bare ? "true" : KeyValues.value(field));
         }
         check(value, mount);
         return mount;
@@ -53,37 +53,37 @@ final class MountOption {
         };
     }
 
-    private void field(String whole, JsonObject mount, String key, String text) throws CommandFailure {
+    private void applyField(String whole, JsonObject mount, String key, String text) throws CommandFailure {
         switch (key) {
             case "type" -> mount.put("Type", text.toLowerCase(Locale.ROOT));
-            case "source", "src" -> mount.put("Source", source(text));
+            case "source", "src" -> mount.put("Source", resolveSource(text));
             case "target", "dst", "destination" -> mount.put("Target", text);
-            case "readonly", "ro" -> putTrue(mount, "ReadOnly", truth(whole, key, text));
+            case "readonly", "ro" -> putTrue(mount, "ReadOnly", parseBoolean(whole, key, text));
             case "consistency" -> mount.put("Consistency", text.toLowerCase(Locale.ROOT));
             case "bind-propagation" -> mount.make("BindOptions").put("Propagation", text.toLowerCase(Locale.ROOT));
-            case "bind-nonrecursive" -> putTrue(mount.make("BindOptions"), "NonRecursive", truth(whole, key, text));
-            case "bind-recursive" -> recursive(whole, mount.make("BindOptions"), text);
-            case "bind-create-src" -> putTrue(mount.make("BindOptions"), "CreateMountpoint", truth(whole, key, text));
-            case "volume-subpath" -> volume(mount).put("Subpath", text);
-            case "volume-nocopy" -> putTrue(volume(mount), "NoCopy", truth(whole, key, text));
-            case "volume-label" -> volume(mount).make("Labels").put(KeyValues.key(text), KeyValues.value(text));
-            case "volume-driver" -> volume(mount).make("DriverConfig").put("Name", text);
+            case "bind-nonrecursive" -> putTrue(mount.make("BindOptions"), "NonRecursive", parseBoolean(whole, key, text));
+            case "bind-recursive" -> applyBindRecursive(whole, mount.make("BindOptions"), text);
+            case "bind-create-src" -> putTrue(mount.make("BindOptions"), "CreateMountpoint", parseBoolean(whole, key, text));
+            case "volume-subpath" -> volumeOptions(mount).put("Subpath", text);
+            case "volume-nocopy" -> putTrue(volumeOptions(mount), "NoCopy", parseBoolean(whole, key, text));
+            case "volume-label" -> volumeOptions(mount).make("Labels").put(KeyValues.key(text), KeyValues.value(text));
+            case "volume-driver" -> volumeOptions(mount).make("DriverConfig").put("Name", text);
             case "volume-opt" ->
-                volume(mount).make("DriverConfig.Options").put(KeyValues.key(text), KeyValues.value(text));
+                volumeOptions(mount).make("DriverConfig.Options").put(KeyValues.key(text), KeyValues.value(text));
             case "image-subpath" -> mount.make("ImageOptions").put("Subpath", text);
-            case "tmpfs-size" -> mount.make("TmpfsOptions").put("SizeBytes", size(whole, key, text));
-            case "tmpfs-mode" -> mount.make("TmpfsOptions").put("Mode", mode(whole, key, text));
+            case "tmpfs-size" -> mount.make("TmpfsOptions").put("SizeBytes", parseSize(whole, key, text));
+            case "tmpfs-mode" -> mount.make("TmpfsOptions").put("Mode", parseOctalMode(whole, key, text));
             default -> throw invalid(whole, "unexpected key '" + key + "' in '" + key + "=" + text + "'");
         }
     }
 
     /// A path that begins with a dot is relative to the current directory.
-    private static String source(String text) {
+    private static String resolveSource(String text) {
         boolean relative = text.equals(".") || text.equals("..") || text.startsWith("./") || text.startsWith("../");
         return relative ? Path.of(text).toAbsolutePath().normalize().toString() : text;
     }
 
-    private static JsonObject volume(JsonObject mount) {
+    private static JsonObject volumeOptions(JsonObject mount) {
         JsonObject options = mount.make("VolumeOptions");
         options.make("DriverConfig");
         return options;
@@ -97,11 +97,11 @@ final class MountOption {
         }
     }
 
-    private boolean truth(String whole, String key, String text) throws CommandFailure {
+    private boolean parseBoolean(String whole, String key, String text) throws CommandFailure {
         return Booleans.parse(text).orElseThrow(() -> invalid(whole, "invalid value for " + key + ": " + text));
     }
 
-    private void recursive(String whole, JsonObject options, String text) throws CommandFailure {
+    private void applyBindRecursive(String whole, JsonObject options, String text) throws CommandFailure {
         switch (text) {
             case "enabled" -> {}
             case "disabled" -> options.put("NonRecursive", true);
@@ -115,11 +115,11 @@ final class MountOption {
         }
     }
 
-    private long size(String whole, String key, String text) throws CommandFailure {
+    private long parseSize(String whole, String key, String text) throws CommandFailure {
         return Sizes.parse(text).orElseThrow(() -> invalid(whole, "invalid value for " + key + ": " + text));
     }
 
-    private long mode(String whole, String key, String text) throws CommandFailure {
+    private long parseOctalMode(String whole, String key, String text) throws CommandFailure {
         try {
             return Long.parseLong(text, 8);
         } catch (NumberFormatException _) {
@@ -135,13 +135,13 @@ final class MountOption {
         if (mount.text("Target").isEmpty()) {
             throw invalid(value, "target is required");
         }
-        mixed(value, mount, "VolumeOptions", "volume", type);
-        mixed(value, mount, "BindOptions", "bind", type);
-        mixed(value, mount, "TmpfsOptions", "tmpfs", type);
-        mixed(value, mount, "ImageOptions", "image", type);
+        rejectOptionsOfOtherType(value, mount, "VolumeOptions", "volume", type);
+        rejectOptionsOfOtherType(value, mount, "BindOptions", "bind", type);
+        rejectOptionsOfOtherType(value, mount, "TmpfsOptions", "tmpfs", type);
+        rejectOptionsOfOtherType(value, mount, "ImageOptions", "image", type);
     }
 
-    private void mixed(String value, JsonObject mount, String options, String kind, String type) throws CommandFailure {
+    private void rejectOptionsOfOtherType(String value, JsonObject mount, String options, String kind, String type) throws CommandFailure {
         if (mount.has(options) && !type.equals(kind)) {
             throw invalid(value, "cannot mix '" + kind + "-*' options with mount type '" + type + "'");
         }

@@ -27,7 +27,7 @@ final class ObjectIds {
         for (String value : arguments.all(flag)) {
             JsonObject attachment = JsonObject.empty().put("Target", value);
             if (value.indexOf('=') >= 0) {
-                attachment = network(arguments, flag, value);
+                attachment = parseAttachment(arguments, flag, value);
             }
             attachment.put("Target", networkId(engine, attachment.text("Target")));
             attachments.add(attachment);
@@ -41,7 +41,7 @@ final class ObjectIds {
                 .text("Id");
     }
 
-    private static JsonObject network(Arguments arguments, String flag, String value) throws CommandFailure {
+    private static JsonObject parseAttachment(Arguments arguments, String flag, String value) throws CommandFailure {
         JsonObject attachment = JsonObject.empty();
         List<String> aliases = new ArrayList<>();
         for (String field : CsvFields.of(value)) {
@@ -79,19 +79,19 @@ final class ObjectIds {
         }
 
         /// The field for the name.
-        String nameMember() {
+        String nameField() {
             return name;
         }
     }
 
     /// The secrets or configs of an option, by name and id.
-    static List<JsonObject> files(Kind kind, Arguments arguments, String flag, EngineClient engine)
+    static List<JsonObject> resolveReferences(Kind kind, Arguments arguments, String flag, EngineClient engine)
             throws CommandFailure, IOException {
         List<JsonObject> references = new ArrayList<>();
         Set<String> targets = new HashSet<>();
         List<String> names = new ArrayList<>();
         for (String value : arguments.all(flag)) {
-            JsonObject reference = file(kind, arguments, flag, value);
+            JsonObject reference = parseReference(kind, arguments, flag, value);
             if (!targets.add(reference.text("File.Name"))) {
                 throw CommandFailure.because(
                         "duplicate " + kind.word + " target for " + reference.text(kind.name) + " not allowed");
@@ -115,7 +115,7 @@ final class ObjectIds {
         return references;
     }
 
-    private static JsonObject file(Kind kind, Arguments arguments, String flag, String value) throws CommandFailure {
+    private static JsonObject parseReference(Kind kind, Arguments arguments, String flag, String value) throws CommandFailure {
         String source = value;
         JsonObject file = JsonObject.empty()
                 .put("Name", "")
@@ -135,7 +135,7 @@ final class ObjectIds {
                     case "target" -> file.put("Name", text);
                     case "uid" -> file.put("UID", text);
                     case "gid" -> file.put("GID", text);
-                    case "mode" -> file.put("Mode", mode(arguments, flag, value, text));
+                    case "mode" -> file.put("Mode", parseOctalMode(arguments, flag, value, text));
                     default ->
                         throw arguments.invalid(flag, value, "invalid field in " + kind.word + " request: " + key);
                 }
@@ -150,7 +150,7 @@ final class ObjectIds {
         return JsonObject.empty().put("File", file).put(kind.id, "").put(kind.name, source);
     }
 
-    private static long mode(Arguments arguments, String flag, String value, String text) throws CommandFailure {
+    private static long parseOctalMode(Arguments arguments, String flag, String value, String text) throws CommandFailure {
         try {
             return Long.parseLong(text, 8);
         } catch (NumberFormatException _) {

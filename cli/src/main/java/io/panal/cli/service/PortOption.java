@@ -25,19 +25,19 @@ final class PortOption {
     }
 
     /// All ports of the option, in the API's format.
-    List<JsonObject> all() throws CommandFailure {
+    List<JsonObject> parseAll() throws CommandFailure {
         List<JsonObject> ports = new ArrayList<>();
         for (String value : arguments.all(flag)) {
             if (value.indexOf('=') > 0) {
-                ports.add(spelled(value));
+                ports.add(parseLongSyntax(value));
             } else {
-                ports.addAll(brief(value));
+                ports.addAll(parseShortSyntax(value));
             }
         }
         return ports;
     }
 
-    private JsonObject spelled(String value) throws CommandFailure {
+    private JsonObject parseLongSyntax(String value) throws CommandFailure {
         long target = 0;
         long published = 0;
         String protocol = "tcp";
@@ -51,33 +51,33 @@ final class PortOption {
             String key = field.substring(0, equals).strip().toLowerCase(Locale.ROOT);
             String text = field.substring(equals + 1).strip();
             switch (key) {
-                case "protocol" -> protocol = protocol(value, text);
-                case "mode" -> mode = mode(value, text);
-                case "host_ip" -> name = nameOn(value, text);
-                case "target" -> target = number(value, key, text);
-                case "published" -> published = text.isEmpty() ? 0 : number(value, key, text);
+                case "protocol" -> protocol = parseProtocol(value, text);
+                case "mode" -> mode = parsePublishMode(value, text);
+                case "host_ip" -> name = portNameForAddress(value, text);
+                case "target" -> target = requirePortNumber(value, key, text);
+                case "published" -> published = text.isEmpty() ? 0 : requirePortNumber(value, key, text);
                 default -> throw arguments.invalid(flag, value, "invalid field key: " + key);
             }
         }
         if (target == 0) {
             throw arguments.invalid(flag, value, "missing mandatory field 'target'");
         }
-        return named(name, port(protocol, target, published, mode));
+        return withName(name, port(protocol, target, published, mode));
     }
 
-    private String nameOn(String whole, String address) throws CommandFailure {
+    private String portNameForAddress(String whole, String address) throws CommandFailure {
         Optional<String> canonical = PortAddresses.canonical(address.replaceFirst("^\\[(.*)]$", "$1"));
         if (canonical.isEmpty()) {
             throw arguments.invalid(flag, whole, address + " is not " + PortAddresses.EXPECTED);
         }
-        return PortConfig.nameOn("", canonical.get());
+        return PortConfig.nameWithAddress("", canonical.get());
     }
 
-    private static JsonObject named(String name, JsonObject port) {
+    private static JsonObject withName(String name, JsonObject port) {
         return name.isEmpty() ? port : port.put("Name", name);
     }
 
-    private String protocol(String whole, String text) throws CommandFailure {
+    private String parseProtocol(String whole, String text) throws CommandFailure {
         String protocol = text.toLowerCase(Locale.ROOT);
         return switch (protocol) {
             case "tcp", "udp", "sctp" -> protocol;
@@ -85,7 +85,7 @@ final class PortOption {
         };
     }
 
-    private String mode(String whole, String text) throws CommandFailure {
+    private String parsePublishMode(String whole, String text) throws CommandFailure {
         String mode = text.toLowerCase(Locale.ROOT);
         return switch (mode) {
             case "ingress", "host" -> mode;
@@ -93,7 +93,7 @@ final class PortOption {
         };
     }
 
-    private long number(String whole, String key, String text) throws CommandFailure {
+    private long requirePortNumber(String whole, String key, String text) throws CommandFailure {
         long number = parse(text);
         if (number < 0) {
             String problem = isDigits(text) ? "value out of range" : "invalid syntax";
@@ -124,7 +124,7 @@ final class PortOption {
         return number <= 65_535 ? number : -1;
     }
 
-    private List<JsonObject> brief(String value) throws CommandFailure {
+    private List<JsonObject> parseShortSyntax(String value) throws CommandFailure {
         int slash = value.indexOf('/');
         String protocol = slash < 0 ? "tcp" : value.substring(slash + 1).toLowerCase(Locale.ROOT);
         if (!protocol.equals("tcp") && !protocol.equals("udp") && !protocol.equals("sctp")) {
@@ -135,15 +135,15 @@ final class PortOption {
         String container = ports.substring(colon + 1);
         int before = ports.lastIndexOf(':', colon - 1);
         String host = colon < 0 ? "" : ports.substring(before + 1, colon);
-        String name = before < 0 ? "" : nameOn(value, ports.substring(0, before));
+        String name = before < 0 ? "" : portNameForAddress(value, ports.substring(0, before));
         if (container.isEmpty()) {
             throw arguments.invalid(flag, value, "no port specified: " + value + "<empty>");
         }
-        long[] target = range(container);
+        long[] target = parseRange(container);
         if (target.length == 0) {
             throw arguments.invalid(flag, value, "invalid containerPort: " + container);
         }
-        long[] published = host.isEmpty() ? new long[] {0, 0} : range(host);
+        long[] published = host.isEmpty() ? new long[] {0, 0} : parseRange(host);
         if (published.length == 0) {
             throw arguments.invalid(flag, value, "invalid hostPort: " + host);
         }
@@ -156,12 +156,12 @@ final class PortOption {
         }
         List<JsonObject> all = new ArrayList<>();
         for (long i = 0; i <= count; i++) {
-            all.add(named(name, port(protocol, target[0] + i, host.isEmpty() ? 0 : published[0] + i, "ingress")));
+            all.add(withName(name, port(protocol, target[0] + i, host.isEmpty() ? 0 : published[0] + i, "ingress")));
         }
         return all;
     }
 
-    private static long[] range(String text) {
+    private static long[] parseRange(String text) {
         int dash = text.indexOf('-');
         long start = parse(dash < 0 ? text : text.substring(0, dash));
         long end = dash < 0 ? start : parse(text.substring(dash + 1));
@@ -192,7 +192,7 @@ final class PortOption {
     }
 
     /// Whether to remove this port: same target, protocol and mode, and the same address if `removed` has one.
-    static boolean isSame(JsonObject port, JsonObject removed) {
+    static boolean matchesRemoval(JsonObject port, JsonObject removed) {
         return port.number("TargetPort") == removed.number("TargetPort")
                 && port.text("Protocol").equals(removed.text("Protocol"))
                 && port.text("PublishMode").equals(removed.text("PublishMode"))

@@ -15,15 +15,15 @@ import java.util.Optional;
 record ResolvedImage(String headers, List<String> warnings) {
     /// Pins a spec's image, unless the user disabled that; an image that cannot be found stays unchanged.
     static ResolvedImage of(Session session, SpecEditor spec, Arguments arguments) throws CommandFailure, IOException {
-        String image = RegistryImage.asked(spec.container().text("Image"));
+        String image = RegistryImage.normalizeReference(spec.container().text("Image"));
         spec.container().put("Image", image);
         String headers =
                 arguments.isOn("with-registry-auth") ? RegistryLogin.header(session.configuration(), image) : "";
         if (arguments.isOn("no-resolve-image")) {
             return new ResolvedImage(headers, List.of());
         }
-        Optional<RegistryImage> found = RegistryImage.ask(session.engine(), image, headers);
+        Optional<RegistryImage> found = RegistryImage.resolve(session.engine(), image, headers);
         found.ifPresent(registry -> registry.pin(spec.task(), image));
-        return new ResolvedImage(headers, found.isPresent() ? List.of() : List.of(RegistryImage.unknown(image)));
+        return new ResolvedImage(headers, found.isPresent() ? List.of() : List.of(RegistryImage.unresolvedWarning(image)));
     }
 }

@@ -19,7 +19,7 @@ final class ScaleReport {
     private ScaleReport() {}
 
     /// @param status an [io.panal.core.health.ScaleStatus]
-    static String of(JsonObject status) {
+    static String format(JsonObject status) {
         String idle = status.isTrue("Stopped")
                 ? "It is stopped, until `service scale` gives it a count above 0.\n"
                 : "It is asleep, and the next request to its route wakes it.\n";
@@ -32,8 +32,8 @@ final class ScaleReport {
         List<JsonObject> points = status.trees("History.Points");
         if (points.size() > 1) {
             text.append("\nThe last %d min:\n".formatted(Math.ceilDiv(points.size(), POINTS_A_MINUTE)))
-                    .append(bars(status.text("Measure").equals("cpu") ? "cores" : "requests", points, "Load"))
-                    .append(bars("tasks", points, "Count"));
+                    .append(formatSparkline(status.text("Measure").equals("cpu") ? "cores" : "requests", points, "Load"))
+                    .append(formatSparkline("tasks", points, "Count"));
         }
         List<JsonObject> steps = status.trees("Steps");
         Instant now = Instant.parse(status.text("At"));
@@ -44,13 +44,13 @@ final class ScaleReport {
                                 + Columns.align(steps.reversed().stream()
                                         .map(step -> "%s\t%d\t%s\n"
                                                 .formatted(
-                                                        Text.ago(step.text("At"), now),
+                                                        Text.formatAge(step.text("At"), now),
                                                         step.number("Count"),
                                                         step.text("Reason")))
                                         .collect(Collectors.joining("", "STEP\tTASKS\tREASON\n", ""))));
     }
 
-    private static String bars(String title, List<JsonObject> points, String member) {
+    private static String formatSparkline(String title, List<JsonObject> points, String member) {
         List<Double> values = points.stream()
                 .map(point -> point.decimal(member))
                 .gather(Gatherers.windowFixed(Math.ceilDiv(points.size(), COLUMNS)))

@@ -48,7 +48,7 @@ public final class ServiceCommands {
     }
 
     /// The service's spec without defaults.
-    static JsonObject service(EngineClient engine, String reference) throws IOException {
+    static JsonObject inspect(EngineClient engine, String reference) throws IOException {
         return engine.get(RequestPath.of(Operation.SERVICE_INSPECT, reference).with("insertDefaults", false));
     }
 }

@@ -32,7 +32,7 @@ final class ServiceCreate implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        SpecEditor spec = spec(arguments, session);
+        SpecEditor spec = buildSpec(arguments, session);
         ResolvedImage response = ResolvedImage.of(session, spec, arguments);
         JsonObject created = session.engine()
                 .post(RequestPath.of(Operation.SERVICE_CREATE), spec.tree().map(), response.headers());
@@ -49,27 +49,27 @@ final class ServiceCreate implements Subcommand.Action {
         return 0;
     }
 
-    private static SpecEditor spec(Arguments given, Session session) throws CommandFailure, IOException {
+    private static SpecEditor buildSpec(Arguments given, Session session) throws CommandFailure, IOException {
         var spec = new SpecEditor(JsonObject.empty());
         spec.tree().put("Name", given.text("name")).put("Labels", KeyValues.map(given.all("label")));
         spec.task().put("ForceUpdate", 0L);
-        JsonObject mode = mode(given);
-        container(given, session, spec);
+        JsonObject mode = parseMode(given);
+        applyContainerOptions(given, session, spec);
         spec.task().make("Resources").make("Limits");
         spec.task().make("Resources.Reservations");
-        placement(given, spec);
+        applyPlacementOptions(given, spec);
         spec.tree().put("Mode", mode);
         spec.tree().make("EndpointSpec").put("Mode", "vip");
-        spec.set(given);
-        SpecEditor.putAll(spec.tree().make("EndpointSpec"), "Ports", new PortOption(given, "publish").all());
+        spec.applyOptions(given);
+        SpecEditor.putAll(spec.tree().make("EndpointSpec"), "Ports", new PortOption(given, "publish").parseAll());
         EngineClient engine = session.engine();
         SpecEditor.putAll(spec.task(), "Networks", ObjectIds.networks(given, "network", engine));
-        SpecEditor.putAll(spec.container(), "Secrets", ObjectIds.files(ObjectIds.Kind.SECRET, given, "secret", engine));
-        SpecEditor.putAll(spec.container(), "Configs", ObjectIds.files(ObjectIds.Kind.CONFIG, given, "config", engine));
+        SpecEditor.putAll(spec.container(), "Secrets", ObjectIds.resolveReferences(ObjectIds.Kind.SECRET, given, "secret", engine));
+        SpecEditor.putAll(spec.container(), "Configs", ObjectIds.resolveReferences(ObjectIds.Kind.CONFIG, given, "config", engine));
         return spec;
     }
 
-    private static void container(Arguments given, Session session, SpecEditor spec) throws CommandFailure {
+    private static void applyContainerOptions(Arguments given, Session session, SpecEditor spec) throws CommandFailure {
         JsonObject container = spec.container();
         List<String> operands = given.operands();
         container.put("Image", operands.getFirst());
@@ -81,7 +81,7 @@ final class ServiceCreate implements Subcommand.Action {
                 KeyValues.environment(given.all("env-file"), ListOptions.variables(given, "env"), session::variable));
         SpecEditor.put(container, "Groups", given.all("group"));
         container.put("Init", false);
-        SpecEditor.putAll(container, "Mounts", new MountOption(given, "mount").all());
+        SpecEditor.putAll(container, "Mounts", new MountOption(given, "mount").parseAll());
         SpecEditor.put(container, "Hosts", ListOptions.hosts(given, "host"));
         JsonObject names = container.make("DNSConfig");
         SpecEditor.put(names, "Nameservers", given.all("dns"));
@@ -93,10 +93,10 @@ final class ServiceCreate implements Subcommand.Action {
         dropped.removeAll(added);
         SpecEditor.put(container, "CapabilityAdd", List.copyOf(added));
         SpecEditor.put(container, "CapabilityDrop", List.copyOf(dropped));
-        SpecEditor.putAll(container, "Ulimits", ListOptions.limits(given, "ulimit"));
+        SpecEditor.putAll(container, "Ulimits", ListOptions.ulimits(given, "ulimit"));
     }
 
-    private static void placement(Arguments given, SpecEditor spec) throws CommandFailure {
+    private static void applyPlacementOptions(Arguments given, SpecEditor spec) throws CommandFailure {
         JsonObject placement = spec.placement();
         SpecEditor.put(placement, "Constraints", given.all("constraint"));
         SpecEditor.putAll(placement, "Preferences", ListOptions.preferences(given, "placement-pref"));
@@ -104,7 +104,7 @@ final class ServiceCreate implements Subcommand.Action {
         SpecEditor.putAll(spec.task().make("Resources.Reservations"), "GenericResources", resources);
     }
 
-    private static JsonObject mode(Arguments given) throws CommandFailure {
+    private static JsonObject parseMode(Arguments given) throws CommandFailure {
         String mode = given.text("mode", "replicated");
         boolean replicated = mode.equals("replicated") || mode.equals("replicated-job");
         if (!replicated && given.has("replicas")) {

@@ -92,8 +92,8 @@ final class ServiceInspect implements Subcommand.Action {
             RequestPath query =
                     RequestPath.of(Operation.SERVICE_INSPECT, reference).with("insertDefaults", true);
             JsonObject service = session.engine().get(query);
-            order(service.tree("Spec.TaskTemplate.ContainerSpec"));
-            order(service.tree("PreviousSpec.TaskTemplate.ContainerSpec"));
+            sortFieldsLikeDocker(service.tree("Spec.TaskTemplate.ContainerSpec"));
+            sortFieldsLikeDocker(service.tree("PreviousSpec.TaskTemplate.ContainerSpec"));
             return service;
         } catch (RefusedException refused) {
             if (refused.isNotFound()) {
@@ -103,7 +103,7 @@ final class ServiceInspect implements Subcommand.Action {
         }
     }
 
-    private static void order(JsonObject container) {
+    private static void sortFieldsLikeDocker(JsonObject container) {
         var rest = new LinkedHashMap<>(container.map());
         container.map().clear();
         for (String name : CONTAINER) {

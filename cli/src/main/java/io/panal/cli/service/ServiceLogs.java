@@ -57,7 +57,7 @@ public final class ServiceLogs implements Subcommand.Action {
         if (source.tty() && !raw) {
             throw CommandFailure.because("tty service logs only supported with --raw");
         }
-        RequestPath query = query(RequestPath.of(source.logs(), arguments.operand(0)), arguments);
+        RequestPath query = addLogParameters(RequestPath.of(source.logs(), arguments.operand(0)), arguments);
         // A line's details contain its origin, so request them unless the user wants raw lines.
         if (!raw || arguments.isOn("details")) {
             query.with("details", 1);
@@ -74,29 +74,29 @@ public final class ServiceLogs implements Subcommand.Action {
             } else {
                 var lines = new LogPrefixes(session, arguments, source.digits());
                 if (arguments.isOn("removed") && !arguments.isOn("no-resolve")) {
-                    lines.nameService(arguments.operand(0));
+                    lines.useServiceName(arguments.operand(0));
                 }
-                FrameReader.copy(stream, session, lines::named);
+                FrameReader.copy(stream, session, lines::format);
             }
         }
         return 0;
     }
 
     /// Asks for the lines that the options choose.
-    public static RequestPath query(RequestPath query, Arguments arguments) throws CommandFailure {
+    public static RequestPath addLogParameters(RequestPath query, Arguments arguments) throws CommandFailure {
         query.with("stdout", 1).with("stderr", 1).with("tail", arguments.text("tail", "all"));
         if (arguments.isOn("follow")) {
             query.with("follow", 1);
         }
         if (arguments.has("since")) {
-            query.with("since", Timestamps.seconds(arguments.text("since")));
+            query.with("since", Timestamps.toEpochSeconds(arguments.text("since")));
         }
         return query;
     }
 
     private static Source source(Session session, String reference) throws CommandFailure, IOException {
         try {
-            JsonObject service = ServiceCommands.service(session.engine(), reference);
+            JsonObject service = ServiceCommands.inspect(session.engine(), reference);
             String replicas = Long.toString(service.number("Spec.Mode.Replicated.Replicas"));
             int digits = service.has("Spec.Mode.Replicated.Replicas") ? replicas.length() : 0;
             return new Source(Operation.SERVICE_LOGS, service.isTrue("Spec.TaskTemplate.ContainerSpec.TTY"), digits);

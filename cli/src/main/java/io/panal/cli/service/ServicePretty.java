@@ -200,35 +200,35 @@ final class ServicePretty {
         values.put("IsGlobal", service.has("Spec.Mode.Global"));
         values.put("IsReplicated", service.has("Spec.Mode.Replicated"));
         values.put("Replicas", service.at("Spec.Mode.Replicated.Replicas"));
-        values.put("Status", status(service, now));
+        values.put("Status", updateStatusFields(service, now));
         values.put("Placement", task.tree("Placement").map());
         values.put("Preferences", preferences(task));
-        values.put("Update", change(service, "Spec.UpdateConfig"));
-        values.put("Rollback", change(service, "Spec.RollbackConfig"));
+        values.put("Update", updateConfigFields(service, "Spec.UpdateConfig"));
+        values.put("Rollback", updateConfigFields(service, "Spec.RollbackConfig"));
         values.put("Container", container.map());
         values.put("HasInit", container.has("Init"));
         values.put("Mounts", mounts(container));
         values.put("LogDriver", task.has("LogDriver") ? task.at("LogDriver") : null);
         values.put("HasResources", task.has("Resources"));
-        values.put("Reservations", resources(task, "Resources.Reservations"));
-        values.put("Limits", resources(task, "Resources.Limits"));
+        values.put("Reservations", resourceFields(task, "Resources.Reservations"));
+        values.put("Limits", resourceFields(task, "Resources.Limits"));
         values.put("Networks", networks(task, networks));
         values.put("EndpointMode", endpointMode(service));
         values.put("Ports", ports(service));
-        values.put("Health", health(container));
+        values.put("Health", healthcheckFields(container));
         return FormatTemplates.parse(LAYOUT).render(values) + "\n";
     }
 
-    private static @Nullable Object status(JsonObject service, Instant now) {
+    private static @Nullable Object updateStatusFields(JsonObject service, Instant now) {
         JsonObject status = service.tree("UpdateStatus");
         if (status.text("State").isEmpty()) {
             return null;
         }
-        boolean completed = status.text("State").equals("completed") && Text.isTime(status.text("CompletedAt"));
+        boolean completed = status.text("State").equals("completed") && Text.isTimestampSet(status.text("CompletedAt"));
         Map<String, @Nullable Object> shown = new HashMap<>();
         shown.put("State", status.text("State"));
-        shown.put("Started", Text.isTime(status.text("StartedAt")) ? Text.ago(status.text("StartedAt"), now) : "");
-        shown.put("Completed", completed ? Text.ago(status.text("CompletedAt"), now) : "");
+        shown.put("Started", Text.isTimestampSet(status.text("StartedAt")) ? Text.formatAge(status.text("StartedAt"), now) : "");
+        shown.put("Completed", completed ? Text.formatAge(status.text("CompletedAt"), now) : "");
         shown.put("Message", status.text("Message"));
         return shown;
     }
@@ -251,7 +251,7 @@ final class ServicePretty {
         return preferences;
     }
 
-    private static @Nullable Object change(JsonObject service, String path) {
+    private static @Nullable Object updateConfigFields(JsonObject service, String path) {
         JsonObject change = service.tree(path);
         if (change.map().isEmpty()) {
             return null;
@@ -278,7 +278,7 @@ final class ServicePretty {
         return mounts;
     }
 
-    private static @Nullable Object resources(JsonObject task, String path) {
+    private static @Nullable Object resourceFields(JsonObject task, String path) {
         JsonObject resources = task.tree(path);
         if (resources.map().isEmpty()) {
             return null;
@@ -303,7 +303,7 @@ final class ServicePretty {
         return service.text("Spec.EndpointSpec.Mode");
     }
 
-    private static @Nullable Object health(JsonObject container) {
+    private static @Nullable Object healthcheckFields(JsonObject container) {
         JsonObject health = container.tree("Healthcheck");
         if (health.map().isEmpty()) {
             return null;

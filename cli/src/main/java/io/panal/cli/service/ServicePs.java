@@ -46,7 +46,7 @@ final class ServicePs implements Subcommand.Action {
         List<String> ids = new ArrayList<>();
         List<String> missing = new ArrayList<>();
         for (String reference : references) {
-            String id = find(reference, byId, byName);
+            String id = resolveServiceId(reference, byId, byName);
             if (id.isEmpty()) {
                 missing.add("no such service: " + reference);
             } else {
@@ -67,7 +67,7 @@ final class ServicePs implements Subcommand.Action {
     }
 
     /// The id for a reference: a whole id, a name, or the beginning of a single id; empty without a match.
-    private static String find(String reference, List<JsonObject> byId, List<JsonObject> byName) throws CommandFailure {
+    private static String resolveServiceId(String reference, List<JsonObject> byId, List<JsonObject> byName) throws CommandFailure {
         for (JsonObject service : byId) {
             if (service.text("ID").equals(reference)) {
                 return reference;

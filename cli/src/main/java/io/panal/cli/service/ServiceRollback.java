@@ -30,8 +30,8 @@ final class ServiceRollback implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         String reference = arguments.operand(0);
-        JsonObject service = ServiceCommands.service(session.engine(), reference);
-        Updates.warn(session, Updates.send(session, Updates.of(service).with("rollback", "previous"), service, ""));
+        JsonObject service = ServiceCommands.inspect(session.engine(), reference);
+        Updates.warn(session, Updates.send(session, Updates.requestFor(service).with("rollback", "previous"), service, ""));
         session.out().println(reference);
         if (!arguments.isOn("detach")) {
             Convergence.await(session, reference, arguments.isOn("quiet"));

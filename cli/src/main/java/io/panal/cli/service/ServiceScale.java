@@ -63,8 +63,8 @@ final class ServiceScale implements Subcommand.Action {
     }
 
     private static void scale(Session session, String reference, String count) throws CommandFailure, IOException {
-        long replicas = replicas(count);
-        JsonObject service = ServiceCommands.service(session.engine(), reference);
+        long replicas = parseReplicas(count);
+        JsonObject service = ServiceCommands.inspect(session.engine(), reference);
         if (service.strings("Spec.Labels").containsKey(Label.SCALE_MAX.key())
                 && replicas > 0
                 && service.number("Spec.Mode.Replicated.Replicas") > 0) {
@@ -79,11 +79,11 @@ final class ServiceScale implements Subcommand.Action {
         } else {
             throw CommandFailure.because("scale can only be used with replicated or replicated-job mode");
         }
-        Updates.warn(session, Updates.send(session, Updates.of(service), service, ""));
+        Updates.warn(session, Updates.send(session, Updates.requestFor(service), service, ""));
         session.out().println(reference + " scaled to " + count);
     }
 
-    private static long replicas(String count) throws CommandFailure {
+    private static long parseReplicas(String count) throws CommandFailure {
         try {
             long number = Long.parseLong(count);
             if (number >= 0 && !count.startsWith("+")) {

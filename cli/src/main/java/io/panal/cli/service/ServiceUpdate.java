@@ -34,10 +34,10 @@ final class ServiceUpdate implements Subcommand.Action {
         String reference = arguments.operand(0);
         boolean rollback = arguments.isOn("rollback");
         if (rollback) {
-            refuseOthers(arguments);
+            validateRollbackFlags(arguments);
         }
-        JsonObject service = ServiceCommands.service(session.engine(), reference);
-        RequestPath query = Updates.of(service);
+        JsonObject service = ServiceCommands.inspect(session.engine(), reference);
+        RequestPath query = Updates.requestFor(service);
         if (rollback) {
             query.with("rollback", "previous");
         }
@@ -68,7 +68,7 @@ final class ServiceUpdate implements Subcommand.Action {
         return 0;
     }
 
-    private static void refuseOthers(Arguments arguments) throws CommandFailure {
+    private static void validateRollbackFlags(Arguments arguments) throws CommandFailure {
         List<String> allowed = List.of("rollback", "detach", "quiet", "with-registry-auth");
         for (Flag flag : USAGE.flags()) {
             if (arguments.has(flag.name()) && !allowed.contains(flag.name())) {

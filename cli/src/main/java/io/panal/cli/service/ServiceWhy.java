@@ -41,7 +41,7 @@ final class ServiceWhy implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         EngineClient engine = session.engine();
-        JsonObject service = ServiceCommands.service(engine, arguments.operand(0));
+        JsonObject service = ServiceCommands.inspect(engine, arguments.operand(0));
         List<JsonObject> tasks = engine.list(RequestPath.of(Operation.TASK_LIST)
                 .filters(Map.of("service", List.of(service.text("ID")), "_up-to-date", List.of("true"))));
         Set<String> active = ProgressState.activeNodes(engine);
@@ -50,12 +50,12 @@ final class ServiceWhy implements Subcommand.Action {
         List<JsonObject> all = engine.list(
                 RequestPath.of(Operation.TASK_LIST).filters(Map.of("service", List.of(service.text("ID")))));
         ProgressState serving = ProgressState.of(service, all, active);
-        long finished = Math.min(serving.running(), ProgressState.finished(service, all));
+        long finished = Math.min(serving.running(), ProgressState.countFinished(service, all));
         String name = service.text("Spec.Name");
         session.out()
                 .println(
                         service.has("JobStatus")
-                                ? ofJob(service, tasks, session)
+                                ? describeJob(service, tasks, session)
                                 : "%d of %d tasks of %s run."
                                         .formatted(serving.running() - finished, serving.desired(), name));
         if (serving.running() > standing.running()) {
@@ -67,17 +67,17 @@ final class ServiceWhy implements Subcommand.Action {
                             "%d ended with status 0, so the restart policy starts no other; `docker service update --force %s` does."
                                     .formatted(finished, name));
         }
-        new MissingTaskReasons(engine, session.now()).of(service, standing).forEach(session.out()::println);
-        volumes(engine, name).forEach(session.out()::println);
-        new CrashLoops(engine, session.now()).of(service, tasks).forEach(session.out()::println);
-        ProblemList.concerning(Set.of(service.text("ID")), engine, true).forEach(session.out()::println);
+        new MissingTaskReasons(engine, session.now()).explain(service, standing).forEach(session.out()::println);
+        describePinnedVolumes(engine, name).forEach(session.out()::println);
+        new CrashLoops(engine, session.now()).describe(service, tasks).forEach(session.out()::println);
+        ProblemList.describeForServices(Set.of(service.text("ID")), engine, true).forEach(session.out()::println);
         if (service.strings("Spec.Labels").containsKey(Label.SCALE_MAX.key())) {
-            session.out().print(ScaleReport.of(engine.get(Operation.SERVICE_SCALING, service.text("ID"))));
+            session.out().print(ScaleReport.format(engine.get(Operation.SERVICE_SCALING, service.text("ID"))));
         }
         return 0;
     }
 
-    private static String ofJob(JsonObject job, List<JsonObject> tasks, Session session) {
+    private static String describeJob(JsonObject job, List<JsonObject> tasks, Session session) {
         List<String> states = tasks.stream()
                 .filter(task -> task.number("JobIteration.Index") == job.number("JobStatus.JobIteration.Index"))
                 .map(task -> task.text("Status.State"))
@@ -89,17 +89,17 @@ final class ServiceWhy implements Subcommand.Action {
         return "The last run of job %s began %s; tasks that run: %d, that have completed: %d."
                 .formatted(
                         job.text("Spec.Name"),
-                        Text.ago(startedAt, session.now()).toLowerCase(Locale.ROOT),
+                        Text.formatAge(startedAt, session.now()).toLowerCase(Locale.ROOT),
                         Collections.frequency(states, "running"),
                         Collections.frequency(states, "complete"));
     }
 
     /// A line for each pinned volume of the service; Docker daemons have none.
-    private static List<String> volumes(EngineClient engine, String service) throws IOException {
+    private static List<String> describePinnedVolumes(EngineClient engine, String service) throws IOException {
         try {
             return engine.list(Operation.VOLUME_LIST).stream()
                     .filter(volume -> volume.texts("PinnedServices").contains(service))
-                    .map(volume -> line(volume, service))
+                    .map(volume -> describeVolume(volume, service))
                     .toList();
         } catch (RefusedException refused) {
             if (refused.isNotFound()) {
@@ -109,7 +109,7 @@ final class ServiceWhy implements Subcommand.Action {
         }
     }
 
-    private static String line(JsonObject volume, String service) {
+    private static String describeVolume(JsonObject volume, String service) {
         // The reason of a task that waits for the volume has said it already.
         boolean isAwaited = volume.trees("Tasks").stream()
                 .anyMatch(task -> task.text("Service").equals(service)
@@ -118,7 +118,7 @@ final class ServiceWhy implements Subcommand.Action {
         var line = new StringBuilder(
                 isAwaited || volume.text("Problem").isEmpty()
                         ? "Volume %s is pinned to %s".formatted(volume.text("Name"), volume.text("Hostname"))
-                        : Text.capital(volume.text("Problem")));
+                        : Text.capitalize(volume.text("Problem")));
         if (!volume.text("Notice").isEmpty()) {
             line.append("; ").append(volume.text("Notice"));
         }

@@ -28,47 +28,47 @@ record SpecEditor(JsonObject tree) {
     }
 
     /// Applies all options that were given.
-    void set(Arguments given) throws CommandFailure {
-        process(given);
-        resources(given);
-        policies(given);
-        health(given);
-        logs(given);
+    void applyOptions(Arguments given) throws CommandFailure {
+        applyProcessOptions(given);
+        applyResourceOptions(given);
+        applyPolicyOptions(given);
+        applyHealthcheckOptions(given);
+        applyLogOptions(given);
         if (given.has("replicas-max-per-node")) {
-            put(placement(), "MaxReplicas", whole(given, "replicas-max-per-node"));
+            put(placement(), "MaxReplicas", longOption(given, "replicas-max-per-node"));
         }
         if (given.has("endpoint-mode")) {
             tree.make("EndpointSpec").put("Mode", given.text("endpoint-mode").toLowerCase(Locale.ROOT));
         }
     }
 
-    private void process(Arguments given) throws CommandFailure {
+    private void applyProcessOptions(Arguments given) throws CommandFailure {
         JsonObject container = container();
-        text(given, "hostname", container, "Hostname");
-        text(given, "workdir", container, "Dir");
-        text(given, "user", container, "User");
-        text(given, "stop-signal", container, "StopSignal");
-        text(given, "isolation", container, "Isolation");
-        truth(given, "tty", container, "TTY");
-        truth(given, "read-only", container, "ReadOnly");
+        copyStringOption(given, "hostname", container, "Hostname");
+        copyStringOption(given, "workdir", container, "Dir");
+        copyStringOption(given, "user", container, "User");
+        copyStringOption(given, "stop-signal", container, "StopSignal");
+        copyStringOption(given, "isolation", container, "Isolation");
+        copyBooleanOption(given, "tty", container, "TTY");
+        copyBooleanOption(given, "read-only", container, "ReadOnly");
         if (given.has("init")) {
             container.put("Init", given.isOn("init"));
         }
         if (given.has("entrypoint")) {
-            put(container, "Command", words(given.text("entrypoint")));
+            put(container, "Command", splitShellWords(given.text("entrypoint")));
         }
         if (given.has("stop-grace-period")) {
-            container.put("StopGracePeriod", duration(given, "stop-grace-period"));
+            container.put("StopGracePeriod", durationOptionNanos(given, "stop-grace-period"));
         }
         if (given.has("oom-score-adj")) {
-            put(container, "OomScoreAdj", whole(given, "oom-score-adj"));
+            put(container, "OomScoreAdj", longOption(given, "oom-score-adj"));
         }
         if (given.has("credential-spec")) {
-            container.make("Privileges").put("CredentialSpec", credentials(given.text("credential-spec")));
+            container.make("Privileges").put("CredentialSpec", parseCredentialSpec(given.text("credential-spec")));
         }
     }
 
-    private static JsonObject credentials(String value) throws CommandFailure {
+    private static JsonObject parseCredentialSpec(String value) throws CommandFailure {
         JsonObject spec = JsonObject.empty();
         int scheme = value.indexOf("://");
         String rest = scheme < 0 ? "" : value.substring(scheme + 3);
@@ -82,16 +82,16 @@ record SpecEditor(JsonObject tree) {
         };
     }
 
-    private void resources(Arguments given) {
+    private void applyResourceOptions(Arguments given) {
         for (String limit : List.of("limit-cpu", "limit-memory", "limit-pids")) {
-            resource(given, limit, "Limits");
+            applyResourceOption(given, limit, "Limits");
         }
         for (String reservation : List.of("reserve-cpu", "reserve-memory")) {
-            resource(given, reservation, "Reservations");
+            applyResourceOption(given, reservation, "Reservations");
         }
     }
 
-    private void resource(Arguments given, String flag, String kind) {
+    private void applyResourceOption(Arguments given, String flag, String kind) {
         if (!given.has(flag)) {
             return;
         }
@@ -107,12 +107,12 @@ record SpecEditor(JsonObject tree) {
                         new BigDecimal(given.text(flag)).movePointRight(9).longValue());
             case "memory" ->
                 put(bound, "MemoryBytes", Sizes.parse(given.text(flag)).orElseThrow());
-            default -> put(bound, "Pids", whole(given, flag));
+            default -> put(bound, "Pids", longOption(given, flag));
         }
     }
 
-    private void policies(Arguments given) {
-        if (anyOf(given, "restart-condition", "restart-delay", "restart-max-attempts", "restart-window")) {
+    private void applyPolicyOptions(Arguments given) {
+        if (hasAnyOption(given, "restart-condition", "restart-delay", "restart-max-attempts", "restart-window")) {
             if (!task().has("RestartPolicy")) {
                 task().put(
                                 "RestartPolicy",
@@ -122,18 +122,18 @@ record SpecEditor(JsonObject tree) {
                                         .put("MaxAttempts", 0L));
             }
             JsonObject policy = task().make("RestartPolicy");
-            text(given, "restart-condition", policy, "Condition");
-            span(given, "restart-delay", policy, "Delay");
+            copyStringOption(given, "restart-condition", policy, "Condition");
+            copyDurationOption(given, "restart-delay", policy, "Delay");
             if (given.has("restart-max-attempts")) {
-                policy.put("MaxAttempts", whole(given, "restart-max-attempts"));
+                policy.put("MaxAttempts", longOption(given, "restart-max-attempts"));
             }
-            span(given, "restart-window", policy, "Window");
+            copyDurationOption(given, "restart-window", policy, "Window");
         }
-        change(given, "update", "UpdateConfig");
-        change(given, "rollback", "RollbackConfig");
+        applyRolloutOptions(given, "update", "UpdateConfig");
+        applyRolloutOptions(given, "rollback", "RollbackConfig");
     }
 
-    private void change(Arguments given, String prefix, String name) {
+    private void applyRolloutOptions(Arguments given, String prefix, String name) {
         boolean asked = false;
         for (String part : List.of("parallelism", "delay", "monitor", "failure-action", "max-failure-ratio", "order")) {
             asked |= given.has(prefix + "-" + part);
@@ -153,19 +153,19 @@ record SpecEditor(JsonObject tree) {
         }
         JsonObject change = tree.make(name);
         if (given.has(prefix + "-parallelism")) {
-            change.put("Parallelism", whole(given, prefix + "-parallelism"));
+            change.put("Parallelism", longOption(given, prefix + "-parallelism"));
         }
-        span(given, prefix + "-delay", change, "Delay");
-        text(given, prefix + "-failure-action", change, "FailureAction");
-        span(given, prefix + "-monitor", change, "Monitor");
+        copyDurationOption(given, prefix + "-delay", change, "Delay");
+        copyStringOption(given, prefix + "-failure-action", change, "FailureAction");
+        copyDurationOption(given, prefix + "-monitor", change, "Monitor");
         if (given.has(prefix + "-max-failure-ratio")) {
             change.put("MaxFailureRatio", Double.valueOf(given.text(prefix + "-max-failure-ratio")));
         }
-        text(given, prefix + "-order", change, "Order");
+        copyStringOption(given, prefix + "-order", change, "Order");
     }
 
-    private void health(Arguments given) throws CommandFailure {
-        boolean settings = anyOf(
+    private void applyHealthcheckOptions(Arguments given) throws CommandFailure {
+        boolean settings = hasAnyOption(
                 given,
                 "health-cmd",
                 "health-interval",
@@ -191,16 +191,16 @@ record SpecEditor(JsonObject tree) {
             String command = given.text("health-cmd");
             put(check, "Test", command.isEmpty() ? List.of() : List.of("CMD-SHELL", command));
         }
-        span(given, "health-interval", check, "Interval");
-        span(given, "health-timeout", check, "Timeout");
-        span(given, "health-start-period", check, "StartPeriod");
-        span(given, "health-start-interval", check, "StartInterval");
+        copyDurationOption(given, "health-interval", check, "Interval");
+        copyDurationOption(given, "health-timeout", check, "Timeout");
+        copyDurationOption(given, "health-start-period", check, "StartPeriod");
+        copyDurationOption(given, "health-start-interval", check, "StartInterval");
         if (given.has("health-retries")) {
-            put(check, "Retries", whole(given, "health-retries"));
+            put(check, "Retries", longOption(given, "health-retries"));
         }
     }
 
-    private void logs(Arguments given) {
+    private void applyLogOptions(Arguments given) {
         if (given.has("log-driver") && !given.text("log-driver").isEmpty()) {
             JsonObject driver = JsonObject.empty().put("Name", given.text("log-driver"));
             put(driver, "Options", KeyValues.map(given.all("log-opt")));
@@ -208,7 +208,7 @@ record SpecEditor(JsonObject tree) {
         }
     }
 
-    private static boolean anyOf(Arguments given, String... flags) {
+    private static boolean hasAnyOption(Arguments given, String... flags) {
         for (String flag : flags) {
             if (given.has(flag)) {
                 return true;
@@ -217,29 +217,29 @@ record SpecEditor(JsonObject tree) {
         return false;
     }
 
-    private static long whole(Arguments given, String flag) {
+    private static long longOption(Arguments given, String flag) {
         return Long.parseLong(given.text(flag));
     }
 
-    private static long duration(Arguments given, String flag) {
+    private static long durationOptionNanos(Arguments given, String flag) {
         return Durations.parse(given.text(flag)).orElseThrow().toNanos();
     }
 
-    private static void text(Arguments given, String flag, JsonObject holder, String name) {
+    private static void copyStringOption(Arguments given, String flag, JsonObject holder, String name) {
         if (given.has(flag)) {
             put(holder, name, given.text(flag));
         }
     }
 
-    private static void truth(Arguments given, String flag, JsonObject holder, String name) {
+    private static void copyBooleanOption(Arguments given, String flag, JsonObject holder, String name) {
         if (given.has(flag)) {
             put(holder, name, given.isOn(flag));
         }
     }
 
-    private static void span(Arguments given, String flag, JsonObject holder, String name) {
+    private static void copyDurationOption(Arguments given, String flag, JsonObject holder, String name) {
         if (given.has(flag)) {
-            put(holder, name, duration(given, flag));
+            put(holder, name, durationOptionNanos(given, flag));
         }
     }
 
@@ -265,7 +265,7 @@ record SpecEditor(JsonObject tree) {
         put(holder, name, PortOption.json(trees));
     }
 
-    static List<String> words(String command) throws CommandFailure {
+    static List<String> splitShellWords(String command) throws CommandFailure {
         return ShellWords.split(command)
                 .orElseThrow(() -> CommandFailure.because("EOF found when expecting closing quote"));
     }

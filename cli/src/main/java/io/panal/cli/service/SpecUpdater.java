@@ -28,35 +28,35 @@ final class SpecUpdater {
     }
 
     void apply() throws CommandFailure, IOException {
-        labels("label", spec.tree(), true);
-        labels("container-label", spec.container(), false);
-        labels("sysctl", spec.container(), false);
-        environment();
+        updateLabelsOrSysctls("label", spec.tree(), true);
+        updateLabelsOrSysctls("container-label", spec.container(), false);
+        updateLabelsOrSysctls("sysctl", spec.container(), false);
+        updateEnvironment();
         if (given.has("args")) {
-            SpecEditor.put(spec.container(), "Args", SpecEditor.words(given.text("args")));
+            SpecEditor.put(spec.container(), "Args", SpecEditor.splitShellWords(given.text("args")));
         }
-        spec.set(given);
-        mode();
-        mounts();
-        placement();
-        names();
-        capabilities();
-        limits();
-        files(ObjectIds.Kind.SECRET, "secret", "Secrets");
-        files(ObjectIds.Kind.CONFIG, "config", "Configs");
-        networks();
-        ports();
+        spec.applyOptions(given);
+        updateReplicaCounts();
+        updateMounts();
+        updatePlacement();
+        updateDnsGroupsAndHosts();
+        updateCapabilities();
+        updateUlimits();
+        updateSecretsOrConfigs(ObjectIds.Kind.SECRET, "secret", "Secrets");
+        updateSecretsOrConfigs(ObjectIds.Kind.CONFIG, "config", "Configs");
+        updateNetworks();
+        updatePorts();
         if (given.isOn("force")) {
             spec.task().put("ForceUpdate", spec.task().number("ForceUpdate") + 1);
         }
     }
 
-    private boolean touches(String flag) {
+    private boolean hasAddOrRemove(String flag) {
         return given.has(flag + "-add") || given.has(flag + "-rm");
     }
 
-    private void labels(String flag, JsonObject holder, boolean keepEmpty) {
-        if (!touches(flag)) {
+    private void updateLabelsOrSysctls(String flag, JsonObject holder, boolean keepEmpty) {
+        if (!hasAddOrRemove(flag)) {
             return;
         }
         String name = flag.equals("sysctl") ? "Sysctls" : "Labels";
@@ -70,8 +70,8 @@ final class SpecUpdater {
         }
     }
 
-    private void environment() throws CommandFailure {
-        if (!touches("env")) {
+    private void updateEnvironment() throws CommandFailure {
+        if (!hasAddOrRemove("env")) {
             return;
         }
         Map<String, String> byKey = new LinkedHashMap<>();
@@ -80,12 +80,12 @@ final class SpecUpdater {
         }
         given.all("env-rm").forEach(byKey::remove);
         for (String pair : ListOptions.variables(given, "env-add")) {
-            byKey.put(KeyValues.key(pair), KeyValues.completed(pair, session::variable));
+            byKey.put(KeyValues.key(pair), KeyValues.inheritValue(pair, session::variable));
         }
         SpecEditor.put(spec.container(), "Env", List.copyOf(byKey.values()));
     }
 
-    private void mode() throws CommandFailure {
+    private void updateReplicaCounts() throws CommandFailure {
         JsonObject mode = spec.tree().tree("Mode");
         if (given.has("replicas")) {
             if (mode.has("Replicated")) {
@@ -104,12 +104,12 @@ final class SpecUpdater {
         }
     }
 
-    private void mounts() throws CommandFailure {
-        if (!touches("mount")) {
+    private void updateMounts() throws CommandFailure {
+        if (!hasAddOrRemove("mount")) {
             return;
         }
         Map<String, JsonObject> byTarget = new LinkedHashMap<>();
-        for (JsonObject mount : new MountOption(given, "mount-add").all()) {
+        for (JsonObject mount : new MountOption(given, "mount-add").parseAll()) {
             if (byTarget.put(mount.text("Target"), mount) != null) {
                 throw CommandFailure.because("duplicate mount target");
             }
@@ -124,23 +124,23 @@ final class SpecUpdater {
         SpecEditor.putAll(spec.container(), "Mounts", mounts);
     }
 
-    private void placement() throws CommandFailure {
+    private void updatePlacement() throws CommandFailure {
         JsonObject placement = spec.placement();
-        if (touches("constraint")) {
+        if (hasAddOrRemove("constraint")) {
             List<String> constraints = new ArrayList<>(placement.texts("Constraints"));
             constraints.addAll(given.all("constraint-add"));
             constraints.removeAll(given.all("constraint-rm"));
             constraints.sort(Comparator.naturalOrder());
             SpecEditor.put(placement, "Constraints", constraints);
         }
-        if (touches("placement-pref")) {
+        if (hasAddOrRemove("placement-pref")) {
             Set<JsonObject> removed = new HashSet<>(ListOptions.preferences(given, "placement-pref-rm"));
             List<JsonObject> preferences = new ArrayList<>(placement.trees("Preferences"));
             preferences.removeIf(removed::contains);
             preferences.addAll(ListOptions.preferences(given, "placement-pref-add"));
             SpecEditor.putAll(placement, "Preferences", preferences);
         }
-        if (touches("generic-resource")) {
+        if (hasAddOrRemove("generic-resource")) {
             JsonObject reservations = spec.task().make("Resources.Reservations");
             List<JsonObject> resources = new ArrayList<>(reservations.trees("GenericResources"));
             List<String> removed = given.all("generic-resource-rm");
@@ -151,16 +151,16 @@ final class SpecUpdater {
         }
     }
 
-    private void names() throws CommandFailure {
+    private void updateDnsGroupsAndHosts() throws CommandFailure {
         // A stack's service has no such object, and an empty one would replace its tasks.
-        if (touches("dns") || touches("dns-search") || touches("dns-option")) {
+        if (hasAddOrRemove("dns") || hasAddOrRemove("dns-search") || hasAddOrRemove("dns-option")) {
             JsonObject names = spec.container().make("DNSConfig");
-            strings("dns", names, "Nameservers");
-            strings("dns-search", names, "Search");
-            strings("dns-option", names, "Options");
+            updateStringSet("dns", names, "Nameservers");
+            updateStringSet("dns-search", names, "Search");
+            updateStringSet("dns-option", names, "Options");
         }
-        strings("group", spec.container(), "Groups");
-        if (touches("host")) {
+        updateStringSet("group", spec.container(), "Groups");
+        if (hasAddOrRemove("host")) {
             Set<String> hosts = new TreeSet<>(spec.container().texts("Hosts"));
             List<String> removed = given.all("host-rm");
             hosts.removeIf(line -> isRemoved(line, removed));
@@ -177,8 +177,8 @@ final class SpecUpdater {
         return removed.contains(host + ":" + ip) || removed.contains(host);
     }
 
-    private void strings(String flag, JsonObject holder, String name) {
-        if (touches(flag)) {
+    private void updateStringSet(String flag, JsonObject holder, String name) {
+        if (hasAddOrRemove(flag)) {
             Set<String> all = new TreeSet<>(holder.texts(name));
             given.all(flag + "-rm").forEach(all::remove);
             all.addAll(given.all(flag + "-add"));
@@ -186,7 +186,7 @@ final class SpecUpdater {
         }
     }
 
-    private void capabilities() {
+    private void updateCapabilities() {
         if (!given.has("cap-add") && !given.has("cap-drop")) {
             return;
         }
@@ -217,8 +217,8 @@ final class SpecUpdater {
         SpecEditor.put(container, "CapabilityDrop", List.copyOf(lacked));
     }
 
-    private void limits() throws CommandFailure {
-        if (!touches("ulimit")) {
+    private void updateUlimits() throws CommandFailure {
+        if (!hasAddOrRemove("ulimit")) {
             return;
         }
         Map<String, JsonObject> byName = new TreeMap<>();
@@ -226,25 +226,25 @@ final class SpecUpdater {
             byName.put(limit.text("Name"), limit);
         }
         given.all("ulimit-rm").forEach(byName::remove);
-        for (JsonObject limit : ListOptions.limits(given, "ulimit-add")) {
+        for (JsonObject limit : ListOptions.ulimits(given, "ulimit-add")) {
             byName.put(limit.text("Name"), limit);
         }
         SpecEditor.putAll(spec.container(), "Ulimits", List.copyOf(byName.values()));
     }
 
-    private void files(ObjectIds.Kind kind, String flag, String name) throws CommandFailure, IOException {
-        if (!touches(flag)) {
+    private void updateSecretsOrConfigs(ObjectIds.Kind kind, String flag, String name) throws CommandFailure, IOException {
+        if (!hasAddOrRemove(flag)) {
             return;
         }
         List<JsonObject> files = new ArrayList<>(spec.container().trees(name));
         List<String> removed = given.all(flag + "-rm");
-        files.removeIf(file -> removed.contains(file.text(kind.nameMember())));
-        files.addAll(ObjectIds.files(kind, given, flag + "-add", session.engine()));
+        files.removeIf(file -> removed.contains(file.text(kind.nameField())));
+        files.addAll(ObjectIds.resolveReferences(kind, given, flag + "-add", session.engine()));
         SpecEditor.putAll(spec.container(), name, files);
     }
 
-    private void networks() throws CommandFailure, IOException {
-        if (!touches("network")) {
+    private void updateNetworks() throws CommandFailure, IOException {
+        if (!hasAddOrRemove("network")) {
             return;
         }
         Set<String> removed = new HashSet<>();
@@ -261,23 +261,23 @@ final class SpecUpdater {
         SpecEditor.putAll(spec.task(), "Networks", networks);
     }
 
-    private void ports() throws CommandFailure {
-        if (!touches("publish")) {
+    private void updatePorts() throws CommandFailure {
+        if (!hasAddOrRemove("publish")) {
             return;
         }
         JsonObject endpoint = spec.tree().make("EndpointSpec");
-        List<JsonObject> removed = new PortOption(given, "publish-rm").all();
+        List<JsonObject> removed = new PortOption(given, "publish-rm").parseAll();
         Map<String, JsonObject> byIdentity = new LinkedHashMap<>();
         for (JsonObject port : endpoint.trees("Ports")) {
             boolean goes = false;
             for (JsonObject other : removed) {
-                goes |= PortOption.isSame(port, other);
+                goes |= PortOption.matchesRemoval(port, other);
             }
             if (!goes) {
                 byIdentity.put(PortOption.identity(port), port);
             }
         }
-        for (JsonObject port : new PortOption(given, "publish-add").all()) {
+        for (JsonObject port : new PortOption(given, "publish-add").parseAll()) {
             byIdentity.putIfAbsent(PortOption.identity(port), port);
         }
         List<JsonObject> ports = new ArrayList<>(byIdentity.values());

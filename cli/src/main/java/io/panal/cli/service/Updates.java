@@ -13,7 +13,7 @@ final class Updates {
     private Updates() {}
 
     /// The request that updates a service, with the version that was read.
-    static RequestPath of(JsonObject service) {
+    static RequestPath requestFor(JsonObject service) {
         return RequestPath.of(Operation.SERVICE_UPDATE, service.text("ID"))
                 .with("version", service.number("Version.Index"));
     }

@@ -23,7 +23,7 @@ public final class FrameReader {
     /// Changes a line before it is printed; each frame is one line.
     @FunctionalInterface
     public interface LineFormatter {
-        String of(String line) throws CommandFailure, IOException;
+        String format(String line) throws CommandFailure, IOException;
     }
 
     /// Prints a terminal's output unchanged.
@@ -66,7 +66,7 @@ public final class FrameReader {
     public static void copy(InputStream in, Session session, LineFormatter change) throws CommandFailure, IOException {
         for (var frame = next(in); frame.isPresent(); frame = next(in)) {
             Frame read = frame.get();
-            new Frame(read.isError(), change.of(read.line())).print(session);
+            new Frame(read.isError(), change.format(read.line())).print(session);
             if (in.available() == 0) {
                 (read.isError() ? session.err() : session.out()).flush();
             }
@@ -74,18 +74,18 @@ public final class FrameReader {
     }
 
     /// The details at the beginning of a line, such as `a=b,c=d`, escaped as in a URL.
-    public static Map<String, String> details(String text) {
+    public static Map<String, String> parseDetails(String text) {
         var details = new TreeMap<String, String>();
         for (String pair : text.split(",", -1)) {
             int equals = pair.indexOf('=');
             if (equals > 0) {
-                details.put(decoded(pair.substring(0, equals)), decoded(pair.substring(equals + 1)));
+                details.put(urlDecode(pair.substring(0, equals)), urlDecode(pair.substring(equals + 1)));
             }
         }
         return details;
     }
 
-    private static String decoded(String text) {
+    private static String urlDecode(String text) {
         return URLDecoder.decode(text, StandardCharsets.UTF_8);
     }
 }

@@ -41,7 +41,7 @@ public final class Inspection {
         public static final Kind ANY = new Kind("", List.of());
 
         @Nullable
-        Object data(JsonObject object) {
+        Object templateData(JsonObject object) {
             if (type.isEmpty()) {
                 return object.map();
             }
@@ -58,7 +58,7 @@ public final class Inspection {
             throws CommandFailure, IOException {
         if (!format.isEmpty() && !format.equals("json")) {
             GoTemplate template = FormatTemplates.parse(format);
-            return run(references, object -> template.render(kind.data(object)) + "\n", "\n", lookup, session);
+            return run(references, object -> template.render(kind.templateData(object)) + "\n", "\n", lookup, session);
         }
         List<Map<String, @Nullable Object>> found = new ArrayList<>();
         List<String> errors = new ArrayList<>();
@@ -69,8 +69,8 @@ public final class Inspection {
                 errors.add(String.valueOf(refused.getMessage()));
             }
         }
-        session.out().print((format.isEmpty() ? Json.indented(found, "    ") : Json.compact(found)) + "\n");
-        return finish(errors);
+        session.out().print((format.isEmpty() ? Json.prettyPrint(found, "    ") : Json.compact(found)) + "\n");
+        return throwIfErrors(errors);
     }
 
     /// Prints each object with this method.
@@ -95,10 +95,10 @@ public final class Inspection {
         if (errors.size() == references.size()) {
             session.out().print(nothing);
         }
-        return finish(errors);
+        return throwIfErrors(errors);
     }
 
-    private static int finish(List<String> errors) throws CommandFailure {
+    private static int throwIfErrors(List<String> errors) throws CommandFailure {
         if (!errors.isEmpty()) {
             throw CommandFailure.because(String.join("\n", errors));
         }

@@ -9,7 +9,7 @@ public final class LabelColumn {
     private LabelColumn() {}
 
     /// `a=b,c=d`, ordered by name.
-    public static String shown(Map<String, String> labels) {
+    public static String format(Map<String, String> labels) {
         var out = new StringBuilder();
         new TreeMap<>(labels)
                 .forEach((name, value) -> out.append(out.isEmpty() ? "" : ",")

@@ -27,7 +27,7 @@ public final class NameLookups {
         }
         String name = known.get("node " + id);
         if (name == null) {
-            JsonObject node = ask(RequestPath.of(Operation.NODE_INSPECT, id));
+            JsonObject node = fetchOrEmpty(RequestPath.of(Operation.NODE_INSPECT, id));
             name = node.text("Spec.Name");
             name = name.isEmpty() ? node.text("Description.Hostname") : name;
             name = name.isEmpty() ? id : name;
@@ -42,7 +42,7 @@ public final class NameLookups {
         }
         String name = known.get("service " + id);
         if (name == null) {
-            name = ask(RequestPath.of(Operation.SERVICE_INSPECT, id).with("insertDefaults", false))
+            name = fetchOrEmpty(RequestPath.of(Operation.SERVICE_INSPECT, id).with("insertDefaults", false))
                     .text("Spec.Name");
             name = name.isEmpty() ? id : name;
             known.put("service " + id, name);
@@ -50,7 +50,7 @@ public final class NameLookups {
         return name;
     }
 
-    private JsonObject ask(RequestPath query) throws IOException {
+    private JsonObject fetchOrEmpty(RequestPath query) throws IOException {
         try {
             return engine.get(query);
         } catch (RefusedException gone) {

@@ -35,8 +35,8 @@ public final class ServiceRows {
             row.put("Name", service.text("Spec.Name"));
             row.put("Mode", mode(service.tree("Spec.Mode")));
             row.put("Replicas", replicas(service));
-            row.put("Image", ImageNames.inTables(service.text("Spec.TaskTemplate.ContainerSpec.Image")));
-            row.put("Ports", ports(service));
+            row.put("Image", ImageNames.displayName(service.text("Spec.TaskTemplate.ContainerSpec.Image")));
+            row.put("Ports", formatPorts(service));
             rows.add(row);
         }
         return LISTING.render(format, rows);
@@ -70,11 +70,11 @@ public final class ServiceRows {
     }
 
     /// Published ports with ranges: `*:8000-8002->80-82/tcp`.
-    private static String ports(JsonObject service) {
+    private static String formatPorts(JsonObject service) {
         List<JsonObject> ports = service.trees("Endpoint.Ports");
         ports.sort((one, other) -> {
             int order = one.text("Protocol").compareTo(other.text("Protocol"));
-            order = order != 0 ? order : Text.address(one).compareTo(Text.address(other));
+            order = order != 0 ? order : Text.formatPortAddress(one).compareTo(Text.formatPortAddress(other));
             return order != 0 ? order : Long.compare(one.number("PublishedPort"), other.number("PublishedPort"));
         });
         List<String> shown = new ArrayList<>();
@@ -84,7 +84,7 @@ public final class ServiceRows {
                 continue;
             }
             if (range.isContinuedBy(port)) {
-                range = range.to(port);
+                range = range.extendTo(port);
             } else {
                 range.addTo(shown);
                 range = Range.of(port);
@@ -94,11 +94,11 @@ public final class ServiceRows {
         return String.join(", ", shown);
     }
 
-    private record Range(long published, long publishedEnd, long target, long targetEnd, String protocol, String on) {
+    private record Range(long published, long publishedEnd, long target, long targetEnd, String protocol, String address) {
         static Range of(JsonObject port) {
             long published = port.number("PublishedPort");
             long target = port.number("TargetPort");
-            return new Range(published, published, target, target, port.text("Protocol"), Text.address(port));
+            return new Range(published, published, target, target, port.text("Protocol"), Text.formatPortAddress(port));
         }
 
         boolean isContinuedBy(JsonObject port) {
@@ -106,7 +106,7 @@ public final class ServiceRows {
             long targetStep = port.number("TargetPort") - targetEnd;
             boolean overlaps = targetEnd != target && targetStep <= 0;
             return port.text("Protocol").equals(protocol)
-                    && Text.address(port).equals(on)
+                    && Text.formatPortAddress(port).equals(address)
                     && publishedStep >= 0
                     && publishedStep <= 1
                     && targetStep >= 0
@@ -114,17 +114,17 @@ public final class ServiceRows {
                     && !overlaps;
         }
 
-        Range to(JsonObject port) {
-            return new Range(published, port.number("PublishedPort"), target, port.number("TargetPort"), protocol, on);
+        Range extendTo(JsonObject port) {
+            return new Range(published, port.number("PublishedPort"), target, port.number("TargetPort"), protocol, address);
         }
 
         void addTo(List<String> shown) {
             if (published > 0) {
-                shown.add(on + ":" + span(published, publishedEnd) + "->" + span(target, targetEnd) + "/" + protocol);
+                shown.add(address + ":" + formatRange(published, publishedEnd) + "->" + formatRange(target, targetEnd) + "/" + protocol);
             }
         }
 
-        private static String span(long start, long end) {
+        private static String formatRange(long start, long end) {
             return end > start ? start + "-" + end : Long.toString(start);
         }
     }

@@ -78,15 +78,15 @@ public final class TaskRows {
         Map<String, @Nullable Object> row = new LinkedHashMap<>();
         String image = task.text("Spec.ContainerSpec.Image");
         String error = task.text("Status.Err");
-        error = shorten ? Text.cut(error, LONGEST_ERROR) : error;
+        error = shorten ? Text.truncate(error, LONGEST_ERROR) : error;
         row.put("ID", shorten ? Text.shortId(task.text("ID")) : task.text("ID"));
-        row.put("Image", shorten ? ImageNames.inTables(image) : image);
+        row.put("Image", shorten ? ImageNames.displayName(image) : image);
         row.put("Node", names.node(task.text("NodeID")));
-        row.put("DesiredState", Text.capital(task.text("DesiredState")));
+        row.put("DesiredState", Text.capitalize(task.text("DesiredState")));
         row.put(
                 "CurrentState",
-                Text.capital(task.text("Status.State")) + " "
-                        + Text.ago(task.text("Status.Timestamp"), now).toLowerCase(Locale.ROOT));
+                Text.capitalize(task.text("Status.State")) + " "
+                        + Text.formatAge(task.text("Status.Timestamp"), now).toLowerCase(Locale.ROOT));
         row.put("Error", error.isEmpty() ? "" : "\"" + error + "\"");
         row.put("Ports", ports(task));
         return row;
@@ -96,7 +96,7 @@ public final class TaskRows {
         var out = new StringBuilder();
         for (JsonObject port : task.trees("Status.PortStatus.Ports")) {
             out.append(out.isEmpty() ? "" : ",")
-                    .append(Text.address(port))
+                    .append(Text.formatPortAddress(port))
                     .append(':')
                     .append(port.number("PublishedPort"));
             out.append("->").append(port.number("TargetPort")).append('/').append(port.text("Protocol"));

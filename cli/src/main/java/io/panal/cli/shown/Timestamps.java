@@ -15,7 +15,7 @@ public final class Timestamps {
     private Timestamps() {}
 
     /// Converts a relative time (`42m`, `7d`), a timestamp, a date or seconds to seconds since 1970.
-    public static String seconds(String text) throws CommandFailure {
+    public static String toEpochSeconds(String text) throws CommandFailure {
         Optional<Instant> then = Durations.parseWithDays(text).map(Instant.now()::minus);
         if (then.isEmpty() && text.matches("[0-9.]+")) {
             return text;

@@ -39,7 +39,7 @@ final class BuildContext {
     }
 
     static void write(ImageBuild build, OutputStream out) throws IOException {
-        var context = new BuildContext(new TarWriter(out), rules(build));
+        var context = new BuildContext(new TarWriter(out), readIgnoreRules(build));
         context.addBelow(Path.of(build.context()), "");
         context.add(
                 DOCKERFILE,
@@ -50,7 +50,7 @@ final class BuildContext {
         context.archive.finish();
     }
 
-    private static List<Rule> rules(ImageBuild build) throws IOException {
+    private static List<Rule> readIgnoreRules(ImageBuild build) throws IOException {
         Path specific = Path.of(build.dockerfilePath() + IGNORE);
         Path file = Files.exists(specific) ? specific : Path.of(build.context(), IGNORE);
         String text = Files.exists(file) ? FileNames.text(Files.readAllBytes(file)) : "";
@@ -58,7 +58,7 @@ final class BuildContext {
         for (String pattern : IgnoreFile.patterns(text)) {
             boolean excludes = !pattern.startsWith("!");
             try {
-                rules.add(new Rule(Glob.path(pattern.substring(excludes ? 0 : 1)), excludes));
+                rules.add(new Rule(Glob.compileForPath(pattern.substring(excludes ? 0 : 1)), excludes));
             } catch (Glob.Malformed wrong) {
                 throw new IOException(file + ": " + wrong.getMessage(), wrong);
             }
@@ -68,7 +68,7 @@ final class BuildContext {
 
     private boolean isExcluded(String name) {
         return rules.reversed().stream()
-                .filter(rule -> rule.pattern().covers(name))
+                .filter(rule -> rule.pattern().matchesPathOrParent(name))
                 .findFirst()
                 .filter(Rule::excludes)
                 .isPresent();
@@ -84,13 +84,13 @@ final class BuildContext {
             }
             // An excluded directory often holds a container's data, which this user may not read.
             if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)
-                    && (isIncluded || (hasExceptions() && Files.isReadable(file)))) {
+                    && (isIncluded || (hasNegatedRules() && Files.isReadable(file)))) {
                 addBelow(file, name + "/");
             }
         }
     }
 
-    private boolean hasExceptions() {
+    private boolean hasNegatedRules() {
         return rules.stream().anyMatch(rule -> !rule.excludes());
     }
 

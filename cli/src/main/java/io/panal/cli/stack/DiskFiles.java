@@ -30,17 +30,17 @@ final class DiskFiles implements FileSource {
     public Result read(String path, int atMostBytes) {
         if (!path.equals(INPUT)) {
             Result found = pipes.get(path);
-            return found == null ? file(path, atMostBytes) : found;
+            return found == null ? readFile(path, atMostBytes) : found;
         }
         Result known = input;
         if (known == null) {
-            known = input(atMostBytes);
+            known = readStdin(atMostBytes);
             input = known;
         }
         return known;
     }
 
-    private Result input(int atMostBytes) {
+    private Result readStdin(int atMostBytes) {
         try {
             byte[] bytes = in.readNBytes(atMostBytes + 1);
             return bytes.length > atMostBytes ? new Result.TooLong(bytes.length) : new Result.Content(bytes);
@@ -49,7 +49,7 @@ final class DiskFiles implements FileSource {
         }
     }
 
-    private Result file(String name, int atMostBytes) {
+    private Result readFile(String name, int atMostBytes) {
         try {
             Path path = Path.of(name);
             if (java.nio.file.Files.isDirectory(path)) {

@@ -32,10 +32,10 @@ public final class MigrationCommands {
     private MigrationCommands() {}
 
     private interface MigrationAction {
-        void on(MigrationSwarms swarms) throws CommandFailure, IOException;
+        void run(MigrationSwarms swarms) throws CommandFailure, IOException;
     }
 
-    public static Subcommand importing() {
+    public static Subcommand importCommand() {
         return new Subcommand.Leaf(
                 CommandUsage.of(
                         "panal import",
@@ -44,7 +44,7 @@ public final class MigrationCommands {
                         "--dry-run   Only print the plan\n" + FROM,
                         CommandUsage.Arity.NONE),
                 (arguments, session) ->
-                        run(arguments, session, swarms -> importAll(swarms, arguments.isOn("dry-run"))));
+                        runWithLock(arguments, session, swarms -> importAll(swarms, arguments.isOn("dry-run"))));
     }
 
     private static void importAll(MigrationSwarms swarms, boolean isDry) throws CommandFailure, IOException {
@@ -56,7 +56,7 @@ public final class MigrationCommands {
         }
     }
 
-    static Subcommand moving() {
+    static Subcommand moveCommand() {
         return new Subcommand.Leaf(
                 CommandUsage.of(
                         "panal stack move",
@@ -82,7 +82,7 @@ public final class MigrationCommands {
                 Set.copyOf(arguments.all("without")),
                 arguments.isOn("force"),
                 StackDeploy.timeout(arguments));
-        return run(arguments, session, swarms -> {
+        return runWithLock(arguments, session, swarms -> {
             if (ProjectMoveToPanal.namesProjects(swarms, request)) {
                 moveProjects(arguments, swarms, request);
                 return;
@@ -111,7 +111,7 @@ public final class MigrationCommands {
         }
     }
 
-    private static int run(Arguments arguments, Session session, MigrationAction work) throws CommandFailure, IOException {
+    private static int runWithLock(Arguments arguments, Session session, MigrationAction work) throws CommandFailure, IOException {
         if (!Files.isWritable(LOCK.resolveSibling("."))) {
             throw CommandFailure.because(
                     "run this as root, on a manager of both swarms or on the compose project's server");
@@ -122,7 +122,7 @@ public final class MigrationCommands {
             if (lock.tryLock() == null) {
                 throw CommandFailure.because("another import or move runs on this server: wait for its end");
             }
-            work.on(swarms);
+            work.run(swarms);
         }
         return 0;
     }

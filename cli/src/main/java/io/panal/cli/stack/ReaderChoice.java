@@ -73,7 +73,7 @@ record ReaderChoice(Request request, FileSource disk, Session session) {
             }
             String difference = rule.describeFor(keys);
             Evidence evidence =
-                    hasSwarm ? weigh(plannedValues(chosen), plannedValues(docker), running) : Evidence.NOT_COMPARABLE;
+                    hasSwarm ? compareWithRunning(plannedValues(chosen), plannedValues(docker), running) : Evidence.NOT_COMPARABLE;
             if (evidence == Evidence.DOCKER && rule == DockerRule.LITERAL_ENV_FILE) {
                 session.err().println(difference + KEEPS_VALUES);
                 rules.add(rule);
@@ -101,7 +101,7 @@ record ReaderChoice(Request request, FileSource disk, Session session) {
         };
     }
 
-    private static Evidence weigh(Set<SpecValue> compose, Set<SpecValue> docker, Set<SpecValue> running) {
+    private static Evidence compareWithRunning(Set<SpecValue> compose, Set<SpecValue> docker, Set<SpecValue> running) {
         if (compose.isEmpty() || docker.isEmpty() || compose.equals(docker)) {
             return Evidence.NOT_COMPARABLE;
         }

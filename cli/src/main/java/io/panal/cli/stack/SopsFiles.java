@@ -40,17 +40,17 @@ final class SopsFiles implements FileSource {
         session.hideValues();
         return decrypted.computeIfAbsent(
                 new String(content, StandardCharsets.ISO_8859_1),
-                _ -> program()
+                _ -> findSops()
                         .map(sops -> run(sops, content, format))
                         .orElse(new Result.Unreadable("the program `sops` is not on your PATH: install it")));
     }
 
     @Override
-    public void noteDecrypted(String value) {
+    public void onDecryptedValue(String value) {
         session.hidden().add(value);
     }
 
-    private Optional<Path> program() {
+    private Optional<Path> findSops() {
         return Stream.of(session.variable("PATH").split(File.pathSeparator))
                 .map(directory -> Path.of(directory, "sops"))
                 .filter(path -> path.isAbsolute() && Files.isRegularFile(path) && Files.isExecutable(path))
@@ -58,7 +58,7 @@ final class SopsFiles implements FileSource {
     }
 
     private Result run(Path sops, byte[] content, SopsFormat format) {
-        String type = format.word();
+        String type = format.inputType();
         var command = new ProcessBuilder(
                 sops.toString(), "--decrypt", "--input-type", type, "--output-type", type, "/dev/stdin");
         command.environment().clear();
@@ -75,7 +75,7 @@ final class SopsFiles implements FileSource {
             });
             if (process.waitFor() != 0) {
                 return new Result.Unreadable(
-                        "sops ended with status %d: %s".formatted(process.exitValue(), reason(errors.get())));
+                        "sops ended with status %d: %s".formatted(process.exitValue(), sanitizeError(errors.get())));
             }
             sent.get();
             return new Result.Content(plain.get());
@@ -88,7 +88,7 @@ final class SopsFiles implements FileSource {
     }
 
     /// On one line. For a changed file sops prints the SHA-512 of the plain values, which would confirm a guess.
-    private static String reason(byte[] errors) {
+    private static String sanitizeError(byte[] errors) {
         return new String(errors, StandardCharsets.UTF_8)
                 .replaceAll("[0-9A-F]{128}", "(hidden)")
                 .replaceAll("[\\s|]+", " ")

@@ -50,7 +50,7 @@ public final class StackCommands {
                     case "history" -> StackReleases.command();
                     case "logs" -> StackLogs.command();
                     case "ls", "list" -> StackList.command();
-                    case "move" -> MigrationCommands.moving();
+                    case "move" -> MigrationCommands.moveCommand();
                     case "ps" -> StackPs.command();
                     case "rm", "remove", "down" -> StackRemove.command();
                     case "rollback" -> StackRollback.command();
@@ -60,7 +60,7 @@ public final class StackCommands {
     }
 
     /// A compose file in its long form, for the commands of other groups.
-    public static Mapping project(String file, Optional<String> stack, Session session) throws CommandFailure {
+    public static Mapping readProject(String file, Optional<String> stack, Session session) throws CommandFailure {
         return StackFile.read(file, stack, session).project();
     }
 }

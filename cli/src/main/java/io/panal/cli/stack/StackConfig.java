@@ -29,7 +29,7 @@ final class StackConfig implements Subcommand.Action {
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         StackFile file = StackFile.read(arguments, session, false);
         if (!arguments.isOn("quiet")) {
-            session.out().print(Yaml.of(file.read().project(), session.hidden()::isIn));
+            session.out().print(Yaml.serialize(file.read().project(), session.hidden()::occursIn));
         }
         // A valid file may still contain keys that a swarm cannot honour; report them here too.
         StackPlan _ = file.plan(session, Optional.empty());

@@ -57,10 +57,10 @@ final class StackDeploy implements Subcommand.Action {
             session.out().print(preview(arguments, session));
             return 0;
         }
-        StackPlan plan = StackFile.planned(arguments, session);
+        StackPlan plan = StackFile.readAndPlan(arguments, session);
         TargetStack target = TargetStack.of(plan);
         ImagePinning pinning = pinning(arguments, session)
-                .withBuilt(StackImages.built(plan.builds(), session, arguments.isOn("quiet")));
+                .withBuilt(StackImages.buildAll(plan.builds(), session, arguments.isOn("quiet")));
         var deployment = new StackDeployment(session, target, pinning, arguments.isOn("prune"));
         Set<String> changed = deployment.run();
         if (!arguments.isOn("detach")) {
@@ -78,8 +78,8 @@ final class StackDeploy implements Subcommand.Action {
 
     /// What a deployment would change; empty if nothing.
     static String preview(Arguments arguments, Session session) throws CommandFailure, IOException {
-        StackPlan plan = StackFile.planned(arguments, session);
-        ImagePinning pinning = pinning(arguments, session).withBuilt(StackImages.unbuilt(plan.builds(), session));
+        StackPlan plan = StackFile.readAndPlan(arguments, session);
+        ImagePinning pinning = pinning(arguments, session).withBuilt(StackImages.previewBuilds(plan.builds(), session));
         return new StackDeployment(session, TargetStack.of(plan), pinning, arguments.isOn("prune")).preview();
     }
 

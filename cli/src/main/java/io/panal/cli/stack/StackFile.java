@@ -88,7 +88,7 @@ record StackFile(ReadResult.Read read, FileSource disk) {
                 warn(session, read.remarks());
                 yield new StackFile(read, disk);
             }
-            case ReadResult.Refused(List<Problem> problems) -> throw refused(problems);
+            case ReadResult.Refused(List<Problem> problems) -> throw toFailure(problems);
         };
     }
 
@@ -111,25 +111,25 @@ record StackFile(ReadResult.Read read, FileSource disk) {
                 warn(session, remarks);
                 yield plan;
             }
-            case Planning.Refused(List<Problem> problems) -> throw refused(problems);
+            case Planning.Refused(List<Problem> problems) -> throw toFailure(problems);
         };
     }
 
     /// The stack that a command's files describe, for the session's swarm.
-    static StackPlan planned(Arguments given, Session session) throws CommandFailure, IOException {
+    static StackPlan readAndPlan(Arguments given, Session session) throws CommandFailure, IOException {
         return read(given, session, true).plan(session, Optional.of(session.engine()));
     }
 
     private static void unmaskNames(ReadResult.Read read, Session session) {
-        session.hidden().except(read.project().text("name").stream().toList());
-        session.hidden().except(read.project().below("services").entries().keySet());
+        session.hidden().exempt(read.project().text("name").stream().toList());
+        session.hidden().exempt(read.project().mappingAt("services").entries().keySet());
     }
 
     private static void warn(Session session, List<Problem> remarks) {
         remarks.forEach(session.err()::println);
     }
 
-    private static CommandFailure refused(List<Problem> problems) {
+    private static CommandFailure toFailure(List<Problem> problems) {
         return CommandFailure.because(problems.stream().map(Problem::toString).collect(Collectors.joining("\n")));
     }
 }

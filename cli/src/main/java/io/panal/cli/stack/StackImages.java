@@ -30,7 +30,7 @@ final class StackImages {
     private StackImages() {}
 
     /// For a preview, which builds nothing and says so.
-    static Map<String, Optional<RegistryImage>> unbuilt(List<ImageBuild> builds, Session session) {
+    static Map<String, Optional<RegistryImage>> previewBuilds(List<ImageBuild> builds, Session session) {
         Map<String, Optional<RegistryImage>> images = new TreeMap<>();
         for (ImageBuild build : builds) {
             session.err()
@@ -42,7 +42,7 @@ final class StackImages {
     }
 
     /// @return digest and platform by the image's name
-    static Map<String, Optional<RegistryImage>> built(List<ImageBuild> builds, Session session, boolean quiet)
+    static Map<String, Optional<RegistryImage>> buildAll(List<ImageBuild> builds, Session session, boolean quiet)
             throws CommandFailure {
         Map<String, Optional<RegistryImage>> images = new TreeMap<>();
         for (ImageBuild build : builds) {
@@ -50,17 +50,17 @@ final class StackImages {
             session.out().flush();
             try {
                 build(build, session, quiet);
-                images.put(build.image(), Optional.of(inspected(session.engine(), build.image())));
+                images.put(build.image(), Optional.of(inspectLocalImage(session.engine(), build.image())));
             } catch (AccessDeniedException denied) {
-                throw failed(build, "you may not read %s: add it to .dockerignore".formatted(denied.getFile()));
+                throw buildFailure(build, "you may not read %s: add it to .dockerignore".formatted(denied.getFile()));
             } catch (IOException failure) {
-                throw failed(build, String.valueOf(failure.getMessage()));
+                throw buildFailure(build, String.valueOf(failure.getMessage()));
             }
         }
         return images;
     }
 
-    private static CommandFailure failed(ImageBuild build, String reason) {
+    private static CommandFailure buildFailure(ImageBuild build, String reason) {
         return CommandFailure.because("%s: could not build %s, so the stack is unchanged: %s"
                 .formatted(build.place(), build.image(), reason));
     }
@@ -81,14 +81,14 @@ final class StackImages {
                 query.with("dockerfile", BuildContext.DOCKERFILE);
                 BuildContext.write(build, out);
             }
-            String target = "/v" + session.engine().version() + target(query, build);
-            var response = EngineClient.checked(connection.send("POST", target, headers, body, -1));
-            show(response.body(), session);
+            String target = "/v" + session.engine().version() + requestTarget(query, build);
+            var response = EngineClient.requireSuccess(connection.send("POST", target, headers, body, -1));
+            printBuildOutput(response.body(), session);
         }
     }
 
     /// Some parameters are repeated, and a [RequestPath] keeps one value for each name.
-    private static String target(RequestPath query, ImageBuild build) {
+    private static String requestTarget(RequestPath query, ImageBuild build) {
         var target = new StringBuilder(query.toString());
         for (Map.Entry<String, String> parameter : build.parameters()) {
             target.append('&').append(parameter.getKey()).append('=');
@@ -97,7 +97,7 @@ final class StackImages {
         return target.toString();
     }
 
-    private static void show(InputStream response, Session session) throws IOException {
+    private static void printBuildOutput(InputStream response, Session session) throws IOException {
         try (Json.Sequence lines = Json.sequence(response)) {
             for (Object line = lines.next(); line != null; line = lines.next()) {
                 JsonObject message = JsonObject.of(line);
@@ -111,7 +111,7 @@ final class StackImages {
     }
 
     /// Does not ask `/distribution`: a registry may have a stranger's image under the same name.
-    private static RegistryImage inspected(EngineClient engine, String name) throws IOException {
+    private static RegistryImage inspectLocalImage(EngineClient engine, String name) throws IOException {
         JsonObject image =
                 engine.get(RequestPath.of(Operation.IMAGE_INSPECT, name).with("manifests", true));
         String digest = image.text("Descriptor.digest");

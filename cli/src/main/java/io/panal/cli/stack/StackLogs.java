@@ -42,7 +42,7 @@ final class StackLogs implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         List<JsonObject> services =
-                session.engine().list(StackPaths.labelled(Operation.SERVICE_LIST, arguments.operand(0), Map.of()));
+                session.engine().list(StackPaths.listInStack(Operation.SERVICE_LIST, arguments.operand(0), Map.of()));
         if (services.isEmpty()) {
             throw CommandFailure.because("nothing found in stack: " + arguments.operand(0));
         }
@@ -56,7 +56,7 @@ final class StackLogs implements Subcommand.Action {
                 continue;
             }
             replicas = Math.max(replicas, service.number("Spec.Mode.Replicated.Replicas"));
-            RequestPath query = ServiceLogs.query(RequestPath.of(Operation.SERVICE_LOGS, service.text("ID")), arguments)
+            RequestPath query = ServiceLogs.addLogParameters(RequestPath.of(Operation.SERVICE_LOGS, service.text("ID")), arguments)
                     .with("details", 1)
                     .with("timestamps", 1);
             streams.add(session.engine().stream(query));
@@ -83,7 +83,7 @@ final class StackLogs implements Subcommand.Action {
             String line = frame.line();
             String timed = arguments.isOn("timestamps") ? line : line.substring(line.indexOf(' ') + 1);
             boolean isRaw = arguments.isOn("raw");
-            String text = isRaw ? withoutDetails(timed) : lines.named(timed);
+            String text = isRaw ? withoutDetails(timed) : lines.format(timed);
             new FrameReader.Frame(frame.isError(), text).print(session);
         }
 

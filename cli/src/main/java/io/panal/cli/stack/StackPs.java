@@ -35,7 +35,7 @@ final class StackPs implements Subcommand.Action {
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         String stack = arguments.operand(0);
         List<JsonObject> tasks =
-                session.engine().list(StackPaths.labelled(Operation.TASK_LIST, stack, arguments.filters()));
+                session.engine().list(StackPaths.listInStack(Operation.TASK_LIST, stack, arguments.filters()));
         if (tasks.isEmpty()) {
             throw CommandFailure.because("nothing found in stack: " + stack);
         }

@@ -64,10 +64,10 @@ final class StackReleases implements Subcommand.Action {
             row.put("CreatedAt", release.text("CreatedAt").replaceFirst("\\.[0-9]+", ""));
             row.put("By", release.text("By"));
             row.put("Verdict", release.text("Verdict"));
-            row.put("Changes", images(release, release.texts("Changed"), arguments.isOn("no-trunc")));
+            row.put("Changes", formatImages(release, release.texts("Changed"), arguments.isOn("no-trunc")));
             row.put(
                     "Images",
-                    images(release, new TreeSet<>(release.strings("Images").keySet()), true));
+                    formatImages(release, new TreeSet<>(release.strings("Images").keySet()), true));
             row.put("Note", ((target > 0 ? "(returns to " + target + ") " : "") + release.text("Cause")).strip());
             rows.add(row);
         }
@@ -75,7 +75,7 @@ final class StackReleases implements Subcommand.Action {
         return 0;
     }
 
-    private static String images(JsonObject release, Collection<String> services, boolean isWhole) {
+    private static String formatImages(JsonObject release, Collection<String> services, boolean isWhole) {
         Map<String, String> images = release.strings("Images");
         String text = services.stream()
                 .limit(isWhole ? services.size() : CHANGES_SHOWN)

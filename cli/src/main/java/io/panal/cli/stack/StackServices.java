@@ -33,7 +33,7 @@ final class StackServices implements Subcommand.Action {
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         String stack = arguments.operand(0);
         List<JsonObject> services = session.engine()
-                .list(StackPaths.labelled(Operation.SERVICE_LIST, stack, arguments.filters())
+                .list(StackPaths.listInStack(Operation.SERVICE_LIST, stack, arguments.filters())
                         .with("status", true));
         if (services.isEmpty()) {
             session.err().println("Nothing found in stack: " + stack);

@@ -36,7 +36,7 @@ record ThisHost(Optional<EngineClient> engine) implements ClientHost {
     }
 
     @Override
-    public Files files(String path, int atMostBytes) {
+    public Files readFiles(String path, int atMostBytes) {
         var reading = new TreeReader(atMostBytes);
         try {
             reading.add(Path.of(path).toRealPath(), "");
@@ -79,14 +79,14 @@ record ThisHost(Optional<EngineClient> engine) implements ClientHost {
                 throw new IOException("it has more than %d files".formatted(PackedFiles.MOST_ENTRIES));
             }
             for (Path child : kind == Kind.DIRECTORY ? children(file) : List.<Path>of()) {
-                add(child, (path.isEmpty() ? "" : path + "/") + text(child.getFileName()));
+                add(child, (path.isEmpty() ? "" : path + "/") + requireDecodable(child.getFileName()));
             }
         }
 
         private byte[] content(Path file, Kind kind) throws IOException {
             return switch (kind) {
                 case DIRECTORY -> new byte[0];
-                case LINK -> text(java.nio.file.Files.readSymbolicLink(file)).getBytes(StandardCharsets.UTF_8);
+                case LINK -> requireDecodable(java.nio.file.Files.readSymbolicLink(file)).getBytes(StandardCharsets.UTF_8);
                 case FILE -> {
                     try (InputStream in = java.nio.file.Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
                         yield in.readNBytes(atMostBytes - bytes + 1);
@@ -102,7 +102,7 @@ record ThisHost(Optional<EngineClient> engine) implements ClientHost {
         }
 
         /// Java replaces the bytes that it cannot decode, and the file would arrive under another name.
-        private static String text(Path name) throws IOException {
+        private static String requireDecodable(Path name) throws IOException {
             if (name.toString().contains("\uFFFD")) {
                 throw new IOException("the name %s is not in the encoding of your locale".formatted(name));
             }
@@ -111,13 +111,13 @@ record ThisHost(Optional<EngineClient> engine) implements ClientHost {
     }
 
     @Override
-    public Sharing sharing(String path) {
+    public Sharing findSharingNode(String path) {
         if (engine.isEmpty()) {
             return new Sharing.NotChecked();
         }
         try {
             return isShared(engine.get(), path)
-                    ? nodes(engine.get())
+                    ? sharingWithDaemonNode(engine.get())
                     : new Sharing.None("the daemon does not see this host's files");
         } catch (IOException failed) {
             return new Sharing.None(
@@ -138,7 +138,7 @@ record ThisHost(Optional<EngineClient> engine) implements ClientHost {
         }
     }
 
-    private static Sharing nodes(EngineClient engine) throws IOException {
+    private static Sharing sharingWithDaemonNode(EngineClient engine) throws IOException {
         String nodeId = engine.get(Operation.SYSTEM_INFO).text("Swarm.NodeID");
         List<Node> nodes = new ArrayList<>(SwarmNodes.list(engine));
         Node node = nodes.stream()

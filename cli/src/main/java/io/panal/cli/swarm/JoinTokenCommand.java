@@ -44,7 +44,7 @@ final class JoinTokenCommand implements Subcommand.Action {
             swarm = session.engine().get(Operation.SWARM_INSPECT);
         }
         if (quiet) {
-            session.out().println(swarm.text("JoinTokens." + Text.capital(role)));
+            session.out().println(swarm.text("JoinTokens." + Text.capitalize(role)));
         } else {
             printCommand(session, session.engine().get(Operation.SYSTEM_INFO).text("Swarm.NodeID"), role);
         }
@@ -61,7 +61,7 @@ final class JoinTokenCommand implements Subcommand.Action {
             session.out()
                     .print("To add a " + role
                             + " to this swarm, run the following command:\n\n    panal swarm join --token "
-                            + swarm.text("JoinTokens." + Text.capital(role)) + " "
+                            + swarm.text("JoinTokens." + Text.capitalize(role)) + " "
                             + manager.text("ManagerStatus.Addr") + "\n\n");
         }
     }

@@ -46,22 +46,22 @@ final class SwarmCa implements Subcommand.Action {
                             "`--" + option + "` flag requires the `--rotate` flag to update the CA");
                 }
             }
-            show(session, swarm);
+            printRootCertificate(session, swarm);
             return 0;
         }
-        change(arguments, swarm.tree("Spec"));
+        applyRotationOptions(arguments, swarm.tree("Spec"));
         SwarmOptions.send(session.engine(), swarm, SwarmOptions.Rotation.NOTHING);
         if (arguments.isOn("detach")) {
             return 0;
         }
-        watch(session, arguments.isOn("quiet"));
+        awaitRotation(session, arguments.isOn("quiet"));
         if (!arguments.isOn("quiet")) {
-            show(session, session.engine().get(Operation.SWARM_INSPECT));
+            printRootCertificate(session, session.engine().get(Operation.SWARM_INSPECT));
         }
         return 0;
     }
 
-    private static void show(Session session, JsonObject swarm) throws CommandFailure {
+    private static void printRootCertificate(Session session, JsonObject swarm) throws CommandFailure {
         String root = swarm.text("TLSInfo.TrustRoot");
         if (root.isEmpty()) {
             throw CommandFailure.because("No CA information available");
@@ -69,7 +69,7 @@ final class SwarmCa implements Subcommand.Action {
         session.out().println(root.strip());
     }
 
-    private static void change(Arguments arguments, JsonObject spec) throws CommandFailure {
+    private static void applyRotationOptions(Arguments arguments, JsonObject spec) throws CommandFailure {
         if (arguments.has("ca-key") && !arguments.has("ca-cert")) {
             throw CommandFailure.because("the --ca-key flag requires that a --ca-cert flag and/or --external-ca flag "
                     + "be provided as well");
@@ -81,7 +81,7 @@ final class SwarmCa implements Subcommand.Action {
         if (arguments.has("ca-cert") && !arguments.has("ca-key") && !arguments.has("external-ca")) {
             throw CommandFailure.because("--ca-cert needs --ca-key or --external-ca");
         }
-        SwarmOptions.applyAuthority(arguments, spec);
+        SwarmOptions.applyCaOptions(arguments, spec);
         JsonObject authority = spec.make("CAConfig");
         authority.put("ForceRotate", authority.number("ForceRotate") + 1);
         if (arguments.has("ca-cert")) {
@@ -92,29 +92,29 @@ final class SwarmCa implements Subcommand.Action {
         }
     }
 
-    private static void watch(Session session, boolean quiet) throws CommandFailure, IOException {
+    private static void awaitRotation(Session session, boolean quiet) throws CommandFailure, IOException {
         var display = new ProgressDisplay(session.out(), session.isTerminal(), quiet);
-        display.line(ROOT, "");
-        display.line(CERTIFICATES, "");
-        display.line(ROOTS, " ");
+        display.updateLine(ROOT, "");
+        display.updateLine(CERTIFICATES, "");
+        display.updateLine(ROOTS, " ");
         var engine = session.engine();
         var done = new boolean[1];
-        ProgressPoller.until(
+        ProgressPoller.pollUntil(
                 session,
                 () -> {
                     JsonObject swarm = engine.get(Operation.SWARM_INSPECT);
                     if (done[0]) {
                         return true;
                     }
-                    done[0] = look(display, swarm, engine.list(Operation.NODE_LIST));
+                    done[0] = showRotationProgress(display, swarm, engine.list(Operation.NODE_LIST));
                     return false;
                 },
-                () -> display.message("", "Operation continuing in background."));
+                () -> display.printMessage("", "Operation continuing in background."));
     }
 
-    private static boolean look(ProgressDisplay display, JsonObject swarm, List<JsonObject> nodes) {
+    private static boolean showRotationProgress(ProgressDisplay display, JsonObject swarm, List<JsonObject> nodes) {
         JsonObject expected = swarm.tree("TLSInfo");
-        display.line(ROOT, "sha256:" + Hashes.hex(expected.text("TrustRoot")));
+        display.updateLine(ROOT, "sha256:" + Hashes.hex(expected.text("TrustRoot")));
         int certificates = 0;
         int roots = 0;
         for (JsonObject node : nodes) {
@@ -125,8 +125,8 @@ final class SwarmCa implements Subcommand.Action {
             roots += held.text("TrustRoot").equals(expected.text("TrustRoot")) ? 1 : 0;
         }
         boolean issuedAll = certificates == nodes.size() && !swarm.isTrue("RootRotationInProgress");
-        display.bar(CERTIFICATES, "", certificates, nodes.size(), "nodes");
-        display.bar(ROOTS, "", issuedAll ? roots : 0, nodes.size(), "nodes");
+        display.updateBar(CERTIFICATES, "", certificates, nodes.size(), "nodes");
+        display.updateBar(ROOTS, "", issuedAll ? roots : 0, nodes.size(), "nodes");
         return issuedAll && roots == nodes.size();
     }
 }

@@ -60,7 +60,7 @@ final class SwarmInit implements Subcommand.Action {
                 .put("Spec", spec)
                 .put("AutoLockManagers", arguments.isOn("autolock"))
                 .put("Availability", SwarmOptions.availability(arguments))
-                .put("DefaultAddrPool", pools(arguments))
+                .put("DefaultAddrPool", parseAddressPools(arguments))
                 .put("SubnetSize", Long.parseLong(arguments.text("default-addr-pool-mask-length", "24")));
         SwarmOptions.apply(arguments, spec);
         String node = initialize(session, request);
@@ -76,7 +76,7 @@ final class SwarmInit implements Subcommand.Action {
         return 0;
     }
 
-    private static List<String> pools(Arguments arguments) throws CommandFailure {
+    private static List<String> parseAddressPools(Arguments arguments) throws CommandFailure {
         List<String> pools = new ArrayList<>();
         for (String value : arguments.all("default-addr-pool")) {
             for (String pool : value.split(",", -1)) {

@@ -69,12 +69,12 @@ final class SwarmInvite implements Subcommand.Action {
                 (wget -qO- --no-proxy --no-check-certificate --content-on-error --pinnedpubkey='%s' '%s' || echo exit 1) | $(command -v sudo) sh
 
                 To end it earlier, run `panal swarm invite --revoke`.
-                """.formatted(shown(validity), port(url), key, url));
+                """.formatted(formatDuration(validity), port(url), key, url));
         return 0;
     }
 
     /// `1h` instead of Go's `1h0m0s`.
-    private static String shown(long nanoseconds) {
+    private static String formatDuration(long nanoseconds) {
         return Durations.format(nanoseconds).replaceFirst("(?<=m)0s$", "").replaceFirst("(?<=h)0m$", "");
     }
 

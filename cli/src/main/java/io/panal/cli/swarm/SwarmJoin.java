@@ -39,7 +39,7 @@ final class SwarmJoin implements Subcommand.Action {
                 .put("AdvertiseAddr", arguments.text("advertise-addr"))
                 .put("DataPathAddr", arguments.text("data-path-addr"))
                 .put("RemoteAddrs", List.of(arguments.operand(0)))
-                .put("JoinToken", token(arguments, session))
+                .put("JoinToken", readToken(arguments, session))
                 .put("Availability", SwarmOptions.availability(arguments));
         session.engine().post(Operation.SWARM_JOIN, request.map());
         boolean manager = session.engine().get(Operation.SYSTEM_INFO).isTrue("Swarm.ControlAvailable");
@@ -48,7 +48,7 @@ final class SwarmJoin implements Subcommand.Action {
     }
 
     /// `-` reads the token from standard input, because users of a host can see each other's command lines.
-    private static String token(Arguments arguments, Session session) throws IOException {
+    private static String readToken(Arguments arguments, Session session) throws IOException {
         String given = arguments.text("token");
         return given.equals("-") ? new String(session.in().readAllBytes(), StandardCharsets.UTF_8).strip() : given;
     }

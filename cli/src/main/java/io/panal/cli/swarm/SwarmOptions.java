@@ -41,42 +41,42 @@ final class SwarmOptions {
     /// Applies all options that were given to a spec.
     static void apply(Arguments arguments, JsonObject spec) throws CommandFailure {
         if (arguments.has("task-history-limit")) {
-            spec.make("Orchestration").put("TaskHistoryRetentionLimit", whole(arguments, "task-history-limit"));
+            spec.make("Orchestration").put("TaskHistoryRetentionLimit", unsignedOption(arguments, "task-history-limit"));
         }
         if (arguments.has("snapshot-interval")) {
-            spec.make("Raft").put("SnapshotInterval", whole(arguments, "snapshot-interval"));
+            spec.make("Raft").put("SnapshotInterval", unsignedOption(arguments, "snapshot-interval"));
         }
         if (arguments.has("max-snapshots")) {
-            spec.make("Raft").put("KeepOldSnapshots", whole(arguments, "max-snapshots"));
+            spec.make("Raft").put("KeepOldSnapshots", unsignedOption(arguments, "max-snapshots"));
         }
         if (arguments.has("dispatcher-heartbeat")) {
-            spec.make("Dispatcher").put("HeartbeatPeriod", duration(arguments, "dispatcher-heartbeat"));
+            spec.make("Dispatcher").put("HeartbeatPeriod", durationOptionNanos(arguments, "dispatcher-heartbeat"));
         }
-        applyAuthority(arguments, spec);
+        applyCaOptions(arguments, spec);
         if (arguments.has("autolock")) {
             spec.make("EncryptionConfig").put("AutoLockManagers", arguments.isOn("autolock"));
         }
     }
 
     /// Applies the options for certificates to a spec.
-    static void applyAuthority(Arguments arguments, JsonObject spec) throws CommandFailure {
+    static void applyCaOptions(Arguments arguments, JsonObject spec) throws CommandFailure {
         if (arguments.has("cert-expiry")) {
-            spec.make("CAConfig").put("NodeCertExpiry", duration(arguments, "cert-expiry"));
+            spec.make("CAConfig").put("NodeCertExpiry", durationOptionNanos(arguments, "cert-expiry"));
         }
         if (arguments.has("external-ca")) {
-            spec.make("CAConfig").put("ExternalCAs", authorities(arguments));
+            spec.make("CAConfig").put("ExternalCAs", parseExternalCas(arguments));
         }
     }
 
-    private static long whole(Arguments arguments, String name) {
+    private static long unsignedOption(Arguments arguments, String name) {
         return Long.parseUnsignedLong(arguments.text(name));
     }
 
-    private static long duration(Arguments arguments, String name) {
+    private static long durationOptionNanos(Arguments arguments, String name) {
         return Durations.parse(arguments.text(name)).orElseThrow().toNanos();
     }
 
-    private static List<Map<String, @Nullable Object>> authorities(Arguments arguments) throws CommandFailure {
+    private static List<Map<String, @Nullable Object>> parseExternalCas(Arguments arguments) throws CommandFailure {
         List<Map<String, @Nullable Object>> all = new ArrayList<>();
         for (String value : arguments.all("external-ca")) {
             JsonObject authority = JsonObject.empty().put("Protocol", "").put("URL", "");
@@ -86,7 +86,7 @@ final class SwarmOptions {
                     throw arguments.invalid(
                             "external-ca", value, "invalid field '" + field + "' must be a key=value pair");
                 }
-                authorityField(arguments, value, authority, field.substring(0, equals), field.substring(equals + 1));
+                applyExternalCaField(arguments, value, authority, field.substring(0, equals), field.substring(equals + 1));
             }
             if (authority.text("Protocol").isEmpty()) {
                 throw arguments.invalid("external-ca", value, "the external-ca option needs a protocol= parameter");
@@ -99,7 +99,7 @@ final class SwarmOptions {
         return all;
     }
 
-    private static void authorityField(
+    private static void applyExternalCaField(
             Arguments arguments, String whole, JsonObject authority, String key, String value) throws CommandFailure {
         switch (key.toLowerCase(Locale.ROOT)) {
             case "protocol" -> {

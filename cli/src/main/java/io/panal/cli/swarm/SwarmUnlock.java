@@ -29,7 +29,7 @@ final class SwarmUnlock implements Subcommand.Action {
             case "locked" -> {}
             default -> throw CommandFailure.because("Error: swarm is not locked");
         }
-        String key = StandardStreams.secret(session.in(), session.err(), "Enter unlock key: ");
+        String key = StandardStreams.readSecret(session.in(), session.err(), "Enter unlock key: ");
         session.engine()
                 .post(
                         Operation.SWARM_UNLOCK,

@@ -24,6 +24,6 @@ final class ClientInfo {
 
     /// The processor architecture in Go's naming.
     static String architecture() {
-        return Architectures.inGo(System.getProperty("os.arch", ""));
+        return Architectures.toGoName(System.getProperty("os.arch", ""));
     }
 }

@@ -18,12 +18,12 @@ final class DaemonInfo {
         out.add("  Paused:", info.number("ContainersPaused"));
         out.add("  Stopped:", info.number("ContainersStopped"));
         out.add(" Images:", info.number("Images"));
-        out.addIf(" Server Version:", info, "ServerVersion");
-        out.addIf(" Storage Driver:", info, "Driver");
-        pairs(out, info, "DriverStatus", "  ");
-        out.addIf(" Logging Driver:", info, "LoggingDriver");
-        out.addIf(" Cgroup Driver:", info, "CgroupDriver");
-        out.addIf(" Cgroup Version:", info, "CgroupVersion");
+        out.addIfPresent(" Server Version:", info, "ServerVersion");
+        out.addIfPresent(" Storage Driver:", info, "Driver");
+        appendPairs(out, info, "DriverStatus", "  ");
+        out.addIfPresent(" Logging Driver:", info, "LoggingDriver");
+        out.addIfPresent(" Cgroup Driver:", info, "CgroupDriver");
+        out.addIfPresent(" Cgroup Version:", info, "CgroupVersion");
         out.add(" Plugins:");
         out.add("  Volume:", String.join(" ", info.texts("Plugins.Volume")));
         out.add("  Network:", String.join(" ", info.texts("Plugins.Network")));
@@ -31,13 +31,13 @@ final class DaemonInfo {
             out.add("  Authorization:", String.join(" ", info.texts("Plugins.Authorization")));
         }
         out.add("  Log:", String.join(" ", info.texts("Plugins.Log")));
-        swarm(out, info.tree("Swarm"));
-        runtimes(out, info);
-        host(out, info);
-        registries(out, info);
+        appendSwarm(out, info.tree("Swarm"));
+        appendRuntimes(out, info);
+        appendHost(out, info);
+        appendRegistries(out, info);
     }
 
-    private static void pairs(Lines out, JsonObject info, String path, String indentation) {
+    private static void appendPairs(Lines out, JsonObject info, String path, String indentation) {
         if (info.at(path) instanceof List<?> pairs) {
             for (Object pair : pairs) {
                 if (pair instanceof List<?> two && two.size() == 2) {
@@ -47,18 +47,18 @@ final class DaemonInfo {
         }
     }
 
-    private static void swarm(Lines out, JsonObject swarm) {
+    private static void appendSwarm(Lines out, JsonObject swarm) {
         String state = swarm.text("LocalNodeState");
         out.add(" Swarm:", state);
         if (state.isEmpty() || state.equals("inactive") || state.equals("locked")) {
             return;
         }
         out.add("  NodeID:", swarm.text("NodeID"));
-        out.addIf("  Error:", swarm, "Error");
+        out.addIfPresent("  Error:", swarm, "Error");
         boolean manager = swarm.isTrue("ControlAvailable");
         out.add("  Is Manager:", manager);
         if (manager && swarm.has("Cluster") && swarm.text("Error").isEmpty() && !state.equals("error")) {
-            cluster(out, swarm, swarm.tree("Cluster"));
+            appendCluster(out, swarm, swarm.tree("Cluster"));
         }
         out.add("  Node Address:", swarm.text("NodeAddr"));
         var addresses = new TreeSet<String>();
@@ -73,7 +73,7 @@ final class DaemonInfo {
         }
     }
 
-    private static void cluster(Lines out, JsonObject swarm, JsonObject cluster) {
+    private static void appendCluster(Lines out, JsonObject swarm, JsonObject cluster) {
         JsonObject spec = cluster.tree("Spec");
         out.add("  ClusterID:", cluster.text("ID"));
         out.add("  Managers:", swarm.number("Managers"));
@@ -89,13 +89,13 @@ final class DaemonInfo {
         out.add("   Task History Retention Limit:", spec.number("Orchestration.TaskHistoryRetentionLimit"));
         out.add("  Raft:");
         out.add("   Snapshot Interval:", spec.number("Raft.SnapshotInterval"));
-        out.addIf("   Number of Old Snapshots to Retain:", spec, "Raft.KeepOldSnapshots");
+        out.addIfPresent("   Number of Old Snapshots to Retain:", spec, "Raft.KeepOldSnapshots");
         out.add("   Heartbeat Tick:", spec.number("Raft.HeartbeatTick"));
         out.add("   Election Tick:", spec.number("Raft.ElectionTick"));
         out.add("  Dispatcher:");
-        out.add("   Heartbeat Period:", human(spec.number("Dispatcher.HeartbeatPeriod")));
+        out.add("   Heartbeat Period:", formatDuration(spec.number("Dispatcher.HeartbeatPeriod")));
         out.add("  CA Configuration:");
-        out.add("   Expiry Duration:", human(spec.number("CAConfig.NodeCertExpiry")));
+        out.add("   Expiry Duration:", formatDuration(spec.number("CAConfig.NodeCertExpiry")));
         out.add("   Force Rotate:", spec.number("CAConfig.ForceRotate"));
         if (!spec.trees("CAConfig.ExternalCAs").isEmpty()) {
             out.add("   External CAs:");
@@ -107,33 +107,33 @@ final class DaemonInfo {
         out.add("  Root Rotation In Progress:", cluster.isTrue("RootRotationInProgress"));
     }
 
-    private static String human(long nanoseconds) {
+    private static String formatDuration(long nanoseconds) {
         return Durations.human(nanoseconds / SECOND);
     }
 
-    private static void runtimes(Lines out, JsonObject info) {
+    private static void appendRuntimes(Lines out, JsonObject info) {
         if (info.has("Runtimes")) {
             out.add(" Runtimes:", String.join(" ", info.tree("Runtimes").map().keySet()));
             out.add(" Default Runtime:", info.text("DefaultRuntime"));
         }
         out.add(" Init Binary:", info.text("InitBinary"));
-        commit(out, info, "containerd", "ContainerdCommit");
-        commit(out, info, "runc", "RuncCommit");
-        commit(out, info, "init", "InitCommit");
+        appendComponentVersion(out, info, "containerd", "ContainerdCommit");
+        appendComponentVersion(out, info, "runc", "RuncCommit");
+        appendComponentVersion(out, info, "init", "InitCommit");
         if (info.has("SecurityOptions") && !info.texts("SecurityOptions").isEmpty()) {
             out.add(" Security Options:");
             for (String option : info.texts("SecurityOptions")) {
-                security(out, option);
+                appendSecurityOption(out, option);
             }
         }
     }
 
-    private static void commit(Lines out, JsonObject info, String name, String path) {
+    private static void appendComponentVersion(Lines out, JsonObject info, String name, String path) {
         out.add(" " + name + " version:", info.text(path + ".ID"));
     }
 
     /// An option has the format `name=seccomp,profile=default`.
-    private static void security(Lines out, String option) {
+    private static void appendSecurityOption(Lines out, String option) {
         for (String part : option.split(",", -1)) {
             int equals = part.indexOf('=');
             String name = equals < 0 ? part : part.substring(0, equals);
@@ -146,20 +146,20 @@ final class DaemonInfo {
         }
     }
 
-    private static void host(Lines out, JsonObject info) {
-        out.addIf(" Kernel Version:", info, "KernelVersion");
-        out.addIf(" Operating System:", info, "OperatingSystem");
-        out.addIf(" OSType:", info, "OSType");
-        out.addIf(" Architecture:", info, "Architecture");
+    private static void appendHost(Lines out, JsonObject info) {
+        out.addIfPresent(" Kernel Version:", info, "KernelVersion");
+        out.addIfPresent(" Operating System:", info, "OperatingSystem");
+        out.addIfPresent(" OSType:", info, "OSType");
+        out.addIfPresent(" Architecture:", info, "Architecture");
         out.add(" CPUs:", info.number("NCPU"));
         out.add(" Total Memory:", Sizes.binary(info.number("MemTotal")));
-        out.addIf(" Name:", info, "Name");
-        out.addIf(" ID:", info, "ID");
+        out.addIfPresent(" Name:", info, "Name");
+        out.addIfPresent(" ID:", info, "ID");
         out.add(" Docker Root Dir:", info.text("DockerRootDir"));
         out.add(" Debug Mode:", info.isTrue("Debug"));
-        out.addIf(" HTTP Proxy:", info, "HttpProxy");
-        out.addIf(" HTTPS Proxy:", info, "HttpsProxy");
-        out.addIf(" No Proxy:", info, "NoProxy");
+        out.addIfPresent(" HTTP Proxy:", info, "HttpProxy");
+        out.addIfPresent(" HTTPS Proxy:", info, "HttpsProxy");
+        out.addIfPresent(" No Proxy:", info, "NoProxy");
         if (!info.texts("Labels").isEmpty()) {
             out.add(" Labels:");
             for (String label : info.texts("Labels")) {
@@ -168,7 +168,7 @@ final class DaemonInfo {
         }
     }
 
-    private static void registries(Lines out, JsonObject info) {
+    private static void appendRegistries(Lines out, JsonObject info) {
         out.add(" Experimental:", info.isTrue("ExperimentalBuild"));
         JsonObject configuration = info.tree("RegistryConfig");
         var insecure = new TreeSet<String>();

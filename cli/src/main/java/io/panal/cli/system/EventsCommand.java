@@ -60,7 +60,7 @@ public final class EventsCommand {
             path = path.with("stack", stack);
         }
         for (String bound : List.of("since", "until")) {
-            path = arguments.has(bound) ? path.with(bound, Timestamps.seconds(arguments.text(bound))) : path;
+            path = arguments.has(bound) ? path.with(bound, Timestamps.toEpochSeconds(arguments.text(bound))) : path;
         }
         try {
             return session.engine().list(path);

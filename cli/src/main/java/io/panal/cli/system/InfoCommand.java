@@ -39,7 +39,7 @@ public final class InfoCommand implements Subcommand.Action {
         }
         String format = arguments.text("format");
         if (format.isEmpty()) {
-            session.out().print(text(info, ClientInfo.of("", session), unreachable));
+            session.out().print(formatInfo(info, ClientInfo.of("", session), unreachable));
         } else {
             info.put(
                     "ClientInfo",
@@ -62,7 +62,7 @@ public final class InfoCommand implements Subcommand.Action {
         }
     }
 
-    private static String text(JsonObject info, JsonObject client, String unreachable) {
+    private static String formatInfo(JsonObject info, JsonObject client, String unreachable) {
         var lines = new Lines();
 
         lines.add("Client:");

@@ -17,7 +17,7 @@ final class Lines {
     }
 
     /// Adds a name and its value, unless the value is empty.
-    void addIf(String name, JsonObject holder, String path) {
+    void addIfPresent(String name, JsonObject holder, String path) {
         Object value = holder.at(path);
         if (value != null && !value.equals("")) {
             add(name, value);

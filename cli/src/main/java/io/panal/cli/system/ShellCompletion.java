@@ -74,13 +74,13 @@ public final class ShellCompletion {
     }
 
     /// The hidden command that the scripts call with the words so far; the last word may be incomplete.
-    public Subcommand responder() {
+    public Subcommand completeCommand() {
         var arity = new CommandUsage.Arity(0, Integer.MAX_VALUE, true);
         CommandUsage usage = CommandUsage.of("panal __complete", "[WORD...]", "Complete a line", "", arity);
-        return new Subcommand.Leaf(usage, this::respond);
+        return new Subcommand.Leaf(usage, this::printCandidates);
     }
 
-    private int respond(Arguments arguments, Session session) {
+    private int printCandidates(Arguments arguments, Session session) {
         if (commandLine == null) {
             return 1;
         }

@@ -51,64 +51,64 @@ public final class VersionCommand implements Subcommand.Action {
             facts.put("Client", ClientInfo.of(EngineClient.NEWEST, session)).put("Server", null);
         }
         String format = arguments.text("format");
-        session.out().print(format.isEmpty() ? text(facts) : formatted(format, facts));
+        session.out().print(format.isEmpty() ? formatVersions(facts) : renderTemplate(format, facts));
         if (!unreachable.isEmpty()) {
             throw CommandFailure.because(unreachable);
         }
         return 0;
     }
 
-    private static String formatted(String format, JsonObject facts) {
+    private static String renderTemplate(String format, JsonObject facts) {
         String template = format.equals("json") ? "{{json .}}" : format;
         return FormatTemplates.parse(template).render(facts.map()) + "\n";
     }
 
-    private static String text(JsonObject facts) {
+    private static String formatVersions(JsonObject facts) {
         JsonObject client = facts.tree("Client");
         var out = new StringBuilder("Client:\n");
-        line(out, " Version:", client.text("Version"));
+        appendLine(out, " Version:", client.text("Version"));
         String spoken = client.text("ApiVersion");
         String newest = client.text("DefaultAPIVersion");
-        line(out, " API version:", spoken.equals(newest) ? spoken : spoken + " (downgraded from " + newest + ")");
-        line(out, " Java version:", client.text("JavaVersion"));
-        line(out, " OS/Arch:", client.text("Os") + "/" + client.text("Arch"));
-        line(out, " Context:", client.text("Context"));
+        appendLine(out, " API version:", spoken.equals(newest) ? spoken : spoken + " (downgraded from " + newest + ")");
+        appendLine(out, " Java version:", client.text("JavaVersion"));
+        appendLine(out, " OS/Arch:", client.text("Os") + "/" + client.text("Arch"));
+        appendLine(out, " Context:", client.text("Context"));
         if (facts.has("Server")) {
-            server(out, facts.tree("Server"));
+            appendServer(out, facts.tree("Server"));
         }
         return Columns.align(out.toString(), 20, 1);
     }
 
-    private static void server(StringBuilder out, JsonObject server) {
+    private static void appendServer(StringBuilder out, JsonObject server) {
         String platform = server.text("Platform.Name");
         out.append("\nServer:").append(platform.isEmpty() ? "" : " " + platform).append('\n');
         for (JsonObject component : server.trees("Components")) {
             out.append(' ').append(component.text("Name")).append(":\n");
             Map<String, String> details = component.strings("Details");
             if (component.text("Name").equals("Engine")) {
-                engine(out, component, details);
+                appendEngine(out, component, details);
                 continue;
             }
-            line(out, "  Version:", component.text("Version"));
-            details.forEach((name, value) -> line(out, "  " + name + ":", value));
+            appendLine(out, "  Version:", component.text("Version"));
+            details.forEach((name, value) -> appendLine(out, "  " + name + ":", value));
         }
     }
 
-    private static void engine(StringBuilder out, JsonObject component, Map<String, String> details) {
-        line(out, "  Version:", component.text("Version"));
-        line(
+    private static void appendEngine(StringBuilder out, JsonObject component, Map<String, String> details) {
+        appendLine(out, "  Version:", component.text("Version"));
+        appendLine(
                 out,
                 "  API version:",
                 details.get("ApiVersion") + " (minimum version " + details.get("MinAPIVersion") + ")");
-        line(out, "  Go version:", details.get("GoVersion"));
-        line(out, "  Git commit:", details.get("GitCommit"));
-        line(out, "  Built:", dated(details.getOrDefault("BuildTime", "")));
-        line(out, "  OS/Arch:", details.get("Os") + "/" + details.get("Arch"));
-        line(out, "  Experimental:", details.get("Experimental"));
+        appendLine(out, "  Go version:", details.get("GoVersion"));
+        appendLine(out, "  Git commit:", details.get("GitCommit"));
+        appendLine(out, "  Built:", formatBuildTime(details.getOrDefault("BuildTime", "")));
+        appendLine(out, "  OS/Arch:", details.get("Os") + "/" + details.get("Arch"));
+        appendLine(out, "  Experimental:", details.get("Experimental"));
     }
 
     /// Go's `time.ANSIC`; a text that is not RFC 3339 stays unchanged.
-    private static String dated(String time) {
+    private static String formatBuildTime(String time) {
         try {
             return BUILT.format(OffsetDateTime.parse(time).withOffsetSameInstant(ZoneOffset.UTC));
         } catch (DateTimeParseException other) {
@@ -116,7 +116,7 @@ public final class VersionCommand implements Subcommand.Action {
         }
     }
 
-    private static void line(StringBuilder out, String name, @Nullable String value) {
+    private static void appendLine(StringBuilder out, String name, @Nullable String value) {
         if (value != null && !value.equals("null")) {
             out.append(name).append('\t').append(value).append('\n');
         }

@@ -1,8 +1,8 @@
 package io.panal.cli.template;
 
-import static io.panal.core.template.Functions.one;
-import static io.panal.core.template.Functions.text;
-import static io.panal.core.template.Functions.whole;
+import static io.panal.core.template.Functions.singleArgument;
+import static io.panal.core.template.Functions.stringArgument;
+import static io.panal.core.template.Functions.intArgument;
 
 import io.panal.client.json.Json;
 import io.panal.core.template.GoTemplate;
@@ -34,40 +34,40 @@ public final class FormatTemplates {
         Map<String, TemplateFunction> functions = new TreeMap<>();
         for (String name :
                 List.of("json", "prettyjson", "split", "join", "title", "lower", "upper", "pad", "truncate")) {
-            functions.put(name, (List<@Nullable Object> arguments) -> docker(name, arguments));
+            functions.put(name, (List<@Nullable Object> arguments) -> callDockerFunction(name, arguments));
         }
         return functions;
     }
 
-    private static @Nullable Object docker(String name, List<@Nullable Object> arguments) {
+    private static @Nullable Object callDockerFunction(String name, List<@Nullable Object> arguments) {
         return switch (name) {
-            case "json" -> json(one(name, arguments));
+            case "json" -> json(singleArgument(name, arguments));
             // These are docker-machine's.
-            case "prettyjson" -> Json.indented(plain(one(name, arguments)), "    ");
-            case "split" -> split(text(arguments, 0), text(arguments, 1));
+            case "prettyjson" -> Json.prettyPrint(toJsonValue(singleArgument(name, arguments)), "    ");
+            case "split" -> split(stringArgument(arguments, 0), stringArgument(arguments, 1));
             case "join" -> join(arguments);
-            case "title" -> title(text(arguments, 0));
-            case "lower" -> text(arguments, 0).toLowerCase(Locale.ROOT);
-            case "upper" -> text(arguments, 0).toUpperCase(Locale.ROOT);
-            case "pad" -> pad(text(arguments, 0), whole(arguments, 1), whole(arguments, 2));
-            default -> truncate(text(arguments, 0), whole(arguments, 1));
+            case "title" -> title(stringArgument(arguments, 0));
+            case "lower" -> stringArgument(arguments, 0).toLowerCase(Locale.ROOT);
+            case "upper" -> stringArgument(arguments, 0).toUpperCase(Locale.ROOT);
+            case "pad" -> pad(stringArgument(arguments, 0), intArgument(arguments, 1), intArgument(arguments, 2));
+            default -> truncate(stringArgument(arguments, 0), intArgument(arguments, 1));
         };
     }
 
     /// JSON for a line of a list, with escaped markup; the function `json` does not escape it.
     private static String json(@Nullable Object value) {
-        return value instanceof Row row && !row.isObject() ? Json.compact(plain(row)) : Json.plain(plain(value));
+        return value instanceof Row row && !row.isObject() ? Json.compact(toJsonValue(row)) : Json.plain(toJsonValue(value));
     }
 
-    private static @Nullable Object plain(@Nullable Object value) {
+    private static @Nullable Object toJsonValue(@Nullable Object value) {
         if (value instanceof Row row) {
-            return plain(row);
+            return toJsonValue(row);
         }
         return value == Missing.VALUE ? null : value;
     }
 
     /// A row's values without its methods, in docker's order.
-    private static Map<String, @Nullable Object> plain(Row row) {
+    private static Map<String, @Nullable Object> toJsonValue(Row row) {
         Map<String, @Nullable Object> plain = row.isObject() ? new LinkedHashMap<>() : new TreeMap<>();
         for (Map.Entry<String, @Nullable Object> field : row.fields().entrySet()) {
             if (!(field.getValue() instanceof TemplateFunction)) {
@@ -97,12 +97,12 @@ public final class FormatTemplates {
 
     private static String join(List<@Nullable Object> arguments) {
         if (!(arguments.getFirst() instanceof List<?> list)) {
-            throw TemplateFailure.unfit(
+            throw TemplateFailure.executionError(
                     "error calling join: expected a list; got " + GoText.typeOf(arguments.getFirst()));
         }
         var out = new StringBuilder();
         for (Object element : list) {
-            out.append(out.isEmpty() ? "" : text(arguments, 1)).append(GoText.printed(element));
+            out.append(out.isEmpty() ? "" : stringArgument(arguments, 1)).append(GoText.format(element));
         }
         return out.toString();
     }

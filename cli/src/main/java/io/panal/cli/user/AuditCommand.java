@@ -52,7 +52,7 @@ public final class AuditCommand {
         FILTERS.stream().filter(arguments::has).forEach(name -> filters.put(name, arguments.all(name)));
         RequestPath path = RequestPath.of(Operation.AUDIT).filters(filters).with("tail", arguments.text("tail", "100"));
         for (String bound : List.of("since", "until")) {
-            path = arguments.has(bound) ? path.with(bound, Timestamps.seconds(arguments.text(bound))) : path;
+            path = arguments.has(bound) ? path.with(bound, Timestamps.toEpochSeconds(arguments.text(bound))) : path;
         }
         JsonObject response = session.engine().get(path);
         if (arguments.isOn("json")) {

@@ -43,8 +43,8 @@ public final class UserCommands {
             Map.of("Name", "NAME", "Roles", "ROLES", "Grants", "GRANTS", "Key", "KEY", "Expires", "EXPIRES"));
 
     /// A list of a user's rights.
-    private record Right(String flag, String member, String help) {
-        JsonObject in(JsonObject rights) {
+    private record Right(String flag, String field, String help) {
+        JsonObject parentObject(JsonObject rights) {
             return ROLES.contains(this) ? rights : rights.make("Grants");
         }
     }
@@ -128,7 +128,7 @@ public final class UserCommands {
                                         "Display and rotate the CA by which users know the managers",
                                         "--rotate   Replace the CA at once; every user then needs the new certificate\n",
                                         CommandUsage.Arity.NONE),
-                                UserCommands::authority);
+                                UserCommands::printOrRotateCa);
                     case "update" ->
                         new Subcommand.Leaf(
                                 CommandUsage.of(
@@ -171,7 +171,7 @@ public final class UserCommands {
             throw CommandFailure.because("a user needs a role: --deploy STACK, --view STACK or --admin");
         }
         JsonObject user = JsonObject.empty();
-        grant(arguments, user.make("Rights").put("Tasks", (long) USUAL_TASKS));
+        applyRightOptions(arguments, user.make("Rights").put("Tasks", (long) USUAL_TASKS));
         if (!arguments.has("grant")) {
             user.tree("Rights.Grants").map().remove("Features");
         }
@@ -179,7 +179,7 @@ public final class UserCommands {
         return 0;
     }
 
-    private static int authority(Arguments arguments, Session session) throws CommandFailure, IOException {
+    private static int printOrRotateCa(Arguments arguments, Session session) throws CommandFailure, IOException {
         JsonObject authority = arguments.isOn("rotate")
                 ? session.engine().post(RequestPath.of(Operation.USER_CA_ROTATE), null)
                 : session.engine().get(Operation.USER_CA);
@@ -201,16 +201,16 @@ public final class UserCommands {
         RequestPath path = RequestPath.of(Operation.USER_UPDATE, name).with("version", user.number("Version.Index"));
         user.map().keySet().retainAll(List.of("Rights", "Key"));
         for (Right right : RIGHTS) {
-            List<String> kept = new ArrayList<>(right.in(user.tree("Rights")).texts(right.member()));
-            for (String gone : words(arguments, right.flag() + "-rm")) {
+            List<String> kept = new ArrayList<>(right.parentObject(user.tree("Rights")).texts(right.field()));
+            for (String gone : commaSeparatedValues(arguments, right.flag() + "-rm")) {
                 if (!kept.remove(gone)) {
                     throw CommandFailure.because(
                             "user %s has no %s in --%s: see `panal user ls`".formatted(name, gone, right.flag()));
                 }
             }
-            right.in(user.tree("Rights")).put(right.member(), kept);
+            right.parentObject(user.tree("Rights")).put(right.field(), kept);
         }
-        grant(arguments, user.tree("Rights"));
+        applyRightOptions(arguments, user.tree("Rights"));
         if (!knowsFeatures && !arguments.has("grant")) {
             // A manager of an earlier release refuses a field that it does not know.
             user.tree("Rights.Grants").map().remove("Features");
@@ -237,21 +237,21 @@ public final class UserCommands {
         }
     }
 
-    private static List<String> words(Arguments arguments, String flag) {
+    private static List<String> commaSeparatedValues(Arguments arguments, String flag) {
         return arguments.all(flag).stream()
                 .flatMap(list -> Stream.of(list.split(",", -1)))
                 .map(String::strip)
                 .toList();
     }
 
-    private static void grant(Arguments arguments, JsonObject rights) {
+    private static void applyRightOptions(Arguments arguments, JsonObject rights) {
         for (Right right : RIGHTS) {
-            right.in(rights)
+            right.parentObject(rights)
                     .put(
-                            right.member(),
+                            right.field(),
                             Stream.concat(
-                                            right.in(rights).texts(right.member()).stream(),
-                                            words(arguments, right.flag()).stream())
+                                            right.parentObject(rights).texts(right.field()).stream(),
+                                            commaSeparatedValues(arguments, right.flag()).stream())
                                     .distinct()
                                     .toList());
         }
@@ -331,9 +331,9 @@ public final class UserCommands {
                     "Name",
                     user.text("Name"),
                     "Roles",
-                    rights.isTrue("Admin") ? "admin" : shown(ROLES, rights),
+                    rights.isTrue("Admin") ? "admin" : formatRights(ROLES, rights),
                     "Grants",
-                    isLimited ? (shown(GRANTS, rights) + quotas(rights)).strip() : "",
+                    isLimited ? (formatRights(GRANTS, rights) + formatQuotas(rights)).strip() : "",
                     "Key",
                     "%.12s".formatted(user.text("Key.Fingerprint")),
                     "Expires",
@@ -343,7 +343,7 @@ public final class UserCommands {
         return 0;
     }
 
-    private static String quotas(JsonObject rights) {
+    private static String formatQuotas(JsonObject rights) {
         BigDecimal cpus = BigDecimal.valueOf(rights.number("NanoCPUs"), 9).stripTrailingZeros();
         long memoryBytes = rights.number("MemoryBytes");
         return " max-tasks=" + rights.number("Tasks")
@@ -351,11 +351,11 @@ public final class UserCommands {
                 + (memoryBytes == 0 ? "" : " max-memory=" + Sizes.binary(memoryBytes));
     }
 
-    private static String shown(List<Right> lists, JsonObject rights) {
+    private static String formatRights(List<Right> lists, JsonObject rights) {
         return lists.stream()
-                .filter(right -> !right.in(rights).texts(right.member()).isEmpty())
+                .filter(right -> !right.parentObject(rights).texts(right.field()).isEmpty())
                 .map(right ->
-                        right.flag() + "=" + String.join(",", right.in(rights).texts(right.member())))
+                        right.flag() + "=" + String.join(",", right.parentObject(rights).texts(right.field())))
                 .collect(Collectors.joining(" "));
     }
 }

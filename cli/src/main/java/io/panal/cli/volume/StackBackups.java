@@ -38,7 +38,7 @@ public final class StackBackups {
                 OPTIONS.formatted("to"),
                 CommandUsage.Arity.ONE);
         return new Subcommand.Leaf(
-                usage, (arguments, session) -> each(Operation.VOLUME_BACKUP, arguments.text("to"), arguments, session));
+                usage, (arguments, session) -> runOnAllVolumes(Operation.VOLUME_BACKUP, arguments.text("to"), arguments, session));
     }
 
     public static Subcommand verify() {
@@ -50,7 +50,7 @@ public final class StackBackups {
                 CommandUsage.Arity.ONE);
         return new Subcommand.Leaf(
                 usage,
-                (arguments, session) -> each(Operation.VOLUME_VERIFY, arguments.text("from"), arguments, session));
+                (arguments, session) -> runOnAllVolumes(Operation.VOLUME_VERIFY, arguments.text("from"), arguments, session));
     }
 
     public static Subcommand restore() {
@@ -64,14 +64,14 @@ public final class StackBackups {
     }
 
     /// One volume's failure does not keep the others from their turn.
-    private static int each(Operation operation, String repository, Arguments arguments, Session session)
+    private static int runOnAllVolumes(Operation operation, String repository, Arguments arguments, Session session)
             throws CommandFailure, IOException {
         String kind = operation == Operation.VOLUME_BACKUP ? "Backup" : "Check";
         String last = "Last" + kind + ".ID";
         List<String> failures = new ArrayList<>();
-        for (JsonObject volume : volumes(arguments.operand(0), repository, session)) {
+        for (JsonObject volume : listStackVolumes(arguments.operand(0), repository, session)) {
             String name = volume.text("Name");
-            String lastId = VolumeCommands.volume(session.engine(), name).text(last);
+            String lastId = VolumeCommands.fetchVolume(session.engine(), name).text(last);
             var backup = new VolumeBackup(name, arguments, session, kind);
             try {
                 if (!lastId.equals(volume.text(last))) {
@@ -93,9 +93,9 @@ public final class StackBackups {
     }
 
     private static int restore(Arguments arguments, Session session) throws CommandFailure, IOException {
-        List<JsonObject> volumes = volumes(arguments.operand(0), arguments.text("from"), session);
+        List<JsonObject> volumes = listStackVolumes(arguments.operand(0), arguments.text("from"), session);
         List<Map.Entry<String, String>> snapshots =
-                new ArrayList<>(snapshots(volumes, arguments).entrySet());
+                new ArrayList<>(chooseSnapshots(volumes, arguments).entrySet());
         Map.Entry<String, String> first = snapshots.removeFirst();
         JsonObject begun = session.engine()
                 .post(
@@ -112,7 +112,7 @@ public final class StackBackups {
         for (JsonObject other : begun.trees("Others")) {
             ids.add(VolumeRestore.announce(other.text("Name"), other, session));
         }
-        for (JsonObject volume : volumes(arguments.operand(0), arguments.text("from"), session)) {
+        for (JsonObject volume : listStackVolumes(arguments.operand(0), arguments.text("from"), session)) {
             String name = volume.text("Name");
             if (ids.contains(volume.text("Transfer.ID")) || ids.contains(volume.text("LastTransfer.ID"))) {
                 continue;
@@ -133,7 +133,7 @@ public final class StackBackups {
     /// The user's choices come first, because a snapshot decides those of its companions.
     ///
     /// @return by volume; an empty text means its last good backup
-    private static Map<String, String> snapshots(List<JsonObject> volumes, Arguments arguments) throws CommandFailure {
+    private static Map<String, String> chooseSnapshots(List<JsonObject> volumes, Arguments arguments) throws CommandFailure {
         Map<String, String> snapshots = new LinkedHashMap<>();
         for (String choice :
                 arguments.operands().subList(1, arguments.operands().size())) {
@@ -157,14 +157,14 @@ public final class StackBackups {
     }
 
     /// Those that name a repository come first.
-    private static List<JsonObject> volumes(String stack, String repository, Session session)
+    private static List<JsonObject> listStackVolumes(String stack, String repository, Session session)
             throws CommandFailure, IOException {
         Set<String> services = session.engine().list(Operation.SERVICE_LIST).stream()
                 .filter(service -> stack.equals(service.strings("Spec.Labels").get(Deployment.STACK)))
                 .map(service -> service.text("Spec.Name"))
                 .collect(Collectors.toSet());
         List<JsonObject> volumes = session.engine().list(Operation.VOLUME_LIST).stream()
-                .filter(volume -> isOf(stack, services, volume))
+                .filter(volume -> belongsToStack(stack, services, volume))
                 .sorted(Comparator.comparing(volume -> !hasRepository(volume, "")))
                 .toList();
         if (volumes.stream().noneMatch(volume -> hasRepository(volume, repository))) {
@@ -176,7 +176,7 @@ public final class StackBackups {
     }
 
     /// An external volume counts if only this stack mounts it. One that the running stack has dropped does not.
-    private static boolean isOf(String stack, Set<String> services, JsonObject volume) {
+    private static boolean belongsToStack(String stack, Set<String> services, JsonObject volume) {
         List<String> users = volume.texts("Services");
         boolean isLabelled = stack.equals(volume.strings("Labels").get(Deployment.STACK));
         return users.isEmpty() ? isLabelled && services.isEmpty() : isLabelled || services.containsAll(users);

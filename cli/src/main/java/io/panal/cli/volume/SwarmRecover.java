@@ -66,11 +66,11 @@ public final class SwarmRecover {
                 If a node is only cut off, its newer data no longer counts: switch it off first, or wait for it.
                 Are you sure you want to continue? [y/N]\s""".formatted(
                 lost.stream().map(node -> node.text("Description.Hostname")).collect(Collectors.joining(", ")));
-        if (!lost.isEmpty() && !arguments.isOn("force") && !Confirmation.given(session, question)) {
+        if (!lost.isEmpty() && !arguments.isOn("force") && !Confirmation.confirm(session, question)) {
             throw CommandFailure.because("the swarm stays as it was");
         }
         for (JsonObject node : lost) {
-            replace(node, byReadiness.getOrDefault(true, List.of()));
+            removeLostNode(node, byReadiness.getOrDefault(true, List.of()));
         }
         List<String> failures = new ArrayList<>();
         Set<String> transfers = new HashSet<>();
@@ -106,25 +106,25 @@ public final class SwarmRecover {
     }
 
     /// A new node with the same host name gets its labels, so that constraints hold again.
-    private void replace(JsonObject node, List<JsonObject> ready) throws IOException {
+    private void removeLostNode(JsonObject node, List<JsonObject> ready) throws IOException {
         String name = node.text("Description.Hostname");
         for (JsonObject heir : ready) {
             if (heir.text("Description.Hostname").equals(name)) {
                 heirs.put(node.text("ID"), heir.text("ID"));
-                update(
+                updateNodeSpec(
                         heir,
                         spec -> node.strings("Spec.Labels")
                                 .forEach(spec.make("Labels").map()::putIfAbsent));
             }
         }
         if (node.text("Spec.Role").equals("manager")) {
-            update(node, spec -> spec.put("Role", "worker"));
+            updateNodeSpec(node, spec -> spec.put("Role", "worker"));
         }
         engine.delete(RequestPath.of(Operation.NODE_REMOVE, node.text("ID")).with("force", true));
         session.out().println("Removed the lost node %s (%s).".formatted(name, node.text("ID")));
     }
 
-    private void update(JsonObject known, Consumer<JsonObject> change) throws IOException {
+    private void updateNodeSpec(JsonObject known, Consumer<JsonObject> change) throws IOException {
         JsonObject node = engine.get(Operation.NODE_INSPECT, known.text("ID"));
         JsonObject spec = node.tree("Spec").copy();
         change.accept(spec);
@@ -138,25 +138,25 @@ public final class SwarmRecover {
     /// @return the id of its transfer, unless that has ended
     private Optional<String> restore(JsonObject seen) throws CommandFailure, IOException {
         String name = seen.text("Name");
-        JsonObject now = VolumeCommands.volume(engine, name);
+        JsonObject now = VolumeCommands.fetchVolume(engine, name);
         if (!isLost(now) || now.has("Transfer")) {
             return Optional.of(now.text("Transfer.ID")).filter(id -> !id.isEmpty());
         }
         if (prefersStandby(now)) {
-            session.out().print(VolumeFailover.loss(now, session.now()));
+            session.out().print(VolumeFailover.formatLossWarning(now, session.now()));
             return Optional.of(VolumeFailover.begin(now, session));
         }
         String heir = heirs.getOrDefault(seen.text("NodeID"), "");
         String id;
         try {
-            id = begin(name, heir);
+            id = beginRestore(name, heir);
         } catch (RefusedException refused) {
             if (heir.isEmpty()) {
                 throw refused;
             }
-            id = begin(name, "");
+            id = beginRestore(name, "");
         }
-        JsonObject begun = VolumeCommands.volume(engine, name);
+        JsonObject begun = VolumeCommands.fetchVolume(engine, name);
         heirs.putIfAbsent(seen.text("NodeID"), begun.text(begun.has("Transfer") ? "Transfer.NodeID" : "NodeID"));
         return Optional.of(id);
     }
@@ -173,7 +173,7 @@ Instant backupAt = Instant.parse(volume.text("LastGoodBackup.At"));
 return nextRoundAt.isAfter(backupAt);
 }
 
-    private String begin(String name, String node) throws CommandFailure, IOException {
+    private String beginRestore(String name, String node) throws CommandFailure, IOException {
         return VolumeRestore.begin(
                 name,
                 RequestPath.of(Operation.VOLUME_RESTORE, name)

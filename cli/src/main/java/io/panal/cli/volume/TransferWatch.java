@@ -43,39 +43,39 @@ final class TransferWatch {
         this.ids = ids;
         this.kind = kind;
         this.display = new ProgressDisplay(session.out(), session.isTerminal(), quiet);
-        this.answeredAt = session.elapsed();
+        this.answeredAt = session.monotonicTime();
         this.underWayAt = answeredAt;
     }
 
     /// @throws CommandFailure if the transfer has failed, or its services do not run afterwards
     void await() throws CommandFailure, IOException {
         String cancel = kind.equals(TAKEOVER) ? "" : ", and `panal volume cancel %s` ends it".formatted(name);
-        ProgressPoller.until(
+        ProgressPoller.pollUntil(
                 session,
-                this::look,
+                this::poll,
                 INTERRUPTED,
                 () -> session.err()
                         .println("\nThe %s continues in the background. `panal volume ls` shows it%s."
                                 .formatted(kind, cancel)));
     }
 
-    private boolean look() throws CommandFailure {
+    private boolean poll() throws CommandFailure {
         try {
-            boolean isDone = look(session.engine());
-            answeredAt = session.elapsed();
+            boolean isDone = poll(session.engine());
+            answeredAt = session.monotonicTime();
             return isDone;
         } catch (IOException silent) {
-            if (session.elapsed().minus(answeredAt).compareTo(MANAGERS_TIMEOUT) > 0) {
+            if (session.monotonicTime().minus(answeredAt).compareTo(MANAGERS_TIMEOUT) > 0) {
                 throw CommandFailure.because(
                         "the manager does not respond (%s); the %s may still succeed: look at `panal volume ls` on another manager"
                                 .formatted(silent.getMessage(), kind));
             }
-            tell("manager", "waiting for the manager");
+            showIfChanged("manager", "waiting for the manager");
             return false;
         }
     }
 
-    private boolean look(EngineClient engine) throws CommandFailure, IOException {
+    private boolean poll(EngineClient engine) throws CommandFailure, IOException {
         List<JsonObject> watched = engine.list(Operation.VOLUME_LIST).stream()
                 .filter(volume ->
                         ids.contains(volume.text("Transfer.ID")) || ids.contains(volume.text("LastTransfer.ID")))
@@ -96,23 +96,23 @@ final class TransferWatch {
             }
         }
         if (watched.stream().anyMatch(volume -> ids.contains(volume.text("Transfer.ID")))) {
-            watched.forEach(this::show);
-            underWayAt = session.elapsed();
+            watched.forEach(this::showProgress);
+            underWayAt = session.monotonicTime();
             return false;
         }
-        return hasArrived(watched);
+        return checkReadiness(watched);
     }
 
-    private void tell(String subject, String text) {
+    private void showIfChanged(String subject, String text) {
         if (!text.equals(told.put(subject, text))) {
-            display.line(subject, text);
+            display.updateLine(subject, text);
         }
     }
 
-    private void show(JsonObject volume) {
+    private void showProgress(JsonObject volume) {
         String volumeName = volume.text("Name");
         if (volume.has("WaitsFor")) {
-            tell(volumeName, "waiting for " + volume.text("WaitsFor"));
+            showIfChanged(volumeName, "waiting for " + volume.text("WaitsFor"));
             return;
         }
         long total = volume.number("Transfer.TotalBytes");
@@ -123,26 +123,26 @@ final class TransferWatch {
             case "stopping" -> "stopping its services";
             default -> "copying the last changes, and verifying";
         };
-        tell(
+        showIfChanged(
                 volumeName,
                 total > 0
                         ? "%s: %s of %s".formatted(step, Sizes.decimal(Math.min(done, total)), Sizes.decimal(total))
                         : step);
     }
 
-    private boolean hasArrived(List<JsonObject> volumes) throws CommandFailure {
+    private boolean checkReadiness(List<JsonObject> volumes) throws CommandFailure {
         Optional<String> open = Optional.empty();
         for (JsonObject volume : volumes) {
             String where = "volume %s is on %s now".formatted(volume.text("Name"), volume.text("Hostname"));
             if (!volume.text("Problem").isEmpty()) {
                 throw CommandFailure.because("the %s was completed, but %s".formatted(kind, volume.text("Problem")));
             }
-            Optional<String> awaited = awaited(volume);
-            tell(volume.text("Name"), awaited.orElse("ready on " + volume.text("Hostname")));
+            Optional<String> awaited = findWaitReason(volume);
+            showIfChanged(volume.text("Name"), awaited.orElse("ready on " + volume.text("Hostname")));
             open = open.or(() -> awaited.map(reason -> "%s, but not in use yet (%s)".formatted(where, reason)));
         }
 
-        if (open.isPresent() && session.elapsed().minus(underWayAt).compareTo(START_TIMEOUT) > 0) {
+        if (open.isPresent() && session.monotonicTime().minus(underWayAt).compareTo(START_TIMEOUT) > 0) {
             throw CommandFailure.because(open.get() + ": `panal service why SERVICE` says more");
         }
         if (open.isEmpty()) {
@@ -166,7 +166,7 @@ final class TransferWatch {
     }
 
     /// @return empty if the volume is ready, and its services run
-    private static Optional<String> awaited(JsonObject volume) throws CommandFailure {
+    private static Optional<String> findWaitReason(JsonObject volume) throws CommandFailure {
         if (!volume.text("State").equals("ready") || !volume.text("Notice").isEmpty()) {
             return Optional.of(
                     volume.text("Notice").isEmpty() ? "waiting for " + volume.text("Hostname") : volume.text("Notice"));

@@ -14,7 +14,7 @@ import java.util.Set;
 final class VolumeAdopt {
     private VolumeAdopt() {}
 
-    static Subcommand copies() {
+    static Subcommand copiesCommand() {
         var usage = CommandUsage.of(
                 "panal volume copies",
                 "VOLUME",
@@ -30,7 +30,7 @@ final class VolumeAdopt {
                                 copy.text("Hostname"),
                                 copy.text("Name"),
                                 copy.text("Kind"),
-                                Text.ago(copy.text("WrittenAt"), session.now()),
+                                Text.formatAge(copy.text("WrittenAt"), session.now()),
                                 Sizes.decimal(copy.number("SizeBytes"))))
                         .append('\n');
             }
@@ -45,7 +45,7 @@ final class VolumeAdopt {
         });
     }
 
-    static Subcommand adopt() {
+    static Subcommand adoptCommand() {
         var usage = CommandUsage.of(
                 "panal volume adopt",
                 "[OPTIONS] VOLUME NODE [COPY]",

@@ -45,7 +45,7 @@ final class VolumeBackup {
         this.name = name;
         isQuiet = arguments.isOn("quiet");
         display = new ProgressDisplay(session.out(), session.isTerminal(), isQuiet);
-        answeredAt = session.elapsed();
+        answeredAt = session.monotonicTime();
     }
 
     static Subcommand command() {
@@ -79,7 +79,7 @@ final class VolumeBackup {
         return kind.equals("Check");
     }
 
-    private String word() {
+    private String operationName() {
         return kind.toLowerCase(Locale.ROOT);
     }
 
@@ -90,18 +90,18 @@ final class VolumeBackup {
 
     /// Waits for the end of a backup or check, and prints its result.
     void await(String id) throws CommandFailure, IOException {
-        ProgressPoller.until(
+        ProgressPoller.pollUntil(
                 session,
                 () -> hasEnded(id),
                 TransferWatch.INTERRUPTED,
                 () -> session.err()
                         .println(
                                 "\nThe %s continues in the background. `panal volume ls` shows it, and `panal volume cancel %s` ends it."
-                                        .formatted(word(), name)));
+                                        .formatted(operationName(), name)));
     }
 
     private int backUp(Arguments arguments) throws CommandFailure, IOException {
-        boolean isFirst = !VolumeCommands.volume(session.engine(), name).has("LastGoodBackup");
+        boolean isFirst = !VolumeCommands.fetchVolume(session.engine(), name).has("LastGoodBackup");
         run(RequestPath.of(Operation.VOLUME_BACKUP, name)
                 .with("repository", arguments.text("to"))
                 .with("acceptSize", Boolean.toString(arguments.isOn("accept-size"))));
@@ -116,10 +116,10 @@ final class VolumeBackup {
     private boolean hasEnded(String id) throws CommandFailure {
         JsonObject volume;
         try {
-            volume = VolumeCommands.volume(session.engine(), name);
-            answeredAt = session.elapsed();
+            volume = VolumeCommands.fetchVolume(session.engine(), name);
+            answeredAt = session.monotonicTime();
         } catch (IOException silent) {
-            if (session.elapsed().minus(answeredAt).compareTo(TransferWatch.MANAGERS_TIMEOUT) > 0) {
+            if (session.monotonicTime().minus(answeredAt).compareTo(TransferWatch.MANAGERS_TIMEOUT) > 0) {
                 throw CommandFailure.because(
                         "the manager does not tell the backup's end (%s): look at `panal volume snapshots %s`"
                                 .formatted(silent.getMessage(), name));
@@ -132,7 +132,7 @@ final class VolumeBackup {
                     : (isCheck() ? "trying its backup" : "saving " + Sizes.decimal(volume.number("SizeBytes"))) + " on "
                             + volume.text("Hostname");
             if (!step.equals(told)) {
-                display.line(name, step);
+                display.updateLine(name, step);
                 told = step;
             }
             return false;
@@ -144,7 +144,7 @@ final class VolumeBackup {
         }
         if (!end.text("Error").isEmpty()) {
             throw CommandFailure.because(
-                    "the %s failed on %s: %s".formatted(word(), volume.text("Hostname"), end.text("Error")));
+                    "the %s failed on %s: %s".formatted(operationName(), volume.text("Hostname"), end.text("Error")));
         }
         String snapshot = end.text("Snapshot");
         session.out()

@@ -62,7 +62,7 @@ final class VolumeCarry {
             throws CommandFailure, IOException {
         boolean isBack = arguments.isOn("back");
         String given = arguments.text("node");
-        Map<String, Server> servers = given.isEmpty() ? servers(names, isBack, session.engine()) : Map.of();
+        Map<String, Server> servers = given.isEmpty() ? locateVolumes(names, isBack, session.engine()) : Map.of();
         Server otherwise = given.equals("self") || given.isEmpty() ? new Server("", "") : new Server(given, given);
         List<DockerVolumes.Carry> carries = names.stream()
                 .map(name -> new DockerVolumes.Carry(
@@ -78,7 +78,7 @@ final class VolumeCarry {
                                         carry.name(),
                                         outcome.isChanged() ? "now" : "already",
                                         isBack ? "Docker" : "Panal",
-                                        shown(servers.getOrDefault(carry.name(), otherwise)
+                                        displayName(servers.getOrDefault(carry.name(), otherwise)
                                                 .hostname()),
                                         carry.newName().isEmpty() ? "" : ", as " + carry.newName()));
                 session.out().flush();
@@ -92,7 +92,7 @@ final class VolumeCarry {
 
     private record Server(String id, String hostname) {}
 
-    private static String shown(String hostname) {
+    private static String displayName(String hostname) {
         return hostname.isEmpty() ? "this server" : hostname;
     }
 
@@ -100,7 +100,7 @@ final class VolumeCarry {
     /// take an old copy.
     ///
     /// @return without the volumes that only the daemon's server can have
-    private static Map<String, Server> servers(List<String> names, boolean isBack, EngineClient engine)
+    private static Map<String, Server> locateVolumes(List<String> names, boolean isBack, EngineClient engine)
             throws CommandFailure, IOException {
         Map<String, Server> servers = new TreeMap<>();
         if (isBack && engine.get(Operation.SYSTEM_INFO).isTrue("Swarm.ControlAvailable")) {
@@ -114,10 +114,10 @@ final class VolumeCarry {
             return servers;
         }
         DockerVolumes.Listing listing = DockerVolumes.list(engine);
-        if (!listing.silent().isEmpty()) {
-            DockerVolumes.FailedNode silent = listing.silent().getFirst();
+        if (!listing.failedNodes().isEmpty()) {
+            DockerVolumes.FailedNode silent = listing.failedNodes().getFirst();
             throw CommandFailure.because(
-                    unknown(silent) + (silent.nodeId().isEmpty() ? "" : "; or give another node with --node"));
+                    describeUnreachableNode(silent) + (silent.nodeId().isEmpty() ? "" : "; or give another node with --node"));
         }
         for (String name : open) {
             List<Server> holders = listing.volumes().stream()
@@ -136,8 +136,8 @@ final class VolumeCarry {
         return servers;
     }
 
-    private static String unknown(DockerVolumes.FailedNode silent) {
-        return "Docker's volumes on %s are unknown: %s".formatted(shown(silent.hostname()), silent.reason());
+    private static String describeUnreachableNode(DockerVolumes.FailedNode silent) {
+        return "Docker's volumes on %s are unknown: %s".formatted(displayName(silent.hostname()), silent.reason());
     }
 
     private static int list(List<String> names, String node, Session session) throws CommandFailure, IOException {
@@ -157,11 +157,11 @@ final class VolumeCarry {
             if (!volume.obstacle().isEmpty()) {
                 session.err()
                         .println("Warning: %s on %s: %s"
-                                .formatted(volume.name(), shown(volume.hostname()), volume.obstacle()));
+                                .formatted(volume.name(), displayName(volume.hostname()), volume.obstacle()));
             }
         }
-        listing.silent().forEach(silent -> session.err().println(unknown(silent)));
-        return listing.silent().isEmpty() ? 0 : 1;
+        listing.failedNodes().forEach(silent -> session.err().println(describeUnreachableNode(silent)));
+        return listing.failedNodes().isEmpty() ? 0 : 1;
     }
 
     private static String row(DockerVolumes.ListedVolume volume) {
@@ -177,6 +177,6 @@ final class VolumeCarry {
                 .map(user -> (user.service().isEmpty() ? user.container() : user.service()) + ":" + user.target())
                 .distinct()
                 .collect(Collectors.joining(", "));
-        return String.join("\t", shown(volume.hostname()), volume.name(), status, users) + "\n";
+        return String.join("\t", displayName(volume.hostname()), volume.name(), status, users) + "\n";
     }
 }

@@ -40,9 +40,9 @@ public final class VolumeCommands {
     private static Optional<Subcommand> find(String name) {
         return Optional.ofNullable(
                 switch (name) {
-                    case "adopt" -> VolumeAdopt.adopt();
-                    case "copies" -> VolumeAdopt.copies();
-                    case "repository" -> VolumeRestore.repository();
+                    case "adopt" -> VolumeAdopt.adoptCommand();
+                    case "copies" -> VolumeAdopt.copiesCommand();
+                    case "repository" -> VolumeRestore.repositoryCommand();
                     case "verify" -> VolumeBackup.verify();
                     case "backup" -> VolumeBackup.command();
                     case "cancel" -> cancel();
@@ -53,7 +53,7 @@ public final class VolumeCommands {
                     case "move" -> VolumeMove.command();
                     case "restore" -> VolumeRestore.restore();
                     case "rm", "remove" -> VolumeRemove.remove();
-                    case "snapshots" -> VolumeRestore.snapshots();
+                    case "snapshots" -> VolumeRestore.snapshotsCommand();
                     case "takeover" -> VolumeFailover.command();
                     default -> null;
                 });
@@ -72,7 +72,7 @@ public final class VolumeCommands {
                     arguments.operands(),
                     arguments.text("format"),
                     Inspection.Kind.ANY,
-                    name -> volume(engine, name),
+                    name -> fetchVolume(engine, name),
                     session);
         });
     }
@@ -91,7 +91,7 @@ public final class VolumeCommands {
         });
     }
 
-    static JsonObject volume(EngineClient engine, String name) throws IOException {
+    static JsonObject fetchVolume(EngineClient engine, String name) throws IOException {
         return engine.get(Operation.VOLUME_INSPECT, name);
     }
 }

@@ -37,14 +37,14 @@ final class VolumeFailover {
 
     private static int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         String name = arguments.operand(0);
-        JsonObject volume = VolumeCommands.volume(session.engine(), name);
+        JsonObject volume = VolumeCommands.fetchVolume(session.engine(), name);
         if (!volume.text("Standby.Refusal").isEmpty()) {
             throw CommandFailure.because(volume.text("Standby.Refusal"));
         }
         // Without a standby, the leader says why not.
         if (volume.has("Standby")) {
-            session.out().print(loss(volume, session.now()));
-            if (!arguments.isOn("force") && !Confirmation.given(session, "Are you sure you want to continue? [y/N] ")) {
+            session.out().print(formatLossWarning(volume, session.now()));
+            if (!arguments.isOn("force") && !Confirmation.confirm(session, "Are you sure you want to continue? [y/N] ")) {
                 throw CommandFailure.because("volume %s stays as it was: answer y, or use --force".formatted(name));
             }
         }
@@ -66,7 +66,7 @@ final class VolumeFailover {
     }
 
     /// Lines that say what a take-over gives up.
-    static String loss(JsonObject volume, Instant now) {
+    static String formatLossWarning(JsonObject volume, Instant now) {
         JsonObject standby = volume.tree("Standby");
         String owner = volume.text("Hostname");
         Instant copiedAt = Instant.parse(standby.text("CopiedAt"));

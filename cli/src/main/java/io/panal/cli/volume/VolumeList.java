@@ -69,10 +69,10 @@ final class VolumeList implements Subcommand.Action {
             row.put("Status", status(volume));
             row.put("Size", Sizes.decimal(volume.number("SizeBytes")));
             row.put("Services", String.join(", ", volume.texts("Services")));
-            row.put("LastBackup", last("Backup", volume, session.now()));
-            row.put("Proven", last("Check", volume, session.now()));
+            row.put("LastBackup", formatLastSuccess("Backup", volume, session.now()));
+            row.put("Proven", formatLastSuccess("Check", volume, session.now()));
             row.put("Epoch", volume.number("Epoch"));
-            row.put("Standby", volume.has("Standby") ? standby(volume.tree("Standby"), session.now()) : "");
+            row.put("Standby", volume.has("Standby") ? formatStandby(volume.tree("Standby"), session.now()) : "");
             rows.add(row);
         }
         String format = arguments.text("format");
@@ -99,11 +99,11 @@ final class VolumeList implements Subcommand.Action {
                 !volume.text("Notice").isEmpty()
                         ? "Not ready"
                         : volume.isTrue("Backup.IsCheck") ? "Verifying" : volume.has("Backup") ? "Backing up" : "Ready";
-            case String other -> Text.capital(other);
+            case String other -> Text.capitalize(other);
         };
     }
 
-    private static String standby(JsonObject standby, Instant now) {
+    private static String formatStandby(JsonObject standby, Instant now) {
         if (standby.text("Hostname").isEmpty()) {
             return "No node";
         }
@@ -117,10 +117,10 @@ final class VolumeList implements Subcommand.Action {
     }
 
     /// @param kind `Backup` or `Check`
-    private static String last(String kind, JsonObject volume, Instant now) {
+    private static String formatLastSuccess(String kind, JsonObject volume, Instant now) {
         JsonObject last = volume.tree("LastGood" + kind);
         String good = last.has("At")
-                ? Text.ago(last.text("At"), now) + (last.isTrue("IsNearlyEmpty") ? " (empty)" : "")
+                ? Text.formatAge(last.text("At"), now) + (last.isTrue("IsNearlyEmpty") ? " (empty)" : "")
                 : "Never";
         return volume.text("Last" + kind + ".Error").isEmpty() ? good : good + " (the latest failed)";
     }

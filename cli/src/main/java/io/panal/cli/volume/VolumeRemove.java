@@ -39,8 +39,8 @@ final class VolumeRemove {
     private static void remove(String name, Session session) throws CommandFailure, IOException {
         EngineClient engine = session.engine();
         engine.delete(Operation.VOLUME_REMOVE, name);
-        Duration begin = session.elapsed();
-        ProgressPoller.until(
+        Duration begin = session.monotonicTime();
+        ProgressPoller.pollUntil(
                 session,
                 () -> {
                     Optional<JsonObject> left = engine.list(Operation.VOLUME_LIST).stream()
@@ -51,7 +51,7 @@ final class VolumeRemove {
                                     volume -> !volume.text("Notice").isEmpty()
                                             || !volume.text("State").equals("removing"))
                             .isPresent();
-                    if (isHindered && session.elapsed().minus(begin).compareTo(TIMEOUT) > 0) {
+                    if (isHindered && session.monotonicTime().minus(begin).compareTo(TIMEOUT) > 0) {
                         throw CommandFailure.because("volume %s is not deleted yet, and will be as soon as possible: %s"
                                 .formatted(
                                         name,
@@ -78,13 +78,13 @@ final class VolumeRemove {
 
     private static int forget(Arguments arguments, Session session) throws CommandFailure, IOException {
         String name = arguments.operand(0);
-        JsonObject volume = VolumeCommands.volume(session.engine(), name);
+        JsonObject volume = VolumeCommands.fetchVolume(session.engine(), name);
         String question = """
                 WARNING! The swarm will no longer use the %2$s of volume %1$s on %3$s.
                 Its services start with an empty volume, unless a node has another volume of this name.
                 If that node is only cut off, they still run there too: switch it off first.
                 Are you sure you want to continue? [y/N]\s""".formatted(name, Sizes.decimal(volume.number("SizeBytes")), volume.text("Hostname"));
-        if (!arguments.isOn("force") && !volume.text("NodeID").isEmpty() && !Confirmation.given(session, question)) {
+        if (!arguments.isOn("force") && !volume.text("NodeID").isEmpty() && !Confirmation.confirm(session, question)) {
             throw CommandFailure.because("volume %s stays as it was".formatted(name));
         }
         session.engine()

@@ -73,7 +73,7 @@ final class VolumeRestore {
                             "Warning: the repository also has the newer snapshot %s of %s, of which the swarm has no record. If you trust it: `panal volume restore %s %1$s`"
                                     .formatted(begun.text("Newer.ID"), SnapshotRows.time(begun.tree("Newer")), name));
         }
-        JsonObject volume = VolumeCommands.volume(session.engine(), name);
+        JsonObject volume = VolumeCommands.fetchVolume(session.engine(), name);
         if (!volume.text("LastCheck.Error").isEmpty()
                 && !volume.text("LastGoodCheck.Snapshot").equals(begun.text("Snapshot.ID"))) {
             session.out().flush();
@@ -92,7 +92,7 @@ final class VolumeRestore {
         return begun.text("ID");
     }
 
-    static Subcommand repository() {
+    static Subcommand repositoryCommand() {
         var usage = CommandUsage.of(
                 "panal volume repository",
                 "FILE [VOLUME]",
@@ -103,7 +103,7 @@ final class VolumeRestore {
             String path =
                     arguments.operands().size() > 1 ? Repositories.pathOf(arguments.operand(1)) : Repositories.STATE;
             String file = OptionFiles.read(arguments.operand(0));
-            List<String> lines = Repositories.derived(file, path)
+            List<String> lines = Repositories.deriveSettings(file, path)
                     .lines()
                     .filter(line -> line.matches("(RESTIC|AWS)_\\w+=.+"))
                     .toList();
@@ -129,7 +129,7 @@ final class VolumeRestore {
                 .with("node", arguments.text("node"));
     }
 
-    static Subcommand snapshots() {
+    static Subcommand snapshotsCommand() {
         var usage = CommandUsage.of(
                 "panal volume snapshots",
                 "[OPTIONS] VOLUME",

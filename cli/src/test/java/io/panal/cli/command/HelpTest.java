@@ -21,15 +21,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 /// The help of the docker client 28.2.2, 80 characters wide, with this program's name, and with `swarm invite`,
 /// `swarm update --allow`, `node rebalance`, `node what-if` and `service why`, which docker does not have.
 class HelpTest {
-    static Stream<Path> recorded() throws IOException {
+    static Stream<Path> recordedHelpFiles() throws IOException {
         try (Stream<Path> files = Files.list(Path.of("src/test/resources/help"))) {
             return files.sorted().toList().stream();
         }
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("recorded")
-    void helpReadsAsTheDockerClients(Path file) throws IOException {
+    @MethodSource("recordedHelpFiles")
+    void helpMatchesTheDockerClient(Path file) throws IOException {
         String name = file.getFileName().toString().replace(".txt", "");
         boolean isToken = name.equals("swarm-join-token") || name.equals("swarm-unlock-key");
         var words = new ArrayList<String>(

@@ -53,7 +53,7 @@ class WordsTest {
             --restart-delay 5 x    | invalid argument "5" for "--restart-delay" flag: time: missing unit in duration "5"
             --limit-memory zz x    | invalid argument "zz" for "--limit-memory" flag: invalid size: 'zz'
             """)
-    void aWrongOptionIsRefusedInDockersWords(String words, String message) {
+    void anInvalidOptionIsRejectedWithDockersMessage(String words, String message) {
         assertThatThrownBy(() -> Arguments.read(USAGE, List.of(words.split(" "))))
                 .hasMessageStartingWith(
                         message + "\n\nUsage:  panal service create [OPTIONS] IMAGE [COMMAND]\n\nRun 'panal")

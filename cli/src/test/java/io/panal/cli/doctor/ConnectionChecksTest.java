@@ -16,12 +16,12 @@ class ConnectionChecksTest {
     @TempDir
     private Path root;
 
-    private static JsonObject tree(String json) throws IOException {
+    private static JsonObject parseJson(String json) throws IOException {
         return JsonObject.of(Json.read(json.getBytes(StandardCharsets.UTF_8)));
     }
 
     private static JsonObject node(int number, String state, String reachability) throws IOException {
-        return tree("""
+        return parseJson("""
                 {"ID":"n%d","Description":{"Hostname":"host-%d"},"Status":{"State":"%s","Addr":"10.0.0.%d"}%s}""".formatted(
                         number,
                         number,
@@ -34,7 +34,7 @@ class ConnectionChecksTest {
     }
 
     @Test
-    void aClosedPortAndANarrowWayAreFound() throws IOException {
+    void aClosedPortAndASmallPathMtuAreDetected() throws IOException {
         Path mtu = root.resolve("sys/class/net/eth0/mtu");
         Files.createDirectories(mtu.getParent());
         Files.writeString(mtu, "1500\n");
@@ -46,10 +46,10 @@ class ConnectionChecksTest {
                 (address, port) -> port == 2387);
 
         List<Finding> findings =
-                ConnectionChecks.ways(host, List.of(node(2, "ready", "reachable"), node(3, "down", "")));
+                ConnectionChecks.checkNodes(host, List.of(node(2, "ready", "reachable"), node(3, "down", "")));
 
         assertThat(findings)
-                .extracting(Finding::what)
+                .extracting(Finding::description)
                 .containsExactly(
                         "port 7946/tcp of node host-2 (10.0.0.2) accepts no connections from here",
                         "packets of 1500 bytes do not reach node host-2 (10.0.0.2): large requests between tasks hang");

@@ -44,7 +44,7 @@ class DoctorFixTest {
         public void close() {}
     }
 
-    private String fix(String daemon) {
+    private String runDoctorFix(String daemon) {
         var host = new InspectedHost(root, _ -> InspectedHost.Outcome.MISSING, (_, _) -> true);
         var usage = CommandUsage.of("panal examine", "", "", "--fix   Fix\n--json   JSON\n", CommandUsage.Arity.NONE);
         var printed = new ByteArrayOutputStream();
@@ -60,14 +60,14 @@ class DoctorFixTest {
     }
 
     @Test
-    void saysWhatItHasChangedAndChangesNothingTheSecondTime() {
-        assertThat(fix("unix:///run/docker.sock")).contains("fixed  created ", "fixed  a rule (found: missing)");
-        assertThat(fix("unix:///run/docker.sock")).contains("ok     networks").doesNotContain("fixed");
+    void fixReportsChangesAndIsIdempotent() {
+        assertThat(runDoctorFix("unix:///run/docker.sock")).contains("fixed  created ", "fixed  a rule (found: missing)");
+        assertThat(runDoctorFix("unix:///run/docker.sock")).contains("ok     networks").doesNotContain("fixed");
     }
 
     @Test
     void refusesForAnotherHostsDaemon() {
-        assertThat(fix("tcp://192.0.2.1:2375")).contains("run it on the node itself");
+        assertThat(runDoctorFix("tcp://192.0.2.1:2375")).contains("run it on the node itself");
         assertThat(root).isEmptyDirectory();
     }
 }

@@ -30,7 +30,7 @@ class HostChecksTest {
     private InspectedHost host;
 
     @BeforeEach
-    void make() throws IOException {
+    void createHealthyHost() throws IOException {
         host = new InspectedHost(
                 root,
                 words -> programs.entrySet().stream()
@@ -46,46 +46,46 @@ class HostChecksTest {
     }
 
     private void write(String path, String text) throws IOException {
-        Path file = host.at(path);
+        Path file = host.resolve(path);
         Files.createDirectories(file.getParent());
         Files.writeString(file, text);
     }
 
-    private static void isCured(List<Finding> findings, String what, String cure) {
+    private static void assertSingleFinding(List<Finding> findings, String what, String cure) {
         assertThat(findings).singleElement().satisfies(finding -> {
-            assertThat(finding.what()).contains(what);
-            assertThat(finding.cure()).contains(cure);
+            assertThat(finding.description()).contains(what);
+            assertThat(finding.remedy()).contains(cure);
         });
     }
 
     @Test
-    void aHostThatHasAllIsWell() {
-        assertThat(HostChecks.clock(host)).isEmpty();
-        assertThat(HostChecks.disk(host, "/var/lib/panal")).isEmpty();
-        assertThat(HostChecks.programs(host)).isEmpty();
-        assertThat(KernelChecks.version(host)).isEmpty();
-        assertThat(KernelChecks.modules(host)).isEmpty();
-        assertThat(KernelChecks.nftables(host)).isEmpty();
-        assertThat(KernelChecks.controlGroups(host)).isEmpty();
-        assertThat(PortChecks.taken(host)).isEmpty();
+    void aHealthyHostHasNoFindings() {
+        assertThat(HostChecks.checkClock(host)).isEmpty();
+        assertThat(HostChecks.checkDisk(host, "/var/lib/panal")).isEmpty();
+        assertThat(HostChecks.checkPrograms(host)).isEmpty();
+        assertThat(KernelChecks.checkVersion(host)).isEmpty();
+        assertThat(KernelChecks.checkModules(host)).isEmpty();
+        assertThat(KernelChecks.checkNftables(host)).isEmpty();
+        assertThat(KernelChecks.checkCgroups(host)).isEmpty();
+        assertThat(PortChecks.findConflicts(host)).isEmpty();
     }
 
     @Test
-    void aClockThatNobodySetsIsFound() {
+    void anUnsynchronizedClockIsDetected() {
         programs.put("timedatectl", new InspectedHost.Outcome(0, "no\n"));
 
-        isCured(HostChecks.clock(host), "the clock is not synchronised", "timedatectl set-ntp true");
+        assertSingleFinding(HostChecks.checkClock(host), "the clock is not synchronised", "timedatectl set-ntp true");
     }
 
     @Test
     void aFullDiskAndOneWithoutInodesAreFound() {
         programs.put("df -P -i", new InspectedHost.Outcome(0, DISK.formatted(40)));
         programs.put("df -P", new InspectedHost.Outcome(0, DISK.formatted(97)));
-        isCured(HostChecks.disk(host, "/var/lib/panal"), "is 97 % full", "docker system prune");
+        assertSingleFinding(HostChecks.checkDisk(host, "/var/lib/panal"), "is 97 % full", "docker system prune");
 
         programs.put("df -P -i", new InspectedHost.Outcome(0, DISK.formatted(99)));
         programs.put("df -P", new InspectedHost.Outcome(0, DISK.formatted(40)));
-        isCured(HostChecks.disk(host, "/var/lib/panal"), "99 % of the inodes", "docker system prune");
+        assertSingleFinding(HostChecks.checkDisk(host, "/var/lib/panal"), "99 % of the inodes", "docker system prune");
     }
 
     @ParameterizedTest(name = "runc {0} with the changelog \"{1}\": {2} findings")
@@ -106,7 +106,7 @@ class HostChecksTest {
         programs.put("runc", new InspectedHost.Outcome(0, "runc version %s\nspec: 1.0.2\n".formatted(version)));
         programs.put("zcat", new InspectedHost.Outcome(0, changelog));
 
-        assertThat(HostChecks.programs(host)).hasSize(findings);
+        assertThat(HostChecks.checkPrograms(host)).hasSize(findings);
     }
 
     @Test
@@ -114,62 +114,62 @@ class HostChecksTest {
         programs.put("nft --version", InspectedHost.Outcome.MISSING);
         programs.put("/usr/sbin/nft --version", InspectedHost.Outcome.MISSING);
 
-        isCured(HostChecks.programs(host), "nft is missing", "apt-get install nftables");
+        assertSingleFinding(HostChecks.checkPrograms(host), "nft is missing", "apt-get install nftables");
     }
 
     @Test
     void anOldKernelIsFound() throws IOException {
         write("/proc/sys/kernel/osrelease", "4.19.0-26-amd64\n");
 
-        isCured(KernelChecks.version(host), "4.19.0-26-amd64 is too old", "upgrade");
+        assertSingleFinding(KernelChecks.checkVersion(host), "4.19.0-26-amd64 is too old", "upgrade");
     }
 
     @Test
-    void whatTheKernelRefusesIsFound() throws IOException {
+    void missingKernelFeaturesAreDetected() throws IOException {
         programs.put(
                 "unshare --net -- ip link add doctor0 type vxlan",
                 new InspectedHost.Outcome(2, "Error: Unknown device type.\n"));
-        isCured(KernelChecks.modules(host), "no vxlan devices", "modprobe vxlan");
+        assertSingleFinding(KernelChecks.checkModules(host), "no vxlan devices", "modprobe vxlan");
 
         programs.put(
                 "unshare --net -- nft", new InspectedHost.Outcome(1, "netlink: Error: cache initialization failed\n"));
-        isCured(KernelChecks.nftables(host), "no nf_tables", "modprobe nf_tables");
+        assertSingleFinding(KernelChecks.checkNftables(host), "no nf_tables", "modprobe nf_tables");
 
         write("/sys/fs/cgroup/cgroup.controllers", "cpu pids\n");
-        isCured(KernelChecks.controlGroups(host), "no cgroups for memory", "cgroup_enable=memory");
+        assertSingleFinding(KernelChecks.checkCgroups(host), "no cgroups for memory", "cgroup_enable=memory");
     }
 
     @Test
-    void aPortThatAnotherProgramHasIsFoundWithThatProgram() throws IOException {
+    void anOccupiedPortIsReportedWithItsProcess() throws IOException {
         write("/proc/net/tcp", """
                   sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode
                    0: 00000000:0949 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 4711 1
                 """);
         write("/proc/12/comm", "etcd\n");
         write("/proc/12/cmdline", "etcd\0--listen");
-        Files.createDirectories(host.at("/proc/12/fd"));
-        Files.createSymbolicLink(host.at("/proc/12/fd/7"), Path.of("socket:[4711]"));
-        isCured(
-                PortChecks.taken(host),
+        Files.createDirectories(host.resolve("/proc/12/fd"));
+        Files.createSymbolicLink(host.resolve("/proc/12/fd/7"), Path.of("socket:[4711]"));
+        assertSingleFinding(
+                PortChecks.findConflicts(host),
                 "port 2377/tcp, for managers, is in use by etcd (process 12)",
                 "stop that program");
 
         write("/proc/12/cmdline", "java\0io.panal.program.Main\0daemon");
-        assertThat(PortChecks.taken(host)).isEmpty();
+        assertThat(PortChecks.findConflicts(host)).isEmpty();
 
         write("/proc/12/cmdline", "/usr/bin/dockerd");
         write("/proc/12/comm", "dockerd\n");
-        isCured(PortChecks.taken(host), "in use by dockerd", "--listen-addr");
+        assertSingleFinding(PortChecks.findConflicts(host), "in use by dockerd", "--listen-addr");
     }
 
     @Test
-    void thisHostCanBeLookedAt() {
+    void theLocalHostCanBeInspected() {
         InspectedHost local = InspectedHost.local();
 
         assertThat(local.lines("/proc/sys/kernel/osrelease")).hasSize(1);
         assertThat(local.run("no-such-program").isMissing()).isTrue();
         assertThat(local.run("sh", "-c", "echo here; exit 3")).isEqualTo(new InspectedHost.Outcome(3, "here\n"));
-        assertThat(HostChecks.disk(local, "/"))
-                .allMatch(finding -> finding.what().contains("%"));
+        assertThat(HostChecks.checkDisk(local, "/"))
+                .allMatch(finding -> finding.description().contains("%"));
     }
 }

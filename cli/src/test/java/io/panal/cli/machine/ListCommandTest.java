@@ -31,7 +31,7 @@ class ListCommandTest {
             var subnet = MachineSubnet.parse("192.168.66.1/24");
             var engine = new EngineOptions(List.of(), List.of(), List.of(), List.of("zone=a"), List.of(), "");
             var plan = new MachinePlan(new MachineName(name), subnet, MachineLimits.none(), engine, List.of());
-            var machine = new Machine(plan, subnet.free(Set.of()).orElseThrow(), Instant.EPOCH, true);
+            var machine = new Machine(plan, subnet.firstFreeAddress(Set.of()).orElseThrow(), Instant.EPOCH, true);
             return new MachineListing(
                     plan.name(),
                     Optional.of(machine),
@@ -58,7 +58,7 @@ class ListCommandTest {
     }
 
     @Test
-    void aFormatNamesAnyFieldAndATableOnlyWhereAsked() {
+    void aFormatPrintsHeadersOnlyWithTheTablePrefix() {
         assertThat(ListCommand.render("{{.Name}}: {{.State}}", TWO, ""))
                 .isEqualTo("default: Running\nnode2: Stopped\n");
         assertThat(ListCommand.render("table {{.Name}}\\t{{.DriverName}}", TWO, ""))
@@ -90,7 +90,7 @@ class ListCommandTest {
             nonsense  | Unsupported filter syntax.
             color=red | Unsupported filter key 'color'
             """)
-    void aWrongFilterIsRefusedInTheWordsOfDockerMachine(String filter, String message) {
+    void anInvalidFilterIsRejectedWithDockerMachinesMessage(String filter, String message) {
         assertThatThrownBy(() -> ListFilters.parse(List.of(filter)))
                 .isInstanceOf(CommandFailure.class)
                 .hasMessage(message);

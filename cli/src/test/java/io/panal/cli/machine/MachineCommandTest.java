@@ -23,7 +23,7 @@ class MachineCommandTest {
 
     private record RunResult(int exit, String out, String err) {}
 
-    private RunResult panal(String line) {
+    private RunResult runMachineCommand(String line) {
         var words = new ArrayList<>(List.of("machine"));
         words.addAll(line.isEmpty() ? List.of() : List.of(line.split(" ")));
         var out = new ByteArrayOutputStream();
@@ -72,22 +72,22 @@ class MachineCommandTest {
             ls --filter x           | Unsupported filter syntax.
             """)
     @RequiresRoot
-    void aMistakeIsAnsweredInTheWordsOfDockerMachine(String line, String error) {
-        var said = panal(line);
+    void aUsageErrorHasDockerMachinesMessage(String line, String error) {
+        var said = runMachineCommand(line);
         assertThat(said.err()).isEqualTo(error + "\n");
         assertThat(said.exit()).isEqualTo(1);
     }
 
     @Test
-    void theOptionsOfCreateStandBesideTheirMeaning() {
-        assertThat(panal("create --help").out().lines())
+    void createHelpShowsEachOptionBesideItsDescription() {
+        assertThat(runMachineCommand("create --help").out().lines())
                 .anyMatch(line -> line.matches(" +--cidr string +Network of .*"))
                 .noneMatch(line -> line.endsWith(" "));
     }
 
     @Test
-    void virtualBoxIsTakenAndWhatIsMadeInsteadIsSaid() {
-        var said = panal("create --driver virtualbox --virtualbox-cpu-count 1 not_a_host_name");
+    void theVirtualBoxDriverIsAcceptedWithANotice() {
+        var said = runMachineCommand("create --driver virtualbox --virtualbox-cpu-count 1 not_a_host_name");
         assertThat(said.exit()).isEqualTo(1);
         assertThat(said.err())
                 .contains("Panal creates a machine of namespaces instead")
@@ -95,8 +95,8 @@ class MachineCommandTest {
     }
 
     @Test
-    void anUnknownDriverIsNamedAndTheOneThatWorksIsSaid() {
-        assertThat(panal("create -d hyperfoo m").err())
+    void anUnknownDriverErrorSuggestsTheLocalDriver() {
+        assertThat(runMachineCommand("create -d hyperfoo m").err())
                 .startsWith("Error loading driver \"hyperfoo\": Driver \"hyperfoo\" not found.")
                 .endsWith("panal machine create --driver local m\n");
     }
@@ -105,15 +105,15 @@ class MachineCommandTest {
     @RequiresRoot
     void anEmptyStorageListsNothingAndIsNotMade() {
         var missing = storage.resolve("missing");
-        var said = panal("-s " + missing + " ls");
+        var said = runMachineCommand("-s " + missing + " ls");
         assertThat(said.out()).isEqualTo("NAME   ACTIVE   DRIVER   STATE   URL   SWARM   DOCKER   ERRORS\n");
-        assertThat(panal("ls -q --storage-path " + missing).out()).isEmpty();
+        assertThat(runMachineCommand("ls -q --storage-path " + missing).out()).isEmpty();
         assertThat(missing).doesNotExist();
     }
 
     @Test
     void variablesAreUnsetInTheOrderTheyAreSet() {
-        assertThat(panal("env -u --shell bash").out()).isEqualTo("""
+        assertThat(runMachineCommand("env -u --shell bash").out()).isEqualTo("""
                 unset DOCKER_TLS_VERIFY
                 unset DOCKER_HOST
                 unset DOCKER_CERT_PATH
@@ -124,8 +124,8 @@ class MachineCommandTest {
     }
 
     @Test
-    void flagsWithoutMeaningHereAreTakenAndSaidSo() {
-        var said = panal("create --swarm --virtualbox-ui-type gui --engine-storage-driver aufs a_b");
+    void ignoredFlagsAreAcceptedWithAWarning() {
+        var said = runMachineCommand("create --swarm --virtualbox-ui-type gui --engine-storage-driver aufs a_b");
         assertThat(said.err())
                 .contains("Warning: --swarm has no effect: classic Swarm no longer exists.")
                 .contains("Warning: --engine-storage-driver has no effect: Panal's daemon has no such setting")
@@ -135,12 +135,12 @@ class MachineCommandTest {
     @Test
     void everyCommandHasHelp() {
         for (var line :
-                panal("").out().lines().filter(line -> line.startsWith("  ")).toList()) {
+                runMachineCommand("").out().lines().filter(line -> line.startsWith("  ")).toList()) {
             var name = line.strip().split(" ")[0];
-            var help = panal(name + " --help");
+            var help = runMachineCommand(name + " --help");
             assertThat(help.exit()).isZero();
             assertThat(help.out()).startsWith("Usage:  panal machine " + name);
-            assertThat(panal("help " + name)).isEqualTo(help);
+            assertThat(runMachineCommand("help " + name)).isEqualTo(help);
         }
     }
 }

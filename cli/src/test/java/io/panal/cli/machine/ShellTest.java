@@ -17,7 +17,7 @@ class ShellTest {
             tcsh             | setenv N "V";    | unsetenv N;            | : eval `panal machine env m`
             emacs            | (setenv "N" "V") | (setenv "N" nil)       | ;; (with-temp-buffer (shell-command "panal machine env m" (current-buffer)) (eval-buffer))
             """)
-    void eachShellGetsItsOwnWords(String name, String set, String unset, String hint) {
+    void eachShellGetsItsOwnSyntax(String name, String set, String unset, String hint) {
         var shell = Shell.of(name);
         assertThat(shell.set("N", "V")).isEqualTo(set + "\n");
         assertThat(shell.unset("N")).isEqualTo(unset + "\n");

@@ -63,13 +63,13 @@ class NetworkDoctorTest {
     }
 
     @Test
-    void whatDiffersIsPrintedAndTheStatusSaysSo() {
+    void differencesArePrintedWithExitCodeOne() {
         assertThat(run()).isEqualTo(1);
         assertThat(printed.toString(StandardCharsets.UTF_8)).isEqualTo(TABLE);
     }
 
     @Test
-    void fixPrintsWhatItMended() {
+    void fixPrintsTheRepairedDifferences() {
         assertThat(run("--fix")).isZero();
         assertThat(printed.toString(StandardCharsets.UTF_8))
                 .isEqualTo("Repaired:\n" + TABLE + "The networks of 2 nodes have no differences.\n");
@@ -85,7 +85,7 @@ class NetworkDoctorTest {
     }
 
     @Test
-    void aNodeThatCannotBeAskedIsNamedWithTheReasonAndTheStatusSaysSo() {
+    void anUnreachableNodeIsReportedWithExitCodeOne() {
         state = NODES.formatted("swarm", "it is down: heartbeat failure", "", "");
         assertThat(run()).isEqualTo(1);
         assertThat(printed.toString(StandardCharsets.UTF_8))
@@ -93,14 +93,14 @@ class NetworkDoctorTest {
     }
 
     @Test
-    void whatANodeCannotDoIsTold() {
+    void aNodesProblemIsReported() {
         state = NODES.formatted("swarm", "", "", "\"a firewall drops\"");
         assertThat(run()).isEqualTo(1);
         assertThat(printed.toString(StandardCharsets.UTF_8)).isEqualTo("node m2: a firewall drops\n");
     }
 
     @Test
-    void aWorkerSaysThatItLookedAtItselfOnly() {
+    void aWorkerReportsThatOnlyLocalNetworksWereChecked() {
         state = """
                 {"Scope":"node","Nodes":[{"ID":"a1","Hostname":"m1","Error":"","Differences":[],"Problems":[]}]}""";
         assertThat(run()).isZero();
@@ -110,7 +110,7 @@ class NetworkDoctorTest {
     }
 
     @Test
-    void onlyTheNodesThatAreNamedAreAsked() {
+    void onlyTheNamedNodesAreQueried() {
         run("--node", "m1", "--node", "m2");
         assertThat(asked)
                 .anySatisfy(path -> assertThat(path).endsWith("?filters={\"node\":{\"m1\":true,\"m2\":true}}"));

@@ -71,25 +71,25 @@ class RegistryCommandTest {
                 .run(words, Map.of(), new Session.Streams(InputStream.nullInputStream(), out, out, false));
     }
 
-    private String printed() {
+    private String output() {
         return printed.toString(StandardCharsets.UTF_8);
     }
 
     @Test
-    void itIsOpenedOnceAndSaysHowItIsUsed() {
+    void enablingIsIdempotentAndPrintsUsage() {
         assertThat(run()).isZero();
         assertThat(run()).isZero();
 
         assertThat(asked).containsExactly("POST /swarm/update?version=7");
         assertThat(keeper).isEqualTo("a1");
-        assertThat(printed())
+        assertThat(output())
                 .startsWith(
                         "The swarm's registry is at 127.0.0.1:5000 on every node. Node host-a1 stores the images.\n")
                 .contains("docker push 127.0.0.1:5000/app\n");
     }
 
     @Test
-    void oneWhoseKeeperIsDownBeginsAnew() {
+    void aRegistryOnADownNodeIsRecreatedOnThisNode() {
         keeper = "b2";
 
         assertThat(run()).isZero();
@@ -98,31 +98,31 @@ class RegistryCommandTest {
     }
 
     @Test
-    void aPortThatIsTakenIsTold() {
+    void anOccupiedPortIsReported() {
         problem = "port 5000 is already in use on this node";
 
         assertThat(run()).isEqualTo(1);
 
-        assertThat(printed())
+        assertThat(output())
                 .isEqualTo("the registry cannot be reached on this node: port 5000 is already in use on this node\n");
     }
 
     @Test
-    void statusSaysWhetherThereIsOne() {
+    void statusReportsWhetherARegistryExists() {
         assertThat(run("status")).isEqualTo(1);
         keeper = "b2";
         assertThat(run("status")).isZero();
 
-        assertThat(printed()).contains("has no registry", "Node host-b2 stores the images.");
+        assertThat(output()).contains("has no registry", "Node host-b2 stores the images.");
     }
 
     @Test
     void imagesAreDeletedOnTheNodeThatKeepsThem() {
         keeper = "b2";
         assertThat(run("rm", "app")).isEqualTo(1);
-        assertThat(printed()).contains("cannot delete a single one");
+        assertThat(output()).contains("cannot delete a single one");
         assertThat(run("rm")).isZero();
-        assertThat(printed()).contains("Node host-b2 stores the registry's images. Run this command there");
+        assertThat(output()).contains("Node host-b2 stores the registry's images. Run this command there");
         assertThat(asked).containsExactly("DELETE /panal/registry");
         asked.clear();
 

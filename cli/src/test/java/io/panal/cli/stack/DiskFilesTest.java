@@ -18,7 +18,7 @@ class DiskFilesTest {
     }
 
     @Test
-    void theStandardInputCanBeAskedForAgain() {
+    void stdinCanBeReadTwice() {
         var files = new DiskFiles(new ByteArrayInputStream("services:".getBytes(StandardCharsets.UTF_8)));
 
         assertThat(text(files.read("-", 100))).isEqualTo("services:");
@@ -26,7 +26,7 @@ class DiskFilesTest {
     }
 
     @Test
-    void whatCannotBeReadIsToldApart(@TempDir Path directory) throws IOException {
+    void readFailuresAreDistinguished(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("año.yaml"), "a: 1");
         var files = new DiskFiles(InputStream.nullInputStream());
 

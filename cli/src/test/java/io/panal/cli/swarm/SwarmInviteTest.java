@@ -53,7 +53,7 @@ class SwarmInviteTest {
     }
 
     @Test
-    void theLineAloneGoesToStandardOutput() {
+    void onlyTheJoinCommandIsPrintedToStdout() {
         assertThat(run(
                         InputStream.nullInputStream(),
                         "swarm",
@@ -74,7 +74,7 @@ class SwarmInviteTest {
     }
 
     @Test
-    void allAreEndedByRevoke() {
+    void revokeDeletesAllInvitations() {
         assertThat(run(InputStream.nullInputStream(), "swarm", "invite", "--revoke"))
                 .isZero();
 
@@ -83,7 +83,7 @@ class SwarmInviteTest {
     }
 
     @Test
-    void aTokenThatIsNotToBeSeenComesByStandardInput() {
+    void theJoinTokenCanBeReadFromStdin() {
         var in = new ByteArrayInputStream("SWMTKN-1-a-b\n".getBytes(StandardCharsets.UTF_8));
 
         assertThat(run(in, "swarm", "join", "--token", "-", "10.0.0.1:2377")).isZero();

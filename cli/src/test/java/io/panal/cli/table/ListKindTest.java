@@ -28,7 +28,7 @@ class ListKindTest {
     }
 
     @Test
-    void jsonIsOneLineARowByName() {
+    void jsonPrintsOneObjectPerRowWithSortedKeys() {
         assertThat(VOLUMES.render("json", ROWS).lines().findFirst()).hasValue("{\"Driver\":\"local\",\"Name\":\"v1\"}");
     }
 }

@@ -69,12 +69,12 @@ class GoTemplateTest {
             {{if .X}}      ¦ template: :1: unexpected EOF
             {{end}}        ¦ template: :1: unexpected {{end}}
             """)
-    void refusesWhatIsNoTemplate(String template, String message) {
+    void aMalformedTemplateIsRejected(String template, String message) {
         assertThatThrownBy(() -> FormatTemplates.parse(template)).hasMessage(message);
     }
 
     @Test
-    void aRowRefusesANameItDoesNotHave() {
+    void anUnknownFieldOfARowIsAnError() {
         var row = new Row("*node.nodeContext", Map.of("ID", "x"));
 
         assertThatThrownBy(() -> FormatTemplates.parse("{{.Nope}}").render(row))

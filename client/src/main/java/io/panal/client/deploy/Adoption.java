@@ -15,9 +15,9 @@ final class Adoption {
     /// The service with the stack's prefix and labels. Its previous name stays a name on its networks.
     ///
     /// @param networks names by id
-    static JsonObject into(String stack, JsonObject service, Map<String, String> networks) {
+    static JsonObject adoptInto(String stack, JsonObject service, Map<String, String> networks) {
         JsonObject spec =
-                CanonicalSpec.of(ChosenPorts.fixedIn(service), networks).copy();
+                CanonicalSpec.of(ChosenPorts.specWithAssignedPorts(service), networks).copy();
         String name = spec.text("Name");
         String key = name.startsWith(stack + "_") ? name.substring(stack.length() + 1) : name;
         spec.put("Name", stack + "_" + key).make("Labels").put(CurrentStack.LABEL, stack);

@@ -80,9 +80,9 @@ final class CanonicalSpec {
         }
         // It only repeats how a file has spelled the image.
         plain.tree("Labels").map().remove(StackPlan.IMAGE_LABEL);
-        respell(plain.tree("TaskTemplate.ContainerSpec"));
-        absolute(plain.trees("TaskTemplate.ContainerSpec.Configs"), "/");
-        absolute(plain.trees("TaskTemplate.ContainerSpec.Secrets"), "/run/secrets/");
+        normalizeContainer(plain.tree("TaskTemplate.ContainerSpec"));
+        makeTargetsAbsolute(plain.trees("TaskTemplate.ContainerSpec.Configs"), "/");
+        makeTargetsAbsolute(plain.trees("TaskTemplate.ContainerSpec.Secrets"), "/run/secrets/");
         if (plain.strings("Labels").containsKey(Label.SCALE_MAX.key())) {
             plain.tree("Mode.Replicated").map().remove("Replicas");
         }
@@ -90,20 +90,20 @@ final class CanonicalSpec {
         if (job.has("MaxConcurrent") && !job.has("TotalCompletions")) {
             job.put("TotalCompletions", job.at("MaxConcurrent"));
         }
-        JsonObject meant = JsonObject.of(said("", plain.map()));
+        JsonObject meant = JsonObject.of(stripDefaults("", plain.map()));
         if (!meant.has("Mode")) {
             meant.make("Mode.Replicated");
         }
         return meant;
     }
 
-    static String image(String name) {
-        return ImageNames.tagged(ImageNames.familiar(name));
+    static String normalizeImage(String name) {
+        return ImageNames.withDefaultTag(ImageNames.familiar(name));
     }
 
     /// Chooses one of the spellings that give the same container.
-    private static void respell(JsonObject container) {
-        container.put("Image", image(container.text("Image")));
+    private static void normalizeContainer(JsonObject container) {
+        container.put("Image", normalizeImage(container.text("Image")));
         Map<String, String> variables = new TreeMap<>();
         container.texts("Env").forEach(variable -> variables.put(variable.split("=", 2)[0], variable));
         container.put("Env", List.copyOf(variables.values()));
@@ -130,7 +130,7 @@ final class CanonicalSpec {
     }
 
     /// Completes the paths of files that are given by their name alone.
-    private static void absolute(List<JsonObject> references, String directory) {
+    private static void makeTargetsAbsolute(List<JsonObject> references, String directory) {
         for (JsonObject reference : references) {
             String name = reference.text("File.Name");
             if (!name.isEmpty() && !name.startsWith("/")) {
@@ -140,11 +140,11 @@ final class CanonicalSpec {
     }
 
     /// @return null for an empty or default value
-    private static @Nullable Object said(String path, @Nullable Object value) {
+    private static @Nullable Object stripDefaults(String path, @Nullable Object value) {
         return switch (value) {
             case null -> null;
-            case Map<?, ?> members -> members(path, members);
-            case List<?> elements -> elements(path, elements);
+            case Map<?, ?> members -> stripObjectDefaults(path, members);
+            case List<?> elements -> stripListDefaults(path, elements);
             case Object one when one.equals(DEFAULTS.get(path)) -> null;
             case Object one when DEFAULTS.containsKey(path) || SPOKEN.contains(path) -> one;
             case String text when text.isEmpty() -> null;
@@ -154,10 +154,10 @@ final class CanonicalSpec {
         };
     }
 
-    private static @Nullable Object members(String path, Map<?, ?> members) {
+    private static @Nullable Object stripObjectDefaults(String path, Map<?, ?> members) {
         Map<String, @Nullable Object> said = new TreeMap<>();
         members.forEach((name, member) -> {
-            Object told = isFree(path) ? member : said(path.isEmpty() ? "" + name : path + "." + name, member);
+            Object told = hasUserDefinedKeys(path) ? member : stripDefaults(path.isEmpty() ? "" + name : path + "." + name, member);
             if (told != null) {
                 said.put(String.valueOf(name), told);
             }
@@ -166,14 +166,14 @@ final class CanonicalSpec {
     }
 
     /// Whether users choose the names of the members, such as labels; an empty value is valid there.
-    private static boolean isFree(String path) {
+    private static boolean hasUserDefinedKeys(String path) {
         return path.endsWith("Labels") || path.endsWith(".Options") || path.endsWith("Sysctls");
     }
 
-    private static @Nullable Object elements(String path, List<?> elements) {
+    private static @Nullable Object stripListDefaults(String path, List<?> elements) {
         List<Object> said = new ArrayList<>(elements.size());
         for (Object element : elements) {
-            Object told = element instanceof String ? element : said(path, element);
+            Object told = element instanceof String ? element : stripDefaults(path, element);
             if (told != null) {
                 said.add(told);
             }

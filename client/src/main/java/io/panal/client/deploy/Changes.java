@@ -12,14 +12,14 @@ import java.util.Set;
 /// The steps from the current stack to the target, in this order.
 ///
 /// @param parts networks, secrets and configs to create
-/// @param gone services to remove, before others need their ports
+/// @param serviceRemovals services to remove, before others need their ports
 /// @param services services to create or update
 /// @param unused networks, secrets and configs to remove
 /// @param unchanged names of services that do not differ
 /// @param kept objects that are no longer in the file, without `--prune`
 record Changes(
         List<DeploymentStep> parts,
-        List<DeploymentStep> gone,
+        List<DeploymentStep> serviceRemovals,
         List<DeploymentStep> services,
         List<DeploymentStep> unused,
         List<String> unchanged,
@@ -44,7 +44,7 @@ record Changes(
         }
         present.services().forEach((name, service) -> {
             if (!desired.contains(name)) {
-                changes.addRest(new DeploymentStep.RemoveService(service), prune, changes.gone);
+                changes.pruneOrKeep(new DeploymentStep.RemoveService(service), prune, changes.serviceRemovals);
             }
         });
         changes.addUnused(present, target, holders, specs, prune);
@@ -52,19 +52,19 @@ record Changes(
     }
 
     boolean isEmpty() {
-        return parts.isEmpty() && gone.isEmpty() && services.isEmpty() && unused.isEmpty();
+        return parts.isEmpty() && serviceRemovals.isEmpty() && services.isEmpty() && unused.isEmpty();
     }
 
     /// All steps in order.
     List<DeploymentStep> steps() {
         List<DeploymentStep> all = new ArrayList<>(parts);
-        all.addAll(gone);
+        all.addAll(serviceRemovals);
         all.addAll(services);
         all.addAll(unused);
         return all;
     }
 
-    private void addRest(DeploymentStep removal, boolean prune, List<DeploymentStep> removals) {
+    private void pruneOrKeep(DeploymentStep removal, boolean prune, List<DeploymentStep> removals) {
         if (prune) {
             removals.add(removal);
         } else {
@@ -115,7 +115,7 @@ record Changes(
         JsonObject previous = CanonicalSpec.of(service.tree("Spec"), networks);
         JsonObject desired = CanonicalSpec.of(spec, networks);
         if (previous.equals(desired)
-                || CanonicalSpec.of(ChosenPorts.fixedIn(service), networks).equals(desired)) {
+                || CanonicalSpec.of(ChosenPorts.specWithAssignedPorts(service), networks).equals(desired)) {
             unchanged.add(name);
         } else {
             services.add(new DeploymentStep.Update(service, spec, previous, desired));
@@ -128,7 +128,7 @@ record Changes(
         Set<String> used = new HashSet<>();
         specs.forEach(spec -> addReferences(spec, used));
         Set<String> removed = new HashSet<>();
-        gone.forEach(step -> removed.add(step.subject()));
+        serviceRemovals.forEach(step -> removed.add(step.subject()));
         Set<String> updated = new HashSet<>();
         services.forEach(step -> updated.add(step.subject()));
         present.services().forEach((name, service) -> {
@@ -148,17 +148,17 @@ record Changes(
                         || used.contains(kind.idOf(object))
                         || (kind == ObjectKind.SECRET && used.contains(name));
                 boolean isCopy = object.strings("Spec.Labels").containsKey(Label.COPY_OF.key());
-                if (!isUsed && (isCopy || files.contains(FileVersions.fileOf(object)))) {
+                if (!isUsed && (isCopy || files.contains(FileVersions.baseName(object)))) {
                     unused.add(removal);
                 } else if (!isUsed) {
-                    addRest(removal, prune, unused);
+                    pruneOrKeep(removal, prune, unused);
                 }
             });
         }
         Set<String> networks = names(target.of(ObjectKind.NETWORK));
         present.of(ObjectKind.NETWORK).forEach((name, network) -> {
             if (!networks.contains(name)) {
-                addRest(new DeploymentStep.RemoveObject(ObjectKind.NETWORK, network), prune, unused);
+                pruneOrKeep(new DeploymentStep.RemoveObject(ObjectKind.NETWORK, network), prune, unused);
             }
         });
     }
@@ -173,8 +173,8 @@ record Changes(
     private static void addReferences(JsonObject spec, Set<String> ids) {
         ids.addAll(LabelledSecrets.names(spec));
         for (ObjectKind kind : ObjectKind.FILES) {
-            for (JsonObject reference : spec.trees("TaskTemplate.ContainerSpec." + kind.references())) {
-                ids.add(reference.text(kind.idMember()));
+            for (JsonObject reference : spec.trees("TaskTemplate.ContainerSpec." + kind.referencesField())) {
+                ids.add(reference.text(kind.idField()));
             }
         }
     }

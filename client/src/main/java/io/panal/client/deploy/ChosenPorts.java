@@ -10,28 +10,28 @@ public final class ChosenPorts {
     private ChosenPorts() {}
 
     /// A copy of the service's specification that asks for these numbers. Each task chooses its host ports anew.
-    public static JsonObject fixedIn(JsonObject service) {
+    public static JsonObject specWithAssignedPorts(JsonObject service) {
         JsonObject spec = service.tree("Spec").copy();
         List<JsonObject> requested = spec.trees("EndpointSpec.Ports");
         List<JsonObject> chosen = new ArrayList<>(service.trees("Endpoint.Ports"));
         chosen.removeIf(port ->
-                requested.stream().anyMatch(other -> isAlike(port, other) && published(port) == published(other)));
+                requested.stream().anyMatch(other -> matchesExceptPublishedPort(port, other) && publishedPort(port) == publishedPort(other)));
         for (JsonObject port : requested) {
             Optional<JsonObject> match =
-                    chosen.stream().filter(other -> isAlike(port, other)).findFirst();
-            if (published(port) == 0 && match.isPresent()) {
-                port.put("PublishedPort", published(match.get()));
+                    chosen.stream().filter(other -> matchesExceptPublishedPort(port, other)).findFirst();
+            if (publishedPort(port) == 0 && match.isPresent()) {
+                port.put("PublishedPort", publishedPort(match.get()));
                 chosen.remove(match.get());
             }
         }
         return spec;
     }
 
-    private static long published(JsonObject port) {
+    private static long publishedPort(JsonObject port) {
         return port.number("PublishedPort");
     }
 
-    private static boolean isAlike(JsonObject one, JsonObject other) {
+    private static boolean matchesExceptPublishedPort(JsonObject one, JsonObject other) {
         return one.number("TargetPort") == other.number("TargetPort")
                 && List.of("Name", "Protocol", "PublishMode").stream()
                         .allMatch(member -> one.text(member).equals(other.text(member)));

@@ -20,11 +20,11 @@ final class ComposeKeyWriter {
     static void copy(JsonObject from, JsonObject to, String keys) {
         for (String pair : keys.split("\\s+", -1)) {
             String member = pair.substring(0, pair.indexOf('='));
-            put(to, pair.substring(member.length() + 1), value(member, from));
+            put(to, pair.substring(member.length() + 1), toComposeValue(member, from));
         }
     }
 
-    private static @Nullable Object value(String member, JsonObject from) {
+    private static @Nullable Object toComposeValue(String member, JsonObject from) {
         if (from.at(member) instanceof Double share) {
             return BigDecimal.valueOf(share).stripTrailingZeros();
         }

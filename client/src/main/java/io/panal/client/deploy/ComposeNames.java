@@ -77,11 +77,11 @@ final class ComposeNames {
     /// A value as users write it.
     static String value(String path, Object value) {
         return switch (value) {
-            case Map<?, ?> members -> object(path, JsonObject.of(members));
+            case Map<?, ?> members -> formatObject(path, JsonObject.of(members));
             case Long number when isDuration(path) -> Durations.format(number);
             case Long number when path.endsWith("Bytes") -> decimal(number, MIB) + "M";
             case Long number when path.endsWith("NanoCPUs") -> decimal(number, 1_000_000_000L);
-            case String text when path.endsWith(".Image") -> image(text);
+            case String text when path.endsWith(".Image") -> shortenDigest(text);
             case String text -> text;
             case Object other -> Json.plain(other);
         };
@@ -110,29 +110,29 @@ final class ComposeNames {
     }
 
     /// Shortens the digest.
-    private static String image(String reference) {
+    private static String shortenDigest(String reference) {
         int at = reference.indexOf("@sha256:");
         int end = at + "@sha256:".length() + DIGEST_DIGITS;
         return at < 0 || end >= reference.length() ? reference : reference.substring(0, end) + "...";
     }
 
-    private static String object(String path, JsonObject members) {
+    private static String formatObject(String path, JsonObject members) {
         if (path.endsWith("EndpointSpec.Ports")) {
             String published = members.number("PublishedPort") == 0 ? "" : members.number("PublishedPort") + ":";
             String protocol = members.text("Protocol").isEmpty() ? "tcp" : members.text("Protocol");
             String mode = members.text("PublishMode").equals("host") ? " on the task's node" : "";
-            String address = Text.address(members);
+            String address = Text.formatPortAddress(members);
             String on = address.equals("*") ? "" : address + (published.isEmpty() ? "::" : ":");
             return on + published + members.number("TargetPort") + "/" + protocol + mode;
         }
-        String source = sourceOf(path, members);
+        String source = formatReference(path, members);
         return source.isEmpty() ? Json.plain(members.map()) : source;
     }
 
-    private static String sourceOf(String path, JsonObject members) {
+    private static String formatReference(String path, JsonObject members) {
         for (ObjectKind kind : ObjectKind.FILES) {
-            if (path.endsWith(kind.references())) {
-                return members.text(kind.nameMember()) + " as " + members.text("File.Name");
+            if (path.endsWith(kind.referencesField())) {
+                return members.text(kind.nameField()) + " as " + members.text("File.Name");
             }
         }
         if (path.endsWith("TaskTemplate.Networks")) {

@@ -29,20 +29,20 @@ record CurrentStack(
     static CurrentStack read(ParallelRequests requests, TargetStack target) throws IOException {
         List<ParallelRequests.EngineCall<List<JsonObject>>> works = new ArrayList<>();
         works.add(engine ->
-                engine.list(labelled(Operation.SERVICE_LIST, target.stack()).with("insertDefaults", false)));
+                engine.list(listRequest(Operation.SERVICE_LIST, target.stack()).with("insertDefaults", false)));
         for (ObjectKind kind : ObjectKind.values()) {
-            works.add(engine -> engine.list(labelled(Verb.LIST.of(kind.word()), target.stack())));
+            works.add(engine -> engine.list(listRequest(Verb.LIST.of(kind.word()), target.stack())));
         }
         record Named(ObjectKind kind, String name) {}
         List<Named> others = new ArrayList<>();
         target.outside().forEach(other -> others.add(new Named(other.kind(), other.name())));
-        for (String network : ofEachNode(target)) {
+        for (String network : nodeLocalNetworks(target)) {
             others.add(new Named(ObjectKind.NETWORK, network));
         }
         for (Named other : others) {
             works.add(engine -> find(engine, other.kind(), other.name()));
         }
-        List<List<JsonObject>> found = requests.all(works);
+        List<List<JsonObject>> found = requests.runAll(works);
         Map<String, JsonObject> services = new TreeMap<>();
         found.getFirst().forEach(service -> services.put(service.text("Spec.Name"), service));
         Map<ObjectKind, Map<String, JsonObject>> parts = new EnumMap<>(ObjectKind.class);
@@ -51,7 +51,7 @@ record CurrentStack(
         for (ObjectKind kind : ObjectKind.values()) {
             Map<String, JsonObject> named = new TreeMap<>();
             found.get(at).forEach(object -> named.put(kind.nameOf(object), object));
-            named.values().removeIf(StoredComposeFile::is);
+            named.values().removeIf(StoredComposeFile::isComposeFile);
             parts.put(kind, named);
             outside.put(kind, new TreeMap<>());
             at++;
@@ -81,12 +81,12 @@ record CurrentStack(
         return names;
     }
 
-    static RequestPath labelled(Operation list, String stack) {
+    static RequestPath listRequest(Operation list, String stack) {
         return RequestPath.of(list).filter("label", LABEL + "=" + stack);
     }
 
     /// Networks that services use although the file does not define them: `host` and `bridge`.
-    private static List<String> ofEachNode(TargetStack target) {
+    private static List<String> nodeLocalNetworks(TargetStack target) {
         List<String> known = new ArrayList<>();
         target.of(ObjectKind.NETWORK).forEach(network -> known.add(network.text("Name")));
         target.outside().forEach(other -> known.add(other.name()));

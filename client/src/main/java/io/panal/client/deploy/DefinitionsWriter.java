@@ -25,15 +25,15 @@ final class DefinitionsWriter {
         this.root = root;
     }
 
-    String external(String section, String name) {
+    String defineExternal(String section, String name) {
         return define(section, name, JsonObject.empty().put("external", true));
     }
 
-    String network(JsonObject network) {
+    String defineNetwork(JsonObject network) {
         // A stack can only create overlays.
         if (!isOfStack(network.strings("Labels"))
                 || !PreflightChecks.driver(network).equals("overlay")) {
-            return external("networks", network.text("Name"));
+            return defineExternal("networks", network.text("Name"));
         }
         JsonObject written = ComposeKeyWriter.of(network, "Attachable=attachable Internal=internal EnableIPv6=enable_ipv6");
         written.map().values().removeIf(Boolean.FALSE::equals);
@@ -66,7 +66,7 @@ final class DefinitionsWriter {
     }
 
     /// @param labels those that all mounts of the volume have
-    String volume(JsonObject mount, Map<String, String> labels) {
+    String defineVolume(JsonObject mount, Map<String, String> labels) {
         JsonObject written =
                 ComposeKeyWriter.of(mount.tree("VolumeOptions.DriverConfig"), "Name=driver Options=driver_opts");
         put(written, "labels", withoutStack(labels));

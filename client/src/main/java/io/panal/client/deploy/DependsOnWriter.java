@@ -33,7 +33,7 @@ final class DependsOnWriter {
         Map<String, Dependency> dependencies = extensions.dependsOn();
         if (!extensions.labels().equals(onlyLabel)
                 || !dependencies.entrySet().stream()
-                        .allMatch(entry -> fitsKey(entry.getKey(), entry.getValue(), stack))) {
+                        .allMatch(entry -> isExpressible(entry.getKey(), entry.getValue(), stack))) {
             return Optional.empty();
         }
         Map<String, Object> written = new TreeMap<>();
@@ -43,7 +43,7 @@ final class DependsOnWriter {
                 dependencies.values().stream().allMatch(PLAIN::equals) ? List.copyOf(written.keySet()) : written);
     }
 
-    private static boolean fitsKey(String name, Dependency dependency, RunningStack stack) {
+    private static boolean isExpressible(String name, Dependency dependency, RunningStack stack) {
         // The key would turn a service whose completion is awaited into a job.
         boolean needsJob = dependency.condition() == Condition.SERVICE_COMPLETED_SUCCESSFULLY;
         return dependency.required().isPresent()

@@ -31,30 +31,30 @@ final class Differences {
     /// @param hidesValues whether to hide all free texts; nothing says which of the previous ones were encrypted
     static List<String> ofServices(JsonObject previous, JsonObject desired, boolean hidesValues) {
         var comparison = new Differences(hidesValues);
-        comparison.members("", previous, desired);
+        comparison.diffObjects("", previous, desired);
         return comparison.lines;
     }
 
-    private void members(String path, JsonObject previous, JsonObject desired) {
+    private void diffObjects(String path, JsonObject previous, JsonObject desired) {
         var names = new TreeSet<>(previous.map().keySet());
         names.addAll(desired.map().keySet());
         for (String name : names) {
-            value(
+            diffValues(
                     path.isEmpty() ? name : path + "." + name,
                     previous.map().get(name),
                     desired.map().get(name));
         }
     }
 
-    private void value(String path, @Nullable Object previous, @Nullable Object desired) {
+    private void diffValues(String path, @Nullable Object previous, @Nullable Object desired) {
         boolean isSaidElsewhere = path.endsWith("SecretID") || path.endsWith("ConfigID");
         if (isSaidElsewhere || (previous == null ? desired == null : previous.equals(desired))) {
             return;
         }
         if (previous instanceof List || desired instanceof List) {
-            elements(path, elements(previous), elements(desired));
+            diffLists(path, asList(previous), asList(desired));
         } else if ((previous == null || previous instanceof Map) && (desired == null || desired instanceof Map)) {
-            members(path, JsonObject.of(previous), JsonObject.of(desired));
+            diffObjects(path, JsonObject.of(previous), JsonObject.of(desired));
         } else if (previous instanceof String image && desired instanceof String next && path.endsWith(".Image")) {
             // Show digests only if the names are equal.
             boolean isMoved = ImageNames.withoutDigest(image).equals(ImageNames.withoutDigest(next));
@@ -66,11 +66,11 @@ final class Differences {
         }
     }
 
-    static List<?> elements(@Nullable Object value) {
+    static List<?> asList(@Nullable Object value) {
         return value instanceof List<?> elements ? elements : List.of();
     }
 
-    private void elements(String path, List<?> previous, List<?> desired) {
+    private void diffLists(String path, List<?> previous, List<?> desired) {
         List<Object> gone = new ArrayList<>(previous);
         gone.removeAll(desired);
         List<Object> come = new ArrayList<>(desired);
@@ -93,11 +93,11 @@ final class Differences {
 
     private void add(String sign, String path, @Nullable Object value) {
         if (value != null) {
-            lines.add(sign + " " + ComposeNames.key(path) + ": " + shown(path, value));
+            lines.add(sign + " " + ComposeNames.key(path) + ": " + formatOrRedact(path, value));
         }
     }
 
-    private String shown(String path, Object value) {
+    private String formatOrRedact(String path, Object value) {
         String key = ComposeNames.key(path);
         String text = ComposeNames.value(path, value);
         if (!hidesValues || value instanceof Number || value instanceof Boolean || NEVER_HIDDEN.contains(key)) {
@@ -109,11 +109,11 @@ final class Differences {
     /// Compares two versions of a config: the lines of a text, or the names of a directory's files.
     static List<String> ofContents(byte[] previous, byte[] desired) {
         if (PackedFiles.isPacked(previous) || PackedFiles.isPacked(desired)) {
-            return cut(ofFiles(entries(previous), entries(desired)));
+            return truncate(ofFiles(entries(previous), entries(desired)));
         }
         String old = new String(previous, StandardCharsets.UTF_8);
         String fresh = new String(desired, StandardCharsets.UTF_8);
-        return (old + fresh).indexOf(0) < 0 ? cut(ofTexts(old, fresh)) : List.of("~ binary content");
+        return (old + fresh).indexOf(0) < 0 ? truncate(ofTexts(old, fresh)) : List.of("~ binary content");
     }
 
     private static Map<String, PackedFiles.Entry> entries(byte[] content) {
@@ -158,7 +158,7 @@ final class Differences {
         return lines;
     }
 
-    private static List<String> cut(List<String> lines) {
+    private static List<String> truncate(List<String> lines) {
         if (lines.size() <= MOST_LINES) {
             return lines;
         }

@@ -16,11 +16,11 @@ import java.util.TreeMap;
 
 /// The secret or config that contains each file of a stack.
 ///
-/// Secrets and configs are immutable, so a changed file becomes a new object. The first has the plain name that the
-/// docker client also uses; later ones have a hash of the content appended.
+/// Secrets and configs are immutable, so a changed file becomes a new object. The first has the plain name that
+/// the docker client also uses; later ones have a hash of the content appended.
 ///
-/// @param held versions by the name in the compose file
-record FileVersions(Map<ObjectKind, Map<String, FileVersion>> held) {
+/// @param versions versions by the name in the compose file
+record FileVersions(Map<ObjectKind, Map<String, FileVersion>> versions) {
 
     private static final int LONGEST_NAME = 64;
     private static final int HASH_DIGITS = 8;
@@ -43,10 +43,10 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> held) {
         List<ParallelRequests.EngineCall<FileVersion>> works = new ArrayList<>();
         for (ObjectKind kind : ObjectKind.FILES) {
             for (JsonObject file : target.of(kind)) {
-                works.add(engine -> holder(engine, kind, file, present.of(kind)));
+                works.add(engine -> resolveVersion(engine, kind, file, present.of(kind)));
             }
         }
-        List<FileVersion> found = requests.all(works);
+        List<FileVersion> found = requests.runAll(works);
         Map<ObjectKind, Map<String, FileVersion>> held = new EnumMap<>(ObjectKind.class);
         int at = 0;
         for (ObjectKind kind : ObjectKind.FILES) {
@@ -61,25 +61,25 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> held) {
     }
 
     Map<String, FileVersion> of(ObjectKind kind) {
-        return held.getOrDefault(kind, Map.of());
+        return versions.getOrDefault(kind, Map.of());
     }
 
     /// The plain name of an object.
-    static String fileOf(JsonObject object) {
+    static String baseName(JsonObject object) {
         String file = object.strings("Spec.Labels").getOrDefault(Label.VERSION_OF.key(), "");
         return file.isEmpty() ? object.text("Spec.Name") : file;
     }
 
-    private static FileVersion holder(
+    private static FileVersion resolveVersion(
             EngineClient engine, ObjectKind kind, JsonObject file, Map<String, JsonObject> there) throws IOException {
         String name = file.text("Name");
         JsonObject previous = JsonObject.empty();
         for (JsonObject object : there.values()) {
-            if (fileOf(object).equals(name)) {
+            if (baseName(object).equals(name)) {
                 if (object.text("CreatedAt").compareTo(previous.text("CreatedAt")) > 0) {
                     previous = object;
                 }
-                if (holds(engine, kind, object, file)) {
+                if (hasSameContent(engine, kind, object, file)) {
                     return new FileVersion.Existing(object.text("Spec.Name"), object);
                 }
             }
@@ -95,7 +95,7 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> held) {
         return new FileVersion.ToCreate(version, body, previous);
     }
 
-    private static boolean holds(EngineClient engine, ObjectKind kind, JsonObject object, JsonObject file)
+    private static boolean hasSameContent(EngineClient engine, ObjectKind kind, JsonObject object, JsonObject file)
             throws IOException {
         boolean sameDrivers = object.text("Spec.Templating.Name").equals(file.text("Templating.Name"))
                 && object.text("Spec.Driver.Name").equals(file.text("Driver.Name"));

@@ -17,16 +17,16 @@ record HostBindingChecks(List<String> warnings, List<String> refusals) {
         var ties = new HostBindingChecks(new ArrayList<>(), new ArrayList<>());
         for (DeploymentStep step : changes.services()) {
             if (step instanceof DeploymentStep.Update update) {
-                ties.nodeIds(requests, update);
-                ties.files(update);
-                ties.socket(update);
+                ties.checkNodeIds(requests, update);
+                ties.warnOfDroppedHostConstraint(update);
+                ties.warnOfDockerSocket(update);
             }
         }
         return ties;
     }
 
     /// Unlike a name or a label, an unknown id will never belong to a node.
-    private void nodeIds(ParallelRequests requests, DeploymentStep.Update update) throws IOException {
+    private void checkNodeIds(ParallelRequests requests, DeploymentStep.Update update) throws IOException {
         List<String> previous = constraints(update.previous(), ID);
         List<String> added = new ArrayList<>(constraints(update.desired(), ID));
         added.removeAll(previous);
@@ -34,28 +34,28 @@ record HostBindingChecks(List<String> warnings, List<String> refusals) {
             return;
         }
         ParallelRequests.EngineCall<List<Node>> nodes = SwarmNodes::list;
-        for (Node node : requests.all(List.of(nodes)).getFirst()) {
+        for (Node node : requests.runAll(List.of(nodes)).getFirst()) {
             added.removeIf(constraint -> constraint.endsWith("=" + node.id().value()));
         }
         added.forEach(constraint -> refusals.add("%s: %s names no node of this swarm: to keep its place, write %s"
                 .formatted(update.subject(), constraint, String.join(", ", previous))));
     }
 
-    private void files(DeploymentStep.Update update) {
+    private void warnOfDroppedHostConstraint(DeploymentStep.Update update) {
         List<String> previous = constraints(update.previous(), ".*");
         List<String> desired = constraints(update.desired(), ".*");
         List<String> dropped = new ArrayList<>(constraints(update.previous(), "node\\.hostname[=!]=.*"));
         dropped.removeAll(desired);
-        List<String> paths = binds(update.desired(), path -> !SystemPaths.contain(path));
+        List<String> paths = bindSources(update.desired(), path -> !SystemPaths.isSystemPath(path));
         if (!dropped.isEmpty() && !paths.isEmpty() && previous.containsAll(desired)) {
             warnings.add("Warning: %s loses the constraint %s: on another node, %s has other files"
                     .formatted(update.subject(), String.join(", ", dropped), paths.getFirst()));
         }
     }
 
-    private void socket(DeploymentStep.Update update) {
-        for (String previous : binds(update.previous(), "/run/panal/docker.sock"::equals)) {
-            for (String desired : binds(update.desired(), path -> path.matches("(/var)?/run/docker\\.sock"))) {
+    private void warnOfDockerSocket(DeploymentStep.Update update) {
+        for (String previous : bindSources(update.previous(), "/run/panal/docker.sock"::equals)) {
+            for (String desired : bindSources(update.desired(), path -> path.matches("(/var)?/run/docker\\.sock"))) {
                 warnings.add("Warning: %s gets %s, which is Docker's until you retire Docker: write %s"
                         .formatted(update.subject(), desired, previous));
             }
@@ -69,7 +69,7 @@ record HostBindingChecks(List<String> warnings, List<String> refusals) {
                 .toList();
     }
 
-    private static List<String> binds(JsonObject spec, Predicate<String> counts) {
+    private static List<String> bindSources(JsonObject spec, Predicate<String> counts) {
         return spec.trees("TaskTemplate.ContainerSpec.Mounts").stream()
                 .map(mount -> mount.text("Source"))
                 .filter(source -> source.startsWith("/") && counts.test(source))

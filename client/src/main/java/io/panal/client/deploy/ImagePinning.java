@@ -54,16 +54,16 @@ public record ImagePinning(
 
     Pinned pin(ParallelRequests requests, List<JsonObject> services, Map<String, JsonObject> there) throws IOException {
         List<String> asked = services.stream()
-                .filter(spec -> isAsked(spec, there) && !built.containsKey(image(spec)))
+                .filter(spec -> needsResolution(spec, there) && !built.containsKey(image(spec)))
                 .map(ImagePinning::image)
                 .distinct()
                 .toList();
         List<ParallelRequests.EngineCall<Optional<RegistryImage>>> works = new ArrayList<>();
         for (String image : asked) {
             String header = sendsLogins ? RegistryLogin.header(configuration, image) : "";
-            works.add(engine -> RegistryImage.ask(engine, image, header));
+            works.add(engine -> RegistryImage.resolve(engine, image, header));
         }
-        List<Optional<RegistryImage>> responses = requests.all(works);
+        List<Optional<RegistryImage>> responses = requests.runAll(works);
         Map<String, RegistryImage> found = new LinkedHashMap<>();
         built.forEach((image, pushedTo) -> pushedTo.ifPresent(registry -> found.put(image, registry)));
         for (int i = 0; i < asked.size(); i++) {
@@ -80,16 +80,16 @@ public record ImagePinning(
             if (registry != null && !runsWithoutPlatforms(image, spec, there)) {
                 pin(spec, image, registry);
             } else if (isRunning(image, spec, there)) {
-                keep(spec, there.getOrDefault(spec.text("Name"), JsonObject.empty()));
-            } else if (asked.contains(image) && !warnings.contains(RegistryImage.unknown(image))) {
-                warnings.add(RegistryImage.unknown(image));
+                keepRunningImage(spec, there.getOrDefault(spec.text("Name"), JsonObject.empty()));
+            } else if (asked.contains(image) && !warnings.contains(RegistryImage.unresolvedWarning(image))) {
+                warnings.add(RegistryImage.unresolvedWarning(image));
             }
             specs.add(spec);
         }
         return new Pinned(specs, warnings);
     }
 
-    private boolean isAsked(JsonObject spec, Map<String, JsonObject> there) {
+    private boolean needsResolution(JsonObject spec, Map<String, JsonObject> there) {
         return switch (resolution) {
             case ALWAYS -> true;
             case CHANGED -> !isRunning(image(spec), spec, there);
@@ -98,7 +98,7 @@ public record ImagePinning(
     }
 
     private static String image(JsonObject spec) {
-        return RegistryImage.asked(spec.text("TaskTemplate.ContainerSpec.Image"));
+        return RegistryImage.normalizeReference(spec.text("TaskTemplate.ContainerSpec.Image"));
     }
 
     private static JsonObject container(JsonObject spec) {
@@ -112,11 +112,11 @@ public record ImagePinning(
         String written = service.strings("Spec.Labels").getOrDefault("com.docker.stack.image", "");
         if (deployed.contains(":moved-")
                 && !written.isEmpty()
-                && RegistryImage.asked(written).equals(image)) {
+                && RegistryImage.normalizeReference(written).equals(image)) {
             return true;
         }
         return !deployed.isEmpty()
-                && (CanonicalSpec.image(deployed).equals(CanonicalSpec.image(image))
+                && (CanonicalSpec.normalizeImage(deployed).equals(CanonicalSpec.normalizeImage(image))
                         || ImageNames.withoutDigest(deployed).equals(image));
     }
 
@@ -137,7 +137,7 @@ public record ImagePinning(
         }
     }
 
-    private static void keep(JsonObject spec, JsonObject service) {
+    private static void keepRunningImage(JsonObject spec, JsonObject service) {
         container(spec).put("Image", service.text("Spec.TaskTemplate.ContainerSpec.Image"));
         Object platforms = service.at("Spec.TaskTemplate.Placement.Platforms");
         if (platforms != null && !spec.has("TaskTemplate.Placement.Platforms")) {

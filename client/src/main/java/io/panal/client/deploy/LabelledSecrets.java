@@ -15,7 +15,7 @@ final class LabelledSecrets {
     /// One label among others.
     private record Reference(JsonObject labels, String label) {
         /// The meanings, in the order in which managers try them.
-        List<String> meanings() {
+        List<String> candidateNames() {
             String name = String.valueOf(labels.map().get(label)).strip();
             Object stack = labels.map().get(CurrentStack.LABEL);
             return stack == null ? List.of(name) : List.of(stack + "_" + name, name);
@@ -25,9 +25,9 @@ final class LabelledSecrets {
     /// Makes the labels name the present versions.
     ///
     /// @param secrets the secrets of the stack, by their plain names
-    static void settle(JsonObject spec, Map<String, FileVersion> secrets) {
+    static void resolveVersions(JsonObject spec, Map<String, FileVersion> secrets) {
         for (Reference reference : references(spec)) {
-            String plain = reference.meanings().stream()
+            String plain = reference.candidateNames().stream()
                     .filter(secrets::containsKey)
                     .findFirst()
                     .orElse("");
@@ -41,7 +41,7 @@ final class LabelledSecrets {
     /// The names that such secrets may have.
     static List<String> names(JsonObject spec) {
         return references(spec).stream()
-                .flatMap(reference -> reference.meanings().stream())
+                .flatMap(reference -> reference.candidateNames().stream())
                 .toList();
     }
 

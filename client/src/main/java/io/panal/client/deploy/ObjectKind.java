@@ -30,16 +30,16 @@ public enum ObjectKind {
     }
 
     /// The list of references in a container's specification.
-    String references() {
+    String referencesField() {
         return this == SECRET ? "Secrets" : "Configs";
     }
 
     /// The member of a reference that contains the name.
-    String nameMember() {
+    String nameField() {
         return this == SECRET ? "SecretName" : "ConfigName";
     }
 
-    String idMember() {
+    String idField() {
         return this == SECRET ? "SecretID" : "ConfigID";
     }
 

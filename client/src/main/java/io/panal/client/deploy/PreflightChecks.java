@@ -29,29 +29,29 @@ final class PreflightChecks {
     private PreflightChecks() {}
 
     /// @return a sentence for each problem
-    static List<String> of(CurrentStack present, TargetStack target) {
+    static List<String> check(CurrentStack present, TargetStack target) {
         List<String> refusals = new ArrayList<>();
         for (ObjectKind kind : ObjectKind.FILES) {
-            target.of(kind).forEach(file -> size(kind, file, refusals));
+            target.of(kind).forEach(file -> checkSize(kind, file, refusals));
         }
         for (JsonObject network : target.of(ObjectKind.NETWORK)) {
             JsonObject existing = present.of(ObjectKind.NETWORK).get(network.text("Name"));
             if (existing != null) {
-                network(network, existing, refusals);
+                checkNetwork(network, existing, refusals);
             }
         }
         for (JsonObject spec : target.services()) {
             JsonObject service = present.services().get(spec.text("Name"));
             if (service != null) {
-                mode(spec, service, refusals);
+                checkMode(spec, service, refusals);
             }
         }
-        target.pins().forEach(pin -> pin(pin, present, target, refusals));
+        target.pins().forEach(pin -> checkNodePin(pin, present, target, refusals));
         return refusals;
     }
 
     /// A deployment from another node would start the service there, without the data that it has written.
-    private static void pin(StackPlan.Pin pin, CurrentStack present, TargetStack target, List<String> refusals) {
+    private static void checkNodePin(StackPlan.Pin pin, CurrentStack present, TargetStack target, List<String> refusals) {
         List<String> desired = target.services().stream()
                 .filter(spec -> spec.text("Name").equals(pin.service()))
                 .flatMap(spec -> spec.texts("TaskTemplate.Placement.Constraints").stream())
@@ -77,20 +77,20 @@ final class PreflightChecks {
     /// Finds the services that need rights on their hosts which the swarm does not allow.
     ///
     /// @return a line for each, and one command that allows all; empty if nothing is missing
-    static List<String> rights(ParallelRequests requests, List<DeploymentStep> services) throws IOException {
+    static List<String> checkHostRights(ParallelRequests requests, List<DeploymentStep> services) throws IOException {
         Map<String, Set<String>> needed = new TreeMap<>();
         for (DeploymentStep step : services) {
             Settings.ofService(step.spec().strings("Labels"))
                     .extensions()
-                    .ofTask()
-                    .ifPresent(task -> needed.put(step.subject(), task.needed()));
+                    .taskExtensions()
+                    .ifPresent(task -> needed.put(step.subject(), task.requiredPrivileges()));
         }
         if (needed.isEmpty()) {
             return List.of();
         }
         ParallelRequests.EngineCall<JsonObject> swarm = engine -> engine.get(Operation.SWARM_INSPECT);
-        Set<String> allowed = ClusterSpec.allowed(
-                requests.<JsonObject>all(List.of(swarm)).getFirst().strings("Spec.Labels"));
+        Set<String> allowed = ClusterSpec.allowedHostAccess(
+                requests.<JsonObject>runAll(List.of(swarm)).getFirst().strings("Spec.Labels"));
         Set<String> all = new TreeSet<>(allowed);
         List<String> refusals = new ArrayList<>();
         needed.forEach((service, rights) -> {
@@ -109,7 +109,7 @@ final class PreflightChecks {
     /// Asks what the swarm would deny to a user who is no administrator.
     ///
     /// @return a line for each service
-    static List<String> denials(ParallelRequests requests, Changes changes) throws IOException {
+    static List<String> checkUserRights(ParallelRequests requests, Changes changes) throws IOException {
         ParallelRequests.EngineCall<Boolean> isUser = engine -> {
             try {
                 return engine.get(Operation.SYSTEM_WHOAMI).has("Key");
@@ -118,21 +118,21 @@ final class PreflightChecks {
             }
         };
         if (changes.services().isEmpty()
-                || !requests.<Boolean>all(List.of(isUser)).getFirst()) {
+                || !requests.<Boolean>runAll(List.of(isUser)).getFirst()) {
             return List.of();
         }
         List<String> made =
                 changes.parts().stream().map(DeploymentStep::subject).toList();
         return requests
-                .all(changes.services().stream()
-                        .<ParallelRequests.EngineCall<String>>map(step -> engine -> denial(engine, step, made))
+                .runAll(changes.services().stream()
+                        .<ParallelRequests.EngineCall<String>>map(step -> engine -> fetchDenial(engine, step, made))
                         .toList())
                 .stream()
                 .filter(line -> !line.isEmpty())
                 .toList();
     }
 
-    private static String denial(EngineClient engine, DeploymentStep step, List<String> made) throws IOException {
+    private static String fetchDenial(EngineClient engine, DeploymentStep step, List<String> made) throws IOException {
         JsonObject spec = step.spec().copy();
         JsonObject task = spec.tree("TaskTemplate");
         task.put(
@@ -144,10 +144,10 @@ final class PreflightChecks {
         for (ObjectKind kind : ObjectKind.FILES) {
             JsonObject container = task.tree("ContainerSpec");
             container.put(
-                    kind.references(),
-                    container.trees(kind.references()).stream()
+                    kind.referencesField(),
+                    container.trees(kind.referencesField()).stream()
                             .filter(reference ->
-                                    !reference.text(kind.idMember()).isEmpty())
+                                    !reference.text(kind.idField()).isEmpty())
                             .map(JsonObject::map)
                             .toList());
         }
@@ -162,19 +162,19 @@ final class PreflightChecks {
     /// Finds the ports that services outside the stack already publish. Within the stack, ports may change hands.
     ///
     /// @return a line for each
-    static List<String> ports(ParallelRequests requests, CurrentStack present, List<DeploymentStep> services)
+    static List<String> checkPorts(ParallelRequests requests, CurrentStack present, List<DeploymentStep> services)
             throws IOException {
         if (services.stream().noneMatch(step -> step.spec().has("EndpointSpec.Ports"))) {
             return List.of();
         }
         ParallelRequests.EngineCall<List<JsonObject>> all = engine -> engine.list(Operation.SERVICE_LIST);
         List<String> refusals = new ArrayList<>();
-        for (JsonObject other : requests.<List<JsonObject>>all(List.of(all)).getFirst()) {
+        for (JsonObject other : requests.<List<JsonObject>>runAll(List.of(all)).getFirst()) {
             String name = other.text("Spec.Name");
-            List<PortConfig> taken = present.services().containsKey(name) ? List.of() : ports(other, "Endpoint.Ports");
+            List<PortConfig> taken = present.services().containsKey(name) ? List.of() : parsePorts(other, "Endpoint.Ports");
             for (DeploymentStep step : services) {
-                ports(step.spec(), "EndpointSpec.Ports").stream()
-                        .filter(port -> taken.stream().anyMatch(port::excludes))
+                parsePorts(step.spec(), "EndpointSpec.Ports").stream()
+                        .filter(port -> taken.stream().anyMatch(port::conflictsAcrossServices))
                         .forEach(port -> refusals.add(
                                 "%s: port %d is already in use by service %s; publish another port, or remove it there"
                                         .formatted(step.subject(), port.publishedPort(), name)));
@@ -183,7 +183,7 @@ final class PreflightChecks {
         return refusals;
     }
 
-    private static List<PortConfig> ports(JsonObject object, String path) {
+    private static List<PortConfig> parsePorts(JsonObject object, String path) {
         return object.trees(path).stream()
                 .map(port -> new PortConfig(
                         port.text("Name"),
@@ -195,7 +195,7 @@ final class PreflightChecks {
     }
 
     /// Harmless differences that cannot be applied.
-    static List<String> remarks(CurrentStack present, TargetStack target) {
+    static List<String> findWarnings(CurrentStack present, TargetStack target) {
         List<String> remarks = new ArrayList<>();
         for (JsonObject network : target.of(ObjectKind.NETWORK)) {
             JsonObject existing = present.of(ObjectKind.NETWORK).get(network.text("Name"));
@@ -220,14 +220,14 @@ final class PreflightChecks {
     }
 
     /// The external objects that the swarm lacks, each with its place in the file.
-    static List<Problem> missing(CurrentStack present, TargetStack target) {
+    static List<Problem> findMissingExternals(CurrentStack present, TargetStack target) {
         return target.outside().stream()
                 .filter(other -> !present.outside(other.kind()).containsKey(other.name()))
-                .map(other -> new Problem(other.place(), "", missing(other)))
+                .map(other -> new Problem(other.place(), "", describeMissing(other)))
                 .toList();
     }
 
-    private static String missing(TargetStack.External other) {
+    private static String describeMissing(TargetStack.External other) {
         String create = switch (other.kind()) {
             case NETWORK -> "network create --driver overlay " + other.name();
             case SECRET -> "secret create " + other.name() + " FILE";
@@ -237,7 +237,7 @@ final class PreflightChecks {
                 .formatted(other.kind().word(), other.name(), create);
     }
 
-    private static void size(ObjectKind kind, JsonObject file, List<String> refusals) {
+    private static void checkSize(ObjectKind kind, JsonObject file, List<String> refusals) {
         int bytes = Base64.getDecoder().decode(file.text("Data")).length;
         boolean hasDriver = file.has("Driver.Name");
         if (bytes >= kind.limitBytes()) {
@@ -249,7 +249,7 @@ final class PreflightChecks {
     }
 
     /// Networks are immutable.
-    private static void network(JsonObject desired, JsonObject existing, List<String> refusals) {
+    private static void checkNetwork(JsonObject desired, JsonObject existing, List<String> refusals) {
         Map<String, String> differences = new HashMap<>();
         for (String member : List.of("Internal", "Attachable", "EnableIPv6")) {
             compare(
@@ -260,14 +260,14 @@ final class PreflightChecks {
         }
         compare("Driver", driver(desired), driver(existing), differences);
         compare("Options", options(desired).toString(), options(existing).toString(), differences);
-        desired.trees("IPAM.Config").forEach(subnet -> subnet(subnet, existing, differences));
+        desired.trees("IPAM.Config").forEach(subnet -> compareSubnet(subnet, existing, differences));
         differences.forEach((member, words) -> refusals.add(
                 "network %s cannot be changed: its %s is %s; use another name, or remove the stack first with `panal stack rm`"
                         .formatted(desired.text("Name"), member, words)));
     }
 
     /// What the file leaves open is the swarm's choice.
-    private static void subnet(JsonObject desired, JsonObject network, Map<String, String> differences) {
+    private static void compareSubnet(JsonObject desired, JsonObject network, Map<String, String> differences) {
         for (String member : List.of("Subnet", "IPRange", "Gateway")) {
             List<String> actual = network.trees("IPAM.Config").stream()
                     .map(subnet -> subnet.text(member))
@@ -296,7 +296,7 @@ final class PreflightChecks {
         }
     }
 
-    private static void mode(JsonObject spec, JsonObject service, List<String> refusals) {
+    private static void checkMode(JsonObject spec, JsonObject service, List<String> refusals) {
         String desired = modeOf(spec);
         String currentMode = modeOf(service.tree("Spec"));
         if (!desired.equals(currentMode)) {

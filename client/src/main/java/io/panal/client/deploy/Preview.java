@@ -27,57 +27,57 @@ final class Preview {
     /// @return empty if nothing would change
     static String of(Changes changes, Set<String> volumes, boolean hidesValues) {
         var preview = new Preview(hidesValues);
-        changes.steps().forEach(preview::step);
-        volumes.forEach(fact -> preview.line("  " + fact));
+        changes.steps().forEach(preview::appendStep);
+        volumes.forEach(fact -> preview.appendLine("  " + fact));
         return preview.out.toString();
     }
 
-    private void line(String text) {
+    private void appendLine(String text) {
         out.append(text).append('\n');
     }
 
-    private void details(List<String> lines) {
-        lines.forEach(line -> line("    " + line));
+    private void appendDetails(List<String> lines) {
+        lines.forEach(line -> appendLine("    " + line));
     }
 
-    private void step(DeploymentStep step) {
+    private void appendStep(DeploymentStep step) {
         switch (step) {
             case DeploymentStep.CreateObject(ObjectKind kind, JsonObject body, JsonObject previous)
             when !previous.map().isEmpty() -> {
-                line("~ " + step.subject() + ": a new version of "
-                        + source(body).orElse(FileVersions.fileOf(previous)));
-                details(
+                appendLine("~ " + step.subject() + ": a new version of "
+                        + copiedPath(body).orElse(FileVersions.baseName(previous)));
+                appendDetails(
                         kind == ObjectKind.CONFIG && !hidesValues
-                                ? Differences.ofContents(bytes(previous.text("Spec.Data")), bytes(body.text("Data")))
+                                ? Differences.ofContents(decodeBase64(previous.text("Spec.Data")), decodeBase64(body.text("Data")))
                                 : List.of());
             }
             case DeploymentStep.CreateObject make ->
-                line("+ " + step.subject()
-                        + source(make.body()).map(path -> ": a copy of " + path).orElse(""));
-            case DeploymentStep.Relabel _ -> line("~ " + step.subject() + ": other labels");
+                appendLine("+ " + step.subject()
+                        + copiedPath(make.body()).map(path -> ": a copy of " + path).orElse(""));
+            case DeploymentStep.Relabel _ -> appendLine("~ " + step.subject() + ": other labels");
             case DeploymentStep.Create(JsonObject spec) -> {
-                line("+ " + step.subject());
-                details(List.of("+ image: "
+                appendLine("+ " + step.subject());
+                appendDetails(List.of("+ image: "
                         + ComposeNames.value(
                                 "TaskTemplate.ContainerSpec.Image", spec.text("TaskTemplate.ContainerSpec.Image"))));
             }
             case DeploymentStep.Update update -> {
-                line("~ " + step.subject() + ": " + tasks(update));
-                details(Differences.ofServices(update.previous(), update.desired(), hidesValues));
+                appendLine("~ " + step.subject() + ": " + describeTaskImpact(update));
+                appendDetails(Differences.ofServices(update.previous(), update.desired(), hidesValues));
             }
-            case DeploymentStep.RemoveService _, DeploymentStep.RemoveObject _ -> line("- " + step.subject());
+            case DeploymentStep.RemoveService _, DeploymentStep.RemoveObject _ -> appendLine("- " + step.subject());
         }
     }
 
-    private static Optional<String> source(JsonObject file) {
+    private static Optional<String> copiedPath(JsonObject file) {
         return Optional.ofNullable(file.strings("Labels").get(Label.COPY_OF.key()));
     }
 
-    private static byte[] bytes(String data) {
+    private static byte[] decodeBase64(String data) {
         return Base64.getDecoder().decode(data);
     }
 
-    private static String tasks(DeploymentStep.Update update) {
+    private static String describeTaskImpact(DeploymentStep.Update update) {
         if (update.service().has("JobStatus")) {
             return extensions(update.desired()).schedule().isPresent() ? "from its next run on" : "it runs again";
         }
@@ -95,16 +95,16 @@ final class Preview {
 
     /// Whether the update replaces running tasks. Placement and further ingress ports do not.
     private static boolean replacesTasks(DeploymentStep.Update update) {
-        return !Objects.equals(template(update.previous()), template(update.desired()))
+        return !Objects.equals(templateWithoutPlacement(update.previous()), templateWithoutPlacement(update.desired()))
                 || !extensions(update.previous())
-                        .ofTask()
-                        .equals(extensions(update.desired()).ofTask())
+                        .taskExtensions()
+                        .equals(extensions(update.desired()).taskExtensions())
                 || !ports(update.previous(), "host").equals(ports(update.desired(), "host"))
                 || (ports(update.previous(), "").isEmpty()
                         && !ports(update.desired(), "").isEmpty());
     }
 
-    private static JsonObject template(JsonObject spec) {
+    private static JsonObject templateWithoutPlacement(JsonObject spec) {
         JsonObject template = spec.tree("TaskTemplate").copy();
         template.map().remove("Placement");
         return template;

@@ -68,33 +68,33 @@ final class ProjectWriter {
     /// @param networks the swarm's networks, by id and by name
     static JsonObject of(RunningStack stack, Map<String, JsonObject> networks, boolean hasDigests) {
         var project = new ProjectWriter(stack, networks, hasDigests);
-        stack.services().forEach(service -> project.add(ChosenPorts.fixedIn(service)));
+        stack.services().forEach(service -> project.addService(ChosenPorts.specWithAssignedPorts(service)));
         return project.root;
     }
 
-    private void add(JsonObject given) {
+    private void addService(JsonObject given) {
         JsonObject spec = CanonicalSpec.of(given, RunningStack.names(networks));
         String name = definitions.shortName(spec.text("Name"));
         JsonObject service = JsonObject.empty();
         root.make("services").put(name, service);
         addImage(spec, given.strings("Labels").getOrDefault(StackPlan.IMAGE_LABEL, ""), service);
-        each(spec.trees("EndpointSpec.Ports"), service, "ports", ProjectWriter::port);
+        putConverted(spec.trees("EndpointSpec.Ports"), service, "ports", ProjectWriter::toComposePort);
         List<JsonObject> mounts = spec.trees(CONTAINER + "Mounts");
-        each(mounts.stream().filter(mount -> !mount.has(TMPFS_OPTIONS)).toList(), service, "volumes", this::mount);
-        each(
+        putConverted(mounts.stream().filter(mount -> !mount.has(TMPFS_OPTIONS)).toList(), service, "volumes", this::toComposeMount);
+        putConverted(
                 mounts.stream().filter(mount -> mount.has(TMPFS_OPTIONS)).toList(),
                 service,
                 "tmpfs",
-                ProjectWriter::tmpfs);
+                ProjectWriter::toComposeTmpfs);
         for (JsonObject secret : stack.secrets()) {
             if (LabelledSecrets.names(spec).contains(secret.text("Spec.Name"))) {
-                var _ = definitions.external("secrets", secret.text("Spec.Name"));
+                var _ = definitions.defineExternal("secrets", secret.text("Spec.Name"));
             }
         }
         for (ObjectKind kind : ObjectKind.FILES) {
-            each(spec.trees(CONTAINER + kind.references()), service, kind.word() + "s", file -> file(kind, file));
+            putConverted(spec.trees(CONTAINER + kind.referencesField()), service, kind.word() + "s", file -> toComposeReference(kind, file));
         }
-        attach(spec, name, service);
+        addNetworks(spec, name, service);
         put(service, "labels", definitions.withoutStack(spec.strings(CONTAINER + "Labels")));
         addContainer(spec.tree("TaskTemplate.ContainerSpec"), service);
         copy(spec, service, KEYS.replace("*", CONTAINER));
@@ -105,7 +105,7 @@ final class ProjectWriter {
         String image = spec.text(CONTAINER + "Image");
         if (!hasDigests) {
             // `service update --image` leaves the label as it was.
-            boolean isTyped = List.of(image, ImageNames.withoutDigest(image)).contains(CanonicalSpec.image(typed));
+            boolean isTyped = List.of(image, ImageNames.withoutDigest(image)).contains(CanonicalSpec.normalizeImage(typed));
             service.put("image", isTyped ? typed : ImageNames.withoutDigest(image));
             return;
         }
@@ -119,12 +119,12 @@ final class ProjectWriter {
     }
 
     private static void addContainer(JsonObject container, JsonObject service) {
-        each(container.texts("Hosts"), service, "extra_hosts", host -> host.replaceFirst("^(\\S+) (\\S+)", "$2=$1"));
+        putConverted(container.texts("Hosts"), service, "extra_hosts", host -> host.replaceFirst("^(\\S+) (\\S+)", "$2=$1"));
         for (JsonObject limit : container.trees("Ulimits")) {
             put(service, "ulimits." + limit.text("Name") + ".soft", limit.number("Soft"));
             put(service, "ulimits." + limit.text("Name") + ".hard", limit.number("Hard"));
         }
-        put(service, "security_opt", words(container.tree("Privileges"), """
+        put(service, "security_opt", matchingKeywords(container.tree("Privileges"), """
                 NoNewPrivileges=true=no-new-privileges:true Seccomp.Mode=unconfined=seccomp=unconfined
                 AppArmor.Mode=disabled=apparmor=unconfined AppArmor.Mode=default=apparmor=docker-default
                 SELinuxContext.Disable=true=label=disable"""));
@@ -141,13 +141,13 @@ final class ProjectWriter {
         put(service, "deploy.labels", labels);
         copy(spec.tree("UpdateConfig"), service, UPDATE_KEYS.replace("=", "=deploy.update_config."));
         copy(spec.tree("RollbackConfig"), service, UPDATE_KEYS.replace("=", "=deploy.rollback_config."));
-        each(
+        putConverted(
                 spec.trees("TaskTemplate.Placement.Preferences"),
                 service,
                 "deploy.placement.preferences",
                 preference -> Map.of("spread", preference.text("Spread.SpreadDescriptor")));
         JsonObject resources = spec.tree("TaskTemplate.Resources");
-        each(
+        putConverted(
                 resources.trees("Reservations.GenericResources"),
                 service,
                 "deploy.resources.reservations.generic_resources",
@@ -160,7 +160,7 @@ final class ProjectWriter {
         }
     }
 
-    private static Object port(JsonObject port) {
+    private static Object toComposePort(JsonObject port) {
         if (port.map().keySet().stream().allMatch(List.of("PublishedPort", "TargetPort", "Protocol")::contains)) {
             return (port.has("PublishedPort") ? port.number("PublishedPort") + ":" : "")
                     + port.number("TargetPort")
@@ -175,21 +175,21 @@ final class ProjectWriter {
         return written.map();
     }
 
-    private Object mount(JsonObject mount) {
+    private Object toComposeMount(JsonObject mount) {
         JsonObject written = ComposeKeyWriter.of(mount, """
                 Type=type Source=source Target=target ReadOnly=read_only BindOptions.Propagation=bind.propagation
                 BindOptions.CreateMountpoint=bind.create_host_path VolumeOptions.NoCopy=volume.nocopy
                 VolumeOptions.Subpath=volume.subpath TmpfsOptions.SizeBytes=tmpfs.size TmpfsOptions.Mode=tmpfs.mode""");
-        words(mount.tree("BindOptions"), """
+        matchingKeywords(mount.tree("BindOptions"), """
                 NonRecursive=true=disabled ReadOnlyNonRecursive=true=writable ReadOnlyForceRecursive=true=readonly""").forEach(word -> put(written, "bind.recursive", word));
         Map<String, String> labels = new TreeMap<>(mount.strings(VOLUME_LABELS));
         if (mount.text("Type").equals("volume") && mount.has("Source")) {
             Map<String, String> common = commonLabels(mount);
             if (definitions.isOfStack(common) || mount.has("VolumeOptions.DriverConfig")) {
-                written.put("source", definitions.volume(mount, common));
+                written.put("source", definitions.defineVolume(mount, common));
                 labels.keySet().removeAll(common.keySet());
             } else {
-                written.put("source", definitions.external("volumes", mount.text("Source")));
+                written.put("source", definitions.defineExternal("volumes", mount.text("Source")));
             }
         }
         put(written, "volume.labels", labels);
@@ -210,33 +210,33 @@ final class ProjectWriter {
     }
 
     /// Only the key `tmpfs` takes options such as `exec`.
-    private static Object tmpfs(JsonObject mount) {
-        List<String> options = new ArrayList<>(words(mount, "ReadOnly=true=ro"));
+    private static Object toComposeTmpfs(JsonObject mount) {
+        List<String> options = new ArrayList<>(matchingKeywords(mount, "ReadOnly=true=ro"));
         if (mount.at("TmpfsOptions.SizeBytes") instanceof Long size) {
             options.add("size=" + size);
         }
         if (mount.at("TmpfsOptions.Mode") instanceof Long mode) {
             options.add("mode=" + Long.toOctalString(mode));
         }
-        for (Object pair : Differences.elements(mount.at(TMPFS_OPTIONS))) {
-            options.add(Differences.elements(pair).stream().map(String::valueOf).collect(Collectors.joining("=")));
+        for (Object pair : Differences.asList(mount.at(TMPFS_OPTIONS))) {
+            options.add(Differences.asList(pair).stream().map(String::valueOf).collect(Collectors.joining("=")));
         }
         return mount.text("Target") + ":" + String.join(",", options);
     }
 
-    private Object file(ObjectKind kind, JsonObject reference) {
+    private Object toComposeReference(ObjectKind kind, JsonObject reference) {
         JsonObject written = JsonObject.empty()
-                .put("source", definitions.external(kind.word() + "s", reference.text(kind.nameMember())));
+                .put("source", definitions.defineExternal(kind.word() + "s", reference.text(kind.nameField())));
         put(written, "target", reference.at("File.Name"));
         put(written, "uid", reference.text("File.UID").equals("0") ? null : reference.at("File.UID"));
         put(written, "gid", reference.text("File.GID").equals("0") ? null : reference.at("File.GID"));
         long mode = reference.number("File.Mode");
         // The docker client takes only a number here, which a leading zero makes octal.
-        put(written, "mode", mode == 0444 ? null : Scalar.plain(new Place("", 1, 1), "0" + Long.toOctalString(mode)));
+        put(written, "mode", mode == 0444 ? null : Scalar.ofPlain(new Place("", 1, 1), "0" + Long.toOctalString(mode)));
         return written.map();
     }
 
-    private void attach(JsonObject spec, String name, JsonObject service) {
+    private void addNetworks(JsonObject spec, String name, JsonObject service) {
         JsonObject attached = JsonObject.empty();
         for (JsonObject attachment : spec.trees("TaskTemplate.Networks")) {
             String target = attachment.text("Target");
@@ -248,9 +248,9 @@ final class ProjectWriter {
             put(written, "aliases", aliases);
             JsonObject network = networks.get(target);
             if (network != null) {
-                attached.put(definitions.network(network), written);
+                attached.put(definitions.defineNetwork(network), written);
             } else if (!target.equals(stack.defaultNetwork())) {
-                attached.put(definitions.external("networks", target), written);
+                attached.put(definitions.defineExternal("networks", target), written);
             }
         }
         if (!attached.map().equals(Map.of("default", Map.of()))) {
@@ -261,7 +261,7 @@ final class ProjectWriter {
     /// The words of the members that have a certain value.
     ///
     /// @param table triples such as `ReadOnly=true=ro`
-    private static List<String> words(JsonObject from, String table) {
+    private static List<String> matchingKeywords(JsonObject from, String table) {
         return Stream.of(table.split("\\s+"))
                 .map(row -> row.split("=", 3))
                 .filter(row -> String.valueOf(from.at(row[0])).equals(row[1]))
@@ -269,7 +269,7 @@ final class ProjectWriter {
                 .toList();
     }
 
-    private static <T> void each(List<T> given, JsonObject to, String key, Function<T, Object> form) {
+    private static <T> void putConverted(List<T> given, JsonObject to, String key, Function<T, Object> form) {
         put(to, key, given.stream().map(form).toList());
     }
 }

@@ -19,7 +19,7 @@ public record RegistryImage(String digest, List<JsonObject> platforms) {
     ///
     /// @param headers credentials of the registry, or empty
     /// @return empty when it cannot be found there
-    public static Optional<RegistryImage> ask(EngineClient engine, String image, String headers) throws IOException {
+    public static Optional<RegistryImage> resolve(EngineClient engine, String image, String headers) throws IOException {
         try {
             JsonObject found = engine.get(RequestPath.of(Operation.REGISTRY_INSPECT, image), headers);
             return Optional.of(new RegistryImage(found.text("Descriptor.digest"), found.trees("Platforms")));
@@ -51,12 +51,12 @@ public record RegistryImage(String digest, List<JsonObject> platforms) {
     }
 
     /// The reference with a tag or digest, as the registry is asked for it.
-    public static String asked(String image) {
-        return ImageNames.hasDigest(image) ? image : ImageNames.tagged(ImageNames.inTables(image));
+    public static String normalizeReference(String image) {
+        return ImageNames.hasDigest(image) ? image : ImageNames.withDefaultTag(ImageNames.displayName(image));
     }
 
     /// What a user should know of an image that cannot be found.
-    public static String unknown(String image) {
+    public static String unresolvedWarning(String image) {
         return "image " + image + " could not be accessed on a registry to record\nits digest. Each node will access "
                 + image + " independently,\npossibly leading to different nodes running different\n"
                 + "versions of the image.\n";

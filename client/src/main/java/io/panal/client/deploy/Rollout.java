@@ -54,7 +54,7 @@ public final class Rollout {
         this.engine = session.engine();
         this.stack = stack;
         this.changed = new HashSet<>(changed);
-        this.answered = session.elapsed();
+        this.answered = session.monotonicTime();
         this.deadline = answered.plus(timeout);
         this.display = display;
     }
@@ -66,7 +66,7 @@ public final class Rollout {
             throws CommandFailure, IOException {
         var display = new ProgressDisplay(session.out(), session.isTerminal(), quiet);
         var rollout = new Rollout(session, stack, changed, timeout, display);
-        ProgressPoller.until(session, rollout::look, INTERRUPTED, rollout::interrupted);
+        ProgressPoller.pollUntil(session, rollout::poll, INTERRUPTED, rollout::onInterrupt);
     }
 
     /// Like [#await], inside a server: it looks less often, and a crash loop ends the waiting, since nobody can
@@ -75,32 +75,32 @@ public final class Rollout {
             throws CommandFailure, IOException, InterruptedException {
         var rollout = new Rollout(session, stack, changed, timeout, new ProgressDisplay(session.out(), false, false));
         rollout.mostFailures = CRASH_LOOP;
-        while (!rollout.look()) {
+        while (!rollout.poll()) {
             session.pause(Duration.ofSeconds(1));
         }
     }
 
-    private void interrupted() {
-        display.message(
+    private void onInterrupt() {
+        display.printMessage(
                 "",
                 "The deployment continues in the background. Use `panal stack ps " + stack + "` to check progress.");
     }
 
     /// All services by name, with their progress.
-    private record StackProgress(Map<String, JsonObject> services, Map<String, ProgressState> standings) {
-        long running() {
-            return standings.values().stream().mapToLong(ProgressState::running).sum();
+    private record StackProgress(Map<String, JsonObject> services, Map<String, ProgressState> progress) {
+        long runningTasks() {
+            return progress.values().stream().mapToLong(ProgressState::running).sum();
         }
 
-        long desired() {
-            return standings.values().stream().mapToLong(ProgressState::desired).sum();
+        long desiredTasks() {
+            return progress.values().stream().mapToLong(ProgressState::desired).sum();
         }
 
         /// Whether the service has failed for good, or waits for one that has.
-        boolean isLost(String name) {
+        boolean hasFailed(String name) {
             Set<String> visited = new HashSet<>();
-            for (String at = name; standings.containsKey(at) && visited.add(at); ) {
-                ProgressState standing = standings.get(at);
+            for (String at = name; progress.containsKey(at) && visited.add(at); ) {
+                ProgressState standing = progress.get(at);
                 if (!standing.failure().isEmpty()) {
                     return true;
                 }
@@ -110,46 +110,46 @@ public final class Rollout {
         }
     }
 
-    private boolean look() throws CommandFailure, IOException {
+    private boolean poll() throws CommandFailure, IOException {
         StackProgress seen;
         try {
-            seen = see();
-            answered = session.elapsed();
+            seen = fetchProgress();
+            answered = session.monotonicTime();
         } catch (IOException failure) {
             boolean passes = FailureKind.of(failure) == FailureKind.NOBODY_THERE
-                    && session.elapsed().minus(answered).compareTo(RESPONSE_TIMEOUT) < 0;
+                    && session.monotonicTime().minus(answered).compareTo(RESPONSE_TIMEOUT) < 0;
             if (passes) {
                 return false;
             }
             throw failure;
         }
-        refuseReplaced(seen.services());
+        failIfChangedByOthers(seen.services());
         boolean isOver = true;
         boolean isWell = true;
-        for (Map.Entry<String, ProgressState> entry : seen.standings().entrySet()) {
+        for (Map.Entry<String, ProgressState> entry : seen.progress().entrySet()) {
             ProgressState standing = entry.getValue();
             boolean isStable = isStable(seen.services().getOrDefault(entry.getKey(), JsonObject.empty()), standing);
             isWell &= standing.isDone();
-            isOver &= isStable || seen.isLost(entry.getKey());
+            isOver &= isStable || seen.hasFailed(entry.getKey());
         }
         // If everything runs already, the last line is enough.
         if (!isOver || !isWell || !shown.isEmpty()) {
             show(seen);
         }
         if (isOver && isWell) {
-            String services = counted(seen.services().size(), "service");
-            display.message("", "Stack %s runs: %s, %s.".formatted(stack, services, counted(seen.running(), "task")));
+            String services = formatCount(seen.services().size(), "service");
+            display.printMessage("", "Stack %s runs: %s, %s.".formatted(stack, services, formatCount(seen.runningTasks(), "task")));
             problems(seen).forEach(session.err()::println);
             return true;
         }
-        if (isOver || session.elapsed().compareTo(deadline) > 0) {
-            throw CommandFailure.because(reasons(seen));
+        if (isOver || session.monotonicTime().compareTo(deadline) > 0) {
+            throw CommandFailure.because(describeFailure(seen));
         }
         return false;
     }
 
     /// Tasks that somebody else has asked for in the meantime say nothing about this deployment.
-    private void refuseReplaced(Map<String, JsonObject> services) throws CommandFailure {
+    private void failIfChangedByOthers(Map<String, JsonObject> services) throws CommandFailure {
         for (String name : changed) {
             JsonObject service = services.get(name);
             if (service == null) {
@@ -159,7 +159,7 @@ public final class Rollout {
             JsonObject now = CanonicalSpec.of(service.tree("Spec"), Map.of());
             JsonObject first = deployed.computeIfAbsent(name, _ -> now);
             if (!isRolledBack(service) && !first.tree("TaskTemplate").equals(now.tree("TaskTemplate"))) {
-                throw StackDeployment.overtaken(service, first, now, session);
+                throw StackDeployment.concurrentChangeError(service, first, now, session);
             }
         }
     }
@@ -172,15 +172,15 @@ public final class Rollout {
         return service.text("UpdateStatus.State").equals("updating");
     }
 
-    private static String counted(long count, String thing) {
+    private static String formatCount(long count, String thing) {
         return count + " " + thing + (count == 1 ? "" : "s");
     }
 
-    private StackProgress see() throws IOException {
+    private StackProgress fetchProgress() throws IOException {
         Map<String, JsonObject> services = new TreeMap<>(Text.NATURAL);
         Map<String, List<JsonObject>> tasks = new HashMap<>();
         for (JsonObject service :
-                engine.list(CurrentStack.labelled(Operation.SERVICE_LIST, stack).with("status", true))) {
+                engine.list(CurrentStack.listRequest(Operation.SERVICE_LIST, stack).with("status", true))) {
             services.put(service.text("Spec.Name"), service);
             // An interrupted deployment may have begun this update.
             if (isUpdating(service)) {
@@ -195,8 +195,8 @@ public final class Rollout {
         Set<String> active = ProgressState.activeNodes(engine);
         Map<String, ProgressState> standings = new TreeMap<>(Text.NATURAL);
         for (JsonObject service : services.values()) {
-            ProgressState standing = standing(service, tasks.getOrDefault(service.text("ID"), List.of()), active);
-            boolean isNowhere = standing.isDone() && standing.isNowhere(service) && hasProblem(service);
+            ProgressState standing = progressOf(service, tasks.getOrDefault(service.text("ID"), List.of()), active);
+            boolean isNowhere = standing.isDone() && standing.hasNoEligibleNode(service) && hasProblem(service);
             standings.put(
                     service.text("Spec.Name"),
                     isNowhere ? new ProgressState(0, 0, List.of(), "it runs on no node") : standing);
@@ -213,7 +213,7 @@ public final class Rollout {
     }
 
     /// A service that was rolled back runs, but not as the file describes it.
-    private ProgressState standing(JsonObject service, List<JsonObject> tasks, Set<String> active) {
+    private ProgressState progressOf(JsonObject service, List<JsonObject> tasks, Set<String> active) {
         ProgressState standing = ProgressState.of(service, tasks, active);
         if (standing.failure().isEmpty()
                 && !standing.isDone()
@@ -253,16 +253,16 @@ public final class Rollout {
         }
         long monitor = service.number("Spec.UpdateConfig.Monitor");
         Duration period = monitor == 0 ? MONITOR_PERIOD : Duration.ofNanos(monitor);
-        Duration since = doneSince.computeIfAbsent(name, _ -> session.elapsed());
-        return !isUpdating(service) && session.elapsed().minus(since).compareTo(period) >= 0;
+        Duration since = doneSince.computeIfAbsent(name, _ -> session.monotonicTime());
+        return !isUpdating(service) && session.monotonicTime().minus(since).compareTo(period) >= 0;
     }
 
     private void show(StackProgress seen) {
-        seen.standings()
+        seen.progress()
                 .forEach((name, standing) ->
                         show(name, standing, seen.services().getOrDefault(name, JsonObject.empty())));
         if (seen.services().size() > MOST_LINES) {
-            line(stack, seen.running() + " of " + seen.desired() + " tasks run", true);
+            showIfChanged(stack, seen.runningTasks() + " of " + seen.desiredTasks() + " tasks run", true);
         }
     }
 
@@ -279,36 +279,36 @@ public final class Rollout {
                                 .orElse("")
                         + failure)
                 .or(() -> service.texts("Waits").stream().findFirst())
-                .map(text -> ": " + shortened(text.replace('\n', ' ')))
+                .map(text -> ": " + truncateForTerminal(text.replace('\n', ' ')))
                 .orElse("");
-        String text = ProgressState.counted(standing.running(), standing.desired(), service) + " run" + error;
+        String text = ProgressState.formatTaskCount(standing.running(), standing.desired(), service) + " run" + error;
         // Without a terminal every change is a new line, so print only results and errors.
         boolean matters = session.isTerminal() || standing.isDone() || !error.isEmpty();
-        line(name, text, matters && (shown.containsKey(name) || shown.size() < MOST_LINES));
+        showIfChanged(name, text, matters && (shown.containsKey(name) || shown.size() < MOST_LINES));
     }
 
     /// A line of a terminal is redrawn, so it must not wrap. Elsewhere the end of an error may say what to do.
-    private String shortened(String error) {
-        return session.isTerminal() ? Text.cut(error, LONGEST_ERROR) : error;
+    private String truncateForTerminal(String error) {
+        return session.isTerminal() ? Text.truncate(error, LONGEST_ERROR) : error;
     }
 
-    private void line(String name, String text, boolean matters) {
+    private void showIfChanged(String name, String text, boolean matters) {
         if (matters && !text.equals(shown.put(name, text))) {
-            display.line(name, text);
+            display.updateLine(name, text);
         }
     }
 
-    private String reasons(StackProgress seen) throws IOException {
+    private String describeFailure(StackProgress seen) throws IOException {
         var reasons = new MissingTaskReasons(engine, session.now());
         List<String> lines = new ArrayList<>();
         lines.add("stack %s does not run completely: %d of %d tasks run"
-                .formatted(stack, seen.running(), seen.desired()));
-        for (Map.Entry<String, ProgressState> entry : seen.standings().entrySet()) {
+                .formatted(stack, seen.runningTasks(), seen.desiredTasks()));
+        for (Map.Entry<String, ProgressState> entry : seen.progress().entrySet()) {
             JsonObject service = seen.services().getOrDefault(entry.getKey(), JsonObject.empty());
             if (!entry.getValue().isDone()) {
-                lines.addAll(reasons.of(service, entry.getValue()));
+                lines.addAll(reasons.explain(service, entry.getValue()));
                 if (changed.contains(entry.getKey()) && isRolledBack(service)) {
-                    reasons.ofRollback(service).ifPresent(lines::add);
+                    reasons.explainRollback(service).ifPresent(lines::add);
                 }
             } else if (!isStable(service, entry.getValue())) {
                 lines.add(entry.getKey() + ": its tasks run, but their monitoring period has not ended");
@@ -319,7 +319,7 @@ public final class Rollout {
     }
 
     private List<String> problems(StackProgress seen) throws IOException {
-        return ProblemList.concerning(
+        return ProblemList.describeForServices(
                 seen.services().values().stream()
                         .map(service -> service.text("ID"))
                         .collect(Collectors.toSet()),

@@ -23,22 +23,22 @@ final class RouteExchange {
     private RouteExchange() {}
 
     /// The updates that hold a name which another of the steps wants; none if two steps want the same name.
-    static List<DeploymentStep.Update> holders(List<DeploymentStep> steps) {
+    static List<DeploymentStep.Update> findHolders(List<DeploymentStep> steps) {
         Set<String> desired = new HashSet<>();
-        if (!steps.stream().flatMap(step -> keys(step.spec()).stream()).allMatch(desired::add)) {
+        if (!steps.stream().flatMap(step -> routeKeys(step.spec()).stream()).allMatch(desired::add)) {
             return List.of();
         }
         return steps.stream()
                 .filter(DeploymentStep.Update.class::isInstance)
                 .map(DeploymentStep.Update.class::cast)
                 .filter(update -> update.service().strings("Spec.Labels").containsKey(Label.HTTPS.key()))
-                .filter(update -> keys(update.service().tree("Spec")).stream()
+                .filter(update -> routeKeys(update.service().tree("Spec")).stream()
                         .anyMatch(key ->
-                                desired.contains(key) && !keys(update.spec()).contains(key)))
+                                desired.contains(key) && !routeKeys(update.spec()).contains(key)))
                 .toList();
     }
 
-    private static List<String> keys(JsonObject spec) {
+    private static List<String> routeKeys(JsonObject spec) {
         return routes(spec).stream()
                 .flatMap(route -> route.keys().stream())
                 .distinct()
@@ -68,9 +68,9 @@ final class RouteExchange {
         List<DeploymentStep.Update> renamed = new ArrayList<>();
         for (DeploymentStep.Update update : released) {
             Map<String, String> labels = new TreeMap<>(update.spec().strings("Labels"));
-            labels.keySet().removeIf(label -> !isOfRoutes(label));
+            labels.keySet().removeIf(label -> !movesWithRoutes(label));
             update.service().strings("Spec.Labels").forEach((label, value) -> {
-                if (!isOfRoutes(label)) {
+                if (!movesWithRoutes(label)) {
                     labels.put(label, value);
                 }
             });
@@ -80,7 +80,7 @@ final class RouteExchange {
     }
 
     /// A name must come together with its guards, and scaling may need a route.
-    private static boolean isOfRoutes(String label) {
+    private static boolean movesWithRoutes(String label) {
         return label.startsWith(Label.HTTPS.key()) || label.startsWith(ScalePolicy.PREFIX);
     }
 

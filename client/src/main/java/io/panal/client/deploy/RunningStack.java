@@ -27,10 +27,10 @@ public record RunningStack(String name, List<JsonObject> services, List<JsonObje
     public static RunningStack read(EngineClient engine, String name) throws IOException {
         return new RunningStack(
                 name,
-                engine.list(CurrentStack.labelled(Operation.SERVICE_LIST, name)).stream()
+                engine.list(CurrentStack.listRequest(Operation.SERVICE_LIST, name)).stream()
                         .sorted(Comparator.comparing(service -> service.text("Spec.Name")))
                         .toList(),
-                engine.list(CurrentStack.labelled(Operation.SECRET_LIST, name)),
+                engine.list(CurrentStack.listRequest(Operation.SECRET_LIST, name)),
                 StoredComposeFile.read(engine, name));
     }
 
@@ -51,7 +51,7 @@ public record RunningStack(String name, List<JsonObject> services, List<JsonObje
                 .map(reference -> reference.text("SecretID"))
                 .toList();
         return secrets.stream()
-                .filter(secret -> FileVersions.fileOf(secret).equals(plainName))
+                .filter(secret -> FileVersions.baseName(secret).equals(plainName))
                 .max(Comparator.comparing((JsonObject secret) -> used.contains(secret.text("ID")))
                         .thenComparing(secret -> secret.text("CreatedAt")))
                 .map(secret -> secret.text("Spec.Name"));
@@ -61,12 +61,12 @@ public record RunningStack(String name, List<JsonObject> services, List<JsonObje
     ///
     /// @param hasDigests false for a file that is to be edited, in which a digest would override a new tag
     public JsonObject project(EngineClient engine, boolean hasDigests) throws IOException {
-        return ProjectWriter.of(this, networks(engine, services), hasDigests);
+        return ProjectWriter.of(this, fetchNetworks(engine, services), hasDigests);
     }
 
     /// This stack as if it had deployed a service that is in no stack.
-    public RunningStack adopting(JsonObject service, EngineClient engine) throws CommandFailure, IOException {
-        JsonObject adopted = Adoption.into(name, service, names(networks(engine, List.of(service))));
+    public RunningStack withAdoptedService(JsonObject service, EngineClient engine) throws CommandFailure, IOException {
+        JsonObject adopted = Adoption.adoptInto(name, service, names(fetchNetworks(engine, List.of(service))));
         if (services.stream().anyMatch(other -> other.text("Spec.Name").equals(adopted.text("Spec.Name")))) {
             throw CommandFailure.because("the file has a service %s already: export %s by itself"
                     .formatted(adopted.text("Spec.Name"), service.text("Spec.Name")));
@@ -81,14 +81,14 @@ public record RunningStack(String name, List<JsonObject> services, List<JsonObje
         Map<String, JsonObject> named = new TreeMap<>();
         services.forEach(service -> named.put(service.text("Spec.Name"), service));
         var present = new CurrentStack(read.parts(), named, read.outside());
-        List<String> lines = new ArrayList<>(PreflightChecks.of(present, target));
-        lines.addAll(PreflightChecks.remarks(present, target));
-        PreflightChecks.missing(present, target).forEach(problem -> lines.add(problem.message()));
+        List<String> lines = new ArrayList<>(PreflightChecks.check(present, target));
+        lines.addAll(PreflightChecks.findWarnings(present, target));
+        PreflightChecks.findMissingExternals(present, target).forEach(problem -> lines.add(problem.message()));
         FileVersions holders = FileVersions.read(requests, target, present);
         List<JsonObject> specs = ImagePinning.withoutLogins(ImagePinning.Resolution.NEVER)
                 .pin(requests, target.services(), named)
                 .specs();
-        specs.forEach(spec -> StackChanges.settle(spec, present, holders));
+        specs.forEach(spec -> StackChanges.resolveReferences(spec, present, holders));
         Changes changes = Changes.between(present, target, holders, specs, true);
         // A file has only the objects that services use, and an adopted service may need a new network.
         changes.unused().clear();
@@ -103,7 +103,7 @@ public record RunningStack(String name, List<JsonObject> services, List<JsonObje
 
     /// The networks of some services, by id and by name. Docker lists `host` and `bridge` under other ids than
     /// services have, so each is asked for.
-    private static Map<String, JsonObject> networks(EngineClient engine, List<JsonObject> services) throws IOException {
+    private static Map<String, JsonObject> fetchNetworks(EngineClient engine, List<JsonObject> services) throws IOException {
         List<String> targets = services.stream()
                 .flatMap(service ->
                         CanonicalSpec.of(service.tree("Spec"), Map.of()).trees("TaskTemplate.Networks").stream())

@@ -31,7 +31,7 @@ public record SpecValue(String path, String text) {
                 values.add(new SpecValue(path + "." + variable.split("=", 2)[0], variable));
             case String image
             when path.endsWith(".ContainerSpec.Image") ->
-                values.add(new SpecValue(path, CanonicalSpec.image(ImageNames.withoutDigest(image))));
+                values.add(new SpecValue(path, CanonicalSpec.normalizeImage(ImageNames.withoutDigest(image))));
             case Object other -> values.add(new SpecValue(path, other.toString()));
         }
     }

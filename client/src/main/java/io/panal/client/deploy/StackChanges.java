@@ -21,44 +21,44 @@ record StackChanges(
     static StackChanges of(ParallelRequests requests, TargetStack target, ImagePinning pinning, boolean prune)
             throws IOException {
         CurrentStack present = CurrentStack.read(requests, target);
-        List<String> refusals = PreflightChecks.of(present, target);
-        if (!refusals.isEmpty() || !PreflightChecks.missing(present, target).isEmpty()) {
+        List<String> refusals = PreflightChecks.check(present, target);
+        if (!refusals.isEmpty() || !PreflightChecks.findMissingExternals(present, target).isEmpty()) {
             return new StackChanges(present, NONE, refusals, List.of(), Set.of());
         }
         FileVersions holders = FileVersions.read(requests, target, present);
         ImagePinning.Pinned pinned = pinning.pin(requests, target.services(), present.services());
-        pinned.specs().forEach(spec -> settle(spec, present, holders));
-        List<String> warnings = new ArrayList<>(PreflightChecks.remarks(present, target));
+        pinned.specs().forEach(spec -> resolveReferences(spec, present, holders));
+        List<String> warnings = new ArrayList<>(PreflightChecks.findWarnings(present, target));
         warnings.addAll(pinned.warnings());
         Changes changes = Changes.between(present, target, holders, pinned.specs(), prune);
         VolumeNotes volumes = VolumeNotes.of(requests, target, changes);
         warnings.addAll(volumes.warnings());
         HostBindingChecks ties = HostBindingChecks.of(requests, changes);
         warnings.addAll(ties.warnings());
-        List<String> ofServices = new ArrayList<>(PreflightChecks.ports(requests, present, changes.services()));
-        ofServices.addAll(PreflightChecks.rights(requests, changes.services()));
+        List<String> ofServices = new ArrayList<>(PreflightChecks.checkPorts(requests, present, changes.services()));
+        ofServices.addAll(PreflightChecks.checkHostRights(requests, changes.services()));
         ofServices.addAll(volumes.refusals());
         ofServices.addAll(ties.refusals());
-        ofServices.addAll(PreflightChecks.denials(requests, changes));
+        ofServices.addAll(PreflightChecks.checkUserRights(requests, changes));
         return new StackChanges(present, changes, ofServices, warnings, volumes.facts());
     }
 
     /// Fills in the secrets and configs, and keeps the counter of `service update --force`.
-    static void settle(JsonObject spec, CurrentStack present, FileVersions holders) {
+    static void resolveReferences(JsonObject spec, CurrentStack present, FileVersions holders) {
         JsonObject there = present.services().getOrDefault(spec.text("Name"), JsonObject.empty());
         spec.make("TaskTemplate").put("ForceUpdate", there.number("Spec.TaskTemplate.ForceUpdate"));
-        LabelledSecrets.settle(spec, holders.of(ObjectKind.SECRET));
+        LabelledSecrets.resolveVersions(spec, holders.of(ObjectKind.SECRET));
         for (ObjectKind kind : ObjectKind.FILES) {
             Map<String, JsonObject> outside = present.outside(kind);
-            for (JsonObject reference : spec.trees("TaskTemplate.ContainerSpec." + kind.references())) {
-                String name = reference.text(kind.nameMember());
+            for (JsonObject reference : spec.trees("TaskTemplate.ContainerSpec." + kind.referencesField())) {
+                String name = reference.text(kind.nameField());
                 switch (holders.of(kind).get(name)) {
                     case FileVersions.FileVersion.Existing(String held, JsonObject object) ->
-                        reference.put(kind.nameMember(), held).put(kind.idMember(), kind.idOf(object));
+                        reference.put(kind.nameField(), held).put(kind.idField(), kind.idOf(object));
                     case FileVersions.FileVersion.ToCreate(String held, JsonObject _, JsonObject _) ->
-                        reference.put(kind.nameMember(), held);
+                        reference.put(kind.nameField(), held);
                     case null ->
-                        reference.put(kind.idMember(), kind.idOf(outside.getOrDefault(name, JsonObject.empty())));
+                        reference.put(kind.idField(), kind.idOf(outside.getOrDefault(name, JsonObject.empty())));
                 }
             }
         }

@@ -48,7 +48,7 @@ public final class StackDeployment {
 
     /// Describes what [#run] would change; empty if nothing.
     public String preview() throws CommandFailure, IOException {
-        DryRunResult prospect = prospect(look());
+        DryRunResult prospect = toDryRunResult(computeValidChanges());
         warn(prospect.warnings());
         return prospect.difference();
     }
@@ -64,32 +64,32 @@ public final class StackDeployment {
             List<String> refusals) {}
 
     /// What [#run] would do.
-    public DryRunResult prospect() throws CommandFailure, IOException {
-        return prospect(compare());
+    public DryRunResult dryRun() throws CommandFailure, IOException {
+        return toDryRunResult(computeChangesWithRetry());
     }
 
-    private DryRunResult prospect(StackChanges now) {
+    private DryRunResult toDryRunResult(StackChanges now) {
         return new DryRunResult(
                 Preview.of(now.changes(), now.volumes(), session.isHidingValues()),
                 now.warnings(),
                 now.changes().kept(),
-                PreflightChecks.missing(now.present(), target),
+                PreflightChecks.findMissingExternals(now.present(), target),
                 now.refusals());
     }
 
     /// @return names of the services that were created or updated
     public Set<String> run() throws CommandFailure, IOException {
-        StackChanges first = look();
+        StackChanges first = computeValidChanges();
         first.volumes().forEach(session.out()::println);
         warn(first.warnings());
         StackChanges now = first;
         for (int pass = 0; pass < MOST_PASSES; pass++) {
             if (now.changes().isEmpty() || apply(now.changes())) {
-                refuse(all(confirmations(first)));
+                throwIfRejected(executeInParallel(rollbackAcknowledgements(first)));
                 return changed;
             }
             pause();
-            now = look();
+            now = computeValidChanges();
             refuseToOverwrite(first.present(), now);
         }
         throw CommandFailure.because("stack %s could not be finished: %s".formatted(target.stack(), trouble));
@@ -97,7 +97,7 @@ public final class StackDeployment {
 
     /// A service that was rolled back is a problem until it is written, also if the file has returned to what
     /// runs.
-    private static List<DeploymentStep> confirmations(StackChanges found) {
+    private static List<DeploymentStep> rollbackAcknowledgements(StackChanges found) {
         return found.present().services().values().stream()
                 .filter(service -> Rollout.isRolledBack(service) && !service.has("PreviousSpec"))
                 .filter(service -> found.changes().unchanged().contains(service.text("Spec.Name")))
@@ -107,10 +107,10 @@ public final class StackDeployment {
     }
 
     /// @throws CommandFailure if the swarm would refuse something
-    private StackChanges look() throws CommandFailure, IOException {
-        StackChanges now = compare();
+    private StackChanges computeValidChanges() throws CommandFailure, IOException {
+        StackChanges now = computeChangesWithRetry();
         List<String> refusals = Stream.concat(
-                        PreflightChecks.missing(now.present(), target).stream().map(Problem::toString),
+                        PreflightChecks.findMissingExternals(now.present(), target).stream().map(Problem::toString),
                         now.refusals().stream())
                 .toList();
         if (!refusals.isEmpty()) {
@@ -119,29 +119,29 @@ public final class StackDeployment {
         return now;
     }
 
-    private StackChanges compare() throws CommandFailure, IOException {
-        Duration deadline = session.elapsed().plus(TIMEOUT);
+    private StackChanges computeChangesWithRetry() throws CommandFailure, IOException {
+        Duration deadline = session.monotonicTime().plus(TIMEOUT);
         while (true) {
             try {
                 return StackChanges.of(requests, target, pinning, prune);
             } catch (IOException failure) {
                 boolean passes = FailureKind.of(failure) != FailureKind.REFUSED;
-                if (!passes || !mayPass(failure) || session.elapsed().compareTo(deadline) > 0) {
+                if (!passes || !mayBeTransient(failure) || session.monotonicTime().compareTo(deadline) > 0) {
                     throw failure;
                 }
-                remember("Waiting", failure);
+                warnOnce("Waiting", failure);
                 pause();
             }
         }
     }
 
     /// If the very first connection fails, the address is probably wrong.
-    private boolean mayPass(IOException failure) {
+    private boolean mayBeTransient(IOException failure) {
         return !changed.isEmpty() || !ids.isEmpty() || failure instanceof RefusedException;
     }
 
     /// Prints a new obstacle once.
-    private void remember(String subject, IOException failure) {
+    private void warnOnce(String subject, IOException failure) {
         String told = subject + ": " + failure.getMessage();
         if (!told.equals(trouble)) {
             trouble = told;
@@ -165,29 +165,29 @@ public final class StackDeployment {
 
     /// @return whether everything is done; otherwise another pass is needed
     private boolean apply(Changes changes) throws CommandFailure, IOException {
-        for (List<DeploymentStep> steps : List.of(changes.parts(), changes.gone())) {
-            List<StepOutcome> outcomes = all(steps);
-            refuse(outcomes);
+        for (List<DeploymentStep> steps : List.of(changes.parts(), changes.serviceRemovals())) {
+            List<StepOutcome> outcomes = executeInParallel(steps);
+            throwIfRejected(outcomes);
             if (needsAnotherPass(outcomes)) {
                 return false;
             }
         }
-        return send(new ServiceOrder(changes.services())) && tidy(changes.unused());
+        return applyServices(new ServiceOrder(changes.services())) && removeUnused(changes.unused());
     }
 
     /// Repeats refused steps as long as others succeed: a service may need a port that another one releases.
     ///
     /// @return whether all are done; otherwise another pass is needed
-    private boolean send(ServiceOrder services) throws CommandFailure, IOException {
+    private boolean applyServices(ServiceOrder services) throws CommandFailure, IOException {
         while (!services.isEmpty()) {
-            List<StepOutcome> outcomes = all(services.next());
+            List<StepOutcome> outcomes = executeInParallel(services.next());
             if (needsAnotherPass(outcomes)) {
                 return false;
             }
             if (!services.advance(outcomes)) {
-                List<StepOutcome> ofHolders = all(services.portHolders(outcomes));
+                List<StepOutcome> ofHolders = executeInParallel(services.portHolders(outcomes));
                 if (!services.advance(ofHolders) && !exchangeRoutes(services, ofHolders)) {
-                    refuse(outcomes);
+                    throwIfRejected(outcomes);
                 }
             }
         }
@@ -197,7 +197,7 @@ public final class StackDeployment {
     /// @param ofHolders the refusals of services that hold what others want
     /// @return whether these only waited for each other's routes, which they have now
     private boolean exchangeRoutes(ServiceOrder services, List<StepOutcome> ofHolders) throws IOException {
-        List<DeploymentStep.Update> holders = RouteExchange.holders(services.steps());
+        List<DeploymentStep.Update> holders = RouteExchange.findHolders(services.steps());
         boolean isCircle = ofHolders.stream()
                 .allMatch(one -> services.portHolders(List.of(one)).stream().anyMatch(holders::contains));
         if (ofHolders.isEmpty() || !isCircle) {
@@ -206,11 +206,11 @@ public final class StackDeployment {
         holders.forEach(holder -> session.out().println("Exchanging the routes of " + holder.subject()));
         ParallelRequests.EngineCall<List<DeploymentStep.Update>> exchange =
                 engine -> RouteExchange.exchange(holders, engine, id);
-        requests.all(List.of(exchange)).getFirst().forEach(services::replace);
+        requests.runAll(List.of(exchange)).getFirst().forEach(services::replace);
         return true;
     }
 
-    private List<StepOutcome> all(List<DeploymentStep> steps) throws IOException {
+    private List<StepOutcome> executeInParallel(List<DeploymentStep> steps) throws IOException {
         List<ParallelRequests.EngineCall<StepOutcome>> works = new ArrayList<>();
         for (DeploymentStep step : steps) {
             String header = switch (step) {
@@ -221,24 +221,24 @@ public final class StackDeployment {
                         DeploymentStep.RemoveService _,
                         DeploymentStep.RemoveObject _ -> "";
             };
-            works.add(engine -> StepOutcome.of(
+            works.add(engine -> StepOutcome.execute(
                     step,
                     engine,
                     ids,
                     new StepOutcome.RequestContext(header, id, target, step.spec().text("Name"))));
         }
-        List<StepOutcome> outcomes = requests.all(works);
+        List<StepOutcome> outcomes = requests.runAll(works);
         for (StepOutcome outcome : outcomes) {
             outcome.failure()
                     .ifPresentOrElse(
                             failure -> trouble = outcome.step().subject() + ": " + failure.getMessage(),
-                            () -> tell(outcome));
+                            () -> onStepSucceeded(outcome));
         }
         session.out().flush();
         return outcomes;
     }
 
-    private void tell(StepOutcome done) {
+    private void onStepSucceeded(StepOutcome done) {
         DeploymentStep step = done.step();
         String verb = switch (step) {
             case DeploymentStep.CreateObject make -> {
@@ -262,22 +262,22 @@ public final class StackDeployment {
 
     private static boolean needsAnotherPass(List<StepOutcome> outcomes) {
         return outcomes.stream()
-                .flatMap(outcome -> outcome.trouble().stream())
+                .flatMap(outcome -> outcome.failureKind().stream())
                 .anyMatch(kind -> kind != FailureKind.REFUSED);
     }
 
-    private static List<DeploymentStep> refused(List<StepOutcome> outcomes) {
+    private static List<DeploymentStep> rejectedSteps(List<StepOutcome> outcomes) {
         return outcomes.stream()
                 .filter(outcome ->
-                        outcome.trouble().filter(FailureKind.REFUSED::equals).isPresent())
+                        outcome.failureKind().filter(FailureKind.REFUSED::equals).isPresent())
                 .map(StepOutcome::step)
                 .toList();
     }
 
-    private static void refuse(List<StepOutcome> outcomes) throws CommandFailure {
+    private static void throwIfRejected(List<StepOutcome> outcomes) throws CommandFailure {
         List<String> reasons = new ArrayList<>();
         for (StepOutcome outcome : outcomes) {
-            if (outcome.trouble().filter(FailureKind.REFUSED::equals).isPresent()) {
+            if (outcome.failureKind().filter(FailureKind.REFUSED::equals).isPresent()) {
                 reasons.add(outcome.step().subject() + ": "
                         + outcome.failure().map(IOException::getMessage).orElse(""));
             }
@@ -291,13 +291,13 @@ public final class StackDeployment {
     /// deployment.
     ///
     /// @return whether no other pass is needed
-    private boolean tidy(List<DeploymentStep> unused) throws IOException {
-        List<StepOutcome> outcomes = all(unused);
-        for (DeploymentStep step : refused(outcomes)) {
+    private boolean removeUnused(List<DeploymentStep> unused) throws IOException {
+        List<StepOutcome> outcomes = executeInParallel(unused);
+        for (DeploymentStep step : rejectedSteps(outcomes)) {
             session.out().println("Keeping " + step.subject() + ", which is still in use");
         }
         return outcomes.stream()
-                .noneMatch(outcome -> outcome.trouble()
+                .noneMatch(outcome -> outcome.failureKind()
                         .filter(FailureKind.NOBODY_THERE::equals)
                         .isPresent());
     }
@@ -312,14 +312,14 @@ public final class StackDeployment {
                         ? before
                         : CanonicalSpec.of(before.tree("Spec"), now.present().networks());
                 if (!previous.equals(update.previous())) {
-                    throw overtaken(update.service(), previous, update.previous(), session);
+                    throw concurrentChangeError(update.service(), previous, update.previous(), session);
                 }
             }
         }
     }
 
     /// Says what another client has changed, between two canonical specifications.
-    static CommandFailure overtaken(JsonObject service, JsonObject previous, JsonObject now, ClientSession session) {
+    static CommandFailure concurrentChangeError(JsonObject service, JsonObject previous, JsonObject now, ClientSession session) {
         return CommandFailure.because(
                 "another client changed service %s at %s during this deployment:\n%s\nDeploy again to apply the compose file."
                         .formatted(

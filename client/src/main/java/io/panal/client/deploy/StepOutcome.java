@@ -23,18 +23,18 @@ record StepOutcome(DeploymentStep step, JsonObject response, Optional<IOExceptio
     /// @param header registry credentials
     /// @param deployment an id that is the same for all requests of one run
     record RequestContext(String header, String deployment, TargetStack target, String service) {
-        RequestPath on(RequestPath path) {
+        RequestPath addParameters(RequestPath path) {
             // The comma keeps an empty list in the request.
             return path.with("deployment", deployment)
-                    .with("companions", String.join(",", target.sharers(service, true)) + ",")
-                    .with("neighbours", String.join(",", target.sharers(service, false)));
+                    .with("companions", String.join(",", target.servicesSharingVolume(service, true)) + ",")
+                    .with("neighbours", String.join(",", target.servicesSharingVolume(service, false)));
         }
     }
 
     /// @param ids the ids of newly created secrets and configs, by kind and name
-    static StepOutcome of(DeploymentStep step, EngineClient engine, Map<String, String> ids, RequestContext extras) {
+    static StepOutcome execute(DeploymentStep step, EngineClient engine, Map<String, String> ids, RequestContext extras) {
         try {
-            return new StepOutcome(step, done(step, engine, ids, extras), Optional.empty());
+            return new StepOutcome(step, send(step, engine, ids, extras), Optional.empty());
         } catch (IOException failure) {
             return new StepOutcome(step, JsonObject.empty(), Optional.of(failure));
         }
@@ -49,21 +49,21 @@ record StepOutcome(DeploymentStep step, JsonObject response, Optional<IOExceptio
                 .toList();
         return response.texts("Warnings").stream()
                 .filter(warning -> warning.startsWith(GuardChanges.WARNING)
-                        || namesItsService(warning)
+                        || includesServiceName(warning)
                         || addresses.stream().anyMatch(warning::contains))
-                .map(warning -> "Warning: " + (namesItsService(warning) ? "" : step.subject() + ": ") + warning)
+                .map(warning -> "Warning: " + (includesServiceName(warning) ? "" : step.subject() + ": ") + warning)
                 .toList();
     }
 
-    private static boolean namesItsService(String warning) {
+    private static boolean includesServiceName(String warning) {
         return warning.contains(Label.FENCE.key()) || warning.contains(Label.TRUST_DEPLOYERS.key());
     }
 
-    Optional<FailureKind> trouble() {
+    Optional<FailureKind> failureKind() {
         return failure.map(FailureKind::of);
     }
 
-    private static JsonObject done(DeploymentStep step, EngineClient engine, Map<String, String> ids, RequestContext extras)
+    private static JsonObject send(DeploymentStep step, EngineClient engine, Map<String, String> ids, RequestContext extras)
             throws IOException {
         String header = extras.header();
         switch (step) {
@@ -72,20 +72,20 @@ record StepOutcome(DeploymentStep step, JsonObject response, Optional<IOExceptio
             }
             case DeploymentStep.Relabel(ObjectKind kind, JsonObject object, JsonObject labels) -> {
                 JsonObject spec = object.tree("Spec").copy().put("Labels", labels);
-                engine.post(update(Verb.UPDATE.of(kind.word()), object), spec.map());
+                engine.post(updateRequest(Verb.UPDATE.of(kind.word()), object), spec.map());
             }
             case DeploymentStep.Create(JsonObject spec) -> {
                 return engine.post(
-                        extras.on(RequestPath.of(Operation.SERVICE_CREATE)),
-                        named(spec, ids).map(),
+                        extras.addParameters(RequestPath.of(Operation.SERVICE_CREATE)),
+                        withReferenceIds(spec, ids).map(),
                         header);
             }
             case DeploymentStep.Update update -> {
-                RequestPath query = update(Operation.SERVICE_UPDATE, update.service());
+                RequestPath query = updateRequest(Operation.SERVICE_UPDATE, update.service());
                 if (header.isEmpty()) {
                     query.with("registryAuthFrom", "spec");
                 }
-                return engine.post(extras.on(query), named(update.spec(), ids).map(), header);
+                return engine.post(extras.addParameters(query), withReferenceIds(update.spec(), ids).map(), header);
             }
             case DeploymentStep.RemoveService(JsonObject service) ->
                 engine.delete(RequestPath.of(Operation.SERVICE_REMOVE, service.text("ID"))
@@ -97,18 +97,18 @@ record StepOutcome(DeploymentStep step, JsonObject response, Optional<IOExceptio
         return JsonObject.empty();
     }
 
-    private static RequestPath update(Operation operation, JsonObject object) {
+    private static RequestPath updateRequest(Operation operation, JsonObject object) {
         return RequestPath.of(operation, object.text("ID")).with("version", object.number("Version.Index"));
     }
 
     /// The spec with the ids of its configs and secrets filled in.
-    private static JsonObject named(JsonObject spec, Map<String, String> ids) {
+    private static JsonObject withReferenceIds(JsonObject spec, Map<String, String> ids) {
         JsonObject filled = spec.copy();
         for (ObjectKind kind : ObjectKind.FILES) {
-            for (JsonObject reference : filled.trees("TaskTemplate.ContainerSpec." + kind.references())) {
-                String id = ids.get(kind.word() + " " + reference.text(kind.nameMember()));
+            for (JsonObject reference : filled.trees("TaskTemplate.ContainerSpec." + kind.referencesField())) {
+                String id = ids.get(kind.word() + " " + reference.text(kind.nameField()));
                 if (id != null) {
-                    reference.put(kind.idMember(), id);
+                    reference.put(kind.idField(), id);
                 }
             }
         }

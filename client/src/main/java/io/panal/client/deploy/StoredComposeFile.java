@@ -24,7 +24,7 @@ public record StoredComposeFile(long number, String text, String variables, Stri
     private static final int LONGEST_STACK = 40;
 
     public static Optional<StoredComposeFile> read(EngineClient engine, String stack) throws IOException {
-        Optional<JsonObject> newest = all(engine, stack).stream().max(Comparator.comparingLong(StoredComposeFile::numberOf));
+        Optional<JsonObject> newest = listConfigs(engine, stack).stream().max(Comparator.comparingLong(StoredComposeFile::numberOf));
         if (newest.isEmpty()) {
             return Optional.empty();
         }
@@ -41,7 +41,7 @@ public record StoredComposeFile(long number, String text, String variables, Stri
         String start = stack.length() <= LONGEST_STACK ? stack : "%.31s-%.8s".formatted(stack, Hashes.hex(stack));
         byte[] content =
                 Json.plain(Map.of("File", text, "Variables", variables)).getBytes(StandardCharsets.UTF_8);
-        List<JsonObject> previous = all(engine, stack);
+        List<JsonObject> previous = listConfigs(engine, stack);
         if (previous.stream().anyMatch(config -> numberOf(config) >= number)) {
             return false;
         }
@@ -64,13 +64,13 @@ public record StoredComposeFile(long number, String text, String variables, Stri
         return true;
     }
 
-    static boolean is(JsonObject config) {
+    static boolean isComposeFile(JsonObject config) {
         return numberOf(config) > 0;
     }
 
-    private static List<JsonObject> all(EngineClient engine, String stack) throws IOException {
-        return engine.list(CurrentStack.labelled(Operation.CONFIG_LIST, stack)).stream()
-                .filter(StoredComposeFile::is)
+    private static List<JsonObject> listConfigs(EngineClient engine, String stack) throws IOException {
+        return engine.list(CurrentStack.listRequest(Operation.CONFIG_LIST, stack)).stream()
+                .filter(StoredComposeFile::isComposeFile)
                 .toList();
     }
 

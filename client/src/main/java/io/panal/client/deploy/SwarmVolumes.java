@@ -30,7 +30,7 @@ public final class SwarmVolumes {
     }
 
     /// Such as `volume shop_db is on worker-2 (12MB)`.
-    public static String place(JsonObject volume) {
+    public static String describeLocation(JsonObject volume) {
         long bytes = volume.number("SizeBytes");
         return "volume %s is on %s%s"
                 .formatted(
@@ -40,7 +40,7 @@ public final class SwarmVolumes {
     }
 
     /// The names of the volumes that a service's specification mounts, with their placeholders.
-    public static List<String> named(JsonObject spec) {
+    public static List<String> mountedVolumeNames(JsonObject spec) {
         return spec.trees("TaskTemplate.ContainerSpec.Mounts").stream()
                 .filter(mount -> mount.text("Type").equals("volume"))
                 .map(mount -> mount.text("Source"))

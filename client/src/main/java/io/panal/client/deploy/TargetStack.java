@@ -45,7 +45,7 @@ public record TargetStack(
         parts.put(ObjectKind.SECRET, bodies(plan.secrets()));
         parts.put(ObjectKind.CONFIG, bodies(plan.configs()));
         List<External> outside = new ArrayList<>();
-        for (StackPlan.ExternalObject other : plan.outside()) {
+        for (StackPlan.ExternalObject other : plan.externals()) {
             ObjectKind kind = switch (other.kind()) {
                 case NETWORK -> ObjectKind.NETWORK;
                 case SECRET -> ObjectKind.SECRET;
@@ -77,23 +77,23 @@ public record TargetStack(
     /// The other services of the file that mount a volume of a service.
     ///
     /// @param bothWrite whether to take those that write to one with it, or the rest
-    List<String> sharers(String service, boolean bothWrite) {
+    List<String> servicesSharingVolume(String service, boolean bothWrite) {
         return volumes.keySet().stream()
                 .filter(other -> !other.equals(service)
-                        && share(service, other, _ -> true)
-                        && share(service, other, VolumeUse::isWritable) == bothWrite)
+                        && shareVolume(service, other, _ -> true)
+                        && shareVolume(service, other, VolumeUse::isWritable) == bothWrite)
                 .sorted()
                 .toList();
     }
 
-    private boolean share(String one, String other, Predicate<VolumeUse> counts) {
-        return uses(one).stream()
+    private boolean shareVolume(String one, String other, Predicate<VolumeUse> counts) {
+        return volumeUses(one).stream()
                 .filter(counts)
                 .anyMatch(use ->
-                        uses(other).stream().filter(counts).map(VolumeUse::name).anyMatch(use.name()::equals));
+                        volumeUses(other).stream().filter(counts).map(VolumeUse::name).anyMatch(use.name()::equals));
     }
 
-    List<VolumeUse> uses(String service) {
+    List<VolumeUse> volumeUses(String service) {
         return volumes.getOrDefault(service, List.of());
     }
 }

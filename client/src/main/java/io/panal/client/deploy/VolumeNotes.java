@@ -31,27 +31,27 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
     private record Swarm(Map<String, JsonObject> volumes, List<Node> nodes) {}
 
     static VolumeNotes of(ParallelRequests requests, TargetStack target, Changes changes) throws IOException {
-        List<DeploymentStep> steps = new ArrayList<>(changes.gone());
+        List<DeploymentStep> steps = new ArrayList<>(changes.serviceRemovals());
         steps.addAll(changes.services());
-        steps.removeIf(step -> SwarmVolumes.named(step.spec()).isEmpty()
-                && SwarmVolumes.named(previous(step)).isEmpty());
+        steps.removeIf(step -> SwarmVolumes.mountedVolumeNames(step.spec()).isEmpty()
+                && SwarmVolumes.mountedVolumeNames(previousSpec(step)).isEmpty());
         VolumeNotes notes = none();
         for (DeploymentStep step : changes.services()) {
-            VolumeUse.reconfigured(options(previous(step)), options(step.spec()))
+            VolumeUse.changedOptionsWarnings(driverOptionsByVolume(previousSpec(step)), driverOptionsByVolume(step.spec()))
                     .forEach(what -> notes.warn(step, what));
         }
         if (steps.isEmpty()) {
             return notes;
         }
         ParallelRequests.EngineCall<Optional<Swarm>> reading = VolumeNotes::read;
-        requests.all(List.of(reading)).getFirst().ifPresent(swarm -> {
+        requests.runAll(List.of(reading)).getFirst().ifPresent(swarm -> {
             for (DeploymentStep step : steps) {
-                List<VolumeUse> uses = target.uses(step.spec().text("Name"));
-                notes.scattered(step, target, swarm);
-                uses.forEach(use -> notes.mounted(step, use, swarm));
-                notes.apart(step, uses, swarm);
+                List<VolumeUse> uses = target.volumeUses(step.spec().text("Name"));
+                notes.checkMultipleWriters(step, target, swarm);
+                uses.forEach(use -> notes.checkMount(step, use, swarm));
+                notes.checkColocation(step, uses, swarm);
                 // A renamed service finds the data under its new name.
-                notes.leftBehind(
+                notes.checkAbandonedVolumes(
                         step,
                         step instanceof DeploymentStep.RemoveService
                                 ? target.volumes().values().stream()
@@ -59,7 +59,7 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
                                         .toList()
                                 : uses,
                         swarm);
-                VolumeUse.displaced(places(previous(step)), places(step.spec()))
+                VolumeUse.movedMountWarnings(volumesByTarget(previousSpec(step)), volumesByTarget(step.spec()))
                         .forEach(what -> notes.warn(step, what));
             }
         });
@@ -76,7 +76,7 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
         return Optional.of(new Swarm(volumes, volumes.isEmpty() ? List.of() : SwarmNodes.list(engine)));
     }
 
-    private static Map<String, Map<String, String>> options(JsonObject spec) {
+    private static Map<String, Map<String, String>> driverOptionsByVolume(JsonObject spec) {
         Map<String, Map<String, String>> options = new TreeMap<>();
         for (JsonObject mount : spec.trees("TaskTemplate.ContainerSpec.Mounts")) {
             options.put(mount.text("Source"), mount.strings("VolumeOptions.DriverConfig.Options"));
@@ -84,7 +84,7 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
         return options;
     }
 
-    private static Map<String, String> places(JsonObject spec) {
+    private static Map<String, String> volumesByTarget(JsonObject spec) {
         Map<String, String> places = new TreeMap<>();
         spec.trees("TaskTemplate.ContainerSpec.Mounts").stream()
                 .filter(mount -> mount.text("Type").equals("volume"))
@@ -92,7 +92,7 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
         return places;
     }
 
-    private static JsonObject previous(DeploymentStep step) {
+    private static JsonObject previousSpec(DeploymentStep step) {
         return switch (step) {
             case DeploymentStep.Update update -> update.service().tree("Spec");
             case DeploymentStep.RemoveService(JsonObject service) -> service.tree("Spec");
@@ -104,58 +104,58 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
     }
 
     /// `--prune` must not remove a service whose successor is then refused.
-    private void scattered(DeploymentStep step, TargetStack target, Swarm swarm) {
+    private void checkMultipleWriters(DeploymentStep step, TargetStack target, Swarm swarm) {
         String service = step.spec().text("Name");
         boolean isNewAndAlone = step instanceof DeploymentStep.Create
-                && target.sharers(service, true).isEmpty()
-                && target.sharers(service, false).isEmpty();
-        for (VolumeUse use : target.uses(service)) {
+                && target.servicesSharingVolume(service, true).isEmpty()
+                && target.servicesSharingVolume(service, false).isEmpty();
+        for (VolumeUse use : target.volumeUses(service)) {
             JsonObject volume = swarm.volumes().get(use.name());
             if (volume != null
                     && use.isScattered()
                     && (isNewAndAlone || volume.texts("PinnedServices").contains(service))) {
-                refusals.add(VolumeWriters.severalTasks(service, use.name(), volume.text("Hostname")));
+                refusals.add(VolumeWriters.multiTaskMessage(service, use.name(), volume.text("Hostname")));
             }
         }
     }
 
-    private void mounted(DeploymentStep step, VolumeUse use, Swarm swarm) {
+    private void checkMount(DeploymentStep step, VolumeUse use, Swarm swarm) {
         JsonObject volume = swarm.volumes().get(use.name());
         if (use.isExclusive() && step.spec().text("UpdateConfig.Order").equals("start-first")) {
             warn(step, "is updated stop-first, not start-first: two tasks would write to volume " + use.name());
         }
         if (volume == null) {
-            boolean isNew = !SwarmVolumes.named(previous(step)).contains(use.name())
+            boolean isNew = !SwarmVolumes.mountedVolumeNames(previousSpec(step)).contains(use.name())
                     && !use.name().contains(StackPlan.UNKNOWN_ID);
             if (use.isPinned() && isNew && use.labels().containsKey("com.docker.stack.namespace")) {
                 facts.add(
                         "volume %s is new: it starts empty, unless a node has one of this name".formatted(use.name()));
             }
         } else if (use.isPinned() || use.mayFollow()) {
-            facts.add(SwarmVolumes.place(volume));
-            obstacle(step.spec(), volume, swarm).ifPresent(reason -> warn(step, "will wait: " + reason));
+            facts.add(SwarmVolumes.describeLocation(volume));
+            findWaitReason(step.spec(), volume, swarm).ifPresent(reason -> warn(step, "will wait: " + reason));
         } else if (VolumeUse.allowsPinning(use.labels())
                 || volume.texts("PinnedServices").contains(step.spec().text("Name"))) {
             warn(
                     step,
                     "is not pinned to its data: %s, and tasks on other nodes get an empty one"
-                            .formatted(SwarmVolumes.place(volume)));
+                            .formatted(SwarmVolumes.describeLocation(volume)));
         }
     }
 
-    private static Optional<String> obstacle(JsonObject spec, JsonObject volume, Swarm swarm) {
+    private static Optional<String> findWaitReason(JsonObject spec, JsonObject volume, Swarm swarm) {
         if (!volume.text("Problem").isEmpty()) {
             return Optional.of(volume.text("Problem"));
         }
         return swarm.nodes().stream()
                 .filter(node -> node.id().value().equals(volume.text("NodeID")) && !volume.has("Transfer"))
                 .findFirst()
-                .flatMap(owner -> lack(spec, owner))
+                .flatMap(owner -> findPlacementConflict(spec, owner))
                 .map(lack -> "volume %1$s is on %2$s, which %3$s; move it with `panal volume move %1$s NODE`"
                         .formatted(volume.text("Name"), volume.text("Hostname"), lack));
     }
 
-    private static Optional<String> lack(JsonObject spec, Node owner) {
+    private static Optional<String> findPlacementConflict(JsonObject spec, Node owner) {
         for (String constraint : spec.texts("TaskTemplate.Placement.Constraints")) {
             try {
                 if (!Constraint.parse(constraint).isMetBy(owner)) {
@@ -171,7 +171,7 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
     }
 
     /// All tasks mount the volumes without a slot in their names, so those must be on one node.
-    private void apart(DeploymentStep step, List<VolumeUse> uses, Swarm swarm) {
+    private void checkColocation(DeploymentStep step, List<VolumeUse> uses, Swarm swarm) {
         List<JsonObject> volumes = uses.stream()
                 .filter(use -> use.isPinned() && !use.isOfSlot())
                 .flatMap(use -> Optional.ofNullable(swarm.volumes().get(use.name())).stream())
@@ -183,16 +183,16 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
                         step,
                         "will wait: %s, but %s; bring them together with `panal volume move %s %s`"
                                 .formatted(
-                                        SwarmVolumes.place(first),
-                                        SwarmVolumes.place(other),
+                                        SwarmVolumes.describeLocation(first),
+                                        SwarmVolumes.describeLocation(other),
                                         other.text("Name"),
                                         first.text("Hostname")));
             }
         }
     }
 
-    private void leftBehind(DeploymentStep step, List<VolumeUse> uses, Swarm swarm) {
-        JsonObject previous = previous(step);
+    private void checkAbandonedVolumes(DeploymentStep step, List<VolumeUse> uses, Swarm swarm) {
+        JsonObject previous = previousSpec(step);
         List<String> kept = uses.stream()
                 .map(use -> use.name()
                         .replace(
@@ -203,7 +203,7 @@ record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals
                 .toList();
         swarm.volumes().forEach((name, volume) -> {
             if (volume.texts("PinnedServices").contains(previous.text("Name")) && !kept.contains(name)) {
-                warn(step, "leaves its data behind: %s, and stays there".formatted(SwarmVolumes.place(volume)));
+                warn(step, "leaves its data behind: %s, and stays there".formatted(SwarmVolumes.describeLocation(volume)));
             }
         });
     }

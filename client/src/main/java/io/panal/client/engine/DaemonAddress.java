@@ -34,7 +34,7 @@ public record DaemonAddress(String name, Transport place, Optional<Tls> tls) {
     /// TLS files for trust and authentication; missing files are ignored.
     ///
     /// @param verify whether to check the daemon's certificate
-    public record Tls(boolean verify, Path authority, Path certificate, Path key) {}
+    public record Tls(boolean verify, Path ca, Path certificate, Path key) {}
 
     /// Reads an address in the format of `-H` and `DOCKER_HOST`.
     ///
@@ -46,14 +46,14 @@ public record DaemonAddress(String name, Transport place, Optional<Tls> tls) {
         return switch (kind) {
             case "unix" -> new DaemonAddress(text, new Transport.Unix(Path.of(rest)), Optional.empty());
             case "tcp", "http", "https" ->
-                new DaemonAddress(scheme < 0 ? "tcp://" + text : text, tcp(text, rest, tls), tls);
-            case "ssh" -> new DaemonAddress(text, ssh(text, rest), Optional.empty());
+                new DaemonAddress(scheme < 0 ? "tcp://" + text : text, parseTcp(text, rest, tls), tls);
+            case "ssh" -> new DaemonAddress(text, parseSsh(text, rest), Optional.empty());
             default -> throw invalid(text);
         };
     }
 
     /// The docker client's command (28.5), so that a key with a forced command serves both.
-    private static Transport ssh(String text, String rest) throws UnreachableException {
+    private static Transport parseSsh(String text, String rest) throws UnreachableException {
         Matcher parts = Pattern.compile(
                         "(?:(\\w[\\w.@-]*)@)?(?:(\\w[\\w.-]*)|\\[([0-9a-fA-F:.]+)])(?::([0-9]+))?(?:/|(/[\\w./-]+))?")
                 .matcher(rest);
@@ -80,7 +80,7 @@ public record DaemonAddress(String name, Transport place, Optional<Tls> tls) {
                 "Failed to initialize: unable to resolve docker endpoint: invalid bind address format: " + text);
     }
 
-    private static Transport tcp(String text, String rest, Optional<Tls> tls) throws UnreachableException {
+    private static Transport parseTcp(String text, String rest, Optional<Tls> tls) throws UnreachableException {
         int slash = rest.indexOf('/');
         String address = slash < 0 ? rest : rest.substring(0, slash);
         int colon = address.lastIndexOf(':');

@@ -54,7 +54,7 @@ public record DockerContexts(Path configuration) {
                 keys.resolve("ca.pem"),
                 keys.resolve("cert.pem"),
                 keys.resolve("key.pem"));
-        boolean usesTls = !tls.verify() || Files.exists(tls.authority()) || Files.exists(tls.certificate());
+        boolean usesTls = !tls.verify() || Files.exists(tls.ca()) || Files.exists(tls.certificate());
         return DaemonAddress.parse(endpoint.text("Host"), usesTls ? Optional.of(tls) : Optional.empty());
     }
 

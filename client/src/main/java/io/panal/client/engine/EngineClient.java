@@ -33,31 +33,31 @@ public final class EngineClient implements AutoCloseable {
     }
 
     /// Another connection to the same daemon.
-    EngineClient another(String agreedVersion) {
+    EngineClient withNewConnection(String agreedVersion) {
         return new EngineClient(dial, agreedVersion);
     }
 
     /// The negotiated API version, such as `1.41`.
     public String version() throws IOException {
         if (version.isEmpty()) {
-            version = requested.isEmpty() ? agreed() : requested;
+            version = requested.isEmpty() ? negotiateVersion() : requested;
         }
         return version;
     }
 
     /// Whether the negotiated version is at least this one.
     public boolean isAtLeast(String other) throws IOException {
-        return number(version()) >= number(other);
+        return versionOrdinal(version()) >= versionOrdinal(other);
     }
 
-    private String agreed() throws IOException {
+    private String negotiateVersion() throws IOException {
         Response response = connection.send("HEAD", Operation.SYSTEM_PING_HEAD.pattern(), "", EMPTY);
         response.bytes();
         String offered = response.header("api-version");
-        return offered.isEmpty() || number(offered) > number(NEWEST) ? NEWEST : offered;
+        return offered.isEmpty() || versionOrdinal(offered) > versionOrdinal(NEWEST) ? NEWEST : offered;
     }
 
-    private static int number(String version) {
+    private static int versionOrdinal(String version) {
         int dot = version.indexOf('.');
         try {
             return Integer.parseInt(version.substring(0, Math.max(dot, 0))) * 1000
@@ -148,7 +148,7 @@ public final class EngineClient implements AutoCloseable {
     }
 
     private static InputStream bodyOf(EngineTransport dialed, Response response) throws IOException {
-        return new FilterInputStream(checked(response).body()) {
+        return new FilterInputStream(requireSuccess(response).body()) {
             @Override
             public void close() throws IOException {
                 dialed.close();
@@ -164,7 +164,7 @@ public final class EngineClient implements AutoCloseable {
     private Response send(String method, RequestPath path, String headers, byte[] body) throws IOException {
         Response response = connection.send(method, "/v" + version() + path, headers, body);
         isPanal = response.header("server").startsWith("Panal/");
-        return checked(response);
+        return requireSuccess(response);
     }
 
     /// Whether the last response came from Panal's daemon. It costs no request.
@@ -173,14 +173,14 @@ public final class EngineClient implements AutoCloseable {
     }
 
     /// @throws RefusedException with the daemon's reason, if the status is an error
-    public static Response checked(Response response) throws IOException {
+    public static Response requireSuccess(Response response) throws IOException {
         if (response.status() < 400) {
             return response;
         }
-        throw new RefusedException(response.status(), reason(response));
+        throw new RefusedException(response.status(), readErrorMessage(response));
     }
 
-    private static String reason(Response response) throws IOException {
+    private static String readErrorMessage(Response response) throws IOException {
         byte[] bytes = response.bytes();
         String text = new String(bytes, StandardCharsets.UTF_8).strip();
         if (text.startsWith("{")) {

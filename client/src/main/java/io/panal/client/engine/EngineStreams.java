@@ -36,11 +36,11 @@ record EngineStreams(InputStream in, OutputStream out, AutoCloseable closing) {
                 return new EngineStreams(ssh.getInputStream(), ssh.getOutputStream(), ssh::destroyForcibly);
             }
             if (endpoint.place() instanceof DaemonAddress.Transport.Indirect indirect) {
-                return over(indirect.connect());
+                return ofChannel(indirect.connect());
             }
             return endpoint.place() instanceof DaemonAddress.Transport.Unix unix
-                    ? unix(unix)
-                    : tcp((DaemonAddress.Transport.Tcp) endpoint.place(), endpoint);
+                    ? connectUnix(unix)
+                    : connectTcp((DaemonAddress.Transport.Tcp) endpoint.place(), endpoint);
         } catch (AccessDeniedException _) {
             throw new UnreachableException("permission denied while trying to connect to the Docker daemon socket at "
                     + endpoint.name() + ": run as root or as a member of the socket's group");
@@ -64,19 +64,19 @@ record EngineStreams(InputStream in, OutputStream out, AutoCloseable closing) {
         return String.valueOf(failure.getMessage());
     }
 
-    private static EngineStreams unix(DaemonAddress.Transport.Unix unix) throws IOException {
+    private static EngineStreams connectUnix(DaemonAddress.Transport.Unix unix) throws IOException {
         if (Files.exists(unix.path()) && !Files.isWritable(unix.path())) {
             throw new AccessDeniedException(unix.path().toString());
         }
-        return over(SocketChannel.open(UnixDomainSocketAddress.of(unix.path())));
+        return ofChannel(SocketChannel.open(UnixDomainSocketAddress.of(unix.path())));
     }
 
-    private static EngineStreams over(SocketChannel channel) {
+    private static EngineStreams ofChannel(SocketChannel channel) {
         InputStream in = new BufferedInputStream(Channels.newInputStream(channel), 16_384);
         return new EngineStreams(in, Channels.newOutputStream(channel), channel);
     }
 
-    private static EngineStreams tcp(DaemonAddress.Transport.Tcp tcp, DaemonAddress endpoint) throws IOException {
+    private static EngineStreams connectTcp(DaemonAddress.Transport.Tcp tcp, DaemonAddress endpoint) throws IOException {
         Socket socket = new Socket();
         try {
             if (endpoint.tls().isPresent()) {
@@ -85,7 +85,7 @@ record EngineStreams(InputStream in, OutputStream out, AutoCloseable closing) {
             socket.setTcpNoDelay(true);
             socket.connect(new InetSocketAddress(tcp.host(), tcp.port()), (int) TIMEOUT.toMillis());
             if (endpoint.tls().isPresent()) {
-                socket = TlsSockets.over(socket, tcp, endpoint.tls().get());
+                socket = TlsSockets.handshake(socket, tcp, endpoint.tls().get());
             }
         } catch (IOException unreachable) {
             socket.close();

@@ -62,12 +62,12 @@ public final class HttpConnection implements EngineTransport {
         EngineStreams fresh = EngineStreams.open(endpoint);
         wire = fresh;
         String framing = length < 0 ? "Transfer-Encoding: chunked\r\n" : "Content-Length: " + length + "\r\n";
-        fresh.out().write(bytes(head(method, path, headers + framing)));
+        fresh.out().write(bytes(formatRequestHead(method, path, headers + framing)));
         fresh.out().flush();
         try {
             copy(body, fresh.out(), length < 0);
         } catch (UnsentException stopped) {
-            return refusedEarly(fresh, stopped);
+            return readEarlyResponse(fresh, stopped);
         }
         return readResponse(fresh.in(), method.equals("HEAD"));
     }
@@ -81,7 +81,7 @@ public final class HttpConnection implements EngineTransport {
         }
     }
 
-    private static Response refusedEarly(EngineStreams wire, UnsentException stopped) throws IOException {
+    private static Response readEarlyResponse(EngineStreams wire, UnsentException stopped) throws IOException {
         try {
             return readResponse(wire.in(), false);
         } catch (IOException silent) {
@@ -94,15 +94,15 @@ public final class HttpConnection implements EngineTransport {
         byte[] part = new byte[PART];
         for (int count = body.read(part); count >= 0; count = body.read(part)) {
             if (count > 0) {
-                put(out, part, count, inChunks);
+                writeBodyPart(out, part, count, inChunks);
             }
         }
         if (inChunks) {
-            put(out, part, 0, true);
+            writeBodyPart(out, part, 0, true);
         }
     }
 
-    private static void put(OutputStream out, byte[] part, int count, boolean inChunks) throws UnsentException {
+    private static void writeBodyPart(OutputStream out, byte[] part, int count, boolean inChunks) throws UnsentException {
         try {
             if (inChunks) {
                 out.write(bytes(Integer.toHexString(count) + "\r\n"));
@@ -121,7 +121,7 @@ public final class HttpConnection implements EngineTransport {
         return text.getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    private static String head(String method, String path, String headers) {
+    private static String formatRequestHead(String method, String path, String headers) {
         return method + " " + path + " HTTP/1.1\r\nHost: api.panal\r\nUser-Agent: Panal-Client/0.2.0 (linux)\r\n"
                 + headers + "\r\n";
     }
@@ -129,7 +129,7 @@ public final class HttpConnection implements EngineTransport {
     private static Response exchange(EngineStreams wire, String method, String path, String headers, byte[] body)
             throws IOException {
         String length = body.length > 0 || method.equals("POST") ? "Content-Length: " + body.length + "\r\n" : "";
-        byte[] start = bytes(head(method, path, headers + length));
+        byte[] start = bytes(formatRequestHead(method, path, headers + length));
         byte[] all = new byte[start.length + body.length];
         System.arraycopy(start, 0, all, 0, start.length);
         System.arraycopy(body, 0, all, start.length, body.length);
@@ -139,13 +139,13 @@ public final class HttpConnection implements EngineTransport {
     }
 
     private static Response readResponse(InputStream in, boolean headOnly) throws IOException {
-        String line = line(in);
+        String line = readLine(in);
         if (!line.startsWith("HTTP/1.") || line.length() < 12) {
             throw new IOException("error during connect: the program that responds is not a Docker daemon");
         }
         int status = Integer.parseInt(line.substring(9, 12));
         Map<String, String> headers = new HashMap<>();
-        for (String header = line(in); !header.isEmpty(); header = line(in)) {
+        for (String header = readLine(in); !header.isEmpty(); header = readLine(in)) {
             int colon = header.indexOf(':');
             if (colon > 0) {
                 headers.put(
@@ -167,7 +167,7 @@ public final class HttpConnection implements EngineTransport {
         return new ResponseBody(in, length == null ? ResponseBody.TO_THE_END : Long.parseLong(length));
     }
 
-    static String line(InputStream in) throws IOException {
+    static String readLine(InputStream in) throws IOException {
         var out = new StringBuilder();
         while (true) {
             int next = in.read();

@@ -29,19 +29,19 @@ public final class ParallelRequests implements AutoCloseable {
     /// One or more requests.
     @FunctionalInterface
     public interface EngineCall<T> {
-        T on(EngineClient engine) throws IOException;
+        T call(EngineClient engine) throws IOException;
     }
 
     /// Runs all of them, in any order.
     ///
     /// @return the results in the given order
     /// @throws IOException the first failure, after all have ended
-    public <T> List<T> all(List<? extends EngineCall<? extends T>> works) throws IOException {
+    public <T> List<T> runAll(List<? extends EngineCall<? extends T>> works) throws IOException {
         int helpers = Math.min(connections, works.size()) - 1;
         if (helpers <= 0) {
             var results = new ArrayList<T>(works.size());
             for (EngineCall<? extends T> work : works) {
-                results.add(work.on(first));
+                results.add(work.call(first));
             }
             return results;
         }
@@ -50,7 +50,7 @@ public final class ParallelRequests implements AutoCloseable {
         var next = new AtomicInteger();
         var tasks = new ArrayList<FutureTask<T>>(works.size());
         for (EngineCall<? extends T> work : works) {
-            tasks.add(new FutureTask<>(() -> lent(work, version)));
+            tasks.add(new FutureTask<>(() -> callWithPooledClient(work, version)));
         }
         try (var threads = CommandThreads.perTask()) {
             for (int i = 0; i <= helpers; i++) {
@@ -61,20 +61,20 @@ public final class ParallelRequests implements AutoCloseable {
                 });
             }
         }
-        return outcomes(tasks);
+        return collectResults(tasks);
     }
 
-    private <T> T lent(EngineCall<? extends T> work, String version) throws IOException {
+    private <T> T callWithPooledClient(EngineCall<? extends T> work, String version) throws IOException {
         EngineClient free = idle.pollFirst();
-        EngineClient engine = free == null ? first.another(version) : free;
+        EngineClient engine = free == null ? first.withNewConnection(version) : free;
         try {
-            return work.on(engine);
+            return work.call(engine);
         } finally {
             idle.addFirst(engine);
         }
     }
 
-    private static <T> List<T> outcomes(List<? extends Future<T>> futures) throws IOException {
+    private static <T> List<T> collectResults(List<? extends Future<T>> futures) throws IOException {
         var results = new ArrayList<T>(futures.size());
         for (Future<T> future : futures) {
             try {

@@ -18,7 +18,7 @@ public final class RegistryLogin {
     /// The header with the credentials for an image's registry; anonymous without any.
     public static String header(Path configuration, String image) throws IOException {
         String domain = ImageNames.domain(image);
-        JsonObject login = login(configuration, domain.equals(ImageNames.DEFAULT_DOMAIN) ? HUB : domain);
+        JsonObject login = readCredentials(configuration, domain.equals(ImageNames.DEFAULT_DOMAIN) ? HUB : domain);
         byte[] json = Json.compact(login.map()).getBytes(StandardCharsets.UTF_8);
         return "X-Registry-Auth: " + Base64.getUrlEncoder().encodeToString(json) + "\r\n";
     }
@@ -26,23 +26,23 @@ public final class RegistryLogin {
     /// The header of a build, with the credentials for all registries: a Dockerfile may name any of them.
     public static String headerOfAll(Path configuration) throws IOException {
         JsonObject all = JsonObject.empty();
-        for (String registry : stored(configuration).map().keySet()) {
-            all.map().put(registry, login(configuration, registry).map());
+        for (String registry : readAuths(configuration).map().keySet()) {
+            all.map().put(registry, readCredentials(configuration, registry).map());
         }
         byte[] json = Json.compact(all.map()).getBytes(StandardCharsets.UTF_8);
         return "X-Registry-Config: " + Base64.getUrlEncoder().encodeToString(json) + "\r\n";
     }
 
-    private static JsonObject stored(Path configuration) throws IOException {
+    private static JsonObject readAuths(Path configuration) throws IOException {
         Path file = configuration.resolve("config.json");
         return Files.exists(file)
                 ? JsonObject.of(Json.read(Files.readAllBytes(file))).tree("auths")
                 : JsonObject.empty();
     }
 
-    private static JsonObject login(Path configuration, String registry) throws IOException {
+    private static JsonObject readCredentials(Path configuration, String registry) throws IOException {
         JsonObject login = JsonObject.empty();
-        JsonObject kept = JsonObject.of(stored(configuration).map().get(registry));
+        JsonObject kept = JsonObject.of(readAuths(configuration).map().get(registry));
         String secret = kept.text("auth");
         if (!secret.isEmpty()) {
             String pair = new String(Base64.getDecoder().decode(secret), StandardCharsets.UTF_8);

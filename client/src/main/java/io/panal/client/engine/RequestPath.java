@@ -33,7 +33,7 @@ public final class RequestPath {
     }
 
     /// Escapes like Go's url package: a reference such as `registry:5000/web:1` stays readable.
-    private static String segment(String name) {
+    private static String escapeSegment(String name) {
         var out = new StringBuilder();
         for (byte b : name.getBytes(StandardCharsets.UTF_8)) {
             char c = (char) (b & 0xff);
@@ -74,7 +74,7 @@ public final class RequestPath {
     @Override
     public String toString() {
         char separator = '?';
-        var out = new StringBuilder(operation.path(segment(object)));
+        var out = new StringBuilder(operation.path(escapeSegment(object)));
         for (Map.Entry<String, String> parameter : parameters.entrySet()) {
             out.append(separator).append(parameter.getKey()).append('=');
             out.append(URLEncoder.encode(parameter.getValue(), StandardCharsets.UTF_8));

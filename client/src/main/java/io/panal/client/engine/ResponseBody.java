@@ -52,18 +52,18 @@ final class ResponseBody extends BlockInput {
 
     private void nextChunk() throws IOException {
         if (started) {
-            HttpConnection.line(in);
+            HttpConnection.readLine(in);
         }
         started = true;
-        String size = HttpConnection.line(in);
+        String size = HttpConnection.readLine(in);
         int extension = size.indexOf(';');
         left = Long.parseLong((extension < 0 ? size : size.substring(0, extension)).strip(), 16);
         if (left == 0) {
             ended = true;
             // Trailers end with an empty line.
-            String trailer = HttpConnection.line(in);
+            String trailer = HttpConnection.readLine(in);
             while (!trailer.isEmpty()) {
-                trailer = HttpConnection.line(in);
+                trailer = HttpConnection.readLine(in);
             }
         }
     }

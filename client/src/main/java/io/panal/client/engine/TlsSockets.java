@@ -14,15 +14,15 @@ final class TlsSockets {
 
     private TlsSockets() {}
 
-    static Socket over(Socket plain, DaemonAddress.Transport.Tcp address, DaemonAddress.Tls tls) throws IOException {
-        if (tls.verify() && !Files.exists(tls.authority())) {
+    static Socket handshake(Socket plain, DaemonAddress.Transport.Tcp address, DaemonAddress.Tls tls) throws IOException {
+        if (tls.verify() && !Files.exists(tls.ca())) {
             throw new UnreachableException("Failed to initialize: unable to resolve docker endpoint: open "
-                    + tls.authority() + ": no such file or directory");
+                    + tls.ca() + ": no such file or directory");
         }
         SSLContext context = context(tls);
         return tls.verify()
-                ? ColdStartHandshake.with(context, plain, address.host())
-                : ColdStartHandshake.withAnyone(context, plain, address.host());
+                ? ColdStartHandshake.connect(context, plain, address.host())
+                : ColdStartHandshake.connectWithoutHostCheck(context, plain, address.host());
     }
 
     private static SSLContext context(DaemonAddress.Tls tls) throws UnreachableException {
@@ -31,7 +31,7 @@ final class TlsSockets {
             return TlsContexts.of(
                     hasKey ? Optional.of(TlsContexts.keys(tls.certificate(), tls.key())) : Optional.empty(),
                     tls.verify()
-                            ? TlsContexts.trusting(Pem.certificates(tls.authority()))
+                            ? TlsContexts.trusting(Pem.certificates(tls.ca()))
                             : TlsContexts.trustingAnyone());
         } catch (IOException unusable) {
             throw new UnreachableException(

@@ -60,7 +60,7 @@ public record ProblemList(boolean isOfSwarm, String node, List<JsonObject> entri
     ///
     /// @param services their ids
     /// @param showsTasks whether the caller prints what `panal service why` does
-    public static List<String> concerning(Set<String> services, EngineClient engine, boolean showsTasks)
+    public static List<String> describeForServices(Set<String> services, EngineClient engine, boolean showsTasks)
             throws IOException {
         List<JsonObject> found = read(engine, false).map(ProblemList::problems).orElse(List.of()).stream()
                 .filter(problem -> services.contains(problem.text("Object.ID"))

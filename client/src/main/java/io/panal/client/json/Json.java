@@ -20,7 +20,7 @@ public final class Json {
     public static @Nullable Object read(byte[] text) throws IOException {
         try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
             parser.nextToken();
-            return JsonTrees.value(parser);
+            return JsonTrees.readValue(parser);
         } catch (JacksonException unreadable) {
             throw new IOException(unreadable.getOriginalMessage(), unreadable);
         }
@@ -47,7 +47,7 @@ public final class Json {
         /// @throws IOException if the input is not JSON
         public @Nullable Object next() throws IOException {
             try {
-                return parser.nextToken() == null ? null : JsonTrees.value(parser);
+                return parser.nextToken() == null ? null : JsonTrees.readValue(parser);
             } catch (JacksonException unreadable) {
                 throw new IOException(unreadable.getOriginalMessage(), unreadable);
             }
@@ -70,7 +70,7 @@ public final class Json {
     }
 
     /// On several lines with this indentation, like Go's `json.MarshalIndent`.
-    public static String indented(@Nullable Object value, String indentation) {
+    public static String prettyPrint(@Nullable Object value, String indentation) {
         return new JsonWriter(indentation, true).write(value);
     }
 }

@@ -17,11 +17,11 @@ public record JsonObject(Map<String, @Nullable Object> map) {
 
     /// The value as an object; an empty one if it is not an object.
     public static JsonObject of(@Nullable Object value) {
-        return value instanceof Map<?, ?> map ? new JsonObject(typed(map)) : empty();
+        return value instanceof Map<?, ?> map ? new JsonObject(castMap(map)) : empty();
     }
 
     @SuppressWarnings("unchecked")
-    private static Map<String, @Nullable Object> typed(Map<?, ?> map) {
+    private static Map<String, @Nullable Object> castMap(Map<?, ?> map) {
         return (Map<String, @Nullable Object>) map;
     }
 
@@ -69,7 +69,7 @@ public record JsonObject(Map<String, @Nullable Object> map) {
             if (!(current.get(path.substring(from, dot)) instanceof Map<?, ?> next)) {
                 return null;
             }
-            current = typed(next);
+            current = castMap(next);
             from = dot + 1;
         }
     }

@@ -46,7 +46,7 @@ record ComposeProjects(List<PlainContainer> containers, Map<String, JsonObject> 
     }
 
     /// Returns whether the project's move has begun, and has not been undone.
-    boolean hasLeft(String project) {
+    boolean hasLeftDocker(String project) {
         return records.containsKey(project);
     }
 
@@ -57,18 +57,18 @@ record ComposeProjects(List<PlainContainer> containers, Map<String, JsonObject> 
                 .anyMatch(container -> !container
                         .json()
                         .text("State.StartedAt")
-                        .equals(restoreState(container).json().text("State.StartedAt")));
+                        .equals(withRecordedState(container).json().text("State.StartedAt")));
     }
 
     /// Returns the containers of these projects as they were before the move.
     List<PlainContainer> originals(Set<String> projects) {
         return containers.stream()
                 .filter(container -> projects.contains(container.project()))
-                .map(this::restoreState)
+                .map(this::withRecordedState)
                 .toList();
     }
 
-    private PlainContainer restoreState(PlainContainer container) {
+    private PlainContainer withRecordedState(PlainContainer container) {
         JsonObject json = container.json().copy();
         for (JsonObject entry : recordOf(container.project()).trees("Containers")) {
             if (entry.text("Name").equals(container.name())) {
@@ -97,7 +97,7 @@ record ComposeProjects(List<PlainContainer> containers, Map<String, JsonObject> 
                 .flatMap(project -> recordOf(project).trees("Containers").stream())
                 .filter(entry -> entry.isTrue("State.Running"))
                 .map(entry -> entry.text("Name"))
-                .filter(name -> containers.stream().noneMatch(container -> container.isCalled(name)))
+                .filter(name -> containers.stream().noneMatch(container -> container.hasIdOrName(name)))
                 .toList();
     }
 

@@ -32,11 +32,11 @@ record ContainerPlan(PlainContainer original, JsonObject request) {
         plan.translateMounts(findings);
         plan.translateNamespaces(moving, findings);
         plan.translateEndpoints(renumbered, findings);
-        plan.keepChosenPorts();
+        plan.keepAllocatedPorts();
         return plan;
     }
 
-    private JsonObject host() {
+    private JsonObject hostConfig() {
         return request.tree("HostConfig");
     }
 
@@ -53,7 +53,7 @@ record ContainerPlan(PlainContainer original, JsonObject request) {
             String source = isVolume
                     ? mount.text("Name")
                     : ServicePlan.redirectSource(mount.text("Source"), original.subject(), findings);
-            Optional<JsonObject> declared = host().trees("Mounts").stream()
+            Optional<JsonObject> declared = hostConfig().trees("Mounts").stream()
                     .filter(other -> Path.of(other.text("Target")).equals(Path.of(target)))
                     .findFirst();
             if (declared.isPresent()) {
@@ -72,29 +72,29 @@ record ContainerPlan(PlainContainer original, JsonObject request) {
                 binds.add(String.join(":", source, target, String.join(",", options)));
             }
         }
-        host().put("Binds", binds).put("VolumesFrom", List.of());
+        hostConfig().put("Binds", binds).put("VolumesFrom", List.of());
     }
 
     /// Refers to other containers by name, because their ids change.
     private void translateNamespaces(List<PlainContainer> moving, Findings findings) {
         for (String reference : original.namespaceOwners()) {
             Optional<PlainContainer> owner =
-                    moving.stream().filter(other -> other.isCalled(reference)).findFirst();
+                    moving.stream().filter(other -> other.hasIdOrName(reference)).findFirst();
             if (owner.isEmpty()) {
-                findings.refuse(
+                findings.addObstacle(
                         original.subject(),
                         "it joins a namespace of container %.12s, which does not move: name that project too"
                                 .formatted(reference));
                 continue;
             }
             PlainContainer.NAMESPACE_MODES.stream()
-                    .filter(mode -> host().text(mode).equals("container:" + reference))
-                    .forEach(mode -> host().put(mode, "container:" + owner.get().name()));
+                    .filter(mode -> hostConfig().text(mode).equals("container:" + reference))
+                    .forEach(mode -> hostConfig().put(mode, "container:" + owner.get().name()));
         }
         // `inspect` shows inherited values, which a request must not have.
-        if (host().text("NetworkMode").startsWith("container:")) {
+        if (hostConfig().text("NetworkMode").startsWith("container:")) {
             request.put("Hostname", "").put("Domainname", "").put("ExposedPorts", Map.of());
-        } else if (host().text("UTSMode").equals("host")) {
+        } else if (hostConfig().text("UTSMode").equals("host")) {
             request.put("Hostname", "");
         }
     }
@@ -102,8 +102,8 @@ record ContainerPlan(PlainContainer original, JsonObject request) {
     private void translateEndpoints(Set<String> renumbered, Findings findings) {
         for (String network : original.networks()) {
             JsonObject endpoint = original.endpoint(network).copy();
-            if (host().text("NetworkMode").equals(endpoint.text("NetworkID"))) {
-                host().put("NetworkMode", network);
+            if (hostConfig().text("NetworkMode").equals(endpoint.text("NetworkID"))) {
+                hostConfig().put("NetworkMode", network);
             }
             if (renumbered.contains(network)) {
                 endpoint.map().remove("IPAMConfig");
@@ -117,8 +117,8 @@ record ContainerPlan(PlainContainer original, JsonObject request) {
     }
 
     /// Writes the host ports that Docker has chosen into the request.
-    private void keepChosenPorts() {
-        JsonObject bindings = host().tree("PortBindings");
+    private void keepAllocatedPorts() {
+        JsonObject bindings = hostConfig().tree("PortBindings");
         for (String port : bindings.map().keySet()) {
             List<String> chosen = new ArrayList<>(original.json().trees("NetworkSettings.Ports." + port).stream()
                     .map(binding -> binding.text("HostPort"))
@@ -134,7 +134,7 @@ record ContainerPlan(PlainContainer original, JsonObject request) {
     }
 
     /// Returns the request without volumes, networks and other containers, for a container that never starts.
-    JsonObject detachedRequest() {
+    JsonObject stagingRequest() {
         JsonObject detached = request.copy().put("NetworkingConfig", Map.of()).put("MacAddress", "");
         detached.put("Labels", Map.of(Inventory.TEMPORARY, original.project()));
         detached.tree("HostConfig")

@@ -85,7 +85,7 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
 
     /// Whether it runs once. Creating it in Panal, or changing it in Docker, would run it again.
     boolean isJob() {
-        boolean hasEnded = ProgressState.finished(object, tasks) > 0
+        boolean hasEnded = ProgressState.countFinished(object, tasks) > 0
                 || (object.text("Spec.TaskTemplate.RestartPolicy.Condition").equals("none")
                         && !tasks.isEmpty()
                         && desiredSlots().isEmpty());
@@ -110,7 +110,7 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
 
     /// Whether a mount means this volume, in any slot.
     boolean mayMount(String volume) {
-        return SwarmVolumes.named(object.tree("Spec")).stream()
+        return SwarmVolumes.mountedVolumeNames(object.tree("Spec")).stream()
                 .map(source -> source.replaceAll("\\{\\{\\s*\\.Service\\.Name\\s*}}", name()))
                 .map(source -> Stream.of(source.split("\\{\\{\\s*\\.Task\\.Slot\\s*}}", -1))
                         .map(Pattern::quote)
@@ -141,16 +141,16 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
         return List.copyOf(latest.values());
     }
 
-    JsonObject mark() throws IOException {
+    JsonObject readMoveLabel() throws IOException {
         String text = object.strings("Spec.Labels").getOrDefault(LABEL, "{}");
         return JsonObject.of(Json.read(text.getBytes(StandardCharsets.UTF_8)));
     }
 
     /// A copy of the specification as it was before the stop, with the ports that Docker has chosen.
-    JsonObject original() throws IOException {
-        JsonObject spec = ChosenPorts.fixedIn(object);
+    JsonObject originalSpec() throws IOException {
+        JsonObject spec = ChosenPorts.specWithAssignedPorts(object);
         if (isMarked()) {
-            spec.put("EndpointSpec", mark().at("EndpointSpec")).put("UpdateConfig", mark().at("UpdateConfig"));
+            spec.put("EndpointSpec", readMoveLabel().at("EndpointSpec")).put("UpdateConfig", readMoveLabel().at("UpdateConfig"));
             spec.make("Labels").map().remove(LABEL);
             Placements.remove(spec, NOWHERE::equals);
         }
@@ -158,17 +158,17 @@ record DockerService(JsonObject object, List<JsonObject> tasks) {
     }
 
     /// The specification without tasks and ports.
-    JsonObject stopped(TaskLocations whereabouts) throws IOException {
-        JsonObject spec = marked(original(), whereabouts, "stop-first");
+    JsonObject stoppedSpec(TaskLocations whereabouts) throws IOException {
+        JsonObject spec = addMoveLabel(originalSpec(), whereabouts, "stop-first");
         spec.tree("EndpointSpec").map().remove("Ports");
         Placements.add(spec, NOWHERE);
         return spec;
     }
 
     /// Adds the label, and makes the update replace all tasks at once without ever rolling back.
-    static JsonObject marked(JsonObject spec, TaskLocations whereabouts, String order) {
+    static JsonObject addMoveLabel(JsonObject spec, TaskLocations whereabouts, String order) {
         JsonObject mark = whereabouts
-                .json()
+                .toJson()
                 .put("EndpointSpec", spec.at("EndpointSpec"))
                 .put("UpdateConfig", spec.at("UpdateConfig"));
         spec.make("Labels").put(LABEL, Json.plain(mark.map()));

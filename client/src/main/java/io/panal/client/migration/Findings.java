@@ -17,7 +17,7 @@ record Findings(Set<String> obstacles, Set<String> notes) {
         this(new LinkedHashSet<>(), new LinkedHashSet<>());
     }
 
-    void refuse(String subject, String reason) {
+    void addObstacle(String subject, String reason) {
         obstacles.add(subject + ": " + reason);
     }
 
@@ -45,11 +45,11 @@ record Findings(Set<String> obstacles, Set<String> notes) {
 
     void requireNoObstacle() throws CommandFailure {
         if (!obstacles.isEmpty()) {
-            throw CommandFailure.because(section("Nothing was stopped, because:", obstacles));
+            throw CommandFailure.because(formatSection("Nothing was stopped, because:", obstacles));
         }
     }
 
-    static String section(String title, Collection<String> lines) {
+    static String formatSection(String title, Collection<String> lines) {
         return lines.stream().map(line -> "\n  " + line).collect(Collectors.joining("", title, ""));
     }
 }

@@ -53,7 +53,7 @@ record ImageCopies(MigrationSwarms swarms) {
                 .orElse(image);
     }
 
-    private Optional<JsonObject> inDocker(String image) throws IOException {
+    private Optional<JsonObject> findInDocker(String image) throws IOException {
         Optional<JsonObject> found = find(swarms.docker(), image);
         return found.isPresent() ? found : find(swarms.docker(), alias(image));
     }
@@ -63,16 +63,16 @@ record ImageCopies(MigrationSwarms swarms) {
         if (ImageNames.hasDigest(image)) {
             return;
         }
-        Optional<List<List<String>>> copy = find(swarms.panal(), image).map(ImageCopies::traits);
-        Optional<List<List<String>>> original = find(swarms.docker(), image).map(ImageCopies::traits);
+        Optional<List<List<String>>> copy = find(swarms.panal(), image).map(ImageCopies::comparableFields);
+        Optional<List<List<String>>> original = find(swarms.docker(), image).map(ImageCopies::comparableFields);
         if (copy.isEmpty() || original.isEmpty() || copy.equals(original)) {
             return;
         }
         try {
             // Panal would answer with its copy.
-            swarms.docker().get(RequestPath.of(Operation.REGISTRY_INSPECT, image), swarms.login(image));
+            swarms.docker().get(RequestPath.of(Operation.REGISTRY_INSPECT, image), swarms.registryAuthHeader(image));
         } catch (RefusedException _) {
-            findings.refuse(
+            findings.addObstacle(
                     subject(image),
                     "Panal has another image of this name: run `docker -H unix:///run/panal/docker.sock rmi %s` on each server that has it, and import again"
                             .formatted(image));
@@ -80,30 +80,30 @@ record ImageCopies(MigrationSwarms swarms) {
     }
 
     /// Docker's two stores give one image different ids.
-    private static List<List<String>> traits(JsonObject image) {
+    private static List<List<String>> comparableFields(JsonObject image) {
         return Stream.of("RootFS.Layers", "Config.Env", "Config.Entrypoint", "Config.Cmd")
                 .map(image::texts)
                 .toList();
     }
 
-    Source source(String image, Findings findings) throws IOException {
+    Source chooseSource(String image, Findings findings) throws IOException {
         requireSame(image, findings);
         if (find(swarms.panal(), image).isPresent()
                 || find(swarms.panal(), alias(image)).isPresent()) {
             return Source.PANAL;
         }
         try {
-            swarms.panal().get(RequestPath.of(Operation.REGISTRY_INSPECT, image), swarms.login(image));
+            swarms.panal().get(RequestPath.of(Operation.REGISTRY_INSPECT, image), swarms.registryAuthHeader(image));
             return Source.REGISTRY;
         } catch (RefusedException refused) {
             String reason = "its registry does not give it (%s); if it needs a login, run `docker login %s` here"
                     .formatted(refused.reason(), ImageNames.domain(image));
-            if (inDocker(image).isPresent()) {
+            if (findInDocker(image).isPresent()) {
                 findings.note(subject(image), "it comes from this server's Docker, because " + reason);
                 return Source.DOCKER;
             }
             String tag = ImageNames.hasDigest(image) ? "docker tag %s %s && ".formatted(image, alias(image)) : "";
-            findings.refuse(
+            findings.addObstacle(
                     subject(image),
                     "%s. Or run on a server that has it: %sdocker save %s | ssh THIS-SERVER docker load"
                             .formatted(reason, tag, alias(image)));
@@ -117,12 +117,12 @@ record ImageCopies(MigrationSwarms swarms) {
 
     void pull(String image) throws IOException {
         RequestPath path = RequestPath.of(Operation.IMAGE_CREATE)
-                .with("fromImage", ImageNames.hasDigest(image) ? image : ImageNames.tagged(image));
-        await(swarms.panal().stream(path, swarms.login(image), InputStream.nullInputStream(), 0));
+                .with("fromImage", ImageNames.hasDigest(image) ? image : ImageNames.withDefaultTag(image));
+        await(swarms.panal().stream(path, swarms.registryAuthHeader(image), InputStream.nullInputStream(), 0));
     }
 
     void copy(String image) throws IOException {
-        String id = inDocker(image)
+        String id = findInDocker(image)
                 .orElseThrow(() -> new IOException("Docker no longer has it"))
                 .text("Id");
         copyAs(id, image);
@@ -135,7 +135,7 @@ record ImageCopies(MigrationSwarms swarms) {
                 .filter(tagged -> tagged.text("Id").equals(image.text("Id")))
                 .isPresent();
         boolean isTaken = find(swarms.panal(), reference)
-                .filter(copy -> !traits(copy).equals(traits(image)))
+                .filter(copy -> !comparableFields(copy).equals(comparableFields(image)))
                 .isPresent();
         return (isTag && isCurrent && !isTaken)
                 ? reference
@@ -149,7 +149,7 @@ record ImageCopies(MigrationSwarms swarms) {
             loaded = await(swarms.panal().stream(RequestPath.of(Operation.IMAGE_LOAD), TAR, archive, -1));
         }
         if (!image.equals(id)) {
-            String name = ImageNames.tagged(alias(image));
+            String name = ImageNames.withDefaultTag(alias(image));
             RequestPath tag = RequestPath.of(Operation.IMAGE_TAG, loaded.substring(loaded.lastIndexOf(' ') + 1))
                     .with("repo", ImageNames.repository(name))
                     .with("tag", name.substring(name.lastIndexOf(':') + 1));

@@ -52,10 +52,10 @@ final class ImageProbes {
         Set<JsonObject> created = new HashSet<>();
         try {
             for (ServicePlan plan : plans) {
-                JsonObject job = job(plan);
-                if (plan.whereabouts().wasRunning() && created.add(job.copy())) {
+                JsonObject job = probeJobSpec(plan);
+                if (plan.locations().wasRunning() && created.add(job.copy())) {
                     job.put("Name", "panal-fetch-" + plan.service().id());
-                    String login = swarms.login(plan.service().image());
+                    String login = swarms.registryAuthHeader(plan.service().image());
                     RequestPath path = RequestPath.of(Operation.SERVICE_CREATE);
                     probes.put(swarms.panal().post(path, job.map(), login).text("ID"), plan);
                 }
@@ -66,51 +66,51 @@ final class ImageProbes {
         }
     }
 
-    private JsonObject job(ServicePlan plan) {
+    private JsonObject probeJobSpec(ServicePlan plan) {
         JsonObject job = JsonObject.empty()
                 .put("Labels", Map.of(Inventory.TEMPORARY, "true"))
                 .put("Mode", Map.of("GlobalJob", Map.of()));
         job.make("TaskTemplate")
                 .put("RestartPolicy", Map.of("Condition", "none"))
                 .make("ContainerSpec")
-                .put("Image", plan.container().text("Image"))
+                .put("Image", plan.containerSpec().text("Image"))
                 .put("Command", List.of("/dev/null/only-fetch-the-image"));
         job.make("TaskTemplate.Placement").put("Platforms", plan.spec().at("TaskTemplate.Placement.Platforms"));
         Placements.replace(job, Placements.constraints(plan.spec()).stream());
-        Placements.confine(job, plan.whereabouts().volumeNodes(), panal);
+        Placements.confine(job, plan.locations().volumeNodes(), panal);
         return job;
     }
 
     private void await(Map<String, ServicePlan> probes, Duration timeout) throws CommandFailure, IOException {
-        Duration began = swarms.session().elapsed();
+        Duration began = swarms.session().monotonicTime();
         while (!probes.isEmpty() && !swarms.hasPassed(began, timeout)) {
             swarms.pause();
             Map<String, List<JsonObject>> tasks = TaskWaits.tasksOf(swarms.panal(), probes.keySet()).stream()
                     .filter(task -> !task.text("Status.State").matches("new|pending"))
                     .collect(Collectors.groupingBy(task -> task.text("ServiceID")));
             probes.entrySet()
-                    .removeIf(probe -> judge(probe.getValue(), tasks.getOrDefault(probe.getKey(), List.of()), began));
+                    .removeIf(probe -> evaluateProbe(probe.getValue(), tasks.getOrDefault(probe.getKey(), List.of()), began));
         }
         probes.values()
-                .forEach(plan -> findings.refuse(
+                .forEach(plan -> findings.addObstacle(
                         plan.service().subject(), "its nodes have not fetched its image in time: raise --timeout"));
     }
 
     /// @return whether the probe is over
-    private boolean judge(ServicePlan plan, List<JsonObject> tasks, Duration began) {
+    private boolean evaluateProbe(ServicePlan plan, List<JsonObject> tasks, Duration began) {
         String subject = plan.service().subject();
         if (tasks.isEmpty() && swarms.hasPassed(began, SCHEDULING_DELAY)) {
-            findings.refuse(
+            findings.addObstacle(
                     subject,
                     "no active node of Panal meets %s: compare the nodes' roles, and the labels in daemon.json"
-                            .formatted(Placements.constraints(job(plan))));
+                            .formatted(Placements.constraints(probeJobSpec(plan))));
             return true;
         }
         for (JsonObject task : tasks) {
             String error = task.text("Status.Err");
             if (error.startsWith("No such image")) {
                 lacksImage = true;
-                findings.refuse(subject, "on %s: %s".formatted(panal.hostname(task.text("NodeID")), error));
+                findings.addObstacle(subject, "on %s: %s".formatted(panal.hostname(task.text("NodeID")), error));
             }
         }
         return !tasks.isEmpty()

@@ -84,7 +84,7 @@ record Inventory(
     /// As the services write them.
     Set<String> volumeNames() {
         return services.values().stream()
-                .flatMap(service -> SwarmVolumes.named(service.tree("Spec")).stream())
+                .flatMap(service -> SwarmVolumes.mountedVolumeNames(service.tree("Spec")).stream())
                 .collect(Collectors.toSet());
     }
 

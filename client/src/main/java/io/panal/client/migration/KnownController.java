@@ -37,7 +37,7 @@ enum KnownController {
     }
 
     /// Returns whether this program acts on the target. The two updaters need no label for that.
-    boolean drives(Workload target) {
+    boolean controls(Workload target) {
         boolean isUpdated = this == (target.isService() ? SHEPHERD : WATCHTOWER) && target.isActive();
         return isUpdated || hasLabelOn(target);
     }

@@ -39,7 +39,7 @@ record MigrationSnapshot(Inventory docker, Inventory panal, Listing volumes) {
                 .toList();
     }
 
-    TaskLocations whereabouts(DockerService service) throws IOException {
+    TaskLocations locationsOf(DockerService service) throws IOException {
         return TaskLocations.of(service, docker, volumes, new Findings());
     }
 
@@ -48,7 +48,7 @@ record MigrationSnapshot(Inventory docker, Inventory panal, Listing volumes) {
     }
 
     /// The groups by overlays and volumes.
-    List<StackGroup> groups(Predicate<DockerService> counts) {
+    List<StackGroup> stackGroups(Predicate<DockerService> counts) {
         return StackGroup.of(
                 services().stream()
                         .filter(service -> !service.isJob() && counts.test(service))
@@ -64,16 +64,16 @@ record MigrationSnapshot(Inventory docker, Inventory panal, Listing volumes) {
     }
 
     static Stream<String> volumesOf(DockerService service) {
-        return SwarmVolumes.named(service.object().tree("Spec")).stream()
+        return SwarmVolumes.mountedVolumeNames(service.object().tree("Spec")).stream()
                 .filter(name -> !name.contains(".Service."))
                 .map("volume "::concat);
     }
 
     /// @param isBehind whether a service is in the swarm that the stacks leave
     void requireWholeGroups(Set<String> stacks, Predicate<DockerService> isBehind, Findings findings) {
-        for (StackGroup group : groups(isBehind.or(service -> stacks.contains(service.stack())))) {
+        for (StackGroup group : stackGroups(isBehind.or(service -> stacks.contains(service.stack())))) {
             if (!Collections.disjoint(group.stacks(), stacks) && !stacks.containsAll(group.stacks())) {
-                findings.refuse(
+                findings.addObstacle(
                         "stacks " + String.join(" ", group.stacks()),
                         "they share %s, which two swarms cannot: name them all, or part them with --force"
                                 .formatted(String.join(", ", group.shared())));
@@ -90,19 +90,19 @@ record MigrationSnapshot(Inventory docker, Inventory panal, Listing volumes) {
     void requireNode(String hostname, Findings findings) {
         String subject = "node " + hostname;
         if (docker.readyNode(hostname).isEmpty()) {
-            findings.refuse(subject, "Docker has no single ready node of this name: see `docker node ls`");
+            findings.addObstacle(subject, "Docker has no single ready node of this name: see `docker node ls`");
         } else if (panal.readyNode(hostname).isEmpty()) {
-            findings.refuse(
+            findings.addObstacle(
                     subject,
                     "it is no ready node of Panal: start Panal there, or run the line of `panal swarm invite`");
         } else if (volumes.withoutDocker().contains(hostname)) {
-            findings.refuse(
+            findings.addObstacle(
                     subject,
                     "Panal does not find Docker there, and would miss its volumes: set PANAL_DOCKER_HOST and PANAL_DOCKER_ROOT in /etc/default/panal, and restart Panal");
         } else {
-            volumes.silent().stream()
+            volumes.failedNodes().stream()
                     .filter(silent -> silent.hostname().equals(hostname))
-                    .forEach(silent -> findings.refuse(subject, "its volumes are unknown: " + silent.reason()));
+                    .forEach(silent -> findings.addObstacle(subject, "its volumes are unknown: " + silent.reason()));
         }
     }
 }

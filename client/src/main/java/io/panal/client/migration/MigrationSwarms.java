@@ -63,7 +63,7 @@ public record MigrationSwarms(
         return engine.get(Operation.SYSTEM_INFO).isTrue("Swarm.ControlAvailable");
     }
 
-    void say(String line) {
+    void printLine(String line) {
         session.out().println(line);
         session.out().flush();
     }
@@ -79,11 +79,11 @@ public record MigrationSwarms(
     }
 
     boolean hasPassed(Duration since, Duration period) {
-        return session.elapsed().minus(since).compareTo(period) >= 0;
+        return session.monotonicTime().minus(since).compareTo(period) >= 0;
     }
 
     /// The header with the login for an image's registry.
-    String login(String image) throws IOException {
+    String registryAuthHeader(String image) throws IOException {
         return RegistryLogin.header(configuration, image);
     }
 
@@ -100,7 +100,7 @@ public record MigrationSwarms(
             if (!outcome.error().isEmpty()) {
                 failures.add(volume + ": " + outcome.error());
             } else if (outcome.isChanged()) {
-                say("Carried %s to %s".formatted(volume, carry.isBack() ? "Docker" : "Panal"));
+                printLine("Carried %s to %s".formatted(volume, carry.isBack() ? "Docker" : "Panal"));
             }
         }
         return failures;

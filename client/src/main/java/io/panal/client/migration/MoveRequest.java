@@ -15,7 +15,7 @@ public record MoveRequest(Set<String> stacks, Set<String> omitted, boolean isFor
         omitted = Set.copyOf(omitted);
     }
 
-    String names() {
+    String stackNames() {
         return String.join(" ", stacks);
     }
 }

@@ -25,14 +25,14 @@ public final class MoveToDocker {
     private final MoveRequest request;
     private final Findings findings = new Findings();
 
-    private record ReturningService(DockerService service, TaskLocations whereabouts) {}
+    private record ReturningService(DockerService service, TaskLocations locations) {}
 
     public MoveToDocker(MigrationSwarms swarms, MoveRequest request) {
         this.swarms = swarms;
         this.request = request;
     }
 
-    static Stream<JsonObject> inPanal(MigrationSnapshot survey, MoveRequest request) {
+    static Stream<JsonObject> servicesInPanal(MigrationSnapshot survey, MoveRequest request) {
         return survey.panal().services().values().stream()
                 .filter(service -> request.stacks().contains(DockerService.stackOf(service)));
     }
@@ -40,11 +40,11 @@ public final class MoveToDocker {
     public void run() throws CommandFailure, IOException {
         MigrationSnapshot survey = MigrationSnapshot.read(swarms);
         findings.addLosses(
-                new StackWorkloadSplitter(swarms, survey).readPanal(request.stacks()).findLosses(), request.isForced());
+                new StackWorkloadSplitter(swarms, survey).splitPanalWorkloads(request.stacks()).findLosses(), request.isForced());
         if (!request.isForced()) {
             survey.requireWholeGroups(request.stacks(), DockerService::isStopped, findings);
-            inPanal(survey, request).forEach(service -> requireUnchanged(service, survey));
-            inPanal(survey, request).forEach(service -> requireStoppable(service, survey.panal()));
+            servicesInPanal(survey, request).forEach(service -> requireUnchanged(service, survey));
+            servicesInPanal(survey, request).forEach(service -> requireStoppable(service, survey.panal()));
         }
         undo();
     }
@@ -56,9 +56,9 @@ public final class MoveToDocker {
         List<ReturningService> services = new ArrayList<>();
         for (DockerService service : survey.servicesOf(request.stacks())) {
             if (service.isMarked()) {
-                services.add(new ReturningService(service, located(service, pins, survey)));
+                services.add(new ReturningService(service, locateVolumes(service, pins, survey)));
             } else if (!service.isJob() && survey.panal().services().containsKey(service.name())) {
-                findings.refuse(
+                findings.addObstacle(
                         service.subject(),
                         "it is deployed in both swarms: run `panal stack move --stop-only %s` first"
                                 .formatted(service.stack()));
@@ -66,27 +66,27 @@ public final class MoveToDocker {
         }
         findings.requireNoObstacle();
         if (services.isEmpty()) {
-            swarms.say("In Docker already: %s.".formatted(request.names()));
+            swarms.printLine("In Docker already: %s.".formatted(request.stackNames()));
             return;
         }
-        findings.notes().forEach(note -> swarms.say("Note: " + note));
-        String advice = "The way back is not complete: run `panal stack move --back %s`.".formatted(request.names());
-        try (var _ = new InterruptHook(() -> swarms.say(advice))) {
-            List<ReturningService> recorded = record(services);
+        findings.notes().forEach(note -> swarms.printLine("Note: " + note));
+        String advice = "The way back is not complete: run `panal stack move --back %s`.".formatted(request.stackNames());
+        try (var _ = new InterruptHook(() -> swarms.printLine(advice))) {
+            List<ReturningService> recorded = saveLocations(services);
             stop(survey, recorded);
-            carry(survey.volumes(), recorded);
-            start(survey.docker(), recorded);
+            carryVolumesBack(survey.volumes(), recorded);
+            startInDocker(survey.docker(), recorded);
         } catch (IOException failed) {
             throw CommandFailure.because(failed.getMessage() + "\n" + advice);
         }
-        swarms.say("Moved back to Docker: %s.".formatted(request.names()));
+        swarms.printLine("Moved back to Docker: %s.".formatted(request.stackNames()));
     }
 
     /// An older program may not understand the files of a newer one.
     private void requireUnchanged(JsonObject service, MigrationSnapshot survey) {
         String name = service.text("Spec.Name");
         if (service.has("PreviousSpec") || !survey.docker().services().containsKey(name)) {
-            findings.refuse(
+            findings.addObstacle(
                     "service " + name,
                     "it has changed in Panal, and Docker would run the stack as it was before: save it with `panal stack export %s`, and add --force"
                             .formatted(DockerService.stackOf(service)));
@@ -100,16 +100,16 @@ public final class MoveToDocker {
                 .map(task -> panal.hostname(task.text("NodeID")))
                 .filter(hostname ->
                         !hostname.isEmpty() && panal.readyNode(hostname).isEmpty())
-                .forEach(hostname -> findings.refuse(
+                .forEach(hostname -> findings.addObstacle(
                         "service " + service.text("Spec.Name"),
                         "its task may still run on %s, which is down in Panal: start Panal there, or add --force if that server is off"
                                 .formatted(hostname)));
     }
 
     /// Panal may have moved a volume, or created one that Docker never had.
-    private TaskLocations located(DockerService service, List<JsonObject> pins, MigrationSnapshot survey) throws IOException {
-        TaskLocations previous = TaskLocations.read(service.mark());
-        List<String> named = SwarmVolumes.named(service.original());
+    private TaskLocations locateVolumes(DockerService service, List<JsonObject> pins, MigrationSnapshot survey) throws IOException {
+        TaskLocations previous = TaskLocations.fromJson(service.readMoveLabel());
+        List<String> named = SwarmVolumes.mountedVolumeNames(service.originalSpec());
         List<TaskLocations.NodeVolume> volumes = new ArrayList<>(previous.volumes());
         Set<String> written = survey.panal().volumeNames();
         for (JsonObject pin : pins) {
@@ -117,11 +117,11 @@ public final class MoveToDocker {
             if (named.contains(name) || (service.mayMount(name) && !written.contains(name))) {
                 volumes.add(new TaskLocations.NodeVolume("", name, name, ""));
             }
-            volumes.replaceAll(held -> held.name().equals(name) ? held.on(pin.text("Hostname")) : held);
+            volumes.replaceAll(held -> held.name().equals(name) ? held.withNode(pin.text("Hostname")) : held);
             volumes.stream()
                     .filter(held ->
-                            held.name().equals(name) && isIn(held, survey.volumes(), DockerVolumes.State.FILLED))
-                    .forEach(held -> findings.refuse(
+                            held.name().equals(name) && hasState(held, survey.volumes(), DockerVolumes.State.FILLED))
+                    .forEach(held -> findings.addObstacle(
                             held.subject(),
                             "Docker has other files under this name: remove them, or use `panal volume move`"));
         }
@@ -130,26 +130,26 @@ public final class MoveToDocker {
         if (!request.isForced()
                 && located.volumeNodes().size() > 1
                 && named.stream().anyMatch(name -> name.contains(".Task.Slot"))) {
-            findings.refuse(
+            findings.addObstacle(
                     service.subject(),
                     "Docker may start a slot on a node without its volume: bring them to one node with `panal volume move`, or add --force");
         }
         return located;
     }
 
-    private static boolean isIn(TaskLocations.NodeVolume held, Listing listing, DockerVolumes.State state) {
-        return held.in(listing).filter(found -> found.state() == state).isPresent();
+    private static boolean hasState(TaskLocations.NodeVolume held, Listing listing, DockerVolumes.State state) {
+        return held.findIn(listing).filter(found -> found.state() == state).isPresent();
     }
 
     /// Panal forgets the node of a volume that it hands back, so a repeated command needs it in the label.
-    private List<ReturningService> record(List<ReturningService> services) throws IOException {
+    private List<ReturningService> saveLocations(List<ReturningService> services) throws IOException {
         List<ReturningService> recorded = new ArrayList<>();
         for (ReturningService next : services) {
             DockerService service = next.service();
-            if (service.isStopped() && !next.whereabouts().equals(TaskLocations.read(service.mark()))) {
-                service = service.update(swarms.docker(), service.stopped(next.whereabouts()));
+            if (service.isStopped() && !next.locations().equals(TaskLocations.fromJson(service.readMoveLabel()))) {
+                service = service.update(swarms.docker(), service.stoppedSpec(next.locations()));
             }
-            recorded.add(new ReturningService(service, next.whereabouts()));
+            recorded.add(new ReturningService(service, next.locations()));
         }
         return recorded;
     }
@@ -157,15 +157,15 @@ public final class MoveToDocker {
     /// Also waits for what an interrupted command has stopped, in either swarm.
     private void stop(MigrationSnapshot survey, List<ReturningService> services) throws CommandFailure, IOException {
         Inventory.removeTemporary(swarms.panal());
-        for (JsonObject service : inPanal(survey, request).toList()) {
-            swarms.say("Removing service %s from Panal".formatted(service.text("Spec.Name")));
+        for (JsonObject service : servicesInPanal(survey, request).toList()) {
+            swarms.printLine("Removing service %s from Panal".formatted(service.text("Spec.Name")));
             swarms.panal().delete(Operation.SERVICE_REMOVE, service.text("ID"));
         }
         List<DockerService> stopped = services.stream()
                 .map(ReturningService::service)
                 .filter(DockerService::isStopped)
                 .toList();
-        Duration began = swarms.session().elapsed();
+        Duration began = swarms.session().monotonicTime();
         while (hasEndingTasks(survey)
                 || !TaskWaits.liveServices(swarms.docker(), stopped, survey.docker())
                         .isEmpty()) {
@@ -195,21 +195,21 @@ public final class MoveToDocker {
                 .anyMatch(task -> !services.contains(task.text("ServiceID")) && TaskWaits.isLive(task, active));
     }
 
-    private void carry(Listing listing, List<ReturningService> services) throws IOException {
+    private void carryVolumesBack(Listing listing, List<ReturningService> services) throws IOException {
         List<TaskLocations.NodeVolume> volumes = services.stream()
                 .filter(next -> next.service().isStopped())
-                .flatMap(next -> next.whereabouts().volumes().stream())
+                .flatMap(next -> next.locations().volumes().stream())
                 .toList();
         // A new task would not get an anonymous volume that has never left Docker. The detour gives it its name.
         List<TaskLocations.NodeVolume> nameless = volumes.stream()
-                .filter(held -> held.isAnonymous() && isIn(held, listing, DockerVolumes.State.FILLED))
-                .filter(held -> held.in(listing).filter(ListedVolume::isAnonymous).isPresent())
+                .filter(held -> held.isAnonymous() && hasState(held, listing, DockerVolumes.State.FILLED))
+                .filter(held -> held.findIn(listing).filter(ListedVolume::isAnonymous).isPresent())
                 .toList();
         List<String> failures = swarms.carry(
                 nameless.stream().map(held -> held.toPanal(listing)).toList());
         if (failures.isEmpty()) {
             failures = swarms.carry(volumes.stream()
-                    .filter(held -> nameless.contains(held) || !isIn(held, listing, DockerVolumes.State.FILLED))
+                    .filter(held -> nameless.contains(held) || !hasState(held, listing, DockerVolumes.State.FILLED))
                     .map(held -> new Carry(held.node(), held.name(), "", true))
                     .toList());
         }
@@ -218,39 +218,39 @@ public final class MoveToDocker {
         }
     }
 
-    private void start(Inventory docker, List<ReturningService> services) throws CommandFailure, IOException {
+    private void startInDocker(Inventory docker, List<ReturningService> services) throws CommandFailure, IOException {
         List<DockerService> started = new ArrayList<>();
         for (ReturningService next : services) {
-            swarms.say("Starting %s in Docker".formatted(next.service().subject()));
+            swarms.printLine("Starting %s in Docker".formatted(next.service().subject()));
             // With stop-first, Docker would wait for the end of the tasks that never got a node.
-            JsonObject spec = DockerService.marked(placed(next, docker), next.whereabouts(), "start-first");
+            JsonObject spec = DockerService.addMoveLabel(specWithPlacement(next, docker), next.locations(), "start-first");
             started.add(next.service().isStopped() ? next.service().update(swarms.docker(), spec) : next.service());
         }
         Map<String, Long> awaited = services.stream()
-                .filter(next -> next.whereabouts().wasRunning())
+                .filter(next -> next.locations().wasRunning())
                 .collect(Collectors.toMap(
                         next -> next.service().name(),
-                        next -> next.whereabouts().running()));
+                        next -> next.locations().running()));
         List<String> reasons = TaskWaits.awaitRunning(swarms, swarms.docker(), awaited, request.timeout());
         if (!reasons.isEmpty()) {
-            throw new IOException(Findings.section("Not all tasks run in Docker:", reasons));
+            throw new IOException(Findings.formatSection("Not all tasks run in Docker:", reasons));
         }
         for (DockerService service : started) {
-            service.update(swarms.docker(), service.original());
+            service.update(swarms.docker(), service.originalSpec());
         }
     }
 
     /// Docker does not know where a service's files are.
-    private JsonObject placed(ReturningService next, Inventory docker) throws IOException {
-        JsonObject spec = next.service().original();
-        TaskLocations whereabouts = next.whereabouts();
+    private JsonObject specWithPlacement(ReturningService next, Inventory docker) throws IOException {
+        JsonObject spec = next.service().originalSpec();
+        TaskLocations whereabouts = next.locations();
         whereabouts.nameVolumesIn(spec);
         whereabouts.volumes().stream()
                 .filter(TaskLocations.NodeVolume::isAnonymous)
-                .forEach(held -> swarms.say("Note: %s: its files at %s are in the volume %s: add it to the compose file"
+                .forEach(held -> swarms.printLine("Note: %s: its files at %s are in the volume %s: add it to the compose file"
                         .formatted(next.service().subject(), held.target(), held.name())));
         boolean hasFiles = !whereabouts.volumes().isEmpty()
-                || next.service().mounts().stream().anyMatch(ServicePlan::isOfHost);
+                || next.service().mounts().stream().anyMatch(ServicePlan::isHostLocal);
         if (!hasFiles || next.service().isGlobal()) {
             return spec;
         }
@@ -262,7 +262,7 @@ public final class MoveToDocker {
         }
         Placements.confine(spec, nodes, docker);
         if (!previous.equals(Placements.constraints(spec))) {
-            swarms.say("Note: %s: a constraint keeps it on %s, where its files are: add that to the compose file"
+            swarms.printLine("Note: %s: a constraint keeps it on %s, where its files are: add that to the compose file"
                     .formatted(next.service().subject(), String.join(" and ", nodes)));
         }
         return spec;

@@ -38,23 +38,23 @@ public final class MoveToPanal {
     public void run() throws CommandFailure, IOException {
         Plan plan = prepare();
         List<String> failures;
-        try (var _ = new InterruptHook(() -> swarms.say(advice()))) {
-            Map<String, Long> awaited = stop(plan);
-            failures = start(plan);
+        try (var _ = new InterruptHook(() -> swarms.printLine(incompleteMessage()))) {
+            Map<String, Long> awaited = stopInDocker(plan);
+            failures = startWhenStopped(plan);
             if (failures.isEmpty()) {
-                finish(plan, awaited);
+                awaitTasksAndReport(plan, awaited);
                 return;
             }
         } catch (IOException failed) {
-            throw CommandFailure.because(failed.getMessage() + "\n" + advice());
+            throw CommandFailure.because(failed.getMessage() + "\n" + incompleteMessage());
         }
-        String reason = Findings.section("The move has failed:", failures);
+        String reason = Findings.formatSection("The move has failed:", failures);
         // Only what this command alone has begun is undone unasked.
         if (plan.services().stream().anyMatch(DockerService::isStopped)
-                || MoveToDocker.inPanal(plan.survey(), request).findAny().isPresent()) {
-            throw CommandFailure.because(reason + "\n" + advice());
+                || MoveToDocker.servicesInPanal(plan.survey(), request).findAny().isPresent()) {
+            throw CommandFailure.because(reason + "\n" + incompleteMessage());
         }
-        swarms.say(reason + "\nGoing back to Docker");
+        swarms.printLine(reason + "\nGoing back to Docker");
         new MoveToDocker(swarms, request).undo();
         throw CommandFailure.because(reason + "\nThe stacks run in Docker again.");
     }
@@ -62,42 +62,42 @@ public final class MoveToPanal {
     /// For a move by hand.
     public void stopOnly() throws CommandFailure, IOException {
         MigrationSnapshot survey = MigrationSnapshot.read(swarms);
-        var plan = new Plan(survey, lasting(survey), List.of());
+        var plan = new Plan(survey, nonJobServices(survey), List.of());
         var findings = new Findings();
         Set<String> volumes = new TreeSet<>();
         for (DockerService service : plan.services()) {
-            new ServiceChecks(survey, findings).requireUpdated(service);
+            new ServiceChecks(survey, findings).requireUpdateComplete(service);
             TaskLocations whereabouts = TaskLocations.of(service, survey.docker(), survey.volumes(), findings);
             whereabouts.nodes().forEach(node -> survey.requireNode(node, findings));
             for (TaskLocations.NodeVolume held : whereabouts.volumes()) {
-                new ServiceChecks(survey, findings).requireHistory(held);
+                new ServiceChecks(survey, findings).requireTaskHistory(held);
                 volumes.add("panal volume carry --node %s %s%s"
                         .formatted(
                                 held.node(), held.isAnonymous() ? "--as " + held.name() + " " : "", held.dockerName()));
             }
         }
         findings.requireNoObstacle();
-        findLosses(survey).obstacles().forEach(loss -> swarms.say("Note: " + loss));
-        stop(plan);
-        start(plan);
-        swarms.say("Stopped in Docker. `panal stack move --back %s` starts it there again.".formatted(request.names()));
+        findLosses(survey).obstacles().forEach(loss -> swarms.printLine("Note: " + loss));
+        stopInDocker(plan);
+        startWhenStopped(plan);
+        swarms.printLine("Stopped in Docker. `panal stack move --back %s` starts it there again.".formatted(request.stackNames()));
         if (!volumes.isEmpty()) {
-            swarms.say(Findings.section("To carry the volumes:", volumes));
+            swarms.printLine(Findings.formatSection("To carry the volumes:", volumes));
         }
     }
 
     private Findings findLosses(MigrationSnapshot survey) throws IOException {
         return new StackWorkloadSplitter(swarms, survey)
-                .readDocker(request.stacks(), request.omitted())
+                .splitDockerWorkloads(request.stacks(), request.omitted())
                 .findLosses();
     }
 
-    private String advice() {
+    private String incompleteMessage() {
         return "The move is not complete. Run this command again, or go back with `panal stack move --back %s`."
-                .formatted(request.names());
+                .formatted(request.stackNames());
     }
 
-    private List<DockerService> lasting(MigrationSnapshot survey) throws CommandFailure {
+    private List<DockerService> nonJobServices(MigrationSnapshot survey) throws CommandFailure {
         return survey.servicesOf(request.stacks()).stream()
                 .filter(service -> !service.isJob())
                 .toList();
@@ -111,25 +111,25 @@ public final class MoveToPanal {
             return first;
         }
         Set<String> needs =
-                first.starting().stream().flatMap(ServicePlan::needs).collect(Collectors.toSet());
+                first.starting().stream().flatMap(ServicePlan::dependencies).collect(Collectors.toSet());
         ObjectCopier copies = ObjectCopier.plan(swarms, first.survey(), needs::contains, findings);
-        copies.steps().forEach(step -> findings.refuse(step.subject(), "it is not copied yet: run `panal import`"));
+        copies.steps().forEach(step -> findings.addObstacle(step.subject(), "it is not copied yet: run `panal import`"));
         findings.requireNoObstacle();
         copies.run();
         for (ServicePlan plan : first.starting()) {
             try {
                 swarms.panal().post(Operation.SERVICE_CHECK, plan.spec().map());
             } catch (RefusedException refused) {
-                findings.refuse(plan.service().subject(), refused.reason());
+                findings.addObstacle(plan.service().subject(), refused.reason());
             }
         }
         findings.requireNoObstacle();
-        swarms.say("Fetching the images on their nodes");
+        swarms.printLine("Fetching the images on their nodes");
         ImageProbes.run(swarms, first.survey().panal(), first.starting(), request.timeout());
         // Tasks may have changed their nodes meanwhile.
         Plan last = plan(findings);
         findings.requireNoObstacle();
-        findings.notes().forEach(note -> swarms.say("Note: " + note));
+        findings.notes().forEach(note -> swarms.printLine("Note: " + note));
         return last;
     }
 
@@ -139,7 +139,7 @@ public final class MoveToPanal {
         Set<String> names = services.stream().map(DockerService::name).collect(Collectors.toSet());
         request.omitted().stream()
                 .filter(name -> !names.contains(name))
-                .forEach(name -> findings.refuse(
+                .forEach(name -> findings.addObstacle(
                         "--without " + name,
                         "these stacks have no such service; they have " + String.join(", ", new TreeSet<>(names))));
         services.removeIf(service -> request.omitted().contains(service.name()));
@@ -150,32 +150,32 @@ public final class MoveToPanal {
         List<ServicePlan> plans = ServicePlan.of(services, survey, findings);
         var checks = new ServiceChecks(survey, findings);
         checks.checkProxies(plans, request);
-        checks.checkPins(plans, SwarmVolumes.list(swarms.panal()).orElse(List.of()));
+        checks.checkPinnedVolumeConflicts(plans, SwarmVolumes.list(swarms.panal()).orElse(List.of()));
         for (ServicePlan plan : plans) {
             checks.check(plan, names);
             var images = new ImageCopies(swarms);
             images.requireSame(plan.service().image(), findings);
-            plan.container().put("Image", images.nameInPanal(plan.service().image()));
+            plan.containerSpec().put("Image", images.nameInPanal(plan.service().image()));
         }
-        return new Plan(survey, lasting(survey), plans);
+        return new Plan(survey, nonJobServices(survey), plans);
     }
 
     /// @return how many tasks must run in Panal afterwards, by service
-    private Map<String, Long> stop(Plan plan) throws IOException {
+    private Map<String, Long> stopInDocker(Plan plan) throws IOException {
         Map<String, Long> awaited = new TreeMap<>();
         List<ParallelRequests.EngineCall<DockerService>> stops = new ArrayList<>();
         for (DockerService service : plan.services()) {
-            TaskLocations whereabouts = plan.survey().whereabouts(service);
+            TaskLocations whereabouts = plan.survey().locationsOf(service);
             if (!service.isStopped()) {
-                swarms.say("Stopping %s in Docker".formatted(service.subject()));
-                stops.add(docker -> service.update(docker, service.stopped(whereabouts)));
+                swarms.printLine("Stopping %s in Docker".formatted(service.subject()));
+                stops.add(docker -> service.update(docker, service.stoppedSpec(whereabouts)));
             }
             if (whereabouts.wasRunning() && !request.omitted().contains(service.name())) {
                 awaited.put(service.name(), whereabouts.running());
             }
         }
         try (var requests = new ParallelRequests(swarms.docker(), ParallelRequests.CONNECTIONS)) {
-            requests.all(stops);
+            requests.runAll(stops);
         }
         return awaited;
     }
@@ -184,13 +184,13 @@ public final class MoveToPanal {
     /// All wait for the omitted services, whose ports Panal's proxy may need.
     ///
     /// @return what Panal has refused
-    private List<String> start(Plan plan) throws CommandFailure, IOException {
+    private List<String> startWhenStopped(Plan plan) throws CommandFailure, IOException {
         List<StackGroup> waiting = new ArrayList<>(StackGroup.of(plan.services(), MigrationSnapshot::volumesOf));
-        Duration began = swarms.session().elapsed();
+        Duration began = swarms.session().monotonicTime();
         List<String> failures = List.of();
         while (!waiting.isEmpty() && failures.isEmpty()) {
             swarms.pause();
-            List<DockerService> live = live(plan);
+            List<DockerService> live = stillRunningInDocker(plan);
             if (!live.isEmpty() && swarms.hasPassed(began, request.timeout())) {
                 throw new IOException(
                         "Docker has not stopped " + live.getFirst().subject());
@@ -201,7 +201,7 @@ public final class MoveToPanal {
                                     || request.omitted().contains(service.name())))
                     .toList();
             waiting.removeAll(ended);
-            failures = takeOver(
+            failures = carryVolumesAndCreateServices(
                     plan.survey(),
                     plan.starting().stream()
                             .filter(next -> ended.stream()
@@ -212,7 +212,7 @@ public final class MoveToPanal {
         return failures;
     }
 
-    private List<DockerService> live(Plan plan) throws IOException {
+    private List<DockerService> stillRunningInDocker(Plan plan) throws IOException {
         Set<String> ids = TaskWaits.liveServices(
                 swarms.docker(), plan.services(), plan.survey().docker());
         return plan.services().stream()
@@ -220,9 +220,9 @@ public final class MoveToPanal {
                 .toList();
     }
 
-    private List<String> takeOver(MigrationSnapshot survey, List<ServicePlan> plans) throws CommandFailure, IOException {
+    private List<String> carryVolumesAndCreateServices(MigrationSnapshot survey, List<ServicePlan> plans) throws CommandFailure, IOException {
         List<String> failures = swarms.carry(plans.stream()
-                .flatMap(plan -> plan.whereabouts().volumes().stream())
+                .flatMap(plan -> plan.locations().volumes().stream())
                 .map(held -> held.toPanal(survey.volumes()))
                 .toList());
         if (!failures.isEmpty()) {
@@ -230,10 +230,10 @@ public final class MoveToPanal {
         }
         List<ParallelRequests.EngineCall<Optional<String>>> creations = new ArrayList<>();
         for (ServicePlan plan : plans) {
-            swarms.say("Starting %s in Panal".formatted(plan.service().subject()));
+            swarms.printLine("Starting %s in Panal".formatted(plan.service().subject()));
             creations.add(panal -> create(panal, plan, survey));
         }
-        return swarms.session().requests().all(creations).stream()
+        return swarms.session().requests().runAll(creations).stream()
                 .flatMap(Optional::stream)
                 .toList();
     }
@@ -241,10 +241,10 @@ public final class MoveToPanal {
     private Optional<String> create(EngineClient panal, ServicePlan plan, MigrationSnapshot survey) throws IOException {
         // A deployment is refused for an external volume that no task has created yet.
         RequestPath path = RequestPath.of(Operation.SERVICE_CREATE)
-                .with("deployment", plan.whereabouts().wasRunning() ? deployment : "")
-                .with("companions", String.join(",", plan.sharers(survey)) + ",");
+                .with("deployment", plan.locations().wasRunning() ? deployment : "")
+                .with("companions", String.join(",", plan.servicesSharingVolumes(survey)) + ",");
         try {
-            panal.post(path, plan.spec().map(), swarms.login(plan.service().image()));
+            panal.post(path, plan.spec().map(), swarms.registryAuthHeader(plan.service().image()));
             return Optional.empty();
         } catch (RefusedException refused) {
             // After a change of the leader or a move from another manager, the service may well be there.
@@ -258,15 +258,15 @@ public final class MoveToPanal {
         }
     }
 
-    private void finish(Plan plan, Map<String, Long> awaited) throws CommandFailure, IOException {
+    private void awaitTasksAndReport(Plan plan, Map<String, Long> awaited) throws CommandFailure, IOException {
         List<String> reasons = TaskWaits.awaitRunning(swarms, swarms.panal(), awaited, request.timeout());
         if (!reasons.isEmpty()) {
-            throw CommandFailure.because(Findings.section("Not all tasks run in Panal:", reasons) + "\n" + advice());
+            throw CommandFailure.because(Findings.formatSection("Not all tasks run in Panal:", reasons) + "\n" + incompleteMessage());
         }
         if (plan.services().isEmpty()) {
             throw CommandFailure.because("nothing was moved: jobs stay in Docker, because they would run again");
         }
         SwarmRoutes.printAddresses(swarms.session(), awaited::containsKey);
-        swarms.say("Moved to Panal: %1$s. The way back is `panal stack move --back %1$s`.".formatted(request.names()));
+        swarms.printLine("Moved to Panal: %1$s. The way back is `panal stack move --back %1$s`.".formatted(request.stackNames()));
     }
 }

@@ -54,16 +54,16 @@ final class ObjectCopier {
                 .sorted(Comparator.comparing(Inventory::hostnameOf))
                 .forEach(node -> survey.panal()
                         .readyNode(Inventory.hostnameOf(node))
-                        .ifPresent(twin -> copies.node(node.tree("Spec"), twin)));
-        needed("network ", docker.networks(), isNeeded).forEach(copies::network);
-        needed("config ", docker.configs(), isNeeded).forEach(copies::config);
+                        .ifPresent(twin -> copies.planNode(node.tree("Spec"), twin)));
+        selectBySubject("network ", docker.networks(), isNeeded).forEach(copies::planNetwork);
+        selectBySubject("config ", docker.configs(), isNeeded).forEach(copies::planConfig);
         boolean canRead = SecretReader.canRun(swarms.docker());
-        needed("secret ", docker.secrets(), isNeeded)
-                .forEach((subject, secret) -> copies.secret(subject, secret, canRead));
+        selectBySubject("secret ", docker.secrets(), isNeeded)
+                .forEach((subject, secret) -> copies.planSecret(subject, secret, canRead));
         return copies;
     }
 
-    private static Map<String, JsonObject> needed(
+    private static Map<String, JsonObject> selectBySubject(
             String kind, Map<String, JsonObject> all, Predicate<String> isNeeded) {
         Map<String, JsonObject> needed = new TreeMap<>();
         all.forEach((name, object) -> needed.put(kind + name, object));
@@ -75,7 +75,7 @@ final class ObjectCopier {
         return List.copyOf(steps);
     }
 
-    private void node(JsonObject desired, JsonObject twin) {
+    private void planNode(JsonObject desired, JsonObject twin) {
         String subject = "node " + Inventory.hostnameOf(twin);
         JsonObject spec = twin.tree("Spec").copy();
         List<String> changes = new ArrayList<>();
@@ -111,51 +111,51 @@ final class ObjectCopier {
         }
     }
 
-    private void network(String subject, JsonObject network) {
+    private void planNetwork(String subject, JsonObject network) {
         JsonObject twin = panal.networks().get(network.text("Name"));
         if (network.isTrue("Ingress")) {
-            if (!traits(network).strings("Options").isEmpty()) {
+            if (!comparableSettings(network).strings("Options").isEmpty()) {
                 findings.note(subject, "Panal keeps its own ingress network, without this one's options");
             }
         } else if (twin != null) {
-            compare(subject, network, twin);
+            compareNetworks(subject, network, twin);
         } else if (!network.text("Driver").equals("overlay")) {
-            findings.refuse(subject, "only overlays are copied: create a network of this name in Panal");
+            findings.addObstacle(subject, "only overlays are copied: create a network of this name in Panal");
         } else {
-            create(subject, network);
+            planNetworkCreation(subject, network);
         }
     }
 
-    private void compare(String subject, JsonObject network, JsonObject twin) {
-        JsonObject desired = traits(network);
-        desired.map().entrySet().removeAll(traits(twin).map().entrySet());
+    private void compareNetworks(String subject, JsonObject network, JsonObject twin) {
+        JsonObject desired = comparableSettings(network);
+        desired.map().entrySet().removeAll(comparableSettings(twin).map().entrySet());
         if (!desired.map().isEmpty() && network.text("Driver").equals("overlay")) {
-            findings.refuse(
+            findings.addObstacle(
                     subject, DIFFERS.formatted(String.join(", ", desired.map().keySet())));
         } else if (!subnets(twin).containsAll(subnets(network))) {
             findings.note(subject, "it has %s in Docker, and %s in Panal".formatted(subnets(network), subnets(twin)));
         }
     }
 
-    private void create(String subject, JsonObject network) {
+    private void planNetworkCreation(String subject, JsonObject network) {
         for (JsonObject other : panal.networks().values()) {
             if (subnets(other).stream()
                     .anyMatch(taken -> subnets(network).stream().anyMatch(taken::overlaps))) {
-                findings.refuse(
+                findings.addObstacle(
                         subject,
                         "its subnet overlaps that of Panal's network %s: remove that one, or create this one in Panal with another subnet"
                                 .formatted(other.text("Name")));
                 return;
             }
         }
-        JsonObject body = traits(network);
+        JsonObject body = comparableSettings(network);
         List.of("Name", "Labels", "IPAM").forEach(member -> body.put(member, network.at(member)));
         String detail = subnets(network).stream().map(Subnet::toString).collect(Collectors.joining(", "));
         steps.add(new Step(subject, detail, () -> swarms.panal().post(Operation.NETWORK_CREATE, body.map())));
     }
 
     /// What two networks must have in common. Each swarm numbers its tunnels itself.
-    private static JsonObject traits(JsonObject network) {
+    private static JsonObject comparableSettings(JsonObject network) {
         Map<String, String> options = network.strings("Options");
         options.remove(VXLAN);
         JsonObject traits =
@@ -170,17 +170,17 @@ final class ObjectCopier {
                 .toList();
     }
 
-    private void config(String subject, JsonObject config) {
+    private void planConfig(String subject, JsonObject config) {
         JsonObject twin = panal.configs().get(config.text("Spec.Name"));
         if (twin == null) {
             steps.add(new Step(subject, "", () -> swarms.panal().post(Operation.CONFIG_CREATE, config.at("Spec"))));
         } else if (Stream.of("Spec.Data", "Spec.Templating.Name")
                 .anyMatch(path -> !twin.text(path).equals(config.text(path)))) {
-            findings.refuse(subject, DIFFERS.formatted("content"));
+            findings.addObstacle(subject, DIFFERS.formatted("content"));
         }
     }
 
-    private void secret(String subject, JsonObject secret, boolean canRead) {
+    private void planSecret(String subject, JsonObject secret, boolean canRead) {
         String name = secret.text("Spec.Name");
         boolean isThere = panal.secrets().containsKey(name);
         Optional<String> obstacle = obstacleToReading(secret, canRead);
@@ -189,7 +189,7 @@ final class ObjectCopier {
         } else if (isThere) {
             findings.note(subject, "Panal's is taken as it is, because Docker's cannot be read");
         } else {
-            findings.refuse(subject, obstacle.get());
+            findings.addObstacle(subject, obstacle.get());
         }
         if (obstacle.isEmpty() && !isThere) {
             steps.add(new Step(subject, "", () -> {
@@ -220,7 +220,7 @@ final class ObjectCopier {
         for (String image :
                 services.stream().map(DockerService::image).distinct().toList()) {
             String subject = ImageCopies.subject(image);
-            switch (images.source(image, findings)) {
+            switch (images.chooseSource(image, findings)) {
                 case REGISTRY -> steps.add(new Step(subject, "from its registry", () -> images.pull(image)));
                 case DOCKER -> steps.add(new Step(subject, "from Docker", () -> images.copy(image)));
                 case PANAL, NONE -> {}
@@ -234,15 +234,15 @@ final class ObjectCopier {
         for (Map.Entry<String, String> content : contents.entrySet()) {
             JsonObject twin = panal.secrets().get(content.getKey());
             if (twin != null && !SecretContents.isEqual(swarms.panal(), twin, content.getValue())) {
-                findings.refuse("secret " + content.getKey(), DIFFERS.formatted("content"));
+                findings.addObstacle("secret " + content.getKey(), DIFFERS.formatted("content"));
             }
         }
         for (Step step : steps) {
-            swarms.say("Copying " + step.subject());
+            swarms.printLine("Copying " + step.subject());
             try {
                 step.action().run();
             } catch (IOException failed) {
-                findings.refuse(step.subject(), "could not copy it: " + failed.getMessage());
+                findings.addObstacle(step.subject(), "could not copy it: " + failed.getMessage());
             }
         }
     }

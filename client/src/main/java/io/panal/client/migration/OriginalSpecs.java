@@ -23,7 +23,7 @@ public final class OriginalSpecs {
         for (DockerService service : services) {
             specs.add(
                     isTrusted && service.isStopped()
-                            ? service.original()
+                            ? service.originalSpec()
                             : service.object().tree("Spec"));
         }
         return specs;

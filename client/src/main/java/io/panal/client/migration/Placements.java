@@ -47,7 +47,7 @@ final class Placements {
     }
 
     /// Replaces Docker's id of a node by Panal's.
-    static String translated(String constraint, Inventory docker, Inventory panal) {
+    static String translateNodeId(String constraint, Inventory docker, Inventory panal) {
         String id = constraint.replaceFirst("(?i)^\\s*node\\.id\\s*[=!]=", "").strip();
         return panal.readyNode(docker.hostname(id))
                 .map(node -> constraint.replace(id, node.text("ID")))

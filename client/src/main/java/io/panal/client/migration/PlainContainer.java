@@ -99,12 +99,12 @@ record PlainContainer(JsonObject json) {
                 .toList();
     }
 
-    boolean isCalled(String idOrName) {
+    boolean hasIdOrName(String idOrName) {
         return id().equals(idOrName) || name().equals(idOrName);
     }
 
     boolean dependsOn(PlainContainer other) {
-        return hasDependency(other, "") || namespaceOwners().stream().anyMatch(other::isCalled);
+        return hasDependency(other, "") || namespaceOwners().stream().anyMatch(other::hasIdOrName);
     }
 
     boolean needsHealthOf(PlainContainer other) {

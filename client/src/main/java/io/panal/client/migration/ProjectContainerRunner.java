@@ -42,14 +42,14 @@ record ProjectContainerRunner(MigrationSwarms swarms, EngineClient engine, Durat
             List<ParallelRequests.EngineCall<JsonObject>> stops = new ArrayList<>();
             for (PlainContainer container : group) {
                 if (inspect(container).isRunning()) {
-                    swarms.say("Stopping %s in %s".formatted(container.subject(), engineName()));
+                    swarms.printLine("Stopping %s in %s".formatted(container.subject(), engineName()));
                 }
                 updateRestartPolicy(container, JsonObject.empty().put("Name", "no"));
                 stops.add(
                         connection -> connection.post(RequestPath.of(Operation.CONTAINER_STOP, container.id()), null));
             }
             try (var requests = new ParallelRequests(engine, stops.size())) {
-                requests.all(stops);
+                requests.runAll(stops);
             }
         }
     }
@@ -69,7 +69,7 @@ record ProjectContainerRunner(MigrationSwarms swarms, EngineClient engine, Durat
                 if (container.isRunning() && !inspect(container).isRunning()) {
                     awaitHealthy(
                             originals.stream().filter(container::needsHealthOf).toList(), Duration.ZERO);
-                    swarms.say("Starting %s in %s".formatted(container.subject(), engineName()));
+                    swarms.printLine("Starting %s in %s".formatted(container.subject(), engineName()));
                     engine.post(RequestPath.of(Operation.CONTAINER_START, container.name()), null);
                 }
             }
@@ -78,13 +78,13 @@ record ProjectContainerRunner(MigrationSwarms swarms, EngineClient engine, Durat
 
     /// Waits until the containers that were healthy before the move have been healthy for a period.
     void awaitHealthy(List<PlainContainer> originals, Duration period) throws CommandFailure, IOException {
-        Duration began = swarms.session().elapsed();
+        Duration began = swarms.session().monotonicTime();
         Duration healthySince = began;
         while (true) {
             Optional<PlainContainer> unhealthy = findUnhealthy(originals);
             if (unhealthy.isPresent()) {
                 PlainContainer container = unhealthy.get();
-                healthySince = swarms.session().elapsed();
+                healthySince = swarms.session().monotonicTime();
                 if (!container.isRunning() || swarms.hasPassed(began, timeout)) {
                     throw new IOException("%s %s in %s: see `docker %slogs %s`"
                             .formatted(

@@ -41,7 +41,7 @@ public final class ProjectImport {
                 .records()
                 .keySet()
                 .forEach(project -> findings.note("project " + project, "it has left Docker already"));
-        SwarmImport.print(
+        SwarmImport.printSection(
                 swarms,
                 "To copy:",
                 plans.stream()
@@ -49,8 +49,8 @@ public final class ProjectImport {
                         .distinct()
                         .map(ImageCopies::subject)
                         .toList());
-        SwarmImport.print(swarms, "To move, one group of compose projects at a time:", moves);
-        SwarmImport.print(swarms, "Good to know:", findings.notes());
+        SwarmImport.printSection(swarms, "To move, one group of compose projects at a time:", moves);
+        SwarmImport.printSection(swarms, "Good to know:", findings.notes());
         if (!isDry) {
             for (ProjectPlan plan : plans) {
                 plan.prepareContainers();
@@ -58,16 +58,16 @@ public final class ProjectImport {
             new WritableLayers(swarms).removeStaging(remaining);
         }
         if (!findings.obstacles().isEmpty()) {
-            throw CommandFailure.because(Findings.section("Cannot move yet:", findings.obstacles()));
+            throw CommandFailure.because(Findings.formatSection("Cannot move yet:", findings.obstacles()));
         }
-        swarms.say(isDry ? "Nothing was changed." : "Panal has the projects' images. Nothing was stopped.");
+        swarms.printLine(isDry ? "Nothing was changed." : "Panal has the projects' images. Nothing was stopped.");
     }
 
     /// Groups the projects that share a network, a volume or a namespace.
     private static List<Set<String>> groupProjects(ProjectSurvey survey) {
         List<Set<String>> groups = new ArrayList<>();
         for (String project : survey.docker().names()) {
-            if (!survey.docker().hasLeft(project)) {
+            if (!survey.docker().hasLeftDocker(project)) {
                 Set<String> merged = new TreeSet<>(Set.of(project));
                 List<String> resources = listResources(survey, merged);
                 groups.stream()

@@ -18,7 +18,7 @@ public record ProjectMoveToDocker(MigrationSwarms swarms, MoveRequest request) {
         var findings = new Findings();
         for (PlainContainer container : survey.containersInPanal(request.stacks())) {
             if (container.isRunning() && !projects.contains(container.project())) {
-                findings.refuse(
+                findings.addObstacle(
                         container.subject(),
                         "Docker has no record of its move: stop it in Panal, run `panal volume carry --back` for its volumes, and then `docker compose up -d`");
             }
@@ -29,15 +29,15 @@ public record ProjectMoveToDocker(MigrationSwarms swarms, MoveRequest request) {
         findings.requireNoObstacle();
         if (projects.isEmpty()) {
             new WritableLayers(swarms).removeStaging(request.stacks());
-            swarms.say("In Docker already: %s.".formatted(request.names()));
+            swarms.printLine("In Docker already: %s.".formatted(request.stackNames()));
             return;
         }
-        findings.notes().forEach(note -> swarms.say("Note: " + note));
+        findings.notes().forEach(note -> swarms.printLine("Note: " + note));
         undo();
     }
 
     private Set<String> selectMoved(ProjectSurvey survey) {
-        return request.stacks().stream().filter(survey.docker()::hasLeft).collect(Collectors.toSet());
+        return request.stacks().stream().filter(survey.docker()::hasLeftDocker).collect(Collectors.toSet());
     }
 
     private static void checkVolumes(ProjectSurvey survey, Set<String> projects, Findings findings) {
@@ -46,14 +46,14 @@ public record ProjectMoveToDocker(MigrationSwarms swarms, MoveRequest request) {
             if (container.isRunning() && !projects.contains(container.project())) {
                 container.volumes().stream()
                         .filter(volumes::contains)
-                        .forEach(volume -> findings.refuse(
+                        .forEach(volume -> findings.addObstacle(
                                 "volume " + volume, container.subject() + " uses it too: stop that first"));
             }
         }
         survey.localVolumes(projects)
                 .filter(volume -> volume.state() == DockerVolumes.State.FILLED
                         && !volume.obstacle().isEmpty())
-                .forEach(volume -> findings.refuse("volume " + volume.name(), volume.obstacle()));
+                .forEach(volume -> findings.addObstacle("volume " + volume.name(), volume.obstacle()));
     }
 
     private Findings findLosses(ProjectSurvey survey, Set<String> projects) throws IOException {
@@ -61,12 +61,12 @@ public record ProjectMoveToDocker(MigrationSwarms swarms, MoveRequest request) {
         Set<String> volumes = survey.docker().volumes(projects);
         survey.docker()
                 .findRemoved(projects)
-                .forEach(name -> losses.refuse(
+                .forEach(name -> losses.addObstacle(
                         "container " + name,
                         "Docker no longer has it, so only the volumes can go back: stay in Panal"));
         for (PlainContainer container : survey.containersInPanal(projects)) {
             if (container.label(ContainerPlan.ORIGIN_LABEL).isEmpty()) {
-                losses.refuse(
+                losses.addObstacle(
                         container.subject(),
                         "it has changed in Panal, and Docker would run the previous version on the newer files: stay in Panal");
             }
@@ -75,7 +75,7 @@ public record ProjectMoveToDocker(MigrationSwarms swarms, MoveRequest request) {
                     .forEach(volume -> losses.note(
                             "volume " + volume, "it is new, and stays in Panal: see `panal volume carry --back`"));
             List<String> files =
-                    WritableLayers.readChanges(swarms.panal(), container).lasting();
+                    WritableLayers.readChanges(swarms.panal(), container).nonTemporaryPaths();
             if (!files.isEmpty()) {
                 losses.note(
                         container.subject(),
@@ -91,8 +91,8 @@ public record ProjectMoveToDocker(MigrationSwarms swarms, MoveRequest request) {
         ProjectSurvey survey = ProjectSurvey.read(swarms);
         Set<String> projects = selectMoved(survey);
         List<String> removed = survey.docker().findRemoved(projects);
-        String advice = "The way back is not complete: run `panal stack move --back %s`.".formatted(request.names());
-        try (var _ = new InterruptHook(() -> swarms.say(advice))) {
+        String advice = "The way back is not complete: run `panal stack move --back %s`.".formatted(request.stackNames());
+        try (var _ = new InterruptHook(() -> swarms.printLine(advice))) {
             new ProjectContainerRunner(swarms, swarms.panal(), request.timeout()).stop(survey.containersInPanal(projects));
             survey.carryVolumes(swarms, projects, true);
             List<PlainContainer> originals = survey.docker().originals(projects);
@@ -111,8 +111,8 @@ public record ProjectMoveToDocker(MigrationSwarms swarms, MoveRequest request) {
                     "The volumes are in Docker again, but it no longer has %s: run `docker compose up -d`."
                             .formatted(String.join(", ", removed)));
         }
-        swarms.say("Moved back to Docker: %s.".formatted(request.names()));
-        swarms.say(
+        swarms.printLine("Moved back to Docker: %s.".formatted(request.stackNames()));
+        swarms.printLine(
                 "If DOCKER_HOST names Panal's socket, unset it wherever you run `docker compose` for these projects.");
     }
 
@@ -120,7 +120,7 @@ public record ProjectMoveToDocker(MigrationSwarms swarms, MoveRequest request) {
     private void removeFromPanal(ProjectSurvey survey, Set<String> projects) throws IOException {
         new WritableLayers(swarms).removeStaging(projects);
         for (PlainContainer container : survey.containersInPanal(projects)) {
-            if (WritableLayers.readChanges(swarms.panal(), container).lasting().isEmpty()) {
+            if (WritableLayers.readChanges(swarms.panal(), container).nonTemporaryPaths().isEmpty()) {
                 swarms.panal().delete(Operation.CONTAINER_REMOVE, container.id());
             }
         }

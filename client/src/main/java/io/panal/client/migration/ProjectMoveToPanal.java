@@ -56,25 +56,25 @@ public final class ProjectMoveToPanal {
     public void run() throws CommandFailure, IOException {
         ProjectSurvey survey = ProjectSurvey.read(swarms);
         Set<String> fresh = projects.stream()
-                .filter(project -> !survey.docker().hasLeft(project))
+                .filter(project -> !survey.docker().hasLeftDocker(project))
                 .collect(Collectors.toSet());
         List<ContainerPlan> plans = prepare(survey, fresh);
         String advice =
                 "The move is not complete. Run this command again, or go back with `panal stack move --back %s`."
-                        .formatted(request.names());
-        try (var _ = new InterruptHook(() -> swarms.say(advice))) {
+                        .formatted(request.stackNames());
+        try (var _ = new InterruptHook(() -> swarms.printLine(advice))) {
             switchEngines(survey, plans);
         } catch (IOException failed) {
             if (!(failed instanceof RefusedException) || !fresh.equals(projects)) {
                 throw CommandFailure.because(failed.getMessage() + "\n" + advice);
             }
             String reason = "The move has failed: " + failed.getMessage();
-            swarms.say(reason + "\nGoing back to Docker");
+            swarms.printLine(reason + "\nGoing back to Docker");
             new ProjectMoveToDocker(swarms, request).undo();
             throw CommandFailure.because(reason + "\nThe projects run in Docker again.");
         }
-        swarms.say("Moved to Panal: %1$s. The way back is `panal stack move --back %1$s`.".formatted(request.names()));
-        swarms.say(
+        swarms.printLine("Moved to Panal: %1$s. The way back is `panal stack move --back %1$s`.".formatted(request.stackNames()));
+        swarms.printLine(
                 "From now on, run `docker compose` with DOCKER_HOST=unix://%s: without it, Docker would start a second copy."
                         .formatted(ServicePlan.SOCKET));
     }
@@ -87,12 +87,12 @@ public final class ProjectMoveToPanal {
         survey.docker()
                 .findRemoved(projects)
                 .forEach(
-                        name -> findings.refuse(
+                        name -> findings.addObstacle(
                                 "container " + name,
                                 "it was removed from Docker after the move had begun: run `docker compose up -d` on Panal's socket, or use --back"));
         projects.stream()
                 .filter(survey::isReturning)
-                .forEach(project -> findings.refuse(
+                .forEach(project -> findings.addObstacle(
                         "project " + project,
                         "it has run in Docker since it stopped in Panal: complete the way back with --back first"));
         findings.requireNoObstacle();
@@ -108,7 +108,7 @@ public final class ProjectMoveToPanal {
             layers.removeStaging(fresh);
         }
         findings.requireNoObstacle();
-        findings.notes().forEach(note -> swarms.say("Note: " + note));
+        findings.notes().forEach(note -> swarms.printLine("Note: " + note));
         for (PlainContainer leftover : survey.containersInPanal(fresh)) {
             swarms.panal().delete(Operation.CONTAINER_REMOVE, leftover.id());
         }
@@ -133,7 +133,7 @@ public final class ProjectMoveToPanal {
         }
         survey.carryVolumes(swarms, projects, false);
         for (ContainerPlan plan : plans) {
-            create(plan);
+            createContainer(plan);
         }
         var runs = new ProjectContainerRunner(swarms, swarms.panal(), request.timeout());
         runs.start(originals);
@@ -141,7 +141,7 @@ public final class ProjectMoveToPanal {
         runs.awaitHealthy(originals, TaskWaits.MONITOR_PERIOD);
     }
 
-    private void create(ContainerPlan plan) throws IOException {
+    private void createContainer(ContainerPlan plan) throws IOException {
         String name = plan.original().name();
         Optional<JsonObject> existing = Inventory.find(swarms.panal(), Operation.CONTAINER_INSPECT, name);
         if (existing.isPresent() && !existing.get().text("State.Status").equals("created")) {
@@ -156,7 +156,7 @@ public final class ProjectMoveToPanal {
         if (layers.hasStaging(plan)) {
             layers.restore(plan);
         } else if (existing.isEmpty()) {
-            swarms.say("Note: container %s was removed from Panal, and starts without its files outside volumes"
+            swarms.printLine("Note: container %s was removed from Panal, and starts without its files outside volumes"
                     .formatted(name));
         }
     }

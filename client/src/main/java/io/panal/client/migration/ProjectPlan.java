@@ -59,7 +59,7 @@ final class ProjectPlan {
                 ContainerPlan plan = ContainerPlan.of(original, originals, renumberedNetworks, findings);
                 planImage(plan);
                 checkContainer(original);
-                noteFiles(original);
+                noteWritableLayerChanges(original);
                 containers.add(plan);
             }
         }
@@ -87,7 +87,7 @@ final class ProjectPlan {
                 Inventory.find(swarms.panal(), Operation.NETWORK_INSPECT, name).isPresent();
         if (!network.text("Driver").equals("bridge")) {
             if (!isInPanal) {
-                findings.refuse(subject, "only bridges move with a project: create a network of this name in Panal");
+                findings.addObstacle(subject, "only bridges move with a project: create a network of this name in Panal");
             }
             return;
         }
@@ -122,11 +122,11 @@ final class ProjectPlan {
                     .matcher(String.join(" ", container.json().texts(path)))
                     .results()
                     .map(MatchResult::group)
-                    .filter(text -> Subnet.address(text).stream()
+                    .filter(text -> Subnet.parseAddress(text).stream()
                             .anyMatch(address -> subnets.stream().anyMatch(subnet -> subnet.contains(address))))
                     .forEach(addresses::add);
         }
-        addresses.forEach(address -> losses.refuse(
+        addresses.forEach(address -> losses.addObstacle(
                 container.subject(),
                 "its settings name %s, but network %s gets another subnet: use names instead"
                         .formatted(address, name)));
@@ -138,18 +138,18 @@ final class ProjectPlan {
                 .filter(volume -> volume.name().equals(name))
                 .findFirst();
         if (found.isEmpty()) {
-            findings.refuse(
+            findings.addObstacle(
                     subject,
                     "Panal does not find it in Docker: set PANAL_DOCKER_HOST and PANAL_DOCKER_ROOT in /etc/default/panal, and restart Panal");
         } else if (found.get().state() == DockerVolumes.State.ELSEWHERE) {
             planDeviceVolume(subject, swarms.docker().get(Operation.VOLUME_INSPECT_LOCAL, name));
         } else if (!found.get().obstacle().isEmpty()) {
-            findings.refuse(subject, found.get().obstacle());
+            findings.addObstacle(subject, found.get().obstacle());
         } else {
             found.get().users().stream()
                     .filter(user -> user.isRunning()
-                            && originals.stream().noneMatch(container -> container.isCalled(user.container())))
-                    .forEach(user -> findings.refuse(
+                            && originals.stream().noneMatch(container -> container.hasIdOrName(user.container())))
+                    .forEach(user -> findings.addObstacle(
                             subject, "container %s uses it too: stop that first".formatted(user.container())));
         }
     }
@@ -158,7 +158,7 @@ final class ProjectPlan {
     private void planDeviceVolume(String subject, JsonObject volume) throws IOException {
         Optional<JsonObject> twin = Inventory.find(swarms.panal(), Operation.VOLUME_INSPECT_LOCAL, volume.text("Name"));
         if (!volume.text("Driver").equals("local")) {
-            findings.refuse(
+            findings.addObstacle(
                     subject,
                     "Panal has no volume plugin %s: change the project in Docker first"
                             .formatted(volume.text("Driver")));
@@ -173,7 +173,7 @@ final class ProjectPlan {
             networksAndVolumes.add(
                     new ObjectCopier.Step(subject, "", () -> swarms.panal().post(Operation.VOLUME_CREATE, body)));
         } else if (!twin.get().strings("Options").equals(volume.strings("Options"))) {
-            findings.refuse(subject, "Panal has one of this name with other options: remove that one");
+            findings.addObstacle(subject, "Panal has one of this name with other options: remove that one");
         }
     }
 
@@ -184,7 +184,7 @@ final class ProjectPlan {
         Optional<JsonObject> image =
                 ImageCopies.find(swarms.docker(), plan.original().json().text("Image"));
         if (image.isEmpty()) {
-            findings.refuse(subject, "Docker no longer has its image: run `docker compose up -d` first");
+            findings.addObstacle(subject, "Docker no longer has its image: run `docker compose up -d` first");
             return;
         }
         String name = new ImageCopies(swarms).chooseName(reference, image.get());
@@ -202,42 +202,42 @@ final class ProjectPlan {
 
     private void checkContainer(PlainContainer original) {
         if (original.json().isTrue("State.Paused")) {
-            findings.refuse(original.subject(), "it is paused: unpause or stop it");
+            findings.addObstacle(original.subject(), "it is paused: unpause or stop it");
         }
         for (JsonObject mount : original.mounts()) {
             String source = mount.text("Source");
             if (mount.text("Type").equals("bind") && source.matches(".*/volumes/[^/]+/_data(/.*)?")) {
-                losses.refuse(
+                losses.addObstacle(
                         original.subject(),
                         "its bind mount of %s does not follow a volume that moves: mount the volume by its name"
                                 .formatted(source));
             }
         }
         if (original.json().isTrue("HostConfig.AutoRemove")) {
-            findings.refuse(original.subject(), "Docker would delete it when it stops: create it without --rm");
+            findings.addObstacle(original.subject(), "Docker would delete it when it stops: create it without --rm");
         }
         for (PlainContainer twin : survey.panal()) {
             boolean isOfProject = twin.project().equals(original.project());
             boolean isLeftover =
                     !twin.isRunning() && !twin.label(ContainerPlan.ORIGIN_LABEL).isEmpty();
-            if (isOfProject && survey.docker().hasLeft(original.project())) {
+            if (isOfProject && survey.docker().hasLeftDocker(original.project())) {
                 continue;
             }
             if (isOfProject && isLeftover) {
                 findings.note(twin.subject(), "the move removes the stopped copy that the way back left in Panal");
-            } else if (isOfProject || twin.isCalled(original.name())) {
-                findings.refuse(twin.subject(), "Panal has it already: remove it there");
+            } else if (isOfProject || twin.hasIdOrName(original.name())) {
+                findings.addObstacle(twin.subject(), "Panal has it already: remove it there");
             }
         }
     }
 
-    private void noteFiles(PlainContainer original) throws IOException {
+    private void noteWritableLayerChanges(PlainContainer original) throws IOException {
         WritableLayers.Changes changes = WritableLayers.readChanges(swarms.docker(), original);
-        if (!changes.lasting().isEmpty()) {
+        if (!changes.nonTemporaryPaths().isEmpty()) {
             findings.note(
                     original.subject(),
                     "its files outside volumes are copied while it is stopped, but not on the way back: "
-                            + WritableLayers.summarize(changes.lasting()));
+                            + WritableLayers.summarize(changes.nonTemporaryPaths()));
         }
         if (!changes.deleted().isEmpty()) {
             findings.note(
@@ -249,7 +249,7 @@ final class ProjectPlan {
     /// Copies the images, and has Panal validate each container by creating its staging container.
     void prepareContainers() throws IOException {
         for (Map.Entry<String, String> image : missingImages.entrySet()) {
-            swarms.say("Copying " + ImageCopies.subject(image.getKey()));
+            swarms.printLine("Copying " + ImageCopies.subject(image.getKey()));
             new ImageCopies(swarms).copyAs(image.getValue(), image.getKey());
         }
         for (ContainerPlan plan : containers) {
@@ -261,11 +261,11 @@ final class ProjectPlan {
             // Compose replaces a container whose label differs from the id of its image.
             plan.request().make("Labels").put(IMAGE_LABEL, image.get().text("Id"));
             try {
-                if (!survey.docker().hasLeft(plan.original().project())) {
+                if (!survey.docker().hasLeftDocker(plan.original().project())) {
                     new WritableLayers(swarms).createStaging(plan);
                 }
             } catch (RefusedException refused) {
-                findings.refuse(plan.original().subject(), refused.reason());
+                findings.addObstacle(plan.original().subject(), refused.reason());
             }
         }
     }
@@ -275,7 +275,7 @@ final class ProjectPlan {
             try {
                 step.action().run();
             } catch (RefusedException refused) {
-                findings.refuse(step.subject(), refused.reason());
+                findings.addObstacle(step.subject(), refused.reason());
             }
         }
     }

@@ -30,7 +30,7 @@ record ProjectSurvey(
         boolean isManager = info.isTrue("Swarm.ControlAvailable");
         String node = isManager ? info.text("Swarm.NodeID") : "";
         DockerVolumes.Listing listing = DockerVolumes.list(swarms.panal());
-        for (DockerVolumes.FailedNode silent : listing.silent()) {
+        for (DockerVolumes.FailedNode silent : listing.failedNodes()) {
             if (silent.nodeId().equals(node)) {
                 throw CommandFailure.because("Panal cannot list Docker's volumes: " + silent.reason());
             }
@@ -102,16 +102,16 @@ record ProjectSurvey(
                 .stream()
                         .filter(container -> !container.project().isEmpty())
                         .collect(Collectors.toMap(PlainContainer::name, PlainContainer::project));
-        return readNeighbours(engine, projects, projectByContainer).findLosses();
+        return splitWorkloads(engine, projects, projectByContainer).findLosses();
     }
 
     /// Divides the workloads of the engine that the projects leave.
-    private WorkloadSplit readNeighbours(EngineClient engine, Set<String> projects, Map<String, String> projectByContainer)
+    private WorkloadSplit splitWorkloads(EngineClient engine, Set<String> projects, Map<String, String> projectByContainer)
             throws IOException {
         List<Workload> moving = new ArrayList<>();
         List<Workload> staying = new ArrayList<>();
         for (PlainContainer container : engine.isPanal() ? panal : docker.containers()) {
-            boolean hasMoved = !engine.isPanal() && docker.hasLeft(container.project());
+            boolean hasMoved = !engine.isPanal() && docker.hasLeftDocker(container.project());
             if (!hasMoved) {
                 List<Workload> side = projects.contains(container.project()) ? moving : staying;
                 side.add(Workload.ofContainer(container, hostname));
@@ -132,15 +132,15 @@ record ProjectSurvey(
         for (JsonObject service :
                 MigrationSwarms.isManager(engine) ? engine.list(Operation.SERVICE_LIST) : List.<JsonObject>of()) {
             if (projects.contains(DockerService.stackOf(service))
-                    || SwarmVolumes.named(service.tree("Spec")).stream().anyMatch(names::contains)) {
-                findings.refuse(
+                    || SwarmVolumes.mountedVolumeNames(service.tree("Spec")).stream().anyMatch(names::contains)) {
+                findings.addObstacle(
                         "service " + service.text("Spec.Name"),
                         "it has the project's name or volumes in Panal: remove it first; `panal stack rm` keeps the volumes");
             }
         }
         for (JsonObject pin : pins) {
             if (names.contains(pin.text("Name")) && !List.of("", hostname).contains(pin.text("Hostname"))) {
-                findings.refuse(
+                findings.addObstacle(
                         "volume " + pin.text("Name"),
                         "Panal has it on %s: bring it here with `panal volume move`, or remove it"
                                 .formatted(pin.text("Hostname")));

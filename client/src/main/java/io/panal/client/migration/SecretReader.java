@@ -57,13 +57,13 @@ final class SecretReader {
         if (secrets.isEmpty()) {
             return contents;
         }
-        swarms.say("Reading secrets through the service %s in Docker".formatted(NAME));
+        swarms.printLine("Reading secrets through the service %s in Docker".formatted(NAME));
         var reader = new SecretReader(swarms);
         try (var _ = new InterruptHook(reader::remove)) {
             try {
-                String container = reader.awaitContainer(reader.create(secrets));
+                String container = reader.awaitContainer(reader.createService(secrets));
                 for (JsonObject secret : secrets) {
-                    contents.put(secret.text("Spec.Name"), reader.content(container, secret));
+                    contents.put(secret.text("Spec.Name"), reader.readSecret(container, secret));
                 }
             } finally {
                 reader.remove();
@@ -72,7 +72,7 @@ final class SecretReader {
         return contents;
     }
 
-    private String image() throws IOException {
+    private String importImage() throws IOException {
         Process tar = new ProcessBuilder("sh", "-c", ARCHIVE)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
@@ -85,7 +85,7 @@ final class SecretReader {
     }
 
     /// The task ends by itself, in case this command is killed.
-    private synchronized String create(List<JsonObject> secrets) throws IOException {
+    private synchronized String createService(List<JsonObject> secrets) throws IOException {
         if (isEnded) {
             throw new IOException("interrupted");
         }
@@ -100,7 +100,7 @@ final class SecretReader {
                 .put("RestartPolicy", Map.of("Condition", "none"))
                 .put("LogDriver", Map.of("Name", "none"))
                 .make("ContainerSpec")
-                .put("Image", image())
+                .put("Image", importImage())
                 .put("Command", List.of("/bin/sleep", "600"))
                 .put("StopSignal", "SIGKILL")
                 .put("Secrets", references);
@@ -109,7 +109,7 @@ final class SecretReader {
     }
 
     private String awaitContainer(String service) throws CommandFailure, IOException {
-        Duration began = swarms.session().elapsed();
+        Duration began = swarms.session().monotonicTime();
         String reason = "";
         while (reason.isEmpty() && !swarms.hasPassed(began, START_TIMEOUT)) {
             swarms.pause();
@@ -124,7 +124,7 @@ final class SecretReader {
                 .formatted(NAME, reason.isEmpty() ? "the time is up" : reason));
     }
 
-    private String content(String container, JsonObject secret) throws CommandFailure, IOException {
+    private String readSecret(String container, JsonObject secret) throws CommandFailure, IOException {
         String exec = docker.post(
                         RequestPath.of(Operation.CONTAINER_EXEC, container),
                         Map.of("AttachStdout", true, "Cmd", List.of("/bin/cat", "/run/secrets/" + secret.text("ID"))))
@@ -153,7 +153,7 @@ final class SecretReader {
         isEnded = true;
         try (var engine = new EngineClient(() -> new HttpConnection(swarms.dockerAddress()), "")) {
             Inventory.removeTemporary(engine);
-            Duration began = swarms.session().elapsed();
+            Duration began = swarms.session().monotonicTime();
             RequestPath containers = RequestPath.of(Operation.CONTAINER_LIST)
                     .with("all", true)
                     .filter("label", "com.docker.swarm.service.name=" + NAME);
@@ -164,7 +164,7 @@ final class SecretReader {
                 engine.delete(RequestPath.of(Operation.IMAGE_REMOVE, NAME).with("force", true));
             }
         } catch (IOException | CommandFailure failed) {
-            swarms.say("Warning: could not remove %s from Docker; the next run does: %s"
+            swarms.printLine("Warning: could not remove %s from Docker; the next run does: %s"
                     .formatted(NAME, failed.getMessage()));
         }
     }

@@ -21,72 +21,72 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
     void check(ServicePlan plan, Set<String> stopping) {
         DockerService service = plan.service();
         if (survey.panal().services().containsKey(service.name())) {
-            findings.refuse(
+            findings.addObstacle(
                     service.subject(),
                     "Panal has a service of this name too: to keep that one, run `panal stack move --stop-only %s`; otherwise remove it"
                             .formatted(service.stack()));
         }
-        requireUpdated(service);
+        requireUpdateComplete(service);
         Settings.ofService(plan.spec().strings("Labels"))
                 .errors()
-                .forEach(error -> findings.refuse(service.subject(), error.message()));
-        plugin(service, "Log", plan.spec().text("TaskTemplate.LogDriver.Name"));
-        service.mounts().forEach(mount -> mount(plan, mount));
-        plan.whereabouts().nodes().forEach(node -> survey.requireNode(node, findings));
-        if (plan.whereabouts().nodes().isEmpty() && !service.mounts().isEmpty()) {
+                .forEach(error -> findings.addObstacle(service.subject(), error.message()));
+        checkPlugin(service, "Log", plan.spec().text("TaskTemplate.LogDriver.Name"));
+        service.mounts().forEach(mount -> checkMount(plan, mount));
+        plan.locations().nodes().forEach(node -> survey.requireNode(node, findings));
+        if (plan.locations().nodes().isEmpty() && !service.mounts().isEmpty()) {
             // Any node may have its files.
             survey.requireAllNodes(findings);
         }
-        plan.whereabouts().volumes().forEach(held -> volume(held, stopping));
-        survey.panal().services().values().forEach(other -> ports(plan, other));
+        plan.locations().volumes().forEach(held -> checkVolume(held, stopping));
+        survey.panal().services().values().forEach(other -> checkPortConflicts(plan, other));
     }
 
     /// After a failed update only the old tasks work, and neither swarm could start them again.
-    void requireUpdated(DockerService service) {
+    void requireUpdateComplete(DockerService service) {
         JsonObject desired = service.object().tree("Spec.TaskTemplate.ContainerSpec");
         if (!service.isMarked()
                 && service.object().text("UpdateStatus.State").matches("updating|paused|rollback_(started|paused)")
                 && service.tasks().stream()
                         .filter(task -> task.text("DesiredState").equals("running"))
                         .anyMatch(task -> !task.tree("Spec.ContainerSpec").equals(desired))) {
-            findings.refuse(
+            findings.addObstacle(
                     service.subject(),
                     "its update is not complete, and old tasks still run: finish it, or run `docker service rollback %s`"
                             .formatted(service.name()));
         }
     }
 
-    private void plugin(DockerService service, String type, String name) {
+    private void checkPlugin(DockerService service, String type, String name) {
         boolean isKnown = name.matches("|none|local")
                 || survey.panal().nodes().stream()
                         .flatMap(node -> node.trees("Description.Engine.Plugins").stream())
                         .anyMatch(plugin -> plugin.text("Type").equals(type)
                                 && plugin.text("Name").equals(name));
         if (!isKnown) {
-            findings.refuse(
+            findings.addObstacle(
                     service.subject(),
                     "Panal has no %s plugin %s: change the service in Docker first"
                             .formatted(type.toLowerCase(Locale.ROOT), name));
         }
     }
 
-    private void mount(ServicePlan plan, JsonObject mount) {
+    private void checkMount(ServicePlan plan, JsonObject mount) {
         String subject = plan.service().subject();
         String source = mount.text("Source");
-        plugin(plan.service(), "Volume", mount.text("VolumeOptions.DriverConfig.Name"));
+        checkPlugin(plan.service(), "Volume", mount.text("VolumeOptions.DriverConfig.Name"));
         if (mount.text("Type").equals("cluster")) {
-            findings.refuse(subject, "Panal has no cluster volumes: put %s on NFS or a local volume".formatted(source));
+            findings.addObstacle(subject, "Panal has no cluster volumes: put %s on NFS or a local volume".formatted(source));
         }
         boolean isElsewhere = survey.volumes().volumes().stream()
                 .anyMatch(found -> found.name().equals(source) && found.state() == DockerVolumes.State.ELSEWHERE);
         if (isElsewhere && mount.strings("VolumeOptions.DriverConfig.Options").isEmpty()) {
-            findings.refuse(
+            findings.addObstacle(
                     subject,
                     "only Docker knows where volume %s is: write its driver_opts into the compose file, and deploy it to Docker"
                             .formatted(source));
         }
         requireSameSource(plan.service(), source);
-        if (source.contains(".Task.Slot") && plan.whereabouts().volumeNodes().size() > 1) {
+        if (source.contains(".Task.Slot") && plan.locations().volumeNodes().size() > 1) {
             findings.note(
                     subject, "it has no safe way back, because Docker does not bring a slot to its volume's node");
         }
@@ -97,12 +97,12 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
         boolean hasSlot = source.contains(".Task.Slot");
         long last = service.desiredSlots().stream().reduce(0L, Math::max);
         if (source.contains(".Node.ID") || source.contains(".Service.ID") || (hasSlot && service.isGlobal())) {
-            findings.refuse(
+            findings.addObstacle(
                     service.subject(),
                     "its mount %s has an id that differs in Panal: move it by hand, with --stop-only and `panal volume carry --as`"
                             .formatted(source));
         } else if (hasSlot && last > service.replicas()) {
-            findings.refuse(
+            findings.addObstacle(
                     service.subject(),
                     "Panal would not run slot %1$d, which has files in %2$s: run `docker service scale %3$s=%1$d`, or move it by hand"
                             .formatted(last, source, service.name()));
@@ -110,48 +110,48 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
     }
 
     /// A service would start with Panal's files of the same name.
-    void checkPins(List<ServicePlan> plans, List<JsonObject> pins) {
+    void checkPinnedVolumeConflicts(List<ServicePlan> plans, List<JsonObject> pins) {
         for (JsonObject pin : pins) {
             plans.stream()
-                    .flatMap(plan -> plan.whereabouts().volumes().stream()
+                    .flatMap(plan -> plan.locations().volumes().stream()
                             .filter(held -> !held.node().equals(pin.text("Hostname"))
                                     || (held.isAnonymous() && !plan.service().isStopped())))
                     .filter(held -> held.name().equals(pin.text("Name")))
-                    .forEach(held -> findings.refuse(
+                    .forEach(held -> findings.addObstacle(
                             held.subject(),
                             "Panal has one of this name on %s: see `panal volume ls`".formatted(pin.text("Hostname"))));
         }
     }
 
-    void requireHistory(TaskLocations.NodeVolume held) {
+    void requireTaskHistory(TaskLocations.NodeVolume held) {
         long history = survey.docker().swarm().number("Spec.Orchestration.TaskHistoryRetentionLimit");
         if (held.isAnonymous() && (history == 0 || history == 1)) {
-            findings.refuse(
+            findings.addObstacle(
                     held.subject(),
                     "Docker would delete it with its task: run `docker swarm update --task-history-limit 5`");
         }
     }
 
-    private void volume(TaskLocations.NodeVolume held, Set<String> stopping) {
+    private void checkVolume(TaskLocations.NodeVolume held, Set<String> stopping) {
         survey.requireNode(held.node(), findings);
-        requireHistory(held);
-        Optional<ListedVolume> found = held.in(survey.volumes());
+        requireTaskHistory(held);
+        Optional<ListedVolume> found = held.findIn(survey.volumes());
         if (found.isEmpty() || found.get().state() == DockerVolumes.State.CARRIED) {
             return;
         }
         if (!found.get().obstacle().isEmpty()) {
-            findings.refuse(held.subject(), found.get().obstacle());
+            findings.addObstacle(held.subject(), found.get().obstacle());
         }
         found.get().users().stream()
                 .filter(user -> user.isRunning() && !stopping.contains(user.service()))
-                .forEach(user -> findings.refuse(
+                .forEach(user -> findings.addObstacle(
                         held.subject(), "container %s uses it too: stop that first".formatted(user.container())));
     }
 
-    private void ports(ServicePlan plan, JsonObject other) {
+    private void checkPortConflicts(ServicePlan plan, JsonObject other) {
         for (JsonObject port : plan.spec().trees("EndpointSpec.Ports")) {
-            if (other.trees("Endpoint.Ports").stream().anyMatch(taken -> excludes(port, taken))) {
-                findings.refuse(
+            if (other.trees("Endpoint.Ports").stream().anyMatch(taken -> isPortConflict(port, taken))) {
+                findings.addObstacle(
                         plan.service().subject(),
                         "Panal's service %s has its port %d: free it"
                                 .formatted(other.text("Spec.Name"), port.number("PublishedPort")));
@@ -159,7 +159,7 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
         }
     }
 
-    private static boolean excludes(JsonObject one, JsonObject other) {
+    private static boolean isPortConflict(JsonObject one, JsonObject other) {
         return one.number("PublishedPort") == other.number("PublishedPort")
                 && one.text("Protocol").equals(other.text("Protocol"))
                 && Stream.of(one, other)
@@ -189,7 +189,7 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
                     plans.stream().anyMatch(plan -> plan.service().id().equals(service.id()));
             if (request.omitted().contains(service.name())) {
                 if (isTraefik(service) && !readsLabels && needsTraefik && !request.isForced()) {
-                    findings.refuse(
+                    findings.addObstacle(
                             service.subject(),
                             "nothing would serve its sites: first run the `panal route settings` that `panal import` prints, or add --force");
                 } else if (isTraefik(service) && !readsLabels) {
@@ -198,7 +198,7 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
                             "its labels give no routes until `panal route settings --traefik-labels`");
                 }
             } else if (hasRoutes && (isMoving || service.isRunning()) && hasWebPort(service)) {
-                findings.refuse(
+                findings.addObstacle(
                         service.subject(),
                         "Panal's routes need its port 80 or 443: move stack %s too, with `--without %s`"
                                 .formatted(service.stack(), service.name()));
@@ -207,7 +207,7 @@ record ServiceChecks(MigrationSnapshot survey, Findings findings) {
     }
 
     private static boolean hasWebPort(DockerService service) throws IOException {
-        return service.original().trees("EndpointSpec.Ports").stream()
+        return service.originalSpec().trees("EndpointSpec.Ports").stream()
                 .filter(port -> port.text("Protocol").equals("tcp"))
                 .anyMatch(port -> List.of(80L, 443L).contains(port.number("PublishedPort")));
     }

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /// What one of Docker's services becomes in Panal.
 ///
 /// @param spec Panal's; its references have empty ids until the secrets and configs are copied
-record ServicePlan(DockerService service, TaskLocations whereabouts, JsonObject spec) {
+record ServicePlan(DockerService service, TaskLocations locations, JsonObject spec) {
     static final String SOCKET = "/run/panal/docker.sock";
 
     /// Leaves out jobs, and the services that have moved.
@@ -21,68 +21,68 @@ record ServicePlan(DockerService service, TaskLocations whereabouts, JsonObject 
         List<ServicePlan> plans = new ArrayList<>();
         for (DockerService service : services) {
             if (service.isJob() && service.isRunning()) {
-                findings.refuse(service.subject(), "this job is running: wait for its end");
+                findings.addObstacle(service.subject(), "this job is running: wait for its end");
             } else if (service.isJob()) {
                 findings.note(service.subject(), "this job stays in Docker, because it would run again in Panal");
             } else if (!survey.isMoved(service)) {
                 plans.add(new ServicePlan(
                         service,
                         TaskLocations.of(service, survey.docker(), survey.volumes(), findings),
-                        service.original()));
+                        service.originalSpec()));
             }
         }
         for (ServicePlan plan : plans) {
-            plan.translate(survey, findings);
+            plan.translateSpec(survey, findings);
             plan.redirectMounts(findings);
-            plan.place(plans, survey, findings);
+            plan.constrainPlacement(plans, survey, findings);
         }
         return plans;
     }
 
-    private void translate(MigrationSnapshot survey, Findings findings) {
+    private void translateSpec(MigrationSnapshot survey, Findings findings) {
         List<JsonObject> attachments = Inventory.attachments(spec);
         attachments.forEach(
                 attachment -> attachment.put("Target", survey.docker().networkName(attachment)));
         spec.map().remove("Networks");
         spec.make("TaskTemplate")
                 .put("Networks", attachments.stream().map(JsonObject::map).toList());
-        refer("Secret", survey.panal().secrets());
-        refer("Config", survey.panal().configs());
+        resolveReferences("Secret", survey.panal().secrets());
+        resolveReferences("Config", survey.panal().configs());
         List<String> previous = Placements.constraints(spec);
         Placements.replace(
                 spec,
                 previous.stream()
-                        .map(constraint -> Placements.translated(constraint, survey.docker(), survey.panal())));
+                        .map(constraint -> Placements.translateNodeId(constraint, survey.docker(), survey.panal())));
         Placements.constraints(spec).stream()
                 .filter(constraint -> !previous.contains(constraint))
                 .forEach(constraint -> findings.note(
                         service.subject(),
                         "nodes have other ids in Panal: write %s in the compose file".formatted(constraint)));
-        whereabouts.nameVolumesIn(spec);
+        locations.nameVolumesIn(spec);
     }
 
-    private void refer(String kind, Map<String, JsonObject> objects) {
-        for (JsonObject reference : container().trees(kind + "s")) {
+    private void resolveReferences(String kind, Map<String, JsonObject> objects) {
+        for (JsonObject reference : containerSpec().trees(kind + "s")) {
             JsonObject object = objects.getOrDefault(reference.text(kind + "Name"), JsonObject.empty());
             reference.put(kind + "ID", object.text("ID"));
         }
     }
 
-    JsonObject container() {
+    JsonObject containerSpec() {
         return spec.make("TaskTemplate.ContainerSpec");
     }
 
     /// The networks, secrets and configs that it refers to, such as `network proxy`.
-    Stream<String> needs() {
+    Stream<String> dependencies() {
         return Stream.of(
                         Inventory.attachments(spec).stream().map(network -> "network " + network.text("Target")),
-                        container().trees("Secrets").stream().map(secret -> "secret " + secret.text("SecretName")),
-                        container().trees("Configs").stream().map(config -> "config " + config.text("ConfigName")))
+                        containerSpec().trees("Secrets").stream().map(secret -> "secret " + secret.text("SecretName")),
+                        containerSpec().trees("Configs").stream().map(config -> "config " + config.text("ConfigName")))
                 .flatMap(Function.identity());
     }
 
     private void redirectMounts(Findings findings) {
-        for (JsonObject mount : container().trees("Mounts")) {
+        for (JsonObject mount : containerSpec().trees("Mounts")) {
             if (mount.has("Source")) {
                 mount.put("Source", redirectSource(mount.text("Source"), service.subject(), findings));
             }
@@ -105,52 +105,52 @@ record ServicePlan(DockerService service, TaskLocations whereabouts, JsonObject 
     }
 
     /// A pinned volume brings its task to its node by itself; all other files need a constraint.
-    private void place(List<ServicePlan> all, MigrationSnapshot survey, Findings findings) {
+    private void constrainPlacement(List<ServicePlan> all, MigrationSnapshot survey, Findings findings) {
         boolean isBound = false;
-        for (JsonObject mount : container().trees("Mounts")) {
+        for (JsonObject mount : containerSpec().trees("Mounts")) {
             String source = mount.text("Source");
-            if (service.isSingle() && isScattered(source, all)) {
+            if (service.isSingle() && isPerNodeVolume(source, all)) {
                 mount.make("VolumeOptions.Labels").put(Label.VOLUME_PIN.key(), "false");
             }
-            isBound |= isOfHost(mount)
-                    || (isHeld(source) && (!service.isSingle() || isScattered(source, all)))
+            isBound |= isHostLocal(mount)
+                    || (hasLocalVolume(source) && (!service.isSingle() || isPerNodeVolume(source, all)))
                     || source.contains(".Node.");
         }
         List<String> previous = Placements.constraints(spec);
         if (isBound && !service.isGlobal()) {
-            Placements.confine(spec, whereabouts.nodes(), survey.panal());
+            Placements.confine(spec, locations.nodes(), survey.panal());
         }
         if (!previous.equals(Placements.constraints(spec))) {
             findings.note(
                     service.subject(),
                     "a constraint keeps it on %s, where its files are: add that to the compose file, unless all nodes have them"
-                            .formatted(String.join(" and ", whereabouts.nodes())));
+                            .formatted(String.join(" and ", locations.nodes())));
         }
     }
 
     /// Whether the mount is a directory or disk that other nodes may lack.
-    static boolean isOfHost(JsonObject mount) {
-        return (mount.text("Type").equals("bind") && !SystemPaths.contain(mount.text("Source")))
+    static boolean isHostLocal(JsonObject mount) {
+        return (mount.text("Type").equals("bind") && !SystemPaths.isSystemPath(mount.text("Source")))
                 || mount.text("VolumeOptions.DriverConfig.Options.device").matches("/[^/].*");
     }
 
-    private boolean isHeld(String volume) {
-        return whereabouts.volumes().stream().anyMatch(held -> held.name().equals(volume));
+    private boolean hasLocalVolume(String volume) {
+        return locations.volumes().stream().anyMatch(held -> held.name().equals(volume));
     }
 
     /// Whether the name means other files on each node, so that Panal must not pin it.
-    private static boolean isScattered(String volume, List<ServicePlan> all) {
+    private static boolean isPerNodeVolume(String volume, List<ServicePlan> all) {
         long nodes = all.stream()
-                .flatMap(plan -> plan.whereabouts.volumes().stream())
+                .flatMap(plan -> plan.locations.volumes().stream())
                 .filter(held -> held.name().equals(volume))
                 .map(TaskLocations.NodeVolume::node)
                 .distinct()
                 .count();
-        return nodes > 1 || all.stream().anyMatch(plan -> !plan.service.isSingle() && plan.isHeld(volume));
+        return nodes > 1 || all.stream().anyMatch(plan -> !plan.service.isSingle() && plan.hasLocalVolume(volume));
     }
 
     /// The other services with one of its volumes. They have shared it in Docker, so they may in Panal.
-    List<String> sharers(MigrationSnapshot survey) {
+    List<String> servicesSharingVolumes(MigrationSnapshot survey) {
         List<String> volumes = MigrationSnapshot.volumesOf(service).toList();
         return survey.services().stream()
                 .filter(other -> MigrationSnapshot.volumesOf(other).anyMatch(volumes::contains))

@@ -14,7 +14,7 @@ record StackWorkloadSplitter(MigrationSwarms swarms, MigrationSnapshot survey) {
     /// Divides Docker's workloads for a move to Panal.
     ///
     /// @param omitted the services that the user gives up, which are on neither side
-    WorkloadSplit readDocker(Set<String> stacks, Set<String> omitted) throws IOException {
+    WorkloadSplit splitDockerWorkloads(Set<String> stacks, Set<String> omitted) throws IOException {
         List<Workload> moving = new ArrayList<>();
         List<Workload> staying = listDockerContainers();
         for (DockerService service : survey.services()) {
@@ -23,7 +23,7 @@ record StackWorkloadSplitter(MigrationSwarms swarms, MigrationSnapshot survey) {
             }
             if (stacks.contains(service.stack()) && !service.isJob()) {
                 moving.add(Workload.ofService(
-                        service, survey.docker(), survey.whereabouts(service).volumes()));
+                        service, survey.docker(), survey.locationsOf(service).volumes()));
             } else {
                 staying.add(Workload.ofService(service, survey.docker(), List.of()));
             }
@@ -53,7 +53,7 @@ record StackWorkloadSplitter(MigrationSwarms swarms, MigrationSnapshot survey) {
     }
 
     /// Divides Panal's workloads for the way back. Of other servers' containers, only the overlays are known.
-    WorkloadSplit readPanal(Set<String> stacks) throws IOException {
+    WorkloadSplit splitPanalWorkloads(Set<String> stacks) throws IOException {
         String node = swarms.panal().get(Operation.SYSTEM_INFO).text("Name");
         List<Workload> moving = new ArrayList<>();
         List<Workload> staying = new ArrayList<>();
@@ -64,7 +64,7 @@ record StackWorkloadSplitter(MigrationSwarms swarms, MigrationSnapshot survey) {
                         guest.text("Name"), guest.text("Hostname"), guest.texts("Networks").stream())));
         for (DockerService service : DockerService.all(survey.panal())) {
             JsonObject original = survey.docker().services().getOrDefault(service.name(), JsonObject.empty());
-            TaskLocations whereabouts = TaskLocations.read(new DockerService(original, List.of()).mark());
+            TaskLocations whereabouts = TaskLocations.fromJson(new DockerService(original, List.of()).readMoveLabel());
             List<Workload> side = stacks.contains(service.stack()) ? moving : staying;
             side.add(Workload.ofService(service, survey.panal(), whereabouts.volumes()));
         }

@@ -24,19 +24,19 @@ public final class SwarmImport {
         ObjectCopier copies = ObjectCopier.plan(swarms, survey, _ -> true, findings);
         copies.planImages(services);
 
-        print(swarms, "To copy:", table(copies.steps()));
-        print(swarms, "To move, one group at a time:", moves(swarms, survey, plans));
+        printSection(swarms, "To copy:", formatSteps(copies.steps()));
+        printSection(swarms, "To move, one group at a time:", formatMoveCommands(swarms, survey, plans));
         ComposeProjects projects = ComposeProjects.read(swarms.docker());
-        print(
+        printSection(
                 swarms,
                 "To move this server's compose projects, with their images:",
                 projects.names().stream()
-                        .filter(name -> !projects.hasLeft(name))
+                        .filter(name -> !projects.hasLeftDocker(name))
                         .map("panal stack move "::concat)
                         .toList());
         for (DockerService proxy :
                 services.stream().filter(ServiceChecks::isTraefik).toList()) {
-            print(
+            printSection(
                     swarms,
                     "For Panal's proxy to replace Traefik, with its labels and its dynamic file:",
                     List.of(
@@ -47,8 +47,8 @@ public final class SwarmImport {
                                     + ProxySource.describe(
                                             survey.panal().networks().values())));
         }
-        print(swarms, "Good to know:", findings.notes());
-        print(swarms, "Cannot move yet:", findings.obstacles());
+        printSection(swarms, "Good to know:", findings.notes());
+        printSection(swarms, "Cannot move yet:", findings.obstacles());
         if (!isDry) {
             copies.run();
         }
@@ -56,19 +56,19 @@ public final class SwarmImport {
             throw CommandFailure.because(
                     isDry
                             ? "Nothing was changed. Not everything can move yet."
-                            : Findings.section(
+                            : Findings.formatSection(
                                     "The rest is copied. Fix this, and import again:", findings.obstacles()));
         }
-        swarms.say(isDry ? "Nothing was changed." : "Panal has all that the stacks need. Nothing was stopped.");
+        swarms.printLine(isDry ? "Nothing was changed." : "Panal has all that the stacks need. Nothing was stopped.");
     }
 
-    static void print(MigrationSwarms swarms, String title, Collection<String> lines) {
+    static void printSection(MigrationSwarms swarms, String title, Collection<String> lines) {
         if (!lines.isEmpty()) {
-            swarms.say(Findings.section(title, lines) + "\n");
+            swarms.printLine(Findings.formatSection(title, lines) + "\n");
         }
     }
 
-    private static List<String> table(List<ObjectCopier.Step> steps) {
+    private static List<String> formatSteps(List<ObjectCopier.Step> steps) {
         int width =
                 steps.stream().mapToInt(step -> step.subject().length()).max().orElse(0) + 3;
         return steps.stream()
@@ -76,21 +76,21 @@ public final class SwarmImport {
                 .toList();
     }
 
-    private static List<String> moves(MigrationSwarms swarms, MigrationSnapshot survey, List<ServicePlan> plans) throws IOException {
+    private static List<String> formatMoveCommands(MigrationSwarms swarms, MigrationSnapshot survey, List<ServicePlan> plans) throws IOException {
         List<String> lines = new ArrayList<>();
-        for (StackGroup group : survey.groups(service -> !survey.isMoved(service))) {
+        for (StackGroup group : survey.stackGroups(service -> !survey.isMoved(service))) {
             lines.add("panal stack move " + String.join(" ", group.stacks()));
             if (!group.shared().isEmpty()) {
                 lines.add("    together, because they share " + String.join(", ", group.shared()));
             }
             plans.stream()
                     .filter(plan -> group.stacks().contains(plan.service().stack()))
-                    .flatMap(plan -> plan.whereabouts().volumes().stream())
+                    .flatMap(plan -> plan.locations().volumes().stream())
                     .map(held -> "    carries " + held.subject())
                     .distinct()
                     .forEach(lines::add);
             lines.addAll(new StackWorkloadSplitter(swarms, survey)
-                    .readDocker(group.stacks(), Set.of())
+                    .splitDockerWorkloads(group.stacks(), Set.of())
                     .findLosses()
                     .describeAsLosses());
         }

@@ -31,12 +31,12 @@ record TaskLocations(List<String> nodes, List<NodeVolume> volumes, long running)
             return !target.isEmpty();
         }
 
-        NodeVolume on(String other) {
+        NodeVolume withNode(String other) {
             return new NodeVolume(other, name, dockerName, target);
         }
 
         /// An anonymous volume that has been in Panal has its new name in Docker too.
-        Optional<ListedVolume> in(Listing listing) {
+        Optional<ListedVolume> findIn(Listing listing) {
             return Stream.of(name, dockerName)
                     .flatMap(known -> listing.volumes().stream()
                             .filter(found -> found.name().equals(known))
@@ -45,7 +45,7 @@ record TaskLocations(List<String> nodes, List<NodeVolume> volumes, long running)
         }
 
         Carry toPanal(Listing listing) {
-            String present = in(listing).map(ListedVolume::name).orElse(dockerName);
+            String present = findIn(listing).map(ListedVolume::name).orElse(dockerName);
             return new Carry(node, present, present.equals(name) ? "" : name, false);
         }
 
@@ -63,7 +63,7 @@ record TaskLocations(List<String> nodes, List<NodeVolume> volumes, long running)
     static TaskLocations of(DockerService service, Inventory docker, Listing listing, Findings findings)
             throws IOException {
         if (service.isStopped()) {
-            return read(service.mark());
+            return fromJson(service.readMoveLabel());
         }
         List<JsonObject> tasks = service.latestTasks();
         Set<String> ids = tasks.stream().map(task -> task.text("ID")).collect(Collectors.toSet());
@@ -77,19 +77,19 @@ record TaskLocations(List<String> nodes, List<NodeVolume> volumes, long running)
         for (ListedVolume found : local) {
             found.users().stream()
                     .filter(user -> ids.contains(user.task()))
-                    .flatMap(user -> mounted(service, found, user.target(), taken, findings).stream())
+                    .flatMap(user -> planMountedVolume(service, found, user.target(), taken, findings).stream())
                     .forEach(volumes::add);
         }
-        Set<String> names = new TreeSet<>(SwarmVolumes.named(service.object().tree("Spec")));
+        Set<String> names = new TreeSet<>(SwarmVolumes.mountedVolumeNames(service.object().tree("Spec")));
         local.stream()
                 .filter(found -> !written.contains(found.name()) && service.mayMount(found.name()))
                 .filter(found ->
                         found.users().stream().allMatch(user -> user.service().equals(service.name())))
                 .forEach(found -> names.add(found.name()));
         for (String name : names) {
-            if (!isOfOneTask(service, name)
+            if (!belongsToOneTask(service, name)
                     || volumes.stream().noneMatch(held -> held.name().equals(name))) {
-                volumes.addAll(copies(service, name, local, findings));
+                volumes.addAll(findCopies(service, name, local, findings));
             }
         }
         List<String> nodes = tasks.stream()
@@ -102,18 +102,18 @@ record TaskLocations(List<String> nodes, List<NodeVolume> volumes, long running)
                 service.tasks().stream().filter(TaskWaits::hasProcess).count());
     }
 
-    private static boolean isOfOneTask(DockerService service, String volume) {
-        List<String> sources = SwarmVolumes.named(service.object().tree("Spec"));
+    private static boolean belongsToOneTask(DockerService service, String volume) {
+        List<String> sources = SwarmVolumes.mountedVolumeNames(service.object().tree("Spec"));
         return service.isSingle()
                 || (!sources.contains(volume) && sources.stream().anyMatch(source -> source.contains(".Task.Slot")));
     }
 
     /// @param taken the names that an anonymous volume must not get; its own is added
-    private static Optional<NodeVolume> mounted(
+    private static Optional<NodeVolume> planMountedVolume(
             DockerService service, ListedVolume found, String target, Set<String> taken, Findings findings) {
         if (!found.isAnonymous()
-                || SwarmVolumes.named(service.object().tree("Spec")).contains(found.name())) {
-            return Optional.of(named(found));
+                || SwarmVolumes.mountedVolumeNames(service.object().tree("Spec")).contains(found.name())) {
+            return Optional.of(toNamedVolume(found));
         }
         if (found.state() == DockerVolumes.State.EMPTY) {
             return Optional.empty();
@@ -134,13 +134,13 @@ record TaskLocations(List<String> nodes, List<NodeVolume> volumes, long running)
         return Optional.of(new NodeVolume(found.hostname(), name, found.name(), target));
     }
 
-    private static List<NodeVolume> copies(DockerService service, String name, List<ListedVolume> local, Findings findings) {
+    private static List<NodeVolume> findCopies(DockerService service, String name, List<ListedVolume> local, Findings findings) {
         List<NodeVolume> copies = local.stream()
                 .filter(found -> found.name().equals(name) && found.state() != DockerVolumes.State.EMPTY)
-                .map(TaskLocations::named)
+                .map(TaskLocations::toNamedVolume)
                 .toList();
-        if (isOfOneTask(service, name) && copies.size() > 1) {
-            findings.refuse(
+        if (belongsToOneTask(service, name) && copies.size() > 1) {
+            findings.addObstacle(
                     service.subject(),
                     "volume %s is on %s, and no task shows which one counts: start the service in Docker on the right node, or remove the old copies"
                             .formatted(name, copies.stream().map(NodeVolume::node).collect(Collectors.joining(" and "))));
@@ -148,7 +148,7 @@ record TaskLocations(List<String> nodes, List<NodeVolume> volumes, long running)
         return copies;
     }
 
-    private static NodeVolume named(ListedVolume found) {
+    private static NodeVolume toNamedVolume(ListedVolume found) {
         return new NodeVolume(found.hostname(), found.name(), found.name(), "");
     }
 
@@ -174,7 +174,7 @@ record TaskLocations(List<String> nodes, List<NodeVolume> volumes, long running)
         }
     }
 
-    JsonObject json() {
+    JsonObject toJson() {
         List<?> held = volumes.stream()
                 .map(volume -> JsonObject.empty()
                         .put("Node", volume.node())
@@ -186,7 +186,7 @@ record TaskLocations(List<String> nodes, List<NodeVolume> volumes, long running)
         return JsonObject.empty().put("Nodes", nodes).put("Volumes", held).put("Running", running);
     }
 
-    static TaskLocations read(JsonObject json) {
+    static TaskLocations fromJson(JsonObject json) {
         List<NodeVolume> volumes = json.trees("Volumes").stream()
                 .map(held ->
                         new NodeVolume(held.text("Node"), held.text("Name"), held.text("DockerName"), held.text("Target")))

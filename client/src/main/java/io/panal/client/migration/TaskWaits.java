@@ -61,14 +61,14 @@ final class TaskWaits {
     static List<String> awaitRunning(MigrationSwarms swarms, EngineClient engine, Map<String, Long> counts, Duration timeout)
             throws CommandFailure, IOException {
         List<String> names = List.copyOf(counts.keySet());
-        Duration began = swarms.session().elapsed();
+        Duration began = swarms.session().monotonicTime();
         Duration lacked = began;
         Set<String> said = new HashSet<>();
         while (!names.isEmpty() && !swarms.hasPassed(lacked, MONITOR_PERIOD)) {
             swarms.pause();
-            Map<JsonObject, ProgressState> states = progress(engine, names);
+            Map<JsonObject, ProgressState> states = fetchProgress(engine, names);
             states.forEach(
-                    (service, state) -> line(service, state).filter(said::add).ifPresent(swarms::say));
+                    (service, state) -> progressLine(service, state).filter(said::add).ifPresent(swarms::printLine));
             states.values().removeIf(ProgressState::isDone);
             states.entrySet()
                     .removeIf(state -> state.getValue().running()
@@ -76,12 +76,12 @@ final class TaskWaits {
             if (states.isEmpty()) {
                 continue;
             }
-            lacked = swarms.session().elapsed();
+            lacked = swarms.session().monotonicTime();
             if (swarms.hasPassed(began, timeout)) {
                 List<String> lines = new ArrayList<>();
                 var reasons = new MissingTaskReasons(engine, swarms.session().now());
                 for (Map.Entry<JsonObject, ProgressState> state : states.entrySet()) {
-                    lines.addAll(reasons.of(state.getKey(), state.getValue()));
+                    lines.addAll(reasons.explain(state.getKey(), state.getValue()));
                 }
                 return lines;
             }
@@ -89,7 +89,7 @@ final class TaskWaits {
         return List.of();
     }
 
-    private static Optional<String> line(JsonObject service, ProgressState state) {
+    private static Optional<String> progressLine(JsonObject service, ProgressState state) {
         String name = service.text("Spec.Name");
         return state.isDone() && state.running() > 0
                 ? Optional.of("Service %s runs".formatted(name))
@@ -101,7 +101,7 @@ final class TaskWaits {
                         .map(error -> "Waiting for service %s: %s".formatted(name, error));
     }
 
-    private static Map<JsonObject, ProgressState> progress(EngineClient engine, List<String> names) throws IOException {
+    private static Map<JsonObject, ProgressState> fetchProgress(EngineClient engine, List<String> names) throws IOException {
         Map<String, List<JsonObject>> tasks = engine
                 .list(RequestPath.of(Operation.TASK_LIST)
                         .filters(Map.of("service", names, "_up-to-date", List.of("true"))))

@@ -43,10 +43,10 @@ record Workload(
                 "",
                 !service.isJob() || service.isRunning(),
                 resources,
-                listEnabled(labels),
+                enabledLabelKeys(labels),
                 service.image(),
                 concatenate(container, "Command", "Args", "Env"),
-                service.mounts().stream().anyMatch(mount -> isSocket(mount.text("Source"))));
+                service.mounts().stream().anyMatch(mount -> exposesDockerSocket(mount.text("Source"))));
     }
 
     /// Describes a container that a node of Panal has reported.
@@ -62,7 +62,7 @@ record Workload(
                 container.texts("Labels"),
                 container.text("Image"),
                 List.of(),
-                container.texts("Mounts").stream().anyMatch(Workload::isSocket));
+                container.texts("Mounts").stream().anyMatch(Workload::exposesDockerSocket));
     }
 
     /// Describes a container of this server.
@@ -76,10 +76,10 @@ record Workload(
                 node,
                 container.isRunning(),
                 resources,
-                listEnabled(container.json().strings("Config.Labels")),
+                enabledLabelKeys(container.json().strings("Config.Labels")),
                 container.json().text("Config.Image"),
                 concatenate(container.json(), "Config.Entrypoint", "Config.Cmd", "Config.Env"),
-                container.mounts().stream().anyMatch(mount -> isSocket(mount.text("Source"))));
+                container.mounts().stream().anyMatch(mount -> exposesDockerSocket(mount.text("Source"))));
     }
 
     /// Describes a container of which only its swarm's overlays are known.
@@ -97,7 +97,7 @@ record Workload(
         return "volume %s on %s".formatted(name, node);
     }
 
-    private static List<String> listEnabled(Map<String, String> labels) {
+    private static List<String> enabledLabelKeys(Map<String, String> labels) {
         return labels.keySet().stream()
                 .filter(key -> !"false".equals(labels.get(key)))
                 .toList();
@@ -107,7 +107,7 @@ record Workload(
         return Stream.of(paths).flatMap(path -> object.texts(path).stream()).toList();
     }
 
-    private static boolean isSocket(String source) {
+    private static boolean exposesDockerSocket(String source) {
         return source.matches("/.*/docker\\.sock|(/var)?/run/?");
     }
 

@@ -29,7 +29,7 @@ record WorkloadSplit(
     }
 
     private void checkResources(Workload neighbour, Findings findings) {
-        boolean willRun = neighbour.isActive() || all().anyMatch(other -> drives(other, neighbour));
+        boolean willRun = neighbour.isActive() || allWorkloads().anyMatch(other -> controls(other, neighbour));
         for (String resource : neighbour.resources()) {
             List<Workload> sharers = moving.stream()
                     .filter(workload -> workload.resources().contains(resource))
@@ -43,7 +43,7 @@ record WorkloadSplit(
                     : "it stays behind, and no longer shares %s with %s".formatted(resource, joinNames(sharers));
             boolean cannotStartAgain = !isNetwork && !neighbour.isService();
             if (willRun || cannotStartAgain) {
-                findings.refuse(neighbour.subject(), loss + ": " + suggestRemedy(neighbour));
+                findings.addObstacle(neighbour.subject(), loss + ": " + suggestRemedy(neighbour));
             } else {
                 findings.note(neighbour.subject(), loss + ", if it runs again");
             }
@@ -53,9 +53,9 @@ record WorkloadSplit(
     private void checkController(Workload controller, boolean isMoving, Findings findings) {
         List<Workload> otherSide = isMoving ? staying : moving;
         List<Workload> targets =
-                otherSide.stream().filter(target -> drives(controller, target)).toList();
+                otherSide.stream().filter(target -> controls(controller, target)).toList();
         for (Workload target : targets) {
-            findings.refuse(
+            findings.addObstacle(
                     target.subject(),
                     "%s drives it through the engine's socket, and only one of them moves: %s"
                             .formatted(controller.subject(), suggestRemedy(isMoving ? target : controller)));
@@ -68,7 +68,7 @@ record WorkloadSplit(
             String loss = "it uses the engine's socket, and no longer sees " + joinNames(unseen);
             // A dashboard that stays must not make every move need --force.
             if (isMoving) {
-                findings.refuse(controller.subject(), loss + ": move it last");
+                findings.addObstacle(controller.subject(), loss + ": move it last");
             } else {
                 findings.note(controller.subject(), loss);
             }
@@ -76,14 +76,14 @@ record WorkloadSplit(
     }
 
     /// Returns whether labels or arguments show that one workload acts on another.
-    private boolean drives(Workload controller, Workload target) {
+    private boolean controls(Workload controller, Workload target) {
         Optional<KnownController> known = KnownController.recognize(controller);
         boolean canAct = controller.isActive() && (known.isPresent() || controller.hasSocket());
         if (!canAct || controller.equals(target)) {
             return false;
         }
         boolean hasLabel = known.isPresent()
-                ? known.get().drives(target)
+                ? known.get().controls(target)
                 : Stream.of(KnownController.values()).anyMatch(kind -> kind.hasLabelOn(target) && !isPresent(kind));
         Pattern name = Pattern.compile("(?<![\\w./-])" + Pattern.quote(target.name()) + "(?![\\w.-])");
         return hasLabel
@@ -91,10 +91,10 @@ record WorkloadSplit(
     }
 
     private boolean isPresent(KnownController kind) {
-        return all().anyMatch(workload -> KnownController.recognize(workload).equals(Optional.of(kind)));
+        return allWorkloads().anyMatch(workload -> KnownController.recognize(workload).equals(Optional.of(kind)));
     }
 
-    private Stream<Workload> all() {
+    private Stream<Workload> allWorkloads() {
         return Stream.concat(moving.stream(), staying.stream());
     }
 

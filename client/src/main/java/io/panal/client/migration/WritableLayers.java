@@ -39,7 +39,7 @@ record WritableLayers(MigrationSwarms swarms) {
     /// @param directories the directories above all changes, whose owners and modes may have changed too
     record Changes(List<String> written, List<String> deleted, Set<String> directories) {
         /// Returns the written paths outside the directories for temporary files.
-        List<String> lasting() {
+        List<String> nonTemporaryPaths() {
             return written.stream()
                     .filter(path -> !path.matches("(/var)?/(run|tmp|cache)(/.*)?"))
                     .toList();
@@ -119,7 +119,7 @@ record WritableLayers(MigrationSwarms swarms) {
             swarms.panal()
                     .post(
                             RequestPath.of(Operation.CONTAINER_CREATE).with("name", stagingName(plan)),
-                            plan.detachedRequest().map());
+                            plan.stagingRequest().map());
         }
     }
 

@@ -40,17 +40,17 @@ public final class Convergence {
     public static void await(ClientSession session, String service, boolean quiet) throws CommandFailure, IOException {
         var display = new ProgressDisplay(session.out(), session.isTerminal(), quiet);
         var watched = new Convergence(session, display, service);
-        ProgressPoller.until(session, watched::look, watched::interrupted);
+        ProgressPoller.pollUntil(session, watched::poll, watched::onInterrupt);
     }
 
-    private void interrupted() {
+    private void onInterrupt() {
         if (!converged) {
-            display.message("", "Operation continuing in background.");
-            display.message("", "Use `panal service ps " + service + "` to check progress.");
+            display.printMessage("", "Operation continuing in background.");
+            display.printMessage("", "Use `panal service ps " + service + "` to check progress.");
         }
     }
 
-    private boolean look() throws CommandFailure, IOException {
+    private boolean poll() throws CommandFailure, IOException {
         JsonObject found =
                 engine.get(RequestPath.of(Operation.SERVICE_INSPECT, service).with("insertDefaults", false));
         long period = found.number("Spec.UpdateConfig.Monitor");
@@ -60,34 +60,34 @@ public final class Convergence {
             current = ServiceProgress.of(found, display);
             progress = current;
         }
-        update(found.tree("UpdateStatus"));
+        onUpdateStatus(found.tree("UpdateStatus"));
         String held = String.join("; ", found.texts("Waits"));
         if (!held.equals(waits)) {
             waits = held;
-            display.line("members", held.isEmpty() ? "nothing waits" : held);
+            display.updateLine("members", held.isEmpty() ? "nothing waits" : held);
         }
         Duration since = convergedAt;
-        if (converged && since != null && session.elapsed().compareTo(since.plus(monitor)) >= 0) {
-            display.line("verify", "Service " + service + " converged");
+        if (converged && since != null && session.monotonicTime().compareTo(since.plus(monitor)) >= 0) {
+            display.updateLine("verify", "Service " + service + " converged");
             if (!lastWord.isEmpty()) {
-                display.message("rollback", lastWord);
+                display.printMessage("rollback", lastWord);
             }
             return true;
         }
         List<JsonObject> tasks = engine.list(RequestPath.of(Operation.TASK_LIST)
                 .filters(Map.of("service", List.of(found.text("ID")), "_up-to-date", List.of("true"))));
         converged = current.update(found, tasks, ProgressState.activeNodes(engine), rollback);
-        return converged ? settle(found) : unsettle();
+        return converged ? onConverged(found) : onNotConverged();
     }
 
-    private void update(JsonObject status) throws CommandFailure {
+    private void onUpdateStatus(JsonObject status) throws CommandFailure {
         String message = status.text("Message");
         switch (status.text("State")) {
             case "updating" -> rollback = false;
             case "paused" -> throw CommandFailure.because("service update paused: " + message);
             case "rollback_started" -> {
                 if (!rollback && !message.isEmpty()) {
-                    display.line("rollback", message);
+                    display.updateLine("rollback", message);
                 }
                 rollback = true;
             }
@@ -100,13 +100,13 @@ public final class Convergence {
         }
     }
 
-    private boolean settle(JsonObject found) {
+    private boolean onConverged(JsonObject found) {
         if (found.has("JobStatus")) {
             // A completed job stays completed.
-            display.message("", "job complete");
+            display.printMessage("", "job complete");
             return true;
         }
-        Duration now = session.elapsed();
+        Duration now = session.monotonicTime();
         Duration since = convergedAt;
         if (since == null) {
             since = now;
@@ -115,14 +115,14 @@ public final class Convergence {
         Duration left = since.plus(monitor).minus(now);
         if (!left.isNegative()) {
             long seconds = (left.toNanos() + 999_999_999) / 1_000_000_000;
-            display.line("verify", "Waiting " + seconds + " seconds to verify that tasks are stable...");
+            display.updateLine("verify", "Waiting " + seconds + " seconds to verify that tasks are stable...");
         }
         return false;
     }
 
-    private boolean unsettle() {
+    private boolean onNotConverged() {
         if (convergedAt != null) {
-            display.line("verify", "Detected task failure");
+            display.updateLine("verify", "Detected task failure");
         }
         convergedAt = null;
         return false;

@@ -23,40 +23,40 @@ final class GlobalJobProgress implements ServiceProgress {
     public boolean update(JsonObject service, List<JsonObject> tasks, Set<String> activeNodes, boolean rollback) {
         if (!started) {
             if (tasks.isEmpty() && !activeNodes.isEmpty()) {
-                display.line("job progress", "waiting for tasks");
+                display.updateLine("job progress", "waiting for tasks");
                 return false;
             }
             for (JsonObject task : tasks) {
-                if (isOurs(task)) {
+                if (isOfCurrentIteration(task)) {
                     nodes.add(task.text("NodeID"));
                 }
             }
-            overall(0);
+            showOverallProgress(0);
             started = true;
         }
         int completed = 0;
-        for (Map.Entry<String, JsonObject> entry : byNode(tasks).entrySet()) {
+        for (Map.Entry<String, JsonObject> entry : tasksByNode(tasks).entrySet()) {
             if (nodes.size() <= MOST_BARS) {
-                TaskStateRanks.show(display, entry.getKey(), entry.getValue(), true);
+                TaskStateRanks.showTask(display, entry.getKey(), entry.getValue(), true);
             }
-            completed += TaskStateRanks.actual(entry.getValue()) == TaskStateRanks.COMPLETE ? 1 : 0;
+            completed += TaskStateRanks.actualRank(entry.getValue()) == TaskStateRanks.COMPLETE ? 1 : 0;
         }
-        overall(completed);
+        showOverallProgress(completed);
         return completed == nodes.size();
     }
 
-    private boolean isOurs(JsonObject task) {
+    private boolean isOfCurrentIteration(JsonObject task) {
         return task.has("JobIteration") && task.number("JobIteration.Index") == iteration;
     }
 
-    private Map<String, JsonObject> byNode(List<JsonObject> tasks) {
-        Stream<JsonObject> ours = tasks.stream().filter(task -> isOurs(task) && nodes.contains(task.text("NodeID")));
-        return TaskStateRanks.chosen(ours, task -> task.text("NodeID"), TaskStateRanks.BY_STATE);
+    private Map<String, JsonObject> tasksByNode(List<JsonObject> tasks) {
+        Stream<JsonObject> ours = tasks.stream().filter(task -> isOfCurrentIteration(task) && nodes.contains(task.text("NodeID")));
+        return TaskStateRanks.selectOnePerKey(ours, task -> task.text("NodeID"), TaskStateRanks.BY_STATE);
     }
 
-    private void overall(int completed) {
+    private void showOverallProgress(int completed) {
         String done =
-                JobProgress.padded(completed, Integer.toString(nodes.size()).length());
-        display.bar("job progress", done + " out of " + nodes.size() + " complete", completed, nodes.size());
+                JobProgress.padLeft(completed, Integer.toString(nodes.size()).length());
+        display.updateBar("job progress", done + " out of " + nodes.size() + " complete", completed, nodes.size());
     }
 }

@@ -18,19 +18,19 @@ final class GlobalProgress implements ServiceProgress {
 
     @Override
     public boolean update(JsonObject service, List<JsonObject> tasks, Set<String> activeNodes, boolean rollback) {
-        Map<String, JsonObject> byNode = TaskStateRanks.chosen(tasks.stream(), task -> task.text("NodeID"), TaskStateRanks.BY_WISH);
+        Map<String, JsonObject> byNode = TaskStateRanks.selectOnePerKey(tasks.stream(), task -> task.text("NodeID"), TaskStateRanks.BY_WISH);
         int nodes = byNode.size();
         if (!started) {
             if (nodes == 0) {
                 // There are no tasks yet, or no node fits. In both cases, wait.
-                display.line("overall progress", "waiting for new tasks");
+                display.updateLine("overall progress", "waiting for new tasks");
                 return false;
             }
-            TaskStateRanks.overall(display, 0, nodes, rollback);
+            TaskStateRanks.showOverallProgress(display, 0, nodes, rollback);
             started = true;
         }
         for (JsonObject task : byNode.values()) {
-            done &= TaskStateRanks.actual(task) == TaskStateRanks.RUNNING;
+            done &= TaskStateRanks.actualRank(task) == TaskStateRanks.RUNNING;
         }
         int running = 0;
         for (Map.Entry<String, JsonObject> entry : byNode.entrySet()) {
@@ -39,11 +39,11 @@ final class GlobalProgress implements ServiceProgress {
             }
             running += TaskStateRanks.isRunning(entry.getValue()) ? 1 : 0;
             if (!done && nodes <= MOST_BARS) {
-                TaskStateRanks.show(display, Text.shortId(entry.getKey()), entry.getValue(), false);
+                TaskStateRanks.showTask(display, Text.shortId(entry.getKey()), entry.getValue(), false);
             }
         }
         if (!done) {
-            TaskStateRanks.overall(display, running, nodes, rollback);
+            TaskStateRanks.showOverallProgress(display, running, nodes, rollback);
             done = running == nodes;
         }
         return running == nodes;

@@ -25,40 +25,40 @@ final class JobProgress implements ServiceProgress {
     public boolean update(JsonObject service, List<JsonObject> tasks, Set<String> activeNodes, boolean rollback) {
         if (!started) {
             started = true;
-            overall(0, 0);
+            showOverallProgress(0, 0);
             for (long i = 1; i <= total && total <= MOST_BARS; i++) {
-                display.line(i + "/" + total, " ");
+                display.updateLine(i + "/" + total, " ");
             }
         }
         int active = 0;
         int completed = 0;
-        for (Map.Entry<Long, JsonObject> entry : bySlot(tasks).entrySet()) {
+        for (Map.Entry<Long, JsonObject> entry : tasksBySlot(tasks).entrySet()) {
             JsonObject task = entry.getValue();
             if (total <= MOST_BARS) {
-                TaskStateRanks.show(display, entry.getKey() + 1 + "/" + total, task, true);
+                TaskStateRanks.showTask(display, entry.getKey() + 1 + "/" + total, task, true);
             }
-            active += TaskStateRanks.actual(task) < TaskStateRanks.COMPLETE ? 1 : 0;
-            completed += TaskStateRanks.actual(task) == TaskStateRanks.COMPLETE ? 1 : 0;
+            active += TaskStateRanks.actualRank(task) < TaskStateRanks.COMPLETE ? 1 : 0;
+            completed += TaskStateRanks.actualRank(task) == TaskStateRanks.COMPLETE ? 1 : 0;
         }
-        overall(active, completed);
+        showOverallProgress(active, completed);
         return completed == total;
     }
 
-    private Map<Long, JsonObject> bySlot(List<JsonObject> tasks) {
+    private Map<Long, JsonObject> tasksBySlot(List<JsonObject> tasks) {
         Stream<JsonObject> ours = tasks.stream()
                 .filter(task -> task.has("JobIteration") && task.number("JobIteration.Index") == iteration);
-        return TaskStateRanks.chosen(ours, task -> task.number("Slot"), TaskStateRanks.BY_STATE);
+        return TaskStateRanks.selectOnePerKey(ours, task -> task.number("Slot"), TaskStateRanks.BY_STATE);
     }
 
-    private void overall(int active, int completed) {
-        String done = padded(completed, Long.toString(total).length());
-        display.bar("job progress", done + " out of " + total + " complete", completed, total);
+    private void showOverallProgress(int active, int completed) {
+        String done = padLeft(completed, Long.toString(total).length());
+        display.updateBar("job progress", done + " out of " + total + " complete", completed, total);
         int digits = Long.toString(concurrent).length();
         long desired = Math.min(total - completed, concurrent);
-        display.line("active tasks", padded(active, digits) + " out of " + padded(desired, digits) + " tasks");
+        display.updateLine("active tasks", padLeft(active, digits) + " out of " + padLeft(desired, digits) + " tasks");
     }
 
-    static String padded(long number, int width) {
+    static String padLeft(long number, int width) {
         String digits = Long.toString(number);
         return " ".repeat(Math.max(0, width - digits.length())) + digits;
     }

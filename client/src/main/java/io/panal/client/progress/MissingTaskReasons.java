@@ -31,7 +31,7 @@ public final class MissingTaskReasons {
     /// Returns a line for each missing task. If no node accepts a task, a line for each node follows.
     ///
     /// @return empty if all tasks run and no update is in progress
-    public List<String> of(JsonObject service, ProgressState standing) throws IOException {
+    public List<String> explain(JsonObject service, ProgressState standing) throws IOException {
         List<String> lines = new ArrayList<>();
         String name = service.text("Spec.Name");
         if (!standing.failure().isEmpty()) {
@@ -44,29 +44,29 @@ public final class MissingTaskReasons {
         }
         boolean homeless = !isUpdating
                 && standing.lacking().isEmpty()
-                && (standing.running() < standing.desired() || standing.isNowhere(service));
+                && (standing.running() < standing.desired() || standing.hasNoEligibleNode(service));
         for (List<JsonObject> place : standing.lacking()
                 .subList(0, Math.min(LONGEST, standing.lacking().size()))) {
-            lines.add(name + placeOf(place.getFirst()) + ": " + reason(place));
-            homeless |= isHomeless(place.getFirst());
+            lines.add(name + taskNameSuffix(place.getFirst()) + ": " + describeSlot(place));
+            homeless |= isUnschedulable(place.getFirst());
         }
         if (standing.lacking().size() > LONGEST) {
             lines.add(name + ": and " + (standing.lacking().size() - LONGEST) + " more tasks");
         }
         if (homeless) {
-            lines.addAll(nodes(service));
+            lines.addAll(fetchNodeReasons(service));
         }
         return lines;
     }
 
     /// The error of the newest task that has failed. The tasks that cause a rollback are not of the present
     /// specification, so no other line names them.
-    public Optional<String> ofRollback(JsonObject service) throws IOException {
+    public Optional<String> explainRollback(JsonObject service) throws IOException {
         RequestPath all = RequestPath.of(Operation.TASK_LIST).filters(Map.of("service", List.of(service.text("ID"))));
         return engine.list(all).stream()
-                .filter(task -> TaskStateRanks.actual(task) > TaskStateRanks.COMPLETE && hasFailed(task))
+                .filter(task -> TaskStateRanks.actualRank(task) > TaskStateRanks.COMPLETE && hasFailed(task))
                 .max(Comparator.comparing(task -> Instant.parse(task.text("Status.Timestamp"))))
-                .map(task -> service.text("Spec.Name") + placeOf(task) + ": " + reason(List.of(task)));
+                .map(task -> service.text("Spec.Name") + taskNameSuffix(task) + ": " + describeSlot(List.of(task)));
     }
 
     /// A task that was killed after its grace period has an error too, and so has one that waits to be stopped.
@@ -76,24 +76,24 @@ public final class MissingTaskReasons {
     }
 
     /// The end of a task's name; empty for a job's first task while it has no node.
-    private static String placeOf(JsonObject task) {
+    private static String taskNameSuffix(JsonObject task) {
         String place =
                 task.number("Slot") == 0 ? Text.shortId(task.text("NodeID")) : Long.toString(task.number("Slot"));
         return place.isEmpty() ? "" : "." + place;
     }
 
     /// Whether no node accepts the task.
-    private static boolean isHomeless(JsonObject task) {
+    private static boolean isUnschedulable(JsonObject task) {
         return task.text("Status.State").equals("pending")
-                && TaskStatus.Reason.ofForeign(task.text("Status.Err")) == TaskStatus.Reason.NO_SUITABLE_NODE;
+                && TaskStatus.Reason.fromMessage(task.text("Status.Err")) == TaskStatus.Reason.NO_SUITABLE_NODE;
     }
 
     /// The state of the newest task, or the error of the one before it.
-    private String reason(List<JsonObject> place) {
+    private String describeSlot(List<JsonObject> place) {
         JsonObject task = place.getFirst();
         String state = task.text("Status.State");
         String error = task.text("Status.Err");
-        String since = Text.ago(task.text("Status.Timestamp"), now).toLowerCase(Locale.ROOT);
+        String since = Text.formatAge(task.text("Status.Timestamp"), now).toLowerCase(Locale.ROOT);
         if (!error.isEmpty()) {
             return "%s, %s (%s)".formatted(state, error.replace('\n', ' '), since);
         }
@@ -105,7 +105,7 @@ public final class MissingTaskReasons {
                             state,
                             last.text("Status.State"),
                             last.text("Status.Err").replace('\n', ' '),
-                            Text.ago(last.text("Status.Timestamp"), now).toLowerCase(Locale.ROOT),
+                            Text.formatAge(last.text("Status.Timestamp"), now).toLowerCase(Locale.ROOT),
                             failed.size() > 1 ? ", as did " + (failed.size() - 1) + " before it" : "");
         }
         String message = task.text("Status.Message");
@@ -115,7 +115,7 @@ public final class MissingTaskReasons {
     }
 
     /// Why each node refuses a task; Docker daemons do not provide this.
-    private List<String> nodes(JsonObject service) throws IOException {
+    private List<String> fetchNodeReasons(JsonObject service) throws IOException {
         List<String> lines = new ArrayList<>();
         try {
             for (JsonObject node : engine.list(RequestPath.of(Operation.SERVICE_NODES, service.text("ID")))) {

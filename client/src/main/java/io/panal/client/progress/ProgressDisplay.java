@@ -26,22 +26,22 @@ public final class ProgressDisplay {
     }
 
     /// Changes the line with this name.
-    public void line(String name, String text) {
-        show(name, text, "");
+    public void updateLine(String name, String text) {
+        renderLine(name, text, "");
     }
 
     /// Changes the line with this name, and adds a bar.
-    public void bar(String name, String text, long current, long total) {
-        bar(name, text, current, total, "");
+    public void updateBar(String name, String text, long current, long total) {
+        updateBar(name, text, current, total, "");
     }
 
     /// Changes the line with this name, and adds a bar with numbers.
-    public void bar(String name, String text, long current, long total, String unit) {
+    public void updateBar(String name, String text, long current, long total, String unit) {
         String numbers = unit.isEmpty() ? "" : " " + current + "/" + total + " " + unit;
-        show(name, text, current <= 0 && total <= 0 ? "" : box(current, total) + numbers + " ");
+        renderLine(name, text, current <= 0 && total <= 0 ? "" : formatBar(current, total) + numbers + " ");
     }
 
-    private String box(long current, long total) {
+    private String formatBar(long current, long total) {
         if (width() <= LEAST_WIDTH_FOR_A_BAR) {
             return "";
         }
@@ -56,7 +56,7 @@ public final class ProgressDisplay {
         return width;
     }
 
-    private synchronized void show(String name, String text, String box) {
+    private synchronized void renderLine(String name, String text, String box) {
         if (quiet) {
             return;
         }
@@ -90,7 +90,7 @@ public final class ProgressDisplay {
     }
 
     /// Prints a permanent line; the lines before it no longer change.
-    public synchronized void message(String name, String text) {
+    public synchronized void printMessage(String name, String text) {
         if (quiet) {
             return;
         }

@@ -22,14 +22,14 @@ public final class ProgressPoller {
     /// If the user interrupts, the process exits with 0, as docker does, because the operation continues.
     ///
     /// @param interrupted prints a message if the user interrupts
-    public static void until(ClientSession session, CompletionCheck look, Runnable interrupted)
+    public static void pollUntil(ClientSession session, CompletionCheck look, Runnable interrupted)
             throws CommandFailure, IOException {
-        until(session, look, 0, interrupted);
+        pollUntil(session, look, 0, interrupted);
     }
 
     /// @param exitCode the exit code if the user interrupts
     /// @param interrupted prints a message in that case
-    public static void until(ClientSession session, CompletionCheck look, int exitCode, Runnable interrupted)
+    public static void pollUntil(ClientSession session, CompletionCheck look, int exitCode, Runnable interrupted)
             throws CommandFailure, IOException {
         var watching = new AtomicBoolean(true);
         Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(() -> {

@@ -31,7 +31,7 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
     }
 
     /// Such as `2 of 3 tasks`. The old tasks of an update that waits are not counted, though they still serve.
-    public static String counted(long running, long desired, JsonObject service) {
+    public static String formatTaskCount(long running, long desired, JsonObject service) {
         boolean keepsOldTasks = service.has("Waits")
                 && List.of("updating", "rollback_started").contains(service.text("UpdateStatus.State"));
         return running + " of " + desired + (keepsOldTasks ? " new tasks" : " tasks");
@@ -42,9 +42,9 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
     public static ProgressState of(JsonObject service, List<JsonObject> tasks, Set<String> activeNodes) {
         JsonObject mode = service.tree("Spec.Mode");
         if (mode.has("ReplicatedJob") || mode.has("GlobalJob")) {
-            return job(service, tasks);
+            return ofJob(service, tasks);
         }
-        Map<String, List<JsonObject>> places = places(tasks, mode.has("Global"));
+        Map<String, List<JsonObject>> places = groupBySlotOrNode(tasks, mode.has("Global"));
         // During an update, some nodes have no task of the current specification yet.
         long desired = mode.has("Global")
                 ? Math.max(
@@ -55,7 +55,7 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
                 : mode.has("Replicated.Replicas") ? mode.number("Replicated.Replicas") : 1;
         long running = 0;
         List<List<JsonObject>> lacking = new ArrayList<>();
-        String failure = paused(service);
+        String failure = pauseReason(service);
         for (List<JsonObject> place : places.values()) {
             boolean runs = place.stream()
                     .anyMatch(task -> TaskStateRanks.isRunning(task) && activeNodes.contains(task.text("NodeID")));
@@ -73,16 +73,16 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
         }
         if (running >= desired) {
             // Tasks that have failed their update with 5xx keep running.
-            failure = service.strings("Spec.Labels").containsKey(Label.UPDATE_MAX_5XX.key()) ? paused(service) : "";
+            failure = service.strings("Spec.Labels").containsKey(Label.UPDATE_MAX_5XX.key()) ? pauseReason(service) : "";
         }
         return new ProgressState(Math.min(running, desired), desired, lacking, failure);
     }
 
     /// How many of [#running] have in fact completed, and get no successor; 0 for a job.
-    public static long finished(JsonObject service, List<JsonObject> tasks) {
+    public static long countFinished(JsonObject service, List<JsonObject> tasks) {
         boolean isGlobal = service.has("Spec.Mode.Global");
         return isGlobal || service.has("Spec.Mode.Replicated")
-                ? places(tasks, isGlobal).values().stream()
+                ? groupBySlotOrNode(tasks, isGlobal).values().stream()
                         .filter(ProgressState::isFinished)
                         .count()
                 : 0;
@@ -100,7 +100,7 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
     }
 
     /// Whether the service is global, and wants no task.
-    public boolean isNowhere(JsonObject service) {
+    public boolean hasNoEligibleNode(JsonObject service) {
         return desired == 0
                 && (service.has("Spec.Mode.Global")
                         || (service.has("Spec.Mode.GlobalJob")
@@ -120,20 +120,20 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
                         .isBefore(Instant.parse(service.text("UpdateStatus.StartedAt")));
     }
 
-    private static String paused(JsonObject service) {
+    private static String pauseReason(JsonObject service) {
         String state = service.text("UpdateStatus.State");
         boolean paused = state.equals("paused") || state.equals("rollback_paused");
         return paused ? state.replace('_', ' ') + ": " + service.text("UpdateStatus.Message") : "";
     }
 
     /// A job needs completed tasks; a scheduled job runs later.
-    private static ProgressState job(JsonObject service, List<JsonObject> tasks) {
+    private static ProgressState ofJob(JsonObject service, List<JsonObject> tasks) {
         if (service.strings("Spec.Labels").containsKey(Label.SCHEDULE.key())) {
             return new ProgressState(0, 0, List.of(), "");
         }
         long iteration = service.number("JobStatus.JobIteration.Index");
         boolean isGlobal = service.has("Spec.Mode.GlobalJob");
-        Map<String, List<JsonObject>> places = places(
+        Map<String, List<JsonObject>> places = groupBySlotOrNode(
                 tasks.stream()
                         .filter(task -> task.number("JobIteration.Index") == iteration)
                         .toList(),
@@ -145,11 +145,11 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
         List<List<JsonObject>> lacking = new ArrayList<>();
         String failure = "";
         for (List<JsonObject> place : places.values()) {
-            if (place.stream().anyMatch(task -> TaskStateRanks.actual(task) == TaskStateRanks.COMPLETE)) {
+            if (place.stream().anyMatch(task -> TaskStateRanks.actualRank(task) == TaskStateRanks.COMPLETE)) {
                 completed++;
             } else {
                 lacking.add(place);
-                boolean isOver = place.stream().allMatch(task -> TaskStateRanks.actual(task) > TaskStateRanks.COMPLETE);
+                boolean isOver = place.stream().allMatch(task -> TaskStateRanks.actualRank(task) > TaskStateRanks.COMPLETE);
                 failure = isOver ? "a task failed, and its restart policy allows no other" : failure;
             }
         }
@@ -157,10 +157,10 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
     }
 
     /// Tasks by slot, or by node for global services, newest first.
-    private static Map<String, List<JsonObject>> places(List<JsonObject> tasks, boolean isGlobal) {
+    private static Map<String, List<JsonObject>> groupBySlotOrNode(List<JsonObject> tasks, boolean isGlobal) {
         Map<String, List<JsonObject>> places = new TreeMap<>();
         for (JsonObject task : tasks) {
-            if (TaskStateRanks.isKnown(task)) {
+            if (TaskStateRanks.hasKnownStates(task)) {
                 String place = isGlobal ? task.text("NodeID") : "%09d".formatted(task.number("Slot"));
                 places.computeIfAbsent(place, _ -> new ArrayList<>()).add(task);
             }
@@ -174,22 +174,22 @@ public record ProgressState(long running, long desired, List<List<JsonObject>> l
     /// once after their setup, and a service with a condition or delay of its own repeats on purpose.
     private static boolean keepsCompleting(JsonObject service, List<JsonObject> place) {
         List<JsonObject> ended = place.stream()
-                .filter(task -> TaskStateRanks.actual(task) > TaskStateRanks.RUNNING)
+                .filter(task -> TaskStateRanks.actualRank(task) > TaskStateRanks.RUNNING)
                 .limit(2)
                 .toList();
         return service.tree("Spec.TaskTemplate.RestartPolicy").map().isEmpty()
                 && ended.size() == 2
-                && ended.stream().allMatch(task -> TaskStateRanks.actual(task) == TaskStateRanks.COMPLETE);
+                && ended.stream().allMatch(task -> TaskStateRanks.actualRank(task) == TaskStateRanks.COMPLETE);
     }
 
     /// Whether one of the tasks should run.
     private static boolean isDesired(List<JsonObject> place) {
-        return place.stream().anyMatch(task -> TaskStateRanks.desired(task) <= TaskStateRanks.RUNNING);
+        return place.stream().anyMatch(task -> TaskStateRanks.desiredRank(task) <= TaskStateRanks.RUNNING);
     }
 
     /// Whether the last task completed and will not be replaced.
     private static boolean isFinished(List<JsonObject> place) {
-        return !isDesired(place) && TaskStateRanks.actual(place.getFirst()) == TaskStateRanks.COMPLETE;
+        return !isDesired(place) && TaskStateRanks.actualRank(place.getFirst()) == TaskStateRanks.COMPLETE;
     }
 
     private static boolean hasFailed(List<JsonObject> place) {

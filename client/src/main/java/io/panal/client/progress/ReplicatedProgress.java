@@ -23,14 +23,14 @@ final class ReplicatedProgress implements ServiceProgress {
         long replicas = service.number("Spec.Mode.Replicated.Replicas");
         if (!started) {
             started = true;
-            TaskStateRanks.overall(display, 0, replicas, rollback);
+            TaskStateRanks.showOverallProgress(display, 0, replicas, rollback);
             for (long i = 1; i <= replicas && replicas <= MOST_BARS; i++) {
-                display.line(i + "/" + replicas, " ");
+                display.updateLine(i + "/" + replicas, " ");
             }
         }
-        Map<Long, JsonObject> bySlot = bySlot(tasks, activeNodes);
+        Map<Long, JsonObject> bySlot = tasksBySlot(tasks, activeNodes);
         for (JsonObject task : bySlot.values()) {
-            done &= TaskStateRanks.actual(task) == TaskStateRanks.RUNNING;
+            done &= TaskStateRanks.actualRank(task) == TaskStateRanks.RUNNING;
         }
         int running = 0;
         for (Map.Entry<Long, JsonObject> entry : bySlot.entrySet()) {
@@ -39,19 +39,19 @@ final class ReplicatedProgress implements ServiceProgress {
             lines.put(entry.getKey(), line);
             running += TaskStateRanks.isRunning(entry.getValue()) ? 1 : 0;
             if (!done && replicas <= MOST_BARS && line <= replicas) {
-                TaskStateRanks.show(display, line + "/" + replicas, entry.getValue(), false);
+                TaskStateRanks.showTask(display, line + "/" + replicas, entry.getValue(), false);
             }
         }
         if (!done) {
-            TaskStateRanks.overall(display, running, replicas, rollback);
+            TaskStateRanks.showOverallProgress(display, running, replicas, rollback);
             done = running == replicas;
         }
         return running == replicas;
     }
 
-    private static Map<Long, JsonObject> bySlot(List<JsonObject> tasks, Set<String> activeNodes) {
+    private static Map<Long, JsonObject> tasksBySlot(List<JsonObject> tasks, Set<String> activeNodes) {
         Stream<JsonObject> reachable = tasks.stream()
                 .filter(task -> task.text("NodeID").isEmpty() || activeNodes.contains(task.text("NodeID")));
-        return TaskStateRanks.chosen(reachable, task -> task.number("Slot"), TaskStateRanks.BY_WISH);
+        return TaskStateRanks.selectOnePerKey(reachable, task -> task.number("Slot"), TaskStateRanks.BY_WISH);
     }
 }

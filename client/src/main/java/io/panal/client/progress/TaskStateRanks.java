@@ -16,10 +16,10 @@ final class TaskStateRanks {
     static final int COMPLETE = 10;
 
     /// Prefers the task with the lower state.
-    static final Comparator<JsonObject> BY_STATE = Comparator.comparingInt(TaskStateRanks::actual);
+    static final Comparator<JsonObject> BY_STATE = Comparator.comparingInt(TaskStateRanks::actualRank);
     /// Prefers the task with the lower desired state, then the one with the lower state.
     static final Comparator<JsonObject> BY_WISH =
-            Comparator.comparingInt(TaskStateRanks::desired).thenComparing(BY_STATE);
+            Comparator.comparingInt(TaskStateRanks::desiredRank).thenComparing(BY_STATE);
 
     private static final int LONGEST = 9;
     private static final int LONGEST_ERROR = 75;
@@ -27,7 +27,7 @@ final class TaskStateRanks {
     private TaskStateRanks() {}
 
     /// The state's position in this order; zero if it is unknown.
-    static int number(String state) {
+    static int rank(String state) {
         return switch (state) {
             case "new" -> 1;
             case "allocated" -> 2;
@@ -46,46 +46,46 @@ final class TaskStateRanks {
         };
     }
 
-    static int desired(JsonObject task) {
-        return number(task.text("DesiredState"));
+    static int desiredRank(JsonObject task) {
+        return rank(task.text("DesiredState"));
     }
 
-    static int actual(JsonObject task) {
-        return number(task.text("Status.State"));
+    static int actualRank(JsonObject task) {
+        return rank(task.text("Status.State"));
     }
 
-    static boolean isKnown(JsonObject task) {
-        return desired(task) != 0 && actual(task) != 0;
+    static boolean hasKnownStates(JsonObject task) {
+        return desiredRank(task) != 0 && actualRank(task) != 0;
     }
 
     static boolean isRunning(JsonObject task) {
-        return desired(task) <= RUNNING && actual(task) == RUNNING;
+        return desiredRank(task) <= RUNNING && actualRank(task) == RUNNING;
     }
 
     /// Shows a task on its line: its error, or its state with a bar.
-    static void show(ProgressDisplay display, String name, JsonObject task, boolean endedToo) {
+    static void showTask(ProgressDisplay display, String name, JsonObject task, boolean endedToo) {
         String error = task.text("Status.Err");
         if (!error.isEmpty()) {
-            display.line(name, Text.cut(error.replace('\n', ' '), LONGEST_ERROR));
+            display.updateLine(name, Text.truncate(error.replace('\n', ' '), LONGEST_ERROR));
             return;
         }
-        if (endedToo || (desired(task) <= RUNNING && actual(task) <= RUNNING)) {
+        if (endedToo || (desiredRank(task) <= RUNNING && actualRank(task) <= RUNNING)) {
             String state = task.text("Status.State");
-            display.bar(name, state + " ".repeat(Math.max(0, LONGEST - state.length())), actual(task), RUNNING);
+            display.updateBar(name, state + " ".repeat(Math.max(0, LONGEST - state.length())), actualRank(task), RUNNING);
         }
     }
 
-    static void overall(ProgressDisplay display, int running, long desired, boolean rollback) {
+    static void showOverallProgress(ProgressDisplay display, int running, long desired, boolean rollback) {
         String start = rollback ? "rolling back update: " : "";
-        display.line("overall progress", start + running + " out of " + desired + " tasks");
+        display.updateLine("overall progress", start + running + " out of " + desired + " tasks");
     }
 
     /// One task for each place, ordered by the places.
     ///
     /// @param first the order in which the tasks of one place are preferred
-    static <P extends Comparable<P>> Map<P, JsonObject> chosen(
+    static <P extends Comparable<P>> Map<P, JsonObject> selectOnePerKey(
             Stream<JsonObject> tasks, Function<JsonObject, P> place, Comparator<JsonObject> first) {
-        return tasks.filter(TaskStateRanks::isKnown)
+        return tasks.filter(TaskStateRanks::hasKnownStates)
                 .collect(Collectors.toMap(place, task -> task, BinaryOperator.minBy(first), TreeMap::new));
     }
 }

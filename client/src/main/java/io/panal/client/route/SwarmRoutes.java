@@ -28,32 +28,32 @@ public final class SwarmRoutes {
     public record StatusReport(List<JsonObject> routes, List<JsonObject> nodes) {
         /// A sentence for each of the nodes.
         public List<String> nodeProblems() {
-            return nodes.stream().flatMap(node -> problem(node).stream()).toList();
+            return nodes.stream().flatMap(node -> nodeProblem(node).stream()).toList();
         }
     }
 
     /// Asks every node if there are routes; a silent one takes 5 s. Docker's daemon has none.
-    public static StatusReport survey(EngineClient engine) throws IOException {
-        return survey(engine, list(engine));
+    public static StatusReport fetchStatus(EngineClient engine) throws IOException {
+        return fetchStatus(engine, listRoutes(engine));
     }
 
-    public static StatusReport survey(EngineClient engine, List<JsonObject> routes) throws IOException {
+    public static StatusReport fetchStatus(EngineClient engine, List<JsonObject> routes) throws IOException {
         List<JsonObject> nodes = routes.isEmpty() ? List.of() : engine.list(Operation.ROUTE_PROXIES);
         Map<String, String> closed = new HashMap<>();
         for (JsonObject node : nodes) {
             node.trees("ClosedPorts").forEach(port -> closed.putIfAbsent(port.text("Route"), port.text("Problem")));
         }
         routes.forEach(route -> route.put("ClosedPort", closed.get(route.text("Name"))));
-        Map<String, JsonObject> traffic = routes.isEmpty() ? Map.of() : traffic(engine);
+        Map<String, JsonObject> traffic = routes.isEmpty() ? Map.of() : fetchTraffic(engine);
         routes.forEach(route -> route.put(
                 "Traffic",
                 traffic.getOrDefault(route.text("Name"), JsonObject.empty()).map()));
         return new StatusReport(
-                routes, nodes.stream().filter(node -> problem(node).isPresent()).toList());
+                routes, nodes.stream().filter(node -> nodeProblem(node).isPresent()).toList());
     }
 
     /// By the route's name. Release 0.2.0 has no figures, nor has a swarm that is changing its leader.
-    private static Map<String, JsonObject> traffic(EngineClient engine) throws IOException {
+    private static Map<String, JsonObject> fetchTraffic(EngineClient engine) throws IOException {
         try {
             Map<String, JsonObject> byName = new HashMap<>();
             engine.list(Operation.ROUTE_TRAFFIC).forEach(route -> byName.put(route.text("Name"), route));
@@ -63,7 +63,7 @@ public final class SwarmRoutes {
         }
     }
 
-    private static List<JsonObject> list(EngineClient engine) throws IOException {
+    private static List<JsonObject> listRoutes(EngineClient engine) throws IOException {
         try {
             return engine.list(Operation.ROUTE_LIST);
         } catch (RefusedException refused) {
@@ -74,16 +74,16 @@ public final class SwarmRoutes {
         }
     }
 
-    public static Optional<String> problem(JsonObject node) {
+    public static Optional<String> nodeProblem(JsonObject node) {
         return Optional.of(node.text("Problem"))
                 .filter(text -> !text.isEmpty())
                 .map(text -> "node %s: %s".formatted(node.text("Hostname"), text));
     }
 
     /// What needs a person's attention; a certificate that is on its way does not, nor a service without tasks.
-    public static Optional<String> trouble(JsonObject route, Instant now) {
+    public static Optional<String> routeProblem(JsonObject route, Instant now) {
         String failure = route.number("Ready") == 0 ? "" : route.text("Traffic.Failure");
-        return certificateTrouble(route, now)
+        return certificateProblem(route, now)
                 .or(() -> closedPort(route))
                 .or(() -> failure.isEmpty() ? Optional.empty() : Optional.of(failure));
     }
@@ -93,7 +93,7 @@ public final class SwarmRoutes {
         return Optional.of(route.text("ClosedPort")).filter(text -> !text.isEmpty());
     }
 
-    private static Optional<String> certificateTrouble(JsonObject route, Instant now) {
+    private static Optional<String> certificateProblem(JsonObject route, Instant now) {
         Optional<Instant> end = route.has("End") ? Optional.of(Instant.parse(route.text("End"))) : Optional.empty();
         return new RouteStatus(
                         route.text("Name"),
@@ -105,13 +105,13 @@ public final class SwarmRoutes {
                         route.isTrue("Own"),
                         route.text("Problem"),
                         false)
-                .trouble(now);
+                .findProblem(now);
     }
 
     /// Prints the addresses of some services, each with the reason if it does not answer.
     public static void printAddresses(ClientSession session, Predicate<String> isSelected)
             throws CommandFailure, IOException {
-        for (JsonObject route : survey(session.engine()).routes()) {
+        for (JsonObject route : fetchStatus(session.engine()).routes()) {
             String service = route.text("Service");
             String problem = route.text("Problem");
             if (!isSelected.test(service)) {

@@ -33,7 +33,7 @@ public interface ClientSession {
     Instant now();
 
     /// Monotonic time for timeouts, because the clock may be changed.
-    Duration elapsed();
+    Duration monotonicTime();
 
     /// Waits before checking again.
     void pause(Duration duration) throws InterruptedException;

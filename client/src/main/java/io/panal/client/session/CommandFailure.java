@@ -17,7 +17,7 @@ public final class CommandFailure extends Exception {
     }
 
     /// A failure with this exit code.
-    public static CommandFailure exiting(int exitCode, String message) {
+    public static CommandFailure withExitCode(int exitCode, String message) {
         return new CommandFailure(message, exitCode);
     }
 

@@ -52,7 +52,7 @@ public final class ServerSession implements ClientSession, AutoCloseable {
     }
 
     @Override
-    public Duration elapsed() {
+    public Duration monotonicTime() {
         return Duration.ofNanos(System.nanoTime());
     }
 

@@ -52,11 +52,11 @@ public final class StandardStreams {
     }
 
     /// Reads a line of input. On a terminal it prints a prompt and hides the input.
-    public static String secret(InputStream in, PrintStream err, String prompt) throws IOException {
+    public static String readSecret(InputStream in, PrintStream err, String prompt) throws IOException {
         boolean hidden = isTerminal(0);
         if (hidden) {
             err.print(prompt);
-            echo(false);
+            setEcho(false);
         }
         try {
             var line = new StringBuilder();
@@ -68,13 +68,13 @@ public final class StandardStreams {
             return line.toString().strip();
         } finally {
             if (hidden) {
-                echo(true);
+                setEcho(true);
                 err.println();
             }
         }
     }
 
-    private static void echo(boolean on) throws IOException {
+    private static void setEcho(boolean on) throws IOException {
         try {
             new ProcessBuilder("stty", on ? "echo" : "-echo")
                     .redirectInput(ProcessBuilder.Redirect.INHERIT)
@@ -88,12 +88,12 @@ public final class StandardStreams {
     /// Runs a program with this process's streams.
     ///
     /// @return its exit code
-    public static int handTo(List<String> command) throws CommandFailure, IOException {
+    public static int runInForeground(List<String> command) throws CommandFailure, IOException {
         try {
             return new ProcessBuilder(command).inheritIO().start().waitFor();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            throw CommandFailure.exiting(130, "interrupted");
+            throw CommandFailure.withExitCode(130, "interrupted");
         }
     }
 }

@@ -53,7 +53,7 @@ public record EditedComposeFile(String stack, String text, String variables) {
     /// One file at a time, so that many requests together need no more memory than one. This waits for no manager.
     PlanResult plan(RunningStack running) {
         synchronized (EditedComposeFile.class) {
-            return planAlone(running);
+            return planLocked(running);
         }
     }
 
@@ -86,24 +86,24 @@ public record EditedComposeFile(String stack, String text, String variables) {
 
     private ReadResult readProject(Set<DockerRule> rules) {
         var request = new Request(DIRECTORY, List.of(FILE), List.of(), List.of(), Optional.of(stack), new TreeMap<>());
-        return Projects.read(request.withRules(rules), this::read, LARGEST);
+        return Projects.read(request.withRules(rules), this::readVirtualFile, LARGEST);
     }
 
-    private PlanResult planAlone(RunningStack running) {
+    private PlanResult planLocked(RunningStack running) {
         return switch (readProject(Set.of())) {
             case ReadResult.Read read -> plan(read, running);
-            case ReadResult.Refused(List<Problem> problems) -> refused(problems, List.of());
+            case ReadResult.Refused(List<Problem> problems) -> failedResult(problems, List.of());
         };
     }
 
     private PlanResult plan(ReadResult.Read read, RunningStack running) {
-        Mapping project = withKeptSecrets(read, running);
-        return switch (Stacks.plan(project, this::read, new NoHost(), read.environment())) {
-            case Planning.Refused(List<Problem> problems) -> refused(problems, read.remarks());
+        Mapping project = withExistingSecrets(read, running);
+        return switch (Stacks.plan(project, this::readVirtualFile, new NoHost(), read.environment())) {
+            case Planning.Refused(List<Problem> problems) -> failedResult(problems, read.remarks());
             case Planning.Planned(StackPlan plan, List<Problem> remarks) -> {
                 List<Problem> warnings = new ArrayList<>(read.remarks());
                 warnings.addAll(remarks);
-                warnings.addAll(keptCopies(read));
+                warnings.addAll(findSecretLeaks(read));
                 List<Problem> builds = plan.builds().stream()
                         .map(build -> new Problem(
                                 build.place(),
@@ -111,13 +111,13 @@ public record EditedComposeFile(String stack, String text, String variables) {
                                 "the page builds no images: set `image`, or use `panal stack deploy`"))
                         .toList();
                 yield builds.isEmpty()
-                        ? new PlanResult(Optional.of(plan), List.of(), notes(warnings), keptVariables(read))
-                        : refused(builds, warnings);
+                        ? new PlanResult(Optional.of(plan), List.of(), toNotes(warnings), variablesWithoutSecrets(read))
+                        : failedResult(builds, warnings);
             }
         };
     }
 
-    private FileSource.Result read(String path, int atMostBytes) {
+    private FileSource.Result readVirtualFile(String path, int atMostBytes) {
         if (!path.equals(FILE) && !path.equals(VARIABLES)) {
             return new FileSource.Result.Unreadable(NO_FILES);
         }
@@ -129,33 +129,33 @@ public record EditedComposeFile(String stack, String text, String variables) {
 
     /// A secret whose variable is not given stays as the swarm has it, so that nobody types a password for each
     /// change.
-    private static Mapping withKeptSecrets(ReadResult.Read read, RunningStack running) {
-        Mapping all = read.project().below("secrets");
+    private static Mapping withExistingSecrets(ReadResult.Read read, RunningStack running) {
+        Mapping all = read.project().mappingAt("secrets");
         Mapping kept = all;
         for (String key : all.entries().keySet()) {
-            Mapping secret = all.below(key);
+            Mapping secret = all.mappingAt(key);
             Optional<String> version = secret.text("environment")
                     .filter(variable -> !read.environment().containsKey(variable))
                     .flatMap(_ -> running.versionOfSecret(secret.text("name").orElse(running.name() + "_" + key)));
             if (version.isPresent()) {
-                kept = kept.plus(
+                kept = kept.with(
                         key,
-                        Mapping.of("external", Scalar.plain(secret.place(), "true"))
-                                .plus("name", Scalar.quoted(secret.place(), version.get())));
+                        Mapping.of("external", Scalar.ofPlain(secret.place(), "true"))
+                                .with("name", Scalar.ofString(secret.place(), version.get())));
             }
         }
-        return all.entries().isEmpty() ? read.project() : read.project().plus("secrets", kept);
+        return all.entries().isEmpty() ? read.project() : read.project().with("secrets", kept);
     }
 
     private static Set<String> secretVariables(ReadResult.Read read) {
-        Mapping secrets = read.project().below("secrets");
+        Mapping secrets = read.project().mappingAt("secrets");
         return secrets.entries().keySet().stream()
-                .flatMap(key -> secrets.below(key).text("environment").stream())
+                .flatMap(key -> secrets.mappingAt(key).text("environment").stream())
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /// `URL=db://me:${PASSWORD}@db` is kept with the password in it.
-    private static List<Problem> keptCopies(ReadResult.Read read) {
+    private static List<Problem> findSecretLeaks(ReadResult.Read read) {
         Set<String> secrets = secretVariables(read);
         List<Problem> warnings = new ArrayList<>();
         for (String secret : secrets) {
@@ -166,7 +166,7 @@ public record EditedComposeFile(String stack, String text, String variables) {
                     .filter(each -> !content.isEmpty() && each.getValue().contains(content))
                     .findFirst()
                     .ifPresent(copy -> warnings.add(new Problem(
-                            read.project().below("secrets").place(),
+                            read.project().mappingAt("secrets").place(),
                             "secrets",
                             ("the variable `%s` contains the secret `%s`, and the swarm keeps it in a config that"
                                             + " others can read: make it a secret too")
@@ -175,30 +175,30 @@ public record EditedComposeFile(String stack, String text, String variables) {
         return warnings;
     }
 
-    private String keptVariables(ReadResult.Read read) {
+    private String variablesWithoutSecrets(ReadResult.Read read) {
         Map<String, String> kept = new LinkedHashMap<>(read.environment());
         boolean hasSecret = kept.keySet().removeAll(secretVariables(read));
         kept.remove(PROJECT_NAME);
         return !hasSecret
                 ? variables
                 : kept.entrySet().stream()
-                        .map(each -> each.getKey() + "=" + quoted(each.getValue()) + "\n")
+                        .map(each -> each.getKey() + "=" + quoteIfNeeded(each.getValue()) + "\n")
                         .collect(Collectors.joining());
     }
 
-    private static String quoted(String value) {
+    private static String quoteIfNeeded(String value) {
         return value.matches("[\\w./:@+-]*") ? value : '"' + value.replaceAll("[\\\\\"$]", "\\\\$0") + '"';
     }
 
-    private static PlanResult refused(List<Problem> problems, List<Problem> warnings) {
-        return new PlanResult(Optional.empty(), notes(problems), notes(warnings), "");
+    private static PlanResult failedResult(List<Problem> problems, List<Problem> warnings) {
+        return new PlanResult(Optional.empty(), toNotes(problems), toNotes(warnings), "");
     }
 
-    static List<Note> notes(List<Problem> problems) {
-        return problems.stream().map(EditedComposeFile::note).toList();
+    static List<Note> toNotes(List<Problem> problems) {
+        return problems.stream().map(EditedComposeFile::toNote).toList();
     }
 
-    private static Note note(Problem problem) {
+    private static Note toNote(Problem problem) {
         boolean isInFile = problem.place().file().equals(FILE);
         String text = isInFile
                 ? (problem.path().isEmpty() ? "" : problem.path() + ": ") + problem.message()
@@ -209,12 +209,12 @@ public record EditedComposeFile(String stack, String text, String variables) {
     /// Says that all paths exist, so that a refusal names the true reason.
     private record NoHost() implements ClientHost {
         @Override
-        public Files files(String path, int atMostBytes) {
+        public Files readFiles(String path, int atMostBytes) {
             return new Files.NotCopyable("the page has no files");
         }
 
         @Override
-        public Sharing sharing(String path) {
+        public Sharing findSharingNode(String path) {
             return new Sharing.None("only `panal stack deploy` has the folder of a compose file");
         }
 

@@ -36,11 +36,11 @@ public record ExportedStack(String text, Optional<StackPlan> plan, List<String> 
     public static ExportedStack read(ClientSession session, String stack, List<String> moreServices)
             throws CommandFailure, IOException {
         EngineClient engine = session.engine();
-        requireRight(engine, stack);
+        requireDeployRight(engine, stack);
         RunningStack running = RunningStack.read(engine, stack);
         List<String> notes = new ArrayList<>();
         for (String name : running.services().isEmpty() && moreServices.isEmpty() ? List.of(stack) : moreServices) {
-            running = running.adopting(outside(engine, name, moreServices.isEmpty()), engine);
+            running = running.withAdoptedService(findStandaloneService(engine, name, moreServices.isEmpty()), engine);
             notes.add("service %s is in no stack: the file deploys it as %s, so remove it first"
                     .formatted(name, running.services().getLast().text("Spec.Name")));
         }
@@ -51,7 +51,7 @@ public record ExportedStack(String text, Optional<StackPlan> plan, List<String> 
                             .formatted(stack));
         }
         running.services().forEach(service -> addNotes(service.tree("Spec"), notes));
-        String text = "# panal stack deploy -f FILE " + stack + "\n" + Yaml.of(running.project(engine, true));
+        String text = "# panal stack deploy -f FILE " + stack + "\n" + Yaml.serialize(running.project(engine, true));
         EditedComposeFile.PlanResult planned = new EditedComposeFile(stack, text, "").plan(running);
         List<String> differences = planned.plan().isPresent()
                 ? running.differences(
@@ -64,7 +64,7 @@ public record ExportedStack(String text, Optional<StackPlan> plan, List<String> 
         return differences.isEmpty();
     }
 
-    private static JsonObject outside(EngineClient engine, String name, boolean mayBeStack)
+    private static JsonObject findStandaloneService(EngineClient engine, String name, boolean mayBeStack)
             throws CommandFailure, IOException {
         JsonObject service = engine.list(Operation.SERVICE_LIST).stream()
                 .filter(listed -> listed.text("Spec.Name").equals(name))
@@ -77,14 +77,14 @@ public record ExportedStack(String text, Optional<StackPlan> plan, List<String> 
         if (stack != null) {
             throw CommandFailure.because("service %s is a part of stack %s: export that stack".formatted(name, stack));
         }
-        requireRight(engine, "");
+        requireDeployRight(engine, "");
         return service;
     }
 
     /// A viewer gets services without their values, and the comparison would not notice it.
     ///
     /// @param stack empty for services outside any
-    private static void requireRight(EngineClient engine, String stack) throws CommandFailure, IOException {
+    private static void requireDeployRight(EngineClient engine, String stack) throws CommandFailure, IOException {
         OwnRights rights = OwnRights.read(engine);
         if (!rights.admin() && !rights.deploy().contains(stack)) {
             throw CommandFailure.because(

@@ -44,23 +44,23 @@ public record StackEditing(ClientSession session) {
     /// A change whose file the swarm keeps.
     public record AcceptedChange(StackPlan plan, Change change) {}
 
-    public Source source(String stack) throws CommandFailure, IOException {
+    public Source loadSource(String stack) throws CommandFailure, IOException {
         RunningStack running = RunningStack.read(session.engine(), stack);
         if (running.file().isPresent()) {
             StoredComposeFile kept = running.file().get();
             return new Source("kept", kept.text(), kept.variables(), running.revision());
         }
-        return running.services().isEmpty() ? new Source("none", "", "", "") : written(running);
+        return running.services().isEmpty() ? new Source("none", "", "", "") : generateSource(running);
     }
 
     /// The file as the services run, also if another one is kept.
-    public Source written(String stack) throws CommandFailure, IOException {
-        return written(RunningStack.read(session.engine(), stack));
+    public Source generateSource(String stack) throws CommandFailure, IOException {
+        return generateSource(RunningStack.read(session.engine(), stack));
     }
 
-    private Source written(RunningStack running) throws CommandFailure, IOException {
+    private Source generateSource(RunningStack running) throws CommandFailure, IOException {
         JsonObject project = running.project(session.engine(), false);
-        return new Source("written", Yaml.of(project), "", running.revision());
+        return new Source("written", Yaml.serialize(project), "", running.revision());
     }
 
     public Review review(Change change) throws CommandFailure, IOException {
@@ -71,8 +71,8 @@ public record StackEditing(ClientSession session) {
         }
         List<Note> warnings = new ArrayList<>(planned.warnings());
         StackDeployment.DryRunResult prospect =
-                deployment(planned.plan().get(), change).prospect();
-        List<Note> problems = new ArrayList<>(EditedComposeFile.notes(prospect.missing()));
+                deployment(planned.plan().get(), change).dryRun();
+        List<Note> problems = new ArrayList<>(EditedComposeFile.toNotes(prospect.missing()));
         prospect.refusals().forEach(refusal -> problems.add(new Note(0, refusal)));
         if (!problems.isEmpty()) {
             return new Review(problems, warnings, "", List.of(), running.revision());

@@ -12,7 +12,7 @@ public final class StackPaths {
     private StackPaths() {}
 
     /// What carries a stack's label at a path, with further filters of the user.
-    public static RequestPath labelled(Operation list, String stack, Map<String, List<String>> filters) {
+    public static RequestPath listInStack(Operation list, String stack, Map<String, List<String>> filters) {
         Map<String, List<String>> all = new TreeMap<>(filters);
         all.put("label", List.of(StackPlan.LABEL + "=" + stack));
         return RequestPath.of(list).filters(all);

@@ -35,7 +35,7 @@ public final class StackRemoval {
             boolean any = false;
             for (String kind : ASKED) {
                 List<JsonObject> objects =
-                        session.engine().list(StackPaths.labelled(Verb.LIST.of(kind), stack, Map.of()));
+                        session.engine().list(StackPaths.listInStack(Verb.LIST.of(kind), stack, Map.of()));
                 objects.sort((one, other) -> Text.NATURAL.compare(name(one), name(other)));
                 any |= !objects.isEmpty();
                 found.put(kind, objects);
@@ -44,11 +44,11 @@ public final class StackRemoval {
                 session.err().println("Nothing found in stack: " + stack);
                 continue;
             }
-            List<String> kept = kept(session.engine(), stack, found.getOrDefault("service", List.of()));
+            List<String> kept = describeRemainingVolumes(session.engine(), stack, found.getOrDefault("service", List.of()));
             boolean complete = true;
             for (String kind : REMOVED) {
                 for (JsonObject object : found.getOrDefault(kind, List.of())) {
-                    complete &= remove(session, kind, object);
+                    complete &= removeObject(session, kind, object);
                 }
             }
             kept.forEach(session.out()::println);
@@ -62,14 +62,14 @@ public final class StackRemoval {
     }
 
     /// Says which volumes stay, and how to remove them.
-    private static List<String> kept(EngineClient engine, String stack, List<JsonObject> services) throws IOException {
+    private static List<String> describeRemainingVolumes(EngineClient engine, String stack, List<JsonObject> services) throws IOException {
         Optional<List<JsonObject>> volumes = SwarmVolumes.list(engine);
         if (volumes.isEmpty()) {
             return List.of();
         }
         List<String> names = services.stream().map(StackRemoval::name).toList();
         Set<String> unpinned = new TreeSet<>();
-        services.forEach(service -> unpinned.addAll(SwarmVolumes.named(service.tree("Spec"))));
+        services.forEach(service -> unpinned.addAll(SwarmVolumes.mountedVolumeNames(service.tree("Spec"))));
         unpinned.removeIf(name -> name.contains("{{"));
         List<String> lines = new ArrayList<>();
         List<String> unused = new ArrayList<>();
@@ -78,7 +78,7 @@ public final class StackRemoval {
             boolean isMounted = others.removeAll(names);
             if (isMounted || stack.equals(volume.strings("Labels").get(StackPlan.LABEL))) {
                 unpinned.remove(name(volume));
-                lines.add("Keeping data: " + SwarmVolumes.place(volume)
+                lines.add("Keeping data: " + SwarmVolumes.describeLocation(volume)
                         + (others.isEmpty() ? "" : ", in use by " + String.join(", ", others)));
                 if (others.isEmpty()) {
                     unused.add(name(volume));
@@ -98,7 +98,7 @@ public final class StackRemoval {
         return object.has("Spec.Name") ? object.text("Spec.Name") : object.text("Name");
     }
 
-    private static boolean remove(ClientSession session, String kind, JsonObject object)
+    private static boolean removeObject(ClientSession session, String kind, JsonObject object)
             throws CommandFailure, IOException {
         session.out().println("Removing " + kind + " " + name(object));
         String id = object.has("ID") ? object.text("ID") : object.text("Id");

@@ -37,93 +37,93 @@ public final class Yaml {
         this.isHidden = isHidden;
     }
 
-    public static String of(Mapping project) {
-        return of(project, _ -> false);
+    public static String serialize(Mapping project) {
+        return serialize(project, _ -> false);
     }
 
     /// @param isHidden which values a placeholder replaces
-    public static String of(Mapping project, Predicate<String> isHidden) {
+    public static String serialize(Mapping project, Predicate<String> isHidden) {
         var yaml = new Yaml(isHidden);
-        yaml.mapping(project, 0, 0);
+        yaml.appendMapping(project, 0, 0);
         return yaml.out.toString();
     }
 
-    public static String of(JsonObject project) {
-        return of(mappingOf(project));
+    public static String serialize(JsonObject project) {
+        return serialize(mappingOf(project));
     }
 
     private static Mapping mappingOf(JsonObject object) {
         Mapping mapping = Mapping.empty(NOWHERE);
         for (var member : object.map().entrySet()) {
-            mapping = mapping.plus(member.getKey(), tree(member.getValue()));
+            mapping = mapping.with(member.getKey(), toTree(member.getValue()));
         }
         return mapping;
     }
 
-    private static Tree tree(@Nullable Object value) {
+    private static Tree toTree(@Nullable Object value) {
         return switch (value) {
             case null -> Scalar.ofNull(NOWHERE);
             case Map<?, ?> members -> mappingOf(JsonObject.of(members));
             case List<?> items ->
-                new Sequence(NOWHERE, items.stream().map(Yaml::tree).toList());
+                new Sequence(NOWHERE, items.stream().map(Yaml::toTree).toList());
             case Scalar scalar -> scalar;
-            case String text -> Scalar.quoted(NOWHERE, text);
-            case Object other -> Scalar.plain(NOWHERE, other.toString());
+            case String text -> Scalar.ofString(NOWHERE, text);
+            case Object other -> Scalar.ofPlain(NOWHERE, other.toString());
         };
     }
 
     /// @param firstIndent spaces before the first key; none after the dash of a list
-    private void mapping(Mapping mapping, int firstIndent, int depth) {
+    private void appendMapping(Mapping mapping, int firstIndent, int depth) {
         int indent = firstIndent;
         for (var entry : mapping.entries().entrySet()) {
-            out.repeat(' ', indent).append(text(entry.getKey())).append(':');
-            value(entry.getValue().value(), depth + 1);
+            out.repeat(' ', indent).append(quoteIfNeeded(entry.getKey())).append(':');
+            appendValue(entry.getValue().value(), depth + 1);
             indent = depth * 2;
         }
     }
 
-    private void value(Tree value, int depth) {
+    private void appendValue(Tree value, int depth) {
         switch (value) {
             case Mapping mapping when mapping.entries().isEmpty() -> out.append(" {}\n");
             case Sequence sequence when sequence.items().isEmpty() -> out.append(" []\n");
             case Mapping mapping -> {
                 out.append('\n');
-                mapping(mapping, depth * 2, depth);
+                appendMapping(mapping, depth * 2, depth);
             }
             case Sequence sequence -> {
                 out.append('\n');
-                sequence(sequence, depth);
+                appendSequence(sequence, depth);
             }
             case Scalar scalar ->
                 out.append(' ')
-                        .append(isHidden.test(scalar.text()) ? HIDDEN : scalar(scalar))
+                        .append(isHidden.test(scalar.text()) ? HIDDEN : formatScalar(scalar))
                         .append('\n');
         }
     }
 
-    private void sequence(Sequence sequence, int depth) {
+    private void appendSequence(Sequence sequence, int depth) {
         for (Tree item : sequence.items()) {
             out.repeat(' ', depth * 2).append('-');
             if (item instanceof Mapping mapping && !mapping.entries().isEmpty()) {
                 out.append(' ');
-                mapping(mapping, 0, depth + 1);
+                appendMapping(mapping, 0, depth + 1);
             } else {
-                value(item, depth + 1);
+                appendValue(item, depth + 1);
             }
         }
     }
 
     /// A dollar is written twice: read again, the file means the same.
-    private static String scalar(Scalar scalar) {
+    private static String formatScalar(Scalar scalar) {
         String text = scalar.text().replace("$", "$$");
         return switch (scalar.form()) {
             case NULL -> "null";
             case PLAIN -> TYPED.matcher(text).matches() ? text : Json.plain(text);
-            case QUOTED -> text(text);
+            case QUOTED -> quoteIfNeeded(text);
         };
     }
 
-    private static String text(String text) {
+    private static String quoteIfNeeded(String text) {
         return PLAIN.matcher(text).matches() && !WORD.matcher(text).matches() ? text : Json.plain(text);
     }
 }

@@ -15,7 +15,7 @@ public final class Text {
     private Text() {}
 
     /// A port's address as it stands before its number: `127.0.0.1`, `[::1]`, or `*` for all addresses.
-    public static String address(JsonObject port) {
+    public static String formatPortAddress(JsonObject port) {
         String address = PortConfig.addressIn(port.text("Name"));
         if (address.isEmpty()) {
             return "*";
@@ -30,18 +30,18 @@ public final class Text {
     }
 
     /// With a capital letter: `running` becomes `Running`.
-    public static String capital(String word) {
+    public static String capitalize(String word) {
         return word.isEmpty() ? word : Character.toUpperCase(word.charAt(0)) + word.substring(1);
     }
 
     /// At most this number of characters, the last one an ellipsis if the text was longer.
-    public static String cut(String text, int most) {
+    public static String truncate(String text, int most) {
         int length = text.codePointCount(0, text.length());
         return length <= most ? text : text.substring(0, text.offsetByCodePoints(0, most - 1)) + "…";
     }
 
     /// The age of an API timestamp: `5 seconds ago`; empty if it is invalid.
-    public static String ago(String timestamp, Instant now) {
+    public static String formatAge(String timestamp, Instant now) {
         try {
             long seconds = Duration.between(Instant.parse(timestamp), now).toSeconds();
             return Durations.human(seconds) + " ago";
@@ -51,14 +51,14 @@ public final class Text {
     }
 
     /// Whether an API timestamp is set; Go writes the year 1 if it is not.
-    public static boolean isTime(String timestamp) {
+    public static boolean isTimestampSet(String timestamp) {
         return !timestamp.isEmpty() && !timestamp.startsWith("0001-01-01");
     }
 
     /// Orders names so that `web.2` comes before `web.10`.
-    public static final Comparator<String> NATURAL = Text::compare;
+    public static final Comparator<String> NATURAL = Text::compareNaturally;
 
-    private static int compare(String left, String right) {
+    private static int compareNaturally(String left, String right) {
         int i = 0;
         int j = 0;
         while (i < left.length() && j < right.length()) {
@@ -71,10 +71,10 @@ public final class Text {
                 j++;
                 continue;
             }
-            int endLeft = end(left, i);
-            int endRight = end(right, j);
-            String one = withoutZeros(left, i, endLeft);
-            String other = withoutZeros(right, j, endRight);
+            int endLeft = endOfDigits(left, i);
+            int endRight = endOfDigits(right, j);
+            String one = stripLeadingZeros(left, i, endLeft);
+            String other = stripLeadingZeros(right, j, endRight);
             int order = one.length() != other.length()
                     ? Integer.compare(one.length(), other.length())
                     : one.compareTo(other);
@@ -91,7 +91,7 @@ public final class Text {
         return c >= '0' && c <= '9';
     }
 
-    private static int end(String text, int from) {
+    private static int endOfDigits(String text, int from) {
         int at = from;
         while (at < text.length() && isDigit(text.charAt(at))) {
             at++;
@@ -99,7 +99,7 @@ public final class Text {
         return at;
     }
 
-    private static String withoutZeros(String text, int from, int to) {
+    private static String stripLeadingZeros(String text, int from, int to) {
         int at = from;
         while (at < to - 1 && text.charAt(at) == '0') {
             at++;

@@ -21,7 +21,7 @@ public final class DockerVolumes {
     /// @param guests Panal's containers outside services, once for each overlay, with their node's `Hostname`
     public record Listing(
             List<ListedVolume> volumes,
-            List<FailedNode> silent,
+            List<FailedNode> failedNodes,
             List<String> withoutDocker,
             List<JsonObject> containers,
             List<JsonObject> guests) {}
@@ -64,7 +64,7 @@ public final class DockerVolumes {
         List<JsonObject> nodes = engine.list(Operation.DOCKER_VOLUME_LIST);
         return new Listing(
                 nodes.stream()
-                        .flatMap(node -> node.trees("Volumes").stream().map(volume -> found(node, volume)))
+                        .flatMap(node -> node.trees("Volumes").stream().map(volume -> parseVolume(node, volume)))
                         .toList(),
                 nodes.stream()
                         .filter(node -> !node.text("Error").isEmpty())
@@ -84,7 +84,7 @@ public final class DockerVolumes {
                 .toList();
     }
 
-    private static ListedVolume found(JsonObject node, JsonObject volume) {
+    private static ListedVolume parseVolume(JsonObject node, JsonObject volume) {
         return new ListedVolume(
                 node.text("NodeID"),
                 node.text("Hostname"),
@@ -106,7 +106,7 @@ public final class DockerVolumes {
     /// @return in the given order
     public static List<Outcome> carry(EngineClient engine, List<Carry> carries) throws IOException {
         try (var requests = new ParallelRequests(engine, CONNECTIONS)) {
-            return requests.all(carries.stream()
+            return requests.runAll(carries.stream()
                     .<ParallelRequests.EngineCall<Outcome>>map(carry -> connection -> send(connection, carry))
                     .toList());
         }

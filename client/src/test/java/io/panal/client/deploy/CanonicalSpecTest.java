@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class CanonicalSpecTest {
-    private static JsonObject meaning(String spec) throws IOException {
+    private static JsonObject canonicalize(String spec) throws IOException {
         return CanonicalSpec.of(JsonObject.of(Json.read(spec.getBytes(StandardCharsets.UTF_8))), Map.of("n1", "back"));
     }
 
@@ -32,8 +32,8 @@ class CanonicalSpecTest {
             {"TaskTemplate": {"ContainerSpec": {"Mounts": [{"Source": "/a//b/", "Consistency": "cached"}]}}} | {"TaskTemplate": {"ContainerSpec": {"Mounts": [{"Source": "/a/b"}]}}}
             {"Mode": {"ReplicatedJob": {"MaxConcurrent": 2}}}         | {"Mode": {"ReplicatedJob": {"MaxConcurrent": 2, "TotalCompletions": 2}}}
             """)
-    void whatGoesWithoutSayingMakesNoDifference(String one, String other) throws IOException {
-        assertThat(meaning(one)).isEqualTo(meaning(other));
+    void explicitDefaultsMakeNoDifference(String one, String other) throws IOException {
+        assertThat(canonicalize(one)).isEqualTo(canonicalize(other));
     }
 
     @ParameterizedTest(name = "{0} does not mean {1}")
@@ -47,7 +47,7 @@ class CanonicalSpecTest {
             {"TaskTemplate": {"ContainerSpec": {"Args": ["a", "b"]}}}  | {"TaskTemplate": {"ContainerSpec": {"Args": ["b", "a"]}}}
             {"TaskTemplate": {"ContainerSpec": {"Args": ["a", ""]}}}   | {"TaskTemplate": {"ContainerSpec": {"Args": ["a"]}}}
             """)
-    void zeroAndFalseCountWhereSomethingElseIsMeantWithoutThem(String one, String other) throws IOException {
-        assertThat(meaning(one)).isNotEqualTo(meaning(other));
+    void zeroAndFalseAreKeptWhereTheDefaultDiffers(String one, String other) throws IOException {
+        assertThat(canonicalize(one)).isNotEqualTo(canonicalize(other));
     }
 }

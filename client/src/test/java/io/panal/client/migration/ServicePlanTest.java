@@ -23,11 +23,11 @@ class ServicePlanTest {
     private final List<ListedVolume> volumes = new ArrayList<>();
     private final List<String> withoutDocker = new ArrayList<>();
 
-    private void volume(String node, String name, User... users) {
+    private void addVolume(String node, String name, User... users) {
         volumes.add(new ListedVolume(node, node, name, State.FILLED, "", List.of(users)));
     }
 
-    private User task(long slot, String node, String state) {
+    private User addTask(long slot, String node, String state) {
         String id = "task" + tasks.size();
         boolean isRunning = state.equals("running");
         tasks.add(JsonObject.empty()
@@ -62,7 +62,7 @@ class ServicePlanTest {
         List<String> carried = new ArrayList<>();
         for (ServicePlan plan : ServicePlan.of(survey.services(), survey, findings)) {
             new ServiceChecks(survey, findings).check(plan, Set.of("db"));
-            plan.whereabouts()
+            plan.locations()
                     .volumes()
                     .forEach(held -> carried.add(held.toPanal(listing).name() + "@" + held.node()));
         }
@@ -70,7 +70,7 @@ class ServicePlanTest {
     }
 
     @Test
-    void aMoveWithoutTraefikNamesTheRangeToTrust() throws IOException {
+    void aMoveWithoutTraefikNamesTheTrustedProxySubnet() throws IOException {
         service.make("Spec")
                 .put("Name", "edge")
                 .make("TaskTemplate.ContainerSpec")
@@ -101,44 +101,44 @@ class ServicePlanTest {
 
     @Test
     void anAnonymousVolumeIsNotMistakenForAnOldOneWithItsNewName() throws IOException {
-        volume("one", "db_data");
-        volume("one", "a".repeat(64), task(1, "one", "running"));
+        addVolume("one", "db_data");
+        addVolume("one", "a".repeat(64), addTask(1, "one", "running"));
         assertThat(plan(1, "")).isEqualTo("a".repeat(64) + "@one");
     }
 
     @Test
     void anOldTaskDoesNotChooseTheCopyOfAServiceWithoutReplicas() throws IOException {
-        volume("one", "data", task(1, "one", "shutdown"));
-        volume("two", "data");
+        addVolume("one", "data", addTask(1, "one", "shutdown"));
+        addVolume("two", "data");
         assertThat(plan(0, "data")).contains("no task shows which one counts");
     }
 
     @Test
     void theCopyOfAnAbandonedSlotStays() throws IOException {
-        volume("one", "data", task(1, "one", "failed"));
-        volume("two", "data", task(2, "two", "running"));
+        addVolume("one", "data", addTask(1, "one", "failed"));
+        addVolume("two", "data", addTask(2, "two", "running"));
         assertThat(plan(1, "data")).isEqualTo("data@two");
     }
 
     @Test
-    void idleSlotsComeAlong() throws IOException {
-        volume("one", "db-1", task(1, "one", "running"));
-        volume("two", "db-1");
-        volume("two", "db-2");
-        volume("two", "db-2024");
+    void volumesOfIdleSlotsAreMigratedToo() throws IOException {
+        addVolume("one", "db-1", addTask(1, "one", "running"));
+        addVolume("two", "db-1");
+        addVolume("two", "db-2");
+        addVolume("two", "db-2024");
         assertThat(plan(1, "{{.Service.Name}}-{{.Task.Slot}}")).isEqualTo("db-1@one db-2@two");
     }
 
     @Test
     void aMountMustMeanTheSameVolumeInPanal() throws IOException {
-        volume("one", "data2", task(2, "one", "running"));
+        addVolume("one", "data2", addTask(2, "one", "running"));
         assertThat(plan(1, "data{{.Task.Slot}}")).contains("would not run slot 2");
         assertThat(plan(1, "data{{.Node.ID}}")).contains("an id that differs");
     }
 
     @Test
     void aFailedOneOffDoesNotRunAgain() throws IOException {
-        volume("one", "data", task(1, "one", "failed"));
+        addVolume("one", "data", addTask(1, "one", "failed"));
         assertThat(plan(1, "data")).isEqualTo("data@one");
         service.make("Spec.TaskTemplate.RestartPolicy").put("Condition", "none");
         assertThat(plan(1, "data")).isEmpty();
@@ -146,7 +146,7 @@ class ServicePlanTest {
 
     @Test
     void oldTasksAreNotStoppedAfterAFailedUpdate() throws IOException {
-        volume("one", "data", task(1, "one", "running"));
+        addVolume("one", "data", addTask(1, "one", "running"));
         service.make("UpdateStatus").put("State", "paused");
         assertThat(plan(1, "data")).contains("docker service rollback db");
     }

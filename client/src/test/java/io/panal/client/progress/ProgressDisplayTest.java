@@ -11,7 +11,7 @@ class ProgressDisplayTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final PrintStream printer = new PrintStream(out, true, StandardCharsets.UTF_8);
 
-    private String shown() {
+    private String output() {
         return out.toString(StandardCharsets.UTF_8);
     }
 
@@ -20,12 +20,12 @@ class ProgressDisplayTest {
     void aTerminalsLinesChangeInPlace() {
         var display = new ProgressDisplay(printer, true, false);
 
-        display.line("overall progress", "0 out of 1 tasks");
-        display.line("1/1", " ");
-        display.bar("1/1", "preparing", 6, 9);
-        display.message("", "Operation continuing in background.");
+        display.updateLine("overall progress", "0 out of 1 tasks");
+        display.updateLine("1/1", " ");
+        display.updateBar("1/1", "preparing", 6, 9);
+        display.printMessage("", "Operation continuing in background.");
 
-        assertThat(shown())
+        assertThat(output())
                 .isEqualTo("\n\u001b[1A\u001b[2K\roverall progress: 0 out of 1 tasks \r\u001b[1B"
                         + "\n\u001b[1A\u001b[2K\r1/1:   \r\u001b[1B"
                         + "\u001b[1A\u001b[2K\r1/1: preparing [=================================>                 ] \r"
@@ -33,23 +33,23 @@ class ProgressDisplayTest {
     }
 
     @Test
-    void elsewhereALineWithABarIsLeftOut() {
+    void withoutATerminalProgressBarsAreOmitted() {
         var display = new ProgressDisplay(printer, false, false);
 
-        display.line("overall progress", "0 out of 1 tasks");
-        display.bar("1/1", "preparing", 6, 9);
-        display.line("1/1", "no suitable node");
+        display.updateLine("overall progress", "0 out of 1 tasks");
+        display.updateBar("1/1", "preparing", 6, 9);
+        display.updateLine("1/1", "no suitable node");
 
-        assertThat(shown()).isEqualTo("overall progress: 0 out of 1 tasks\n1/1: no suitable node\n");
+        assertThat(output()).isEqualTo("overall progress: 0 out of 1 tasks\n1/1: no suitable node\n");
     }
 
     @Test
-    void quietSaysNothing() {
+    void quietModePrintsNothing() {
         var display = new ProgressDisplay(printer, true, true);
 
-        display.line("a", "b");
-        display.message("", "c");
+        display.updateLine("a", "b");
+        display.printMessage("", "c");
 
-        assertThat(shown()).isEmpty();
+        assertThat(output()).isEmpty();
     }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ProgressStateTest {
-    private static JsonObject tree(String json) throws IOException {
+    private static JsonObject parseJson(String json) throws IOException {
         return JsonObject.of(Json.read(json.getBytes(StandardCharsets.UTF_8)));
     }
 
@@ -22,7 +22,7 @@ class ProgressStateTest {
         List<JsonObject> tasks = new ArrayList<>();
         for (String task : words.isBlank() ? new String[0] : words.strip().split(", *", -1)) {
             String[] parts = task.split(" ", -1);
-            tasks.add(tree("{\"Slot\": %s, \"NodeID\": \"%s\", \"DesiredState\": \"%s\", \"CreatedAt\": \"%d\", "
+            tasks.add(parseJson("{\"Slot\": %s, \"NodeID\": \"%s\", \"DesiredState\": \"%s\", \"CreatedAt\": \"%d\", "
                             .formatted(parts[0], parts[1], parts[2], tasks.size())
                     + "\"Status\": {\"State\": \"%s\"}, \"JobIteration\": {\"Index\": 1}}".formatted(parts[3])));
         }
@@ -46,10 +46,10 @@ class ProgressStateTest {
             {"ReplicatedJob": {"TotalCompletions": 1}} | 0 a shutdown failed, 0 b complete running | 0 | 1 | false | false
             {"ReplicatedJob": {"TotalCompletions": 0}} | ``                                 | 0 | 0 | true  | false
             """)
-    void aServiceIsDoneWhenAllThatIsWantedRunsOrIsFinished(
+    void aServiceIsDoneWhenAllDesiredTasksRunOrHaveFinished(
             String mode, String tasks, long running, long desired, boolean isDone, boolean isLost) throws IOException {
         JsonObject service =
-                tree("{\"Spec\": {\"Mode\": %s}, \"JobStatus\": {\"JobIteration\": {\"Index\": 1}}}".formatted(mode));
+                parseJson("{\"Spec\": {\"Mode\": %s}, \"JobStatus\": {\"JobIteration\": {\"Index\": 1}}}".formatted(mode));
 
         ProgressState standing = ProgressState.of(service, tasks(tasks), Set.of("a", "b"));
 
@@ -66,9 +66,9 @@ class ProgressStateTest {
             other                   | paused    | 1 a running running   | ''
             other                   | paused    | 1 a shutdown rejected | paused: reason
             """)
-    void aPausedUpdateFailsIfTasksAreMissingOrAreJudgedByTheirAnswers(
+    void aPausedUpdateFailsIfTasksAreMissingOrA5xxLimitIsSet(
             String label, String state, String tasks, String failure) throws IOException {
-        JsonObject service = tree("""
+        JsonObject service = parseJson("""
                 {"Spec": {"Labels": {"%s": "10%%"}}, "UpdateStatus": {"State": "%s", "Message": "reason"}}
                 """.formatted(label, state));
 
@@ -79,10 +79,10 @@ class ProgressStateTest {
     @ParameterizedTest(name = "{0}, task of {1}: {2}")
     @CsvSource({"updating, 09:00, false", "updating, 10:00, true", "completed, 09:00, true"})
     void aTaskOfAnEarlierAttemptDoesNotFailAnUpdate(String state, String created, boolean isLost) throws IOException {
-        JsonObject service = tree("""
+        JsonObject service = parseJson("""
                 {"UpdateStatus": {"State": "%s", "StartedAt": "2026-01-01T10:00:00Z"}}
                 """.formatted(state));
-        JsonObject task = tree("""
+        JsonObject task = parseJson("""
                 {"CreatedAt": "2026-01-01T%s:00Z", "DesiredState": "shutdown", "Status": {"State": "rejected"}}
                 """.formatted(created));
 

@@ -78,7 +78,7 @@ class EditedComposeFileTest {
     }
 
     @Test
-    void aKeptVariableThatContainsASecretIsNamed() {
+    void aStoredVariableThatContainsASecretCausesAWarning() {
         var planned = new EditedComposeFile("shop", WITH_SECRET, "KEY=sesame\nB=db://me:${KEY}@db").plan(NEW);
 
         assertThat(planned.warnings().toString())

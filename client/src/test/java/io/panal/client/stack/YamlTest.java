@@ -23,7 +23,7 @@ class YamlTest {
     }
 
     @Test
-    void aTextThatLooksLikeSomethingElseHasQuotes() {
+    void ambiguousStringsAreQuoted() {
         Mapping project = mapping(
                 "services",
                 mapping(
@@ -35,26 +35,26 @@ class YamlTest {
                                         List.of(
                                                 mapping(
                                                         "target",
-                                                        Scalar.plain(PLACE, "80"),
+                                                        Scalar.ofPlain(PLACE, "80"),
                                                         "mode",
-                                                        Scalar.quoted(PLACE, "host")),
-                                                Scalar.quoted(PLACE, "22:22"))),
+                                                        Scalar.ofString(PLACE, "host")),
+                                                Scalar.ofString(PLACE, "22:22"))),
                                 "environment",
                                 mapping(
                                         "VERSION",
-                                        Scalar.quoted(PLACE, "1.10"),
+                                        Scalar.ofString(PLACE, "1.10"),
                                         "on",
-                                        Scalar.quoted(PLACE, "yes"),
+                                        Scalar.ofString(PLACE, "yes"),
                                         "LINES",
-                                        Scalar.quoted(PLACE, "a\nb: c"),
+                                        Scalar.ofString(PLACE, "a\nb: c"),
                                         "HOME",
-                                        Scalar.quoted(PLACE, "$HOME"),
+                                        Scalar.ofString(PLACE, "$HOME"),
                                         "NONE",
                                         Scalar.ofNull(PLACE)),
                                 "labels",
                                 mapping())));
 
-        assertThat(Yaml.of(project)).isEqualTo("""
+        assertThat(Yaml.serialize(project)).isEqualTo("""
                 services:
                   web:
                     ports:

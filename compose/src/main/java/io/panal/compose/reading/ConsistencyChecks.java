@@ -29,82 +29,82 @@ final class ConsistencyChecks {
 
     void check() {
         for (String kind : List.of("services", "jobs", "networks", "volumes", "configs", "secrets", "models")) {
-            project.below(kind).entries().forEach((name, entry) -> {
-                name(name, entry.place(), KeyPath.of(kind, name));
+            project.mappingAt(kind).entries().forEach((name, entry) -> {
+                checkName(name, entry.place(), KeyPath.of(kind, name));
                 if (entry.value() instanceof Mapping object) {
-                    object(kind, object, entry.place(), KeyPath.of(kind, name));
+                    checkObject(kind, object, entry.place(), KeyPath.of(kind, name));
                 }
             });
         }
-        project.below("jobs").entries().forEach((name, entry) -> {
-            if (project.below("services").at(name).isPresent()) {
-                findings.problem(entry.place(), KeyPath.of("jobs", name), "a service has this name already");
+        project.mappingAt("jobs").entries().forEach((name, entry) -> {
+            if (project.mappingAt("services").at(name).isPresent()) {
+                findings.addError(entry.place(), KeyPath.of("jobs", name), "a service has this name already");
             }
         });
     }
 
-    private void name(String name, Place place, KeyPath trail) {
-        boolean isName = !name.isEmpty() && name.chars().allMatch(ConsistencyChecks::isOfName);
+    private void checkName(String name, Place place, KeyPath trail) {
+        boolean isName = !name.isEmpty() && name.chars().allMatch(ConsistencyChecks::isNameCharacter);
         if (!isName) {
-            findings.problem(place, trail, "a name consists of letters from a to z, digits, `.`, `_` and `-`");
+            findings.addError(place, trail, "a name consists of letters from a to z, digits, `.`, `_` and `-`");
         }
     }
 
-    private static boolean isOfName(int each) {
+    private static boolean isNameCharacter(int each) {
         return "._-".indexOf(each) >= 0 || (each < 128 && Character.isLetterOrDigit(each));
     }
 
-    private void object(String kind, Mapping object, Place place, KeyPath trail) {
+    private void checkObject(String kind, Mapping object, Place place, KeyPath trail) {
         switch (kind) {
-            case "configs", "secrets" -> onlyOne(object, List.of("file", "content", "environment"), place, trail);
-            case "services" -> service(object, place, trail);
+            case "configs", "secrets" -> requireAtMostOneKey(object, List.of("file", "content", "environment"), place, trail);
+            case "services" -> checkService(object, place, trail);
             case "jobs" -> {
-                service(object, place, trail);
+                checkService(object, place, trail);
                 if (Stream.of("manual", "schedule")
-                        .noneMatch(key -> object.below("triggers").at(key).isPresent())) {
-                    findings.problem(place, trail.at("triggers"), "needs `manual` or `schedule`");
+                        .noneMatch(key -> object.mappingAt("triggers").at(key).isPresent())) {
+                    findings.addError(place, trail.at("triggers"), "needs `manual` or `schedule`");
                 }
             }
             default -> {}
         }
     }
 
-    private void onlyOne(Mapping object, List<String> keys, Place place, KeyPath trail) {
+    private void requireAtMostOneKey(Mapping object, List<String> keys, Place place, KeyPath trail) {
         List<String> present =
                 keys.stream().filter(key -> object.at(key).isPresent()).toList();
         if (present.size() > 1) {
-            findings.problem(
+            findings.addError(
                     place, trail, "has `%s`; only one of them is allowed".formatted(String.join("` and `", present)));
         }
     }
 
-    private void service(Mapping service, Place place, KeyPath trail) {
+    private void checkService(Mapping service, Place place, KeyPath trail) {
         if (Stream.of("image", "build", "provider")
                 .noneMatch(key -> service.at(key).isPresent())) {
-            findings.problem(place, trail, "needs an `image`, or `build` to make one");
+            findings.addError(place, trail, "needs an `image`, or `build` to make one");
         }
-        if (!service.below("networks").entries().isEmpty()) {
-            onlyOne(service, List.of("network_mode", "networks"), place, trail);
+        if (!service.mappingAt("networks").entries().isEmpty()) {
+            requireAtMostOneKey(service, List.of("network_mode", "networks"), place, trail);
         }
-        TWICE.forEach(twice -> same(service, twice, trail));
+        TWICE.forEach(twice -> requireEqualValues(service, twice, trail));
         long copies = Long.parseLong(service.text("scale")
-                .or(() -> service.below("deploy").text("replicas"))
+                .or(() -> service.mappingAt("deploy").text("replicas"))
                 .orElse("1"));
         if (service.at("container_name").isPresent() && copies > 1) {
-            findings.remark(
+            findings.addWarning(
                     place, trail.at("container_name"), "it becomes a DNS name for all %d tasks".formatted(copies));
         }
     }
 
-    private void same(Mapping service, EquivalentKeys twice, KeyPath trail) {
-        Mapping below = service.below("deploy");
+    private void requireEqualValues(Mapping service, EquivalentKeys twice, KeyPath trail) {
+        Mapping below = service.mappingAt("deploy");
         for (String step : twice.inDeploy().subList(0, twice.inDeploy().size() - 1)) {
-            below = below.below(step);
+            below = below.mappingAt(step);
         }
         Optional<BigDecimal> ofService = service.text(twice.key()).map(BigDecimal::new);
         Optional<BigDecimal> deployed = below.text(twice.inDeploy().getLast()).map(BigDecimal::new);
         if (ofService.isPresent() && deployed.isPresent() && ofService.get().compareTo(deployed.get()) != 0) {
-            findings.problem(
+            findings.addError(
                     service.at(twice.key()).orElse(service).place(),
                     trail.at(twice.key()),
                     "differs from `deploy.%s`, which has the same meaning"

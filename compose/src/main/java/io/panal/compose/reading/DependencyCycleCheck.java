@@ -25,19 +25,19 @@ final class DependencyCycleCheck {
 
     DependencyCycleCheck(Mapping project, Diagnostics findings) {
         SequencedMap<String, Mapping.Entry> all =
-                new LinkedHashMap<>(project.below("jobs").entries());
-        all.putAll(project.below("services").entries());
+                new LinkedHashMap<>(project.mappingAt("jobs").entries());
+        all.putAll(project.mappingAt("services").entries());
         this.services = new Mapping(project.place(), all);
         this.findings = findings;
         this.project = project;
-        this.isPlain = project.below("jobs").entries().isEmpty()
-                && all.keySet().stream().map(services::below).allMatch(DependencyCycleCheck::hasOnlyPlainDependencies);
+        this.isPlain = project.mappingAt("jobs").entries().isEmpty()
+                && all.keySet().stream().map(services::mappingAt).allMatch(DependencyCycleCheck::hasOnlyPlainDependencies);
     }
 
     private static boolean hasOnlyPlainDependencies(Mapping service) {
-        Mapping dependencies = service.below("depends_on");
+        Mapping dependencies = service.mappingAt("depends_on");
         return dependencies.entries().keySet().stream()
-                .flatMap(name -> dependencies.below(name).text("condition").stream())
+                .flatMap(name -> dependencies.mappingAt(name).text("condition").stream())
                 .allMatch("service_started"::equals);
     }
 
@@ -45,7 +45,7 @@ final class DependencyCycleCheck {
     Mapping resolve() {
         for (String name : services.entries().keySet()) {
             if (!free.contains(name)) {
-                follow(name);
+                searchFrom(name);
             }
         }
         if (!hasCycle || !isPlain) {
@@ -53,14 +53,14 @@ final class DependencyCycleCheck {
         }
         SequencedMap<String, Mapping.Entry> independent = new LinkedHashMap<>(services.entries());
         independent.replaceAll((name, entry) ->
-                new Mapping.Entry(entry.place(), services.below(name).without("depends_on")));
-        return project.plus("services", new Mapping(project.below("services").place(), independent));
+                new Mapping.Entry(entry.place(), services.mappingAt(name).without("depends_on")));
+        return project.with("services", new Mapping(project.mappingAt("services").place(), independent));
     }
 
     /// Follows the dependencies of a service. Uses a loop instead of recursion, because chains may be long.
-    private void follow(String start) {
+    private void searchFrom(String start) {
         SequencedSet<String> path = new LinkedHashSet<>(List.of(start));
-        List<List<String>> open = new ArrayList<>(List.of(others(start)));
+        List<List<String>> open = new ArrayList<>(List.of(dependenciesOf(start)));
         while (!open.isEmpty()) {
             List<String> others = open.getLast();
             if (others.isEmpty()) {
@@ -70,34 +70,34 @@ final class DependencyCycleCheck {
             }
             String next = others.removeLast();
             if (path.contains(next)) {
-                circle(path, next);
+                reportCycle(path, next);
                 free.addAll(path);
                 return;
             }
             if (!free.contains(next)) {
                 path.add(next);
-                open.add(others(next));
+                open.add(dependenciesOf(next));
             }
         }
     }
 
-    private void circle(SequencedSet<String> path, String first) {
+    private void reportCycle(SequencedSet<String> path, String first) {
         List<String> circle = new ArrayList<>(
                 path.stream().dropWhile(each -> !each.equals(first)).toList());
         circle.add(first);
         hasCycle = true;
-        Place place = services.below(first).place();
+        Place place = services.mappingAt(first).place();
         KeyPath trail = KeyPath.of("services", first, "depends_on");
         String message = "services wait for each other: " + String.join(" -> ", circle);
         if (isPlain) {
-            findings.remark(place, trail, message + "; so all services start at once, as in Docker's swarm");
+            findings.addWarning(place, trail, message + "; so all services start at once, as in Docker's swarm");
         } else {
-            findings.problem(place, trail, message);
+            findings.addError(place, trail, message);
         }
     }
 
-    private List<String> others(String name) {
+    private List<String> dependenciesOf(String name) {
         return new ArrayList<>(
-                services.below(name).below("depends_on").entries().keySet());
+                services.mappingAt(name).mappingAt("depends_on").entries().keySet());
     }
 }

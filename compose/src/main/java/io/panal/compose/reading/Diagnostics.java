@@ -15,11 +15,11 @@ final class Diagnostics {
     private final SequencedSet<Problem> problems = new LinkedHashSet<>();
     private final SequencedSet<Problem> remarks = new LinkedHashSet<>();
 
-    void problem(Place place, KeyPath trail, String message) {
+    void addError(Place place, KeyPath trail, String message) {
         add(problems, new Problem(place, trail.toString(), message));
     }
 
-    void remark(Place place, KeyPath trail, String message) {
+    void addWarning(Place place, KeyPath trail, String message) {
         add(remarks, new Problem(place, trail.toString(), message));
     }
 
@@ -29,14 +29,14 @@ final class Diagnostics {
 
     /// In the order of the files, and within each file from top to bottom.
     List<Problem> problems() {
-        return sorted(problems);
+        return sortByPosition(problems);
     }
 
-    List<Problem> remarks() {
-        return sorted(remarks);
+    List<Problem> warnings() {
+        return sortByPosition(remarks);
     }
 
-    private static List<Problem> sorted(SequencedSet<Problem> all) {
+    private static List<Problem> sortByPosition(SequencedSet<Problem> all) {
         List<String> files =
                 all.stream().map(problem -> problem.place().file()).distinct().toList();
         return all.stream()

@@ -35,7 +35,7 @@ final class DockerScalars {
                 default -> evaluate(matcher.group(matcher.start(1) < 0 ? 2 : 1), source);
             };
             if (replacement.isEmpty() || result.length() > Variables.LONGEST) {
-                return Variables.replaced(text, source);
+                return Variables.interpolate(text, source);
             }
             matcher.appendReplacement(result, Matcher.quoteReplacement(replacement.get()));
         }
@@ -55,7 +55,7 @@ final class DockerScalars {
             }
         }
         if (source.value(expression).isEmpty()) {
-            source.isMissing(expression);
+            source.onMissing(expression);
         }
         return Optional.of(source.value(expression).orElse(""));
     }

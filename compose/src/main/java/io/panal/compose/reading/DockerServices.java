@@ -20,7 +20,7 @@ final class DockerServices {
     /// Rewrites the numbers that become texts. It must run before variables are replaced, whose values stay.
     static Mapping rewriteNumbers(Mapping project, ReadContext surroundings) {
         Mapping result = project;
-        if (surroundings.follows(DockerRule.NUMBERS)) {
+        if (surroundings.isEnabled(DockerRule.NUMBERS)) {
             for (String path : FREE_VALUES) {
                 result = rewrite(
                         result,
@@ -34,7 +34,7 @@ final class DockerServices {
     }
 
     static Tree dropComments(Tree project, ReadContext surroundings) {
-        if (!surroundings.follows(DockerRule.COMMAND_COMMENTS) || !(project instanceof Mapping mapping)) {
+        if (!surroundings.isEnabled(DockerRule.COMMAND_COMMENTS) || !(project instanceof Mapping mapping)) {
             return project;
         }
         BiFunction<String, Scalar, String> change = (_, line) -> DockerScalars.dropComments(line.text());
@@ -43,19 +43,19 @@ final class DockerServices {
 
     /// Removes `network_mode` from all services, so that they stay on the stack's networks.
     static Mapping dropNetworkModes(Mapping project, ReadContext surroundings) {
-        Mapping services = project.below("services");
-        if (!surroundings.follows(DockerRule.NO_NETWORK_MODE)
+        Mapping services = project.mappingAt("services");
+        if (!surroundings.isEnabled(DockerRule.NO_NETWORK_MODE)
                 || services.entries().isEmpty()) {
             return project;
         }
         SequencedMap<String, Mapping.Entry> entries = new LinkedHashMap<>(services.entries());
         entries.replaceAll((name, entry) ->
-                new Mapping.Entry(entry.place(), services.below(name).without("network_mode")));
-        return project.plus("services", new Mapping(services.place(), entries));
+                new Mapping.Entry(entry.place(), services.mappingAt(name).without("network_mode")));
+        return project.with("services", new Mapping(services.place(), entries));
     }
 
     static Mapping fillEmptyVariables(Mapping project, ReadContext surroundings) {
-        if (!surroundings.follows(DockerRule.EMPTY_VARIABLES)) {
+        if (!surroundings.isEnabled(DockerRule.EMPTY_VARIABLES)) {
             return project;
         }
         return rewrite(
@@ -68,13 +68,13 @@ final class DockerServices {
     /// Keeps one port for each published number, and one file for each source, in the services of both files.
     static Mapping dropReplacedItems(Mapping merged, Mapping earlier, Mapping later) {
         Mapping result = merged;
-        for (String name : later.below("services").entries().keySet()) {
+        for (String name : later.mappingAt("services").entries().keySet()) {
             for (String key : List.of("ports", "secrets", "configs")) {
-                if (!earlier.below("services").below(name).items(key).isEmpty()) {
-                    Mapping service = result.below("services").below(name);
+                if (!earlier.mappingAt("services").mappingAt(name).items(key).isEmpty()) {
+                    Mapping service = result.mappingAt("services").mappingAt(name);
                     var identity = new KeyShape.MergeRule.ByKeys(List.of("published", "source"));
-                    var kept = new Sequence(service.place(), TreeOverlay.unique(identity, service.items(key)));
-                    result = result.plus("services", result.below("services").plus(name, service.plus(key, kept)));
+                    var kept = new Sequence(service.place(), TreeOverlay.deduplicate(identity, service.items(key)));
+                    result = result.with("services", result.mappingAt("services").with(name, service.with(key, kept)));
                 }
             }
         }
@@ -92,7 +92,7 @@ final class DockerServices {
             Tree changed = switch (entry.value()) {
                 case Mapping below when steps.length > 1 -> rewrite(below, steps[1], change);
                 case Scalar scalar
-                when steps.length == 1 && !scalar.isNull() -> Scalar.quoted(scalar.place(), change.apply(key, scalar));
+                when steps.length == 1 && !scalar.isNull() -> Scalar.ofString(scalar.place(), change.apply(key, scalar));
                 case Tree other -> other;
             };
             return new Mapping.Entry(entry.place(), changed);

@@ -5,18 +5,18 @@ import java.util.List;
 
 /// One document of a file.
 ///
-/// @param forgets paths at which the values of earlier files are dropped, because of `!reset` and `!override`
-record Document(Mapping tree, List<List<String>> forgets) {
+/// @param resetPaths paths at which the values of earlier files are dropped, because of `!reset` and `!override`
+record Document(Mapping tree, List<List<String>> resetPaths) {
     Document {
-        forgets = List.copyOf(forgets);
+        resetPaths = List.copyOf(resetPaths);
     }
 
     /// Removes the dropped values from an earlier tree.
     ///
     /// @param path the path of that tree in the document
-    Mapping remainderOf(Mapping earlier, List<String> path) {
+    Mapping applyResets(Mapping earlier, List<String> path) {
         Mapping remainder = earlier;
-        for (List<String> forgotten : forgets) {
+        for (List<String> forgotten : resetPaths) {
             if (forgotten.size() > path.size()
                     && forgotten.subList(0, path.size()).equals(path)) {
                 remainder = without(remainder, forgotten.subList(path.size(), forgotten.size()));
@@ -32,7 +32,7 @@ record Document(Mapping tree, List<List<String>> forgets) {
         }
         return tree.at(first).orElse(tree) instanceof Mapping below
                         && tree.entries().containsKey(first)
-                ? tree.plus(first, without(below, path.subList(1, path.size())))
+                ? tree.with(first, without(below, path.subList(1, path.size())))
                 : tree;
     }
 }

@@ -35,7 +35,7 @@ final class EnvironmentFile {
     /// Makes this a file whose messages quote nothing, because any part of a line may be a part of a password.
     ///
     /// @param values is told each value
-    EnvironmentFile decrypted(Consumer<String> values) {
+    EnvironmentFile markDecrypted(Consumer<String> values) {
         decryptedValues = Optional.of(values);
         return this;
     }
@@ -49,10 +49,10 @@ final class EnvironmentFile {
     void addTo(SequencedMap<String, String> earlier) {
         variables.putAll(earlier);
         while (at < text.length() && length <= LONGEST) {
-            statement();
+            parseStatement();
         }
         if (length > LONGEST) {
-            problem("the values have more than %,d characters after variables are replaced".formatted(LONGEST));
+            reportError("the values have more than %,d characters after variables are replaced".formatted(LONGEST));
         }
         earlier.putAll(variables);
     }
@@ -70,7 +70,7 @@ final class EnvironmentFile {
         }
     }
 
-    private void statement() {
+    private void parseStatement() {
         String rest = text.substring(at, lineEnd());
         String start = rest.stripLeading();
         if (start.isEmpty() || start.startsWith("#")) {
@@ -80,10 +80,10 @@ final class EnvironmentFile {
         if (start.matches("export\\s.*")) {
             start = start.substring("export".length()).stripLeading();
         }
-        int separator = separator(start);
+        int separator = separatorIndex(start);
         String name = start.substring(0, separator).strip();
-        if (!name.chars().allMatch(EnvironmentFile::isOfName)) {
-            problem("`%s` is not a valid name for a variable".formatted(name));
+        if (!name.chars().allMatch(EnvironmentFile::isNameCharacter)) {
+            reportError("`%s` is not a valid name for a variable".formatted(name));
             nextLine();
             return;
         }
@@ -95,12 +95,12 @@ final class EnvironmentFile {
         String value = start.substring(separator + 1).stripLeading();
         at = lineEnd() - value.length();
         if (value.startsWith("\"") || value.startsWith("'")) {
-            quoted(name, value.charAt(0));
+            parseQuotedValue(name, value.charAt(0));
         } else {
             int comment = value.indexOf(" #");
             put(
                     name,
-                    expanded(
+                    interpolate(
                             comment < 0
                                     ? value.strip()
                                     : value.substring(0, comment).strip()));
@@ -109,33 +109,33 @@ final class EnvironmentFile {
     }
 
     /// A quoted value may have several lines.
-    private void quoted(String name, char quote) {
+    private void parseQuotedValue(String name, char quote) {
         StringBuilder value = new StringBuilder();
         int begin = line;
         for (at++; at < text.length() && text.charAt(at) != quote; at++) {
             char each = text.charAt(at);
             line += each == '\n' ? 1 : 0;
             if (each == '\\' && at + 1 < text.length()) {
-                value.append(quote == '"' ? escaped(text.charAt(++at)) : inSingleQuotes(text.charAt(++at)));
+                value.append(quote == '"' ? unescapeInDoubleQuotes(text.charAt(++at)) : unescapeInSingleQuotes(text.charAt(++at)));
             } else {
                 value.append(each);
             }
         }
         if (at >= text.length()) {
             line = begin;
-            problem("no %c closes the value of `%s`".formatted(quote, name));
+            reportError("no %c closes the value of `%s`".formatted(quote, name));
             return;
         }
         at++;
         String rest = text.substring(at, lineEnd()).strip();
         if (!rest.isEmpty() && !rest.startsWith("#")) {
-            problem("there is an unexpected `%s` after the value of `%s`".formatted(rest, name));
+            reportError("there is an unexpected `%s` after the value of `%s`".formatted(rest, name));
         }
-        put(name, quote == '"' ? expanded(value.toString()) : value.toString());
+        put(name, quote == '"' ? interpolate(value.toString()) : value.toString());
         nextLine();
     }
 
-    private static String escaped(char each) {
+    private static String unescapeInDoubleQuotes(char each) {
         return switch (each) {
             case 'n' -> "\n";
             case 'r' -> "\r";
@@ -147,11 +147,11 @@ final class EnvironmentFile {
         };
     }
 
-    private static String inSingleQuotes(char each) {
+    private static String unescapeInSingleQuotes(char each) {
         return each == '\'' ? "'" : "\\" + each;
     }
 
-    private String expanded(String value) {
+    private String interpolate(String value) {
         Variables.Source source = new Variables.Source() {
             @Override
             public Optional<String> value(String name) {
@@ -159,8 +159,8 @@ final class EnvironmentFile {
             }
 
             @Override
-            public void isMissing(String name) {
-                findings.remark(
+            public void onMissing(String name) {
+                findings.addWarning(
                         new Place(file, line, 1),
                         KeyPath.of(),
                         decryptedValues.isPresent()
@@ -168,10 +168,10 @@ final class EnvironmentFile {
                                 : "the variable `%s` is not set; it counts as empty".formatted(name));
             }
         };
-        return switch (Variables.replaced(value, source)) {
+        return switch (Variables.interpolate(value, source)) {
             case Variables.Outcome.Text(String replaced) -> replaced;
             case Variables.Outcome.Invalid(String reason) -> {
-                problem(reason);
+                reportError(reason);
                 yield "";
             }
         };
@@ -183,7 +183,7 @@ final class EnvironmentFile {
         decryptedValues.ifPresent(values -> values.accept(value));
     }
 
-    private static int separator(String start) {
+    private static int separatorIndex(String start) {
         for (int i = 0; i < start.length(); i++) {
             if (start.charAt(i) == '=' || start.charAt(i) == ':') {
                 return i;
@@ -192,7 +192,7 @@ final class EnvironmentFile {
         return start.length();
     }
 
-    private static boolean isOfName(int each) {
+    private static boolean isNameCharacter(int each) {
         return Character.isLetterOrDigit(each) || "_.-[]".indexOf(each) >= 0;
     }
 
@@ -206,8 +206,8 @@ final class EnvironmentFile {
         line++;
     }
 
-    private void problem(String message) {
-        findings.problem(
+    private void reportError(String message) {
+        findings.addError(
                 new Place(file, line, 1),
                 KeyPath.of(),
                 decryptedValues.isPresent()

@@ -31,49 +31,49 @@ final class ExtendsResolver {
         this.document = document;
         this.files = files;
         this.findings = findings;
-        this.services = document.tree().below("services");
+        this.services = document.tree().mappingAt("services");
     }
 
     /// Returns the file with all extended services merged. These may be in the same file or in others.
-    static Mapping extended(
+    static Mapping resolve(
             String path, Document document, Function<String, Document> others, Diagnostics findings, ProjectSizeBudget growth) {
         FileCache files = new FileCache(others, new LinkedHashMap<>(), growth);
         ExtendsResolver file = new ExtendsResolver(path, document, files, findings);
         files.known().put(path, file);
-        return file.all();
+        return file.resolveAll();
     }
 
-    private Mapping all() {
+    private Mapping resolveAll() {
         SequencedMap<String, Mapping.Entry> extended = new LinkedHashMap<>(services.entries());
         for (String name : services.entries().keySet()) {
-            if (services.below(name).at("extends").isPresent()) {
+            if (services.mappingAt(name).at("extends").isPresent()) {
                 extended.computeIfPresent(
-                        name, (_, entry) -> new Mapping.Entry(entry.place(), service(name, new ArrayList<>())));
+                        name, (_, entry) -> new Mapping.Entry(entry.place(), resolveService(name, new ArrayList<>())));
             }
         }
         return extended.isEmpty()
                 ? document.tree()
-                : document.tree().plus("services", new Mapping(services.place(), extended));
+                : document.tree().with("services", new Mapping(services.place(), extended));
     }
 
     /// @param chain the services that led here, each with its file
-    private Mapping service(String name, List<String> chain) {
+    private Mapping resolveService(String name, List<String> chain) {
         Mapping known = whole.get(name);
         if (known != null) {
             return known;
         }
-        Mapping extending = services.below(name);
+        Mapping extending = services.mappingAt(name);
         Mapping service = extending
-                .below("extends")
+                .mappingAt("extends")
                 .text("service")
-                .map(base -> over(name, extending, base, chain))
+                .map(base -> mergeWithBase(name, extending, base, chain))
                 .orElse(extending);
         whole.put(name, service);
         return service;
     }
 
-    private Mapping over(String name, Mapping extending, String base, List<String> chain) {
-        Mapping reference = extending.below("extends");
+    private Mapping mergeWithBase(String name, Mapping extending, String base, List<String> chain) {
+        Mapping reference = extending.mappingAt("extends");
         KeyPath trail = KeyPath.of("services", name, "extends");
         Place place = reference.place();
         Mapping alone = extending.without("extends");
@@ -82,27 +82,27 @@ final class ExtendsResolver {
         chain.add(step);
         if (isCircle || chain.size() > LONGEST_CHAIN) {
             String steps = String.join(" -> ", chain.subList(Math.max(0, chain.size() - 10), chain.size()));
-            findings.problem(
+            findings.addError(
                     place, trail, (isCircle ? "services extend each other: " : "the chain is too long: ") + steps);
             return alone;
         }
         Optional<String> file = reference.text("file");
-        ExtendsResolver other = file.map(this::file).orElse(this);
+        ExtendsResolver other = file.map(this::resolverFor).orElse(this);
         if (other.services.at(base).isEmpty()) {
             String question =
-                    Suggestions.question(base, other.services.entries().sequencedKeySet());
-            findings.problem(place, trail, "there is no service `%s` in %s%s".formatted(base, other.path, question));
+                    Suggestions.forComposeMessage(base, other.services.entries().sequencedKeySet());
+            findings.addError(place, trail, "there is no service `%s` in %s%s".formatted(base, other.path, question));
             return alone;
         }
-        Mapping inherited = other.service(base, chain);
-        if (!files.growth().admits(inherited)) {
+        Mapping inherited = other.resolveService(base, chain);
+        if (!files.growth().tryCharge(inherited)) {
             return alone;
         }
-        Mapping earlier = document.remainderOf(inherited, List.of("services", name));
-        return TreeOverlay.of(Specification.SERVICE, earlier, alone) instanceof Mapping service ? service : alone;
+        Mapping earlier = document.applyResets(inherited, List.of("services", name));
+        return TreeOverlay.merge(Specification.SERVICE, earlier, alone) instanceof Mapping service ? service : alone;
     }
 
-    private ExtendsResolver file(String other) {
+    private ExtendsResolver resolverFor(String other) {
         ExtendsResolver known = files.known().get(other);
         if (known != null) {
             return known;

@@ -28,7 +28,7 @@ record FileSelection(List<String> files, ReadContext surroundings) {
         List<String> named = request.files();
         if (named.isEmpty()) {
             // `.env` may set `COMPOSE_FILE`. Without other files it is read from the present directory.
-            ReadContext known = with(request, here, texts.unheard());
+            ReadContext known = loadEnvironmentFiles(request, here, texts.withoutErrorReporting());
             String separator = known.variable("COMPOSE_PATH_SEPARATOR").orElse(":");
             named = known.variable("COMPOSE_FILE")
                     .filter(files -> !files.isBlank() && !separator.isEmpty())
@@ -36,27 +36,27 @@ record FileSelection(List<String> files, ReadContext surroundings) {
                     .orElse(List.of());
         }
         List<String> files = named.isEmpty()
-                ? usual(request.directory(), texts)
+                ? findDefaultFiles(request.directory(), texts)
                 : named.stream()
-                        .map(file -> file.equals("-") ? file : here.path(file))
+                        .map(file -> file.equals("-") ? file : here.resolvePath(file))
                         .toList();
         if (files.isEmpty()) {
-            findings.problem(
+            findings.addError(
                     new Place(request.directory(), 1, 1),
                     KeyPath.of(),
                     "there is no %s here or above".formatted(String.join(", ", NAMES)));
             return new FileSelection(files, here);
         }
-        String directory = files.getFirst().equals("-") ? request.directory() : ReadContext.above(files.getFirst());
-        return new FileSelection(files, with(request, here.in(directory), texts));
+        String directory = files.getFirst().equals("-") ? request.directory() : ReadContext.parentOf(files.getFirst());
+        return new FileSelection(files, loadEnvironmentFiles(request, here.withDirectory(directory), texts));
     }
 
-    private static List<String> usual(String directory, TextFileReader texts) {
-        for (String at = directory; ; at = ReadContext.above(at)) {
-            Optional<String> file = first(at, NAMES, texts);
+    private static List<String> findDefaultFiles(String directory, TextFileReader texts) {
+        for (String at = directory; ; at = ReadContext.parentOf(at)) {
+            Optional<String> file = firstExistingFile(at, NAMES, texts);
             if (file.isPresent()) {
                 List<String> files = new ArrayList<>(List.of(file.get()));
-                first(at, OVERRIDES, texts).ifPresent(files::add);
+                firstExistingFile(at, OVERRIDES, texts).ifPresent(files::add);
                 return files;
             }
             if (at.equals("/")) {
@@ -65,16 +65,16 @@ record FileSelection(List<String> files, ReadContext surroundings) {
         }
     }
 
-    private static Optional<String> first(String directory, List<String> names, TextFileReader texts) {
+    private static Optional<String> firstExistingFile(String directory, List<String> names, TextFileReader texts) {
         return names.stream()
                 .map(name -> directory.equals("/") ? "/" + name : directory + "/" + name)
-                .filter(texts::isThere)
+                .filter(texts::exists)
                 .findFirst();
     }
 
     /// Adds the environment files that the user names, otherwise `COMPOSE_ENV_FILES`, otherwise `.env` unless it
     /// is disabled.
-    private static ReadContext with(Request request, ReadContext surroundings, TextFileReader texts) {
+    private static ReadContext loadEnvironmentFiles(Request request, ReadContext surroundings, TextFileReader texts) {
         ReadContext here = new ReadContext(request.directory(), request.environment(), request.rules());
         List<String> named = request.environmentFiles().isEmpty()
                 ? here.variable("COMPOSE_ENV_FILES")
@@ -82,15 +82,15 @@ record FileSelection(List<String> files, ReadContext surroundings) {
                         .map(files -> List.of(files.split(",", -1)))
                         .orElse(List.of())
                 : request.environmentFiles();
-        String usual = surroundings.path(".env");
+        String usual = surroundings.resolvePath(".env");
         // Docker decrypts nothing, so an encrypted file is meant for Panal.
-        boolean isOff = (here.follows(DockerRule.NO_DOT_ENV) && !texts.isEncrypted(usual))
+        boolean isOff = (here.isEnabled(DockerRule.NO_DOT_ENV) && !texts.isEncrypted(usual))
                 || here.variable("COMPOSE_DISABLE_ENV_FILE")
                         .filter(ON::contains)
                         .isPresent();
-        List<String> files = named.isEmpty() && !isOff && texts.isThere(usual)
+        List<String> files = named.isEmpty() && !isOff && texts.exists(usual)
                 ? List.of(usual)
-                : named.stream().map(here::path).toList();
-        return texts.with(files, surroundings, new Place(files.isEmpty() ? usual : files.getFirst(), 1, 1), KeyPath.of());
+                : named.stream().map(here::resolvePath).toList();
+        return texts.loadEnvironmentFiles(files, surroundings, new Place(files.isEmpty() ? usual : files.getFirst(), 1, 1), KeyPath.of());
     }
 }

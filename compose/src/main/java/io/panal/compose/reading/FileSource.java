@@ -17,7 +17,7 @@ public interface FileSource {
     }
 
     /// Is told the value of each variable of a decrypted file, also if the project is then refused.
-    default void noteDecrypted(String value) {}
+    default void onDecryptedValue(String value) {}
 
     /// The result of reading a file.
     sealed interface Result {

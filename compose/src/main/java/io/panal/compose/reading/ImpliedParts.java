@@ -22,24 +22,24 @@ final class ImpliedParts {
         this.name = name;
     }
 
-    Mapping written(Mapping project) {
-        Mapping written = services(services(project, "services"), "jobs");
+    Mapping addTo(Mapping project) {
+        Mapping written = completeServices(completeServices(project, "services"), "jobs");
         boolean isDefaultUsed = List.of("services", "jobs").stream()
-                .flatMap(kind -> written.below(kind).entries().values().stream())
+                .flatMap(kind -> written.mappingAt(kind).entries().values().stream())
                 .anyMatch(entry -> entry.value() instanceof Mapping service
-                        && service.below("networks").at("default").isPresent());
-        Mapping networks = written.below("networks");
+                        && service.mappingAt("networks").at("default").isPresent());
+        Mapping networks = written.mappingAt("networks");
         Mapping complete = isDefaultUsed && networks.at("default").isEmpty()
-                ? written.plus("networks", networks.plus("default", Mapping.empty(project.place())))
+                ? written.with("networks", networks.with("default", Mapping.empty(project.place())))
                 : written;
         for (String kind : OBJECTS) {
-            complete = named(complete, kind);
+            complete = withDefaultNames(complete, kind);
         }
         return complete;
     }
 
-    private Mapping named(Mapping project, String kind) {
-        Mapping objects = project.below(kind);
+    private Mapping withDefaultNames(Mapping project, String kind) {
+        Mapping objects = project.mappingAt(kind);
         if (objects.entries().isEmpty()) {
             return project;
         }
@@ -50,56 +50,56 @@ final class ImpliedParts {
                 return entry;
             }
             boolean isExternal = object.text("external").filter("true"::equals).isPresent();
-            Scalar full = Scalar.quoted(entry.place(), isExternal ? key : name + "_" + key);
-            return new Mapping.Entry(entry.place(), object.plus("name", full));
+            Scalar full = Scalar.ofString(entry.place(), isExternal ? key : name + "_" + key);
+            return new Mapping.Entry(entry.place(), object.with("name", full));
         });
-        return project.plus(kind, new Mapping(objects.place(), named));
+        return project.with(kind, new Mapping(objects.place(), named));
     }
 
-    private static Mapping services(Mapping project, String kind) {
-        Mapping services = project.below(kind);
+    private static Mapping completeServices(Mapping project, String kind) {
+        Mapping services = project.mappingAt(kind);
         if (services.entries().isEmpty()) {
             return project;
         }
         SequencedMap<String, Mapping.Entry> written = new LinkedHashMap<>(services.entries());
         written.replaceAll((_, entry) -> entry.value() instanceof Mapping service
-                ? new Mapping.Entry(entry.place(), onNetwork(dependent(service, services)))
+                ? new Mapping.Entry(entry.place(), withDefaultNetwork(withImpliedDependencies(service, services)))
                 : entry);
-        return project.plus(kind, new Mapping(services.place(), written));
+        return project.with(kind, new Mapping(services.place(), written));
     }
 
-    private static Mapping onNetwork(Mapping service) {
+    private static Mapping withDefaultNetwork(Mapping service) {
         boolean hasNetwork = service.at("network_mode").isPresent()
                 || service.at("provider").isPresent()
-                || !service.below("networks").entries().isEmpty();
-        return hasNetwork ? service : service.plus("networks", Mapping.of("default", Mapping.empty(service.place())));
+                || !service.mappingAt("networks").entries().isEmpty();
+        return hasNetwork ? service : service.with("networks", Mapping.of("default", Mapping.empty(service.place())));
     }
 
-    private static Mapping dependent(Mapping service, Mapping services) {
+    private static Mapping withImpliedDependencies(Mapping service, Mapping services) {
         Mapping dependent = service;
         for (String key : SHARED) {
             String shared = service.text(key).orElse("");
             if (shared.startsWith(OF_SERVICE)) {
-                dependent = on(shared.substring(OF_SERVICE.length()), true, dependent);
+                dependent = withDependency(shared.substring(OF_SERVICE.length()), true, dependent);
             }
         }
         for (Tree link : service.items("links")) {
-            dependent = on(beforeColon(link), true, dependent);
+            dependent = withDependency(beforeColon(link), true, dependent);
         }
         for (Tree volumes : service.items("volumes_from")) {
             if (!beforeColon(volumes).equals("container")) {
-                dependent = on(beforeColon(volumes), false, dependent);
+                dependent = withDependency(beforeColon(volumes), false, dependent);
             }
         }
-        return withoutAbsent(dependent, services);
+        return withoutMissingOptionalDependencies(dependent, services);
     }
 
     /// Removes optional dependencies (`required: false`) on services that do not exist.
-    private static Mapping withoutAbsent(Mapping service, Mapping services) {
-        Mapping dependencies = service.below("depends_on");
-        for (String other : service.below("depends_on").entries().keySet()) {
+    private static Mapping withoutMissingOptionalDependencies(Mapping service, Mapping services) {
+        Mapping dependencies = service.mappingAt("depends_on");
+        for (String other : service.mappingAt("depends_on").entries().keySet()) {
             boolean isOptional = dependencies
-                    .below(other)
+                    .mappingAt(other)
                     .text("required")
                     .filter("false"::equals)
                     .isPresent();
@@ -109,24 +109,24 @@ final class ImpliedParts {
         }
         return dependencies.entries().isEmpty()
                 ? service.without("depends_on")
-                : service.plus("depends_on", dependencies);
+                : service.with("depends_on", dependencies);
     }
 
     private static String beforeColon(Tree item) {
         return item instanceof Scalar scalar ? scalar.text().split(":", 2)[0] : "";
     }
 
-    private static Mapping on(String other, boolean isRestarted, Mapping service) {
-        Mapping dependencies = service.below("depends_on");
+    private static Mapping withDependency(String other, boolean isRestarted, Mapping service) {
+        Mapping dependencies = service.mappingAt("depends_on");
         if (dependencies.at(other).isPresent()) {
             return service;
         }
         Place place = service.place();
-        Mapping dependency = Mapping.of("condition", Scalar.quoted(place, "service_started"));
+        Mapping dependency = Mapping.of("condition", Scalar.ofString(place, "service_started"));
         if (isRestarted) {
-            dependency = dependency.plus("restart", Scalar.plain(place, "true"));
+            dependency = dependency.with("restart", Scalar.ofPlain(place, "true"));
         }
-        dependency = dependency.plus("required", Scalar.plain(place, "true"));
-        return service.plus("depends_on", dependencies.plus(other, dependency));
+        dependency = dependency.with("required", Scalar.ofPlain(place, "true"));
+        return service.with("depends_on", dependencies.with(other, dependency));
     }
 }

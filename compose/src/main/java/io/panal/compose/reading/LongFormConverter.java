@@ -31,87 +31,87 @@ final class LongFormConverter {
         this.completion = new Normalization(surroundings, findings);
     }
 
-    Tree of(KeyShape shape, Tree typed, KeyPath trail) {
+    Tree convert(KeyShape shape, Tree typed, KeyPath trail) {
         if (typed instanceof Scalar scalar && scalar.isNull()) {
             return typed;
         }
         return switch (shape) {
             case KeyShape.WithShortForm(var form, KeyShape written) ->
-                form.writing()
-                        .longForm(typed, new ShortFormReporter(findings, trail))
-                        .map(tree -> of(written, tree, trail))
+                form.expander()
+                        .expand(typed, new ShortFormReporter(findings, trail))
+                        .map(tree -> convert(written, tree, trail))
                         .orElse(typed);
-            case KeyShape.Value value -> value(value, typed, trail);
-            case KeyShape.Section section -> section(section, typed, trail);
-            case KeyShape.Names names -> names(names, typed, trail);
-            case KeyShape.Items items -> items(items, typed, trail);
+            case KeyShape.Value value -> convertScalar(value, typed, trail);
+            case KeyShape.Section section -> convertSection(section, typed, trail);
+            case KeyShape.Names names -> convertMap(names, typed, trail);
+            case KeyShape.Items items -> convertList(items, typed, trail);
             case KeyShape.Anything _ -> typed;
         };
     }
 
     private record ShortFormReporter(Diagnostics findings, KeyPath trail) implements ShortForm.Reporter {
         @Override
-        public void at(Place place, String message) {
-            findings.problem(place, trail, message);
+        public void error(Place place, String message) {
+            findings.addError(place, trail, message);
         }
 
         @Override
-        public void remark(Place place, String message) {
-            findings.remark(place, trail, message);
+        public void warn(Place place, String message) {
+            findings.addWarning(place, trail, message);
         }
     }
 
-    private Tree value(KeyShape.Value value, Tree typed, KeyPath trail) {
+    private Tree convertScalar(KeyShape.Value value, Tree typed, KeyPath trail) {
         if (!(typed instanceof Scalar scalar)) {
-            return wrong(typed, trail, "must be " + value.kind().words());
+            return reportInvalid(typed, trail, "must be " + value.kind().description());
         }
-        Optional<Scalar> known = ValueForms.of(value.kind(), scalar);
+        Optional<Scalar> known = ValueForms.normalize(value.kind(), scalar);
         if (known.isEmpty()) {
-            return wrong(
-                    typed, trail, "must be %s, not `%s`".formatted(value.kind().words(), scalar.text()));
+            return reportInvalid(
+                    typed, trail, "must be %s, not `%s`".formatted(value.kind().description(), scalar.text()));
         }
         boolean isFree = value.choices().isEmpty() || scalar.text().isEmpty();
-        if (!isFree && value.choices().stream().noneMatch(choice -> fits(choice, scalar.text()))) {
+        if (!isFree && value.choices().stream().noneMatch(choice -> matchesChoice(choice, scalar.text()))) {
             String choices = String.join("`, `", value.choices());
-            return wrong(typed, trail, "must be one of `%s`, not `%s`".formatted(choices, scalar.text()));
+            return reportInvalid(typed, trail, "must be one of `%s`, not `%s`".formatted(choices, scalar.text()));
         }
-        if (value.kind() == ValueKind.BOOLEAN && ValueForms.isOldTruth(scalar.text())) {
-            findings.remark(
+        if (value.kind() == ValueKind.BOOLEAN && ValueForms.isLegacyBoolean(scalar.text())) {
+            findings.addWarning(
                     scalar.place(),
                     trail,
                     "`%s` counts as `%s`; today's YAML has `true` and `false` only"
                             .formatted(scalar.text(), known.get().text()));
         }
-        if (value.kind() == ValueKind.MODE && ValueForms.isDoubtfulMode(scalar)) {
-            findings.remark(
+        if (value.kind() == ValueKind.MODE && ValueForms.isAmbiguousMode(scalar)) {
+            findings.addWarning(
                     scalar.place(),
                     trail,
                     "`%s` is decimal, which is %s; write `0%s` for octal"
                             .formatted(scalar.text(), known.get().text(), scalar.text()));
         }
         return value.kind() == ValueKind.PATH || value.kind() == ValueKind.SOURCE
-                ? path(value.kind(), known.get())
+                ? resolvePath(value.kind(), known.get())
                 : known.get();
     }
 
-    private Scalar path(ValueKind kind, Scalar written) {
+    private Scalar resolvePath(ValueKind kind, Scalar written) {
         boolean isAddress = kind == ValueKind.SOURCE
                 && (written.text().startsWith("git@")
                         || written.text().startsWith("github.com/")
                         || written.text().startsWith("service:")
                         || written.text().startsWith("target:"));
-        return isAddress ? written : Scalar.quoted(written.place(), surroundings.path(written.text()));
+        return isAddress ? written : Scalar.ofString(written.place(), surroundings.resolvePath(written.text()));
     }
 
-    private static boolean fits(String choice, String text) {
+    private static boolean matchesChoice(String choice, String text) {
         return choice.endsWith("*")
                 ? text.length() >= choice.length() && text.startsWith(choice.substring(0, choice.length() - 1))
                 : choice.equals(text);
     }
 
-    private Tree section(KeyShape.Section section, Tree typed, KeyPath trail) {
+    private Tree convertSection(KeyShape.Section section, Tree typed, KeyPath trail) {
         if (!(typed instanceof Mapping mapping)) {
-            return wrong(
+            return reportInvalid(
                     typed,
                     trail,
                     "must have keys of its own, such as `%s:`"
@@ -124,86 +124,86 @@ final class LongFormConverter {
             Tree value = entry.getValue().value();
             SpecificationKey key = section.keys().get(name);
             if (key != null) {
-                written.put(name, new Mapping.Entry(place, of(key.shape(), value, trail.at(name))));
+                written.put(name, new Mapping.Entry(place, convert(key.shape(), value, trail.at(name))));
             } else if (name.startsWith("x-")) {
                 written.put(name, entry.getValue());
             } else {
-                String nearest = Suggestions.question(name, section.keys().sequencedKeySet());
-                findings.problem(place, trail.at(name), "is not a key of the specification" + nearest);
+                String nearest = Suggestions.forComposeMessage(name, section.keys().sequencedKeySet());
+                findings.addError(place, trail.at(name), "is not a key of the specification" + nearest);
             }
         }
-        return withPaths(new Mapping(mapping.place(), written));
+        return withAbsoluteBindPaths(new Mapping(mapping.place(), written));
     }
 
     /// Two values are paths only in certain cases: the source of a bind mount, and the device of a volume with `o:
     /// bind`.
-    private Mapping withPaths(Mapping mapping) {
+    private Mapping withAbsoluteBindPaths(Mapping mapping) {
         if (mapping.text("type").filter("bind"::equals).isPresent()) {
-            return withPath(mapping, "source");
+            return withAbsolutePath(mapping, "source");
         }
-        Mapping options = mapping.below("driver_opts");
+        Mapping options = mapping.mappingAt("driver_opts");
         boolean isBound = List.of(options.text("o").orElse("").split(",", -1)).contains("bind");
-        return isBound ? mapping.plus("driver_opts", withPath(options, "device")) : mapping;
+        return isBound ? mapping.with("driver_opts", withAbsolutePath(options, "device")) : mapping;
     }
 
-    private Mapping withPath(Mapping mapping, String key) {
+    private Mapping withAbsolutePath(Mapping mapping, String key) {
         return mapping.text(key)
-                .map(path -> mapping.plus(
+                .map(path -> mapping.with(
                         key,
                         new Scalar(
                                 mapping.place(),
-                                surroundings.path(path),
+                                surroundings.resolvePath(path),
                                 Scalar.Form.QUOTED,
                                 path.startsWith("/") ? "" : path)))
                 .orElse(mapping);
     }
 
-    private Tree names(KeyShape.Names names, Tree typed, KeyPath trail) {
+    private Tree convertMap(KeyShape.Names names, Tree typed, KeyPath trail) {
         if (!(typed instanceof Mapping mapping)) {
-            return wrong(typed, trail, "must be names with their values, as in `a: b`");
+            return reportInvalid(typed, trail, "must be names with their values, as in `a: b`");
         }
         SequencedMap<String, Mapping.Entry> written = new LinkedHashMap<>();
         for (var entry : mapping.entries().entrySet()) {
-            Tree value = of(names.value(), entry.getValue().value(), trail.at(entry.getKey()));
+            Tree value = convert(names.value(), entry.getValue().value(), trail.at(entry.getKey()));
             written.put(
                     entry.getKey(),
                     new Mapping.Entry(
-                            entry.getValue().place(), withoutNull(names.value().longForm(), value)));
+                            entry.getValue().place(), replaceNull(names.value().longForm(), value)));
         }
         return new Mapping(mapping.place(), written);
     }
 
     /// A name without a value has a meaning: an empty text, or a section with only default values.
-    private static Tree withoutNull(KeyShape shape, Tree value) {
+    private static Tree replaceNull(KeyShape shape, Tree value) {
         boolean isNull = value instanceof Scalar scalar && scalar.isNull();
         boolean isVariable =
                 shape instanceof KeyShape.Value(ValueKind kind, List<String> _) && kind == ValueKind.VARIABLE;
         if (!isNull || isVariable) {
             return value;
         }
-        return shape instanceof KeyShape.Value ? Scalar.quoted(value.place(), "") : Mapping.empty(value.place());
+        return shape instanceof KeyShape.Value ? Scalar.ofString(value.place(), "") : Mapping.empty(value.place());
     }
 
-    private Tree items(KeyShape.Items items, Tree typed, KeyPath trail) {
+    private Tree convertList(KeyShape.Items items, Tree typed, KeyPath trail) {
         if (!(typed instanceof Sequence sequence)) {
-            return wrong(typed, trail, "must be a list");
+            return reportInvalid(typed, trail, "must be a list");
         }
         List<Tree> written = new ArrayList<>();
         for (Tree item : sequence.items()) {
             KeyPath below = trail.at(written.size());
-            Tree value = of(items.item(), item, below);
+            Tree value = convert(items.item(), item, below);
             if (item instanceof Scalar scalar && scalar.isNull()) {
-                findings.problem(item.place(), below, "is empty");
+                findings.addError(item.place(), below, "is empty");
             }
             // Items of lists are never merged with those of later files, so they are completed here. Joining lists
             // by key needs the default values.
-            written.add(completion.of(items.item(), value, below));
+            written.add(completion.normalize(items.item(), value, below));
         }
-        return new Sequence(sequence.place(), TreeOverlay.unique(items.joining(), written));
+        return new Sequence(sequence.place(), TreeOverlay.deduplicate(items.mergeRule(), written));
     }
 
-    private Tree wrong(Tree typed, KeyPath trail, String message) {
-        findings.problem(typed.place(), trail, message);
+    private Tree reportInvalid(Tree typed, KeyPath trail, String message) {
+        findings.addError(typed.place(), trail, message);
         return typed;
     }
 }

@@ -26,87 +26,87 @@ final class Normalization {
         this.findings = findings;
     }
 
-    Tree of(KeyShape shape, Tree tree, KeyPath trail) {
+    Tree normalize(KeyShape shape, Tree tree, KeyPath trail) {
         if (++values > YamlDocuments.MOST_VALUES) {
-            findings.problem(
+            findings.addError(
                     new Place(tree.place().file(), 1, 1),
                     KeyPath.of(),
                     "there are more than %,d values, including extended services".formatted(YamlDocuments.MOST_VALUES));
             return tree;
         }
         return switch (shape.longForm()) {
-            case KeyShape.Section section when tree instanceof Mapping mapping -> section(section, mapping, trail);
-            case KeyShape.Names(KeyShape value) when tree instanceof Mapping mapping -> names(value, mapping, trail);
+            case KeyShape.Section section when tree instanceof Mapping mapping -> normalizeSection(section, mapping, trail);
+            case KeyShape.Names(KeyShape value) when tree instanceof Mapping mapping -> normalizeMap(value, mapping, trail);
             case KeyShape.Section _, KeyShape.Names _ -> tree;
             case KeyShape.Value _, KeyShape.Items _, KeyShape.Anything _, KeyShape.WithShortForm _ -> tree;
         };
     }
 
-    private Tree names(KeyShape value, Mapping mapping, KeyPath trail) {
+    private Tree normalizeMap(KeyShape value, Mapping mapping, KeyPath trail) {
         if (value.longForm() instanceof KeyShape.Value(ValueKind kind, List<String> _)) {
             values += mapping.entries().size();
-            return kind == ValueKind.VARIABLE ? variables(mapping) : mapping;
+            return kind == ValueKind.VARIABLE ? fillFromEnvironment(mapping) : mapping;
         }
         SequencedMap<String, Mapping.Entry> complete = new LinkedHashMap<>();
         for (var entry : mapping.entries().entrySet()) {
             complete.put(
                     entry.getKey(),
                     new Mapping.Entry(
-                            entry.getValue().place(), of(value, entry.getValue().value(), trail.at(entry.getKey()))));
+                            entry.getValue().place(), normalize(value, entry.getValue().value(), trail.at(entry.getKey()))));
         }
         return new Mapping(mapping.place(), complete);
     }
 
     /// A variable without a value gets its value from the environment. If there is none, it stays null.
-    private Mapping variables(Mapping mapping) {
+    private Mapping fillFromEnvironment(Mapping mapping) {
         SequencedMap<String, Mapping.Entry> known = new LinkedHashMap<>(mapping.entries());
         known.replaceAll((name, entry) -> entry.value() instanceof Scalar scalar && scalar.isNull()
                 ? surroundings
                         .variable(name)
-                        .map(value -> new Mapping.Entry(entry.place(), Scalar.quoted(scalar.place(), value)))
+                        .map(value -> new Mapping.Entry(entry.place(), Scalar.ofString(scalar.place(), value)))
                         .orElse(entry)
                 : entry);
         return new Mapping(mapping.place(), known);
     }
 
-    private Tree section(KeyShape.Section section, Mapping mapping, KeyPath trail) {
+    private Tree normalizeSection(KeyShape.Section section, Mapping mapping, KeyPath trail) {
         SequencedMap<String, Mapping.Entry> complete = new LinkedHashMap<>();
         for (var entry : mapping.entries().entrySet()) {
             Tree value = entry.getValue().value();
             SpecificationKey key = section.keys().get(entry.getKey());
             if (key == null) {
                 complete.put(entry.getKey(), entry.getValue());
-            } else if (!isNothing(key, value)) {
+            } else if (!isUnset(key, value)) {
                 complete.put(
                         entry.getKey(),
-                        new Mapping.Entry(entry.getValue().place(), of(key.shape(), value, trail.at(entry.getKey()))));
+                        new Mapping.Entry(entry.getValue().place(), normalize(key.shape(), value, trail.at(entry.getKey()))));
             }
         }
         for (SpecificationKey key : section.keys().values()) {
             if (!complete.containsKey(key.name())) {
-                missing(key, mapping, trail).ifPresent(value -> complete.put(key.name(), value));
+                onMissingKey(key, mapping, trail).ifPresent(value -> complete.put(key.name(), value));
             }
         }
         return new Mapping(mapping.place(), complete);
     }
 
-    private static boolean isNothing(SpecificationKey key, Tree value) {
+    private static boolean isUnset(SpecificationKey key, Tree value) {
         boolean isText =
                 key.shape() instanceof KeyShape.Value(ValueKind kind, List<String> _) && kind == ValueKind.TEXT;
         return value instanceof Scalar scalar
                 && (scalar.isNull() || (isText && scalar.text().isEmpty()));
     }
 
-    private Optional<Mapping.Entry> missing(SpecificationKey key, Mapping mapping, KeyPath trail) {
+    private Optional<Mapping.Entry> onMissingKey(SpecificationKey key, Mapping mapping, KeyPath trail) {
         if (key.isRequired()) {
-            findings.problem(mapping.place(), trail, "lacks the key `%s`".formatted(key.name()));
+            findings.addError(mapping.place(), trail, "lacks the key `%s`".formatted(key.name()));
         }
-        return key.otherwise()
-                .flatMap(otherwise -> usual(key, otherwise, mapping))
+        return key.defaultValue()
+                .flatMap(otherwise -> defaultValue(key, otherwise, mapping))
                 .map(value -> new Mapping.Entry(mapping.place(), value));
     }
 
-    private Optional<Tree> usual(SpecificationKey key, String otherwise, Mapping mapping) {
+    private Optional<Tree> defaultValue(SpecificationKey key, String otherwise, Mapping mapping) {
         Place place = mapping.place();
         int brace = otherwise.indexOf('{');
         String text = brace < 0
@@ -118,7 +118,7 @@ final class Normalization {
             throw new IllegalStateException("only a single value may be a default: " + key);
         }
         return kind == ValueKind.SOURCE
-                ? Optional.of(Scalar.quoted(place, surroundings.path(text)))
-                : ValueForms.of(kind, Scalar.plain(place, text)).map(Tree.class::cast);
+                ? Optional.of(Scalar.ofString(place, surroundings.resolvePath(text)))
+                : ValueForms.normalize(kind, Scalar.ofPlain(place, text)).map(Tree.class::cast);
     }
 }

@@ -11,7 +11,7 @@ import java.util.SequencedMap;
 /// @param names `*` for every profile
 record Profiles(List<String> names) {
     /// Whether a service is selected. A service without profiles always is.
-    boolean ask(Mapping service) {
+    boolean isEnabled(Mapping service) {
         return names.contains("*")
                 || service.items("profiles").isEmpty()
                 || service.items("profiles").stream()
@@ -19,13 +19,13 @@ record Profiles(List<String> names) {
     }
 
     /// Removes services and jobs that are not selected.
-    Mapping applied(Mapping project) {
+    Mapping removeDisabled(Mapping project) {
         Mapping applied = project;
         for (String kind : List.of("services", "jobs")) {
             SequencedMap<String, Mapping.Entry> asked =
-                    new LinkedHashMap<>(project.below(kind).entries());
-            if (asked.values().removeIf(entry -> entry.value() instanceof Mapping service && !ask(service))) {
-                applied = applied.plus(kind, new Mapping(project.below(kind).place(), asked));
+                    new LinkedHashMap<>(project.mappingAt(kind).entries());
+            if (asked.values().removeIf(entry -> entry.value() instanceof Mapping service && !isEnabled(service))) {
+                applied = applied.with(kind, new Mapping(project.mappingAt(kind).place(), asked));
             }
         }
         return applied;

@@ -37,13 +37,13 @@ final class ProjectLoader {
     }
 
     /// The documents of a file before any conversion. Each file is read only once.
-    List<Document> written(String path, Place asker, KeyPath trail) {
+    List<Document> rawDocuments(String path, Place asker, KeyPath trail) {
         List<Document> known = raw.get(path);
         if (known != null) {
             return known;
         }
         List<Document> read = texts.read(path, asker, trail)
-                .map(text -> YamlDocuments.of(path, text, findings))
+                .map(text -> YamlDocuments.parse(path, text, findings))
                 .orElse(List.of());
         raw.put(path, read);
         return read;
@@ -61,65 +61,65 @@ final class ProjectLoader {
         Mapping model = Mapping.empty(new Place(paths.getFirst(), 1, 1));
         for (String path : paths) {
             if (++files > MOST_FILES) {
-                findings.problem(asker, KeyPath.of("include"), "more than %,d files are included".formatted(MOST_FILES));
+                findings.addError(asker, KeyPath.of("include"), "more than %,d files are included".formatted(MOST_FILES));
                 return model;
             }
-            Document document = longForm(path, surroundings, asker);
-            Mapping extended = ExtendsResolver.extended(
+            Document document = readLongForm(path, surroundings, asker);
+            Mapping extended = ExtendsResolver.resolve(
                     path,
                     document,
-                    other -> longForm(other, surroundings.in(ReadContext.above(other)), asker),
+                    other -> readLongForm(other, surroundings.withDirectory(ReadContext.parentOf(other)), asker),
                     findings,
                     growth);
             List<String> chain = new ArrayList<>(above);
             chain.add(path);
-            Mapping whole = including(extended, surroundings, chain);
-            Mapping earlier = document.remainderOf(model, List.of());
-            model = surroundings.follows(DockerRule.MERGING)
+            Mapping whole = resolveIncludes(extended, surroundings, chain);
+            Mapping earlier = document.applyResets(model, List.of());
+            model = surroundings.isEnabled(DockerRule.MERGING)
                     ? DockerServices.dropReplacedItems(
-                            over(earlier, serviceFiles.resolved(whole, surroundings)), earlier, whole)
-                    : over(earlier, whole);
+                            merge(earlier, serviceFiles.inlineFiles(whole, surroundings)), earlier, whole)
+                    : merge(earlier, whole);
         }
         if (findings.hasProblems()) {
             return model;
         }
         model = DockerServices.dropNetworkModes(model, surroundings);
-        Tree complete = new Normalization(surroundings, findings).of(Specification.PROJECT, model, KeyPath.of());
+        Tree complete = new Normalization(surroundings, findings).normalize(Specification.PROJECT, model, KeyPath.of());
         return complete instanceof Mapping project && !findings.hasProblems()
-                ? DockerServices.fillEmptyVariables(serviceFiles.resolved(project, surroundings), surroundings)
+                ? DockerServices.fillEmptyVariables(serviceFiles.inlineFiles(project, surroundings), surroundings)
                 : model;
     }
 
-    private static Mapping over(Mapping earlier, Mapping later) {
-        return TreeOverlay.of(Specification.PROJECT, earlier, later) instanceof Mapping joined ? joined : later;
+    private static Mapping merge(Mapping earlier, Mapping later) {
+        return TreeOverlay.merge(Specification.PROJECT, earlier, later) instanceof Mapping joined ? joined : later;
     }
 
     /// Merges all documents of a file, in the long form of each key.
-    private Document longForm(String path, ReadContext surroundings, Place asker) {
+    private Document readLongForm(String path, ReadContext surroundings, Place asker) {
         Mapping all = Mapping.empty(new Place(path, 1, 1));
         List<List<String>> forgets = new ArrayList<>();
-        for (Document document : written(path, asker, KeyPath.of())) {
+        for (Document document : rawDocuments(path, asker, KeyPath.of())) {
             Tree replaced = DockerServices.dropComments(
                     new Substitution(surroundings, findings)
-                            .replaced(DockerServices.rewriteNumbers(document.tree(), surroundings), KeyPath.of()),
+                            .interpolate(DockerServices.rewriteNumbers(document.tree(), surroundings), KeyPath.of()),
                     surroundings);
-            if (!growth.admits(replaced)) {
+            if (!growth.tryCharge(replaced)) {
                 break;
             }
-            Tree written = new LongFormConverter(surroundings, findings).of(Specification.PROJECT, replaced, KeyPath.of());
+            Tree written = new LongFormConverter(surroundings, findings).convert(Specification.PROJECT, replaced, KeyPath.of());
             if (written instanceof Mapping mapping) {
-                all = over(document.remainderOf(all, List.of()), mapping);
+                all = merge(document.applyResets(all, List.of()), mapping);
             }
-            forgets.addAll(document.forgets());
+            forgets.addAll(document.resetPaths());
         }
         return new Document(all, forgets);
     }
 
-    private Mapping including(Mapping file, ReadContext surroundings, List<String> chain) {
+    private Mapping resolveIncludes(Mapping file, ReadContext surroundings, List<String> chain) {
         Mapping whole = file.without("include");
         for (Tree include : file.items("include")) {
             if (include instanceof Mapping mapping) {
-                whole = joined(included(mapping, surroundings, chain), whole);
+                whole = mergeIncluded(readIncluded(mapping, surroundings, chain), whole);
             }
         }
         return whole;
@@ -127,31 +127,31 @@ final class ProjectLoader {
 
     /// A file overrides the values that it includes. If an object is the same in both, it is not merged with
     /// itself.
-    private static Mapping joined(Mapping included, Mapping file) {
+    private static Mapping mergeIncluded(Mapping included, Mapping file) {
         Mapping whole = file;
         for (SpecificationKey key : Specification.PROJECT.keys().values()) {
             String name = key.name();
-            Mapping others = included.below(name);
+            Mapping others = included.mappingAt(name);
             if (!(key.shape() instanceof KeyShape.Names) || others.entries().isEmpty()) {
                 continue;
             }
-            Mapping model = file.below(name);
+            Mapping model = file.mappingAt(name);
             SequencedMap<String, Mapping.Entry> different = new LinkedHashMap<>(model.entries());
             others.entries().forEach((object, entry) -> {
                 if (model.at(object)
-                        .filter(value -> TreeOverlay.saysTheSame(value, entry.value()))
+                        .filter(value -> TreeOverlay.hasSameContent(value, entry.value()))
                         .isPresent()) {
                     different.remove(object);
                 }
             });
-            whole = whole.plus(name, TreeOverlay.of(key.shape(), others, new Mapping(model.place(), different)));
+            whole = whole.with(name, TreeOverlay.merge(key.shape(), others, new Mapping(model.place(), different)));
         }
         return whole;
     }
 
-    private Mapping included(Mapping include, ReadContext surroundings, List<String> chain) {
+    private Mapping readIncluded(Mapping include, ReadContext surroundings, List<String> chain) {
         Place place = include.place();
-        List<String> paths = texts(include.items("path"));
+        List<String> paths = scalarTexts(include.items("path"));
         KeyPath trail = KeyPath.of("include");
         if (paths.isEmpty()) {
             return Mapping.empty(place);
@@ -159,18 +159,18 @@ final class ProjectLoader {
         boolean isCircle = chain.contains(paths.getFirst());
         if (isCircle || chain.size() > DEEPEST) {
             String message = isCircle ? "files include each other: %s -> %s" : "includes are nested too deep: %s -> %s";
-            findings.problem(place, trail, message.formatted(String.join(" -> ", chain), paths.getFirst()));
+            findings.addError(place, trail, message.formatted(String.join(" -> ", chain), paths.getFirst()));
             return Mapping.empty(place);
         }
-        String directory = include.text("project_directory").orElse(ReadContext.above(paths.getFirst()));
-        List<String> environmentFiles = texts(include.items("env_file"));
-        if (include.at("env_file").isEmpty() && texts.isThere(directory + "/.env")) {
+        String directory = include.text("project_directory").orElse(ReadContext.parentOf(paths.getFirst()));
+        List<String> environmentFiles = scalarTexts(include.items("env_file"));
+        if (include.at("env_file").isEmpty() && texts.exists(directory + "/.env")) {
             environmentFiles = List.of(directory + "/.env");
         }
         List<String> existing = environmentFiles.stream()
                 .filter(file -> !file.equals("/dev/null"))
                 .toList();
-        ReadContext inner = texts.with(existing, surroundings.in(directory), place, trail);
+        ReadContext inner = texts.loadEnvironmentFiles(existing, surroundings.withDirectory(directory), place, trail);
         inner.environment().forEach(variables::putIfAbsent);
         IncludeKey inclusion = new IncludeKey(paths, inner);
         Mapping known = included.get(inclusion);
@@ -182,7 +182,7 @@ final class ProjectLoader {
         return read;
     }
 
-    private static List<String> texts(List<Tree> items) {
+    private static List<String> scalarTexts(List<Tree> items) {
         return items.stream()
                 .filter(Scalar.class::isInstance)
                 .map(item -> ((Scalar) item).text())

@@ -29,39 +29,39 @@ final class ProjectSizeBudget {
         this.left = largest;
     }
 
-    private boolean isOver() {
+    private boolean isExceeded() {
         return left < 0;
     }
 
     /// Adds a tree to the size, and reports the problem if it is the first that does not fit.
-    boolean admits(Tree tree) {
+    boolean tryCharge(Tree tree) {
         if (isLimited) {
-            add(tree, false);
+            charge(tree, false);
         }
-        return !isOver();
+        return !isExceeded();
     }
 
-    private void add(Tree tree, boolean isPort) {
-        if (isOver()) {
+    private void charge(Tree tree, boolean isPort) {
+        if (isExceeded()) {
             return;
         }
-        add(VALUE, tree.place());
+        charge(VALUE, tree.place());
         switch (tree) {
-            case Scalar scalar -> add(size(scalar.text()) + (isPort ? PORT * ports(scalar.text()) : 0), tree.place());
-            case Sequence sequence -> sequence.items().forEach(item -> add(item, isPort));
+            case Scalar scalar -> charge(costOf(scalar.text()) + (isPort ? PORT * widestPortRange(scalar.text()) : 0), tree.place());
+            case Sequence sequence -> sequence.items().forEach(item -> charge(item, isPort));
             case Mapping mapping ->
                 mapping.entries().forEach((key, entry) -> {
-                    add(key.length(), entry.place());
-                    add(entry.value(), isPort || key.equals("ports"));
+                    charge(key.length(), entry.place());
+                    charge(entry.value(), isPort || key.equals("ports"));
                 });
         }
     }
 
-    void add(long size, Place place) {
-        if (!isOver()) {
+    void charge(long size, Place place) {
+        if (!isExceeded()) {
             left -= size;
-            if (isOver()) {
-                findings.problem(
+            if (isExceeded()) {
+                findings.addError(
                         place,
                         KeyPath.of(),
                         "the file is too large for the page once its aliases, variables, `extends` and ranges of"
@@ -71,12 +71,12 @@ final class ProjectSizeBudget {
     }
 
     /// A command is split into its words later.
-    private static long size(String text) {
+    private static long costOf(String text) {
         return text.length()
                 + WORD * text.chars().filter(Character::isWhitespace).count();
     }
 
-    private static long ports(String text) {
+    private static long widestPortRange(String text) {
         long most = 0;
         for (Matcher range = RANGE.matcher(text); range.find(); ) {
             most = Math.max(most, Long.parseLong(range.group(2)) - Long.parseLong(range.group(1)));

@@ -33,9 +33,9 @@ public final class Projects {
     /// The first document of a YAML file that is no compose file.
     ///
     /// @throws IllegalArgumentException with the first problem and its position
-    public static Mapping yaml(String file, String text) {
+    public static Mapping parseYaml(String file, String text) {
         var findings = new Diagnostics();
-        List<Document> documents = YamlDocuments.of(file, text, findings);
+        List<Document> documents = YamlDocuments.parse(file, text, findings);
         if (findings.hasProblems()) {
             throw new IllegalArgumentException(findings.problems().getFirst().toString());
         }
@@ -63,7 +63,7 @@ public final class Projects {
     /// Returns the paths of the keys whose values differ between two projects, without the user's `x-` sections.
     public static List<String> differingKeys(Mapping one, Mapping other) {
         List<String> paths = new ArrayList<>();
-        ORDER.forEach(section -> addDifferingKeys(one.below(section), other.below(section), KeyPath.of(section), paths));
+        ORDER.forEach(section -> addDifferingKeys(one.mappingAt(section), other.mappingAt(section), KeyPath.of(section), paths));
         return paths;
     }
 
@@ -75,7 +75,7 @@ public final class Projects {
             Tree second = other.at(key).orElseGet(() -> Mapping.empty(other.place()));
             if (first instanceof Mapping left && second instanceof Mapping right) {
                 addDifferingKeys(left, right, trail.at(key), paths);
-            } else if (!TreeOverlay.saysTheSame(first, second)) {
+            } else if (!TreeOverlay.hasSameContent(first, second)) {
                 paths.add(trail.at(key).toString());
             }
         }
@@ -87,37 +87,37 @@ public final class Projects {
             return Optional.empty();
         }
         ReadContext surroundings = selection.surroundings();
-        Profiles profiles = new Profiles(profiles(surroundings));
+        Profiles profiles = new Profiles(activeProfiles(surroundings));
         ProjectLoader models = new ProjectLoader(texts, findings, growth, new ServiceFiles(texts, findings, growth, profiles));
-        String name = name(selection, models);
-        ReadContext named = surroundings.named(NAME, name);
+        String name = resolveProjectName(selection, models);
+        ReadContext named = surroundings.withProjectName(NAME, name);
         Place start = new Place(selection.files().getFirst(), 1, 1);
         Mapping model = models.read(selection.files(), named, start, List.of());
-        if (findings.hasProblems() || !growth.admits(model)) {
+        if (findings.hasProblems() || !growth.tryCharge(model)) {
             return Optional.empty();
         }
-        Mapping project = ordered(new ImpliedParts(name).written(profiles.applied(model)), Scalar.quoted(start, name));
+        Mapping project = withNameAndSortedKeys(new ImpliedParts(name).addTo(profiles.removeDisabled(model)), Scalar.ofString(start, name));
         new ReferenceChecks(project, model, findings).check();
         project = new DependencyCycleCheck(project, findings).resolve();
         new ConsistencyChecks(project, findings).check();
         SequencedMap<String, String> environment =
-                named.extendedBy(models.includedVariables()).environment();
-        countContents(project.below("configs"), environment);
-        countContents(project.below("secrets"), environment);
-        return Optional.of(new ReadResult.Read(project, environment, findings.remarks()));
+                named.withDefaultVariables(models.includedVariables()).environment();
+        chargeVariableContents(project.mappingAt("configs"), environment);
+        chargeVariableContents(project.mappingAt("secrets"), environment);
+        return Optional.of(new ReadResult.Read(project, environment, findings.warnings()));
     }
 
     /// Each config or secret gets its own copy of the variable that it names.
-    private void countContents(Mapping objects, Map<String, String> environment) {
+    private void chargeVariableContents(Mapping objects, Map<String, String> environment) {
         for (String key : objects.entries().keySet()) {
-            Mapping object = objects.below(key);
+            Mapping object = objects.mappingAt(key);
             object.text("environment")
                     .map(environment::get)
-                    .ifPresent(text -> growth.add(text.length(), object.place()));
+                    .ifPresent(text -> growth.charge(text.length(), object.place()));
         }
     }
 
-    private List<String> profiles(ReadContext surroundings) {
+    private List<String> activeProfiles(ReadContext surroundings) {
         List<String> profiles = new ArrayList<>(request.profiles());
         surroundings
                 .variable("COMPOSE_PROFILES")
@@ -128,15 +128,15 @@ public final class Projects {
 
     /// Uses the name from the user, otherwise `COMPOSE_PROJECT_NAME`, otherwise the last `name` in the files,
     /// otherwise the name of their directory.
-    private String name(FileSelection selection, ProjectLoader models) {
+    private String resolveProjectName(FileSelection selection, ProjectLoader models) {
         ReadContext surroundings = selection.surroundings();
         String directory = surroundings.directory();
         String name = request.name()
                 .or(() -> surroundings.variable(NAME).filter(each -> !each.isEmpty()))
-                .or(() -> nameInFiles(selection, models).map(Projects::normal))
-                .orElseGet(() -> normal(directory.substring(directory.lastIndexOf('/') + 1)));
+                .or(() -> nameInFiles(selection, models).map(Projects::normalizeName))
+                .orElseGet(() -> normalizeName(directory.substring(directory.lastIndexOf('/') + 1)));
         if (!name.matches("[a-zA-Z0-9][a-zA-Z0-9_.-]*")) {
-            findings.problem(
+            findings.addError(
                     new Place(selection.files().getFirst(), 1, 1),
                     KeyPath.of("name"),
                     "`%s` is not a valid project name, which consists of letters from a to z, digits, `_` and `-`"
@@ -146,7 +146,7 @@ public final class Projects {
     }
 
     /// Converts a text to a project name, like compose.
-    private static String normal(String text) {
+    private static String normalizeName(String text) {
         return text.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9_-]", "").replaceFirst("^[_-]+", "");
     }
 
@@ -154,8 +154,8 @@ public final class Projects {
         Substitution substitution = new Substitution(selection.surroundings(), new Diagnostics());
         List<Tree> names = new ArrayList<>();
         for (String file : selection.files()) {
-            for (Document document : models.written(file, new Place(file, 1, 1), KeyPath.of())) {
-                document.tree().at("name").ifPresent(name -> names.add(substitution.replaced(name, KeyPath.of("name"))));
+            for (Document document : models.rawDocuments(file, new Place(file, 1, 1), KeyPath.of())) {
+                document.tree().at("name").ifPresent(name -> names.add(substitution.interpolate(name, KeyPath.of("name"))));
             }
         }
         return names.isEmpty() || !(names.getLast() instanceof Scalar name) || name.isNull()
@@ -163,8 +163,8 @@ public final class Projects {
                 : Optional.of(name.text());
     }
 
-    private static Mapping ordered(Mapping project, Scalar name) {
-        Mapping all = project.without("version").plus("name", name);
+    private static Mapping withNameAndSortedKeys(Mapping project, Scalar name) {
+        Mapping all = project.without("version").with("name", name);
         SequencedMap<String, Mapping.Entry> ordered = new LinkedHashMap<>();
         for (String key : ORDER) {
             Optional.ofNullable(all.entries().get(key)).ifPresent(entry -> ordered.put(key, entry));

@@ -20,47 +20,47 @@ record ReadContext(String directory, SequencedMap<String, String> environment, S
         return Optional.ofNullable(environment.get(name));
     }
 
-    boolean follows(DockerRule rule) {
+    boolean isEnabled(DockerRule rule) {
         return rules.contains(rule);
     }
 
-    ReadContext in(String otherDirectory) {
+    ReadContext withDirectory(String otherDirectory) {
         return new ReadContext(otherDirectory, environment, rules);
     }
 
     /// Adds variables, but keeps existing ones with the same name.
-    ReadContext extendedBy(SequencedMap<String, String> variables) {
+    ReadContext withDefaultVariables(SequencedMap<String, String> variables) {
         SequencedMap<String, String> all = new LinkedHashMap<>(environment);
         variables.forEach(all::putIfAbsent);
         return new ReadContext(directory, all, rules);
     }
 
     /// Adds the project's name, which files may use as a variable.
-    ReadContext named(String variable, String name) {
+    ReadContext withProjectName(String variable, String name) {
         SequencedMap<String, String> all = new LinkedHashMap<>(environment);
         all.put(variable, name);
         return new ReadContext(directory, all, rules);
     }
 
     /// Converts a path to an absolute one. Addresses with `://` stay as they are.
-    String path(String written) {
+    String resolvePath(String written) {
         if (written.contains("://")) {
             return written;
         }
         if (written.equals("~") || written.startsWith("~/")) {
-            return normal(variable("HOME").orElse("/") + written.substring(1));
+            return normalizePath(variable("HOME").orElse("/") + written.substring(1));
         }
-        return written.startsWith("/") ? normal(written) : normal(directory + "/" + written);
+        return written.startsWith("/") ? normalizePath(written) : normalizePath(directory + "/" + written);
     }
 
     /// The directory of a file.
-    static String above(String path) {
+    static String parentOf(String path) {
         int slash = path.lastIndexOf('/');
         return slash <= 0 ? "/" : path.substring(0, slash);
     }
 
     /// Removes `.`, `..` and empty parts.
-    private static String normal(String path) {
+    private static String normalizePath(String path) {
         Deque<String> steps = new ArrayDeque<>();
         for (String step : path.split("/", -1)) {
             if (step.equals("..")) {

@@ -24,17 +24,17 @@ final class ReferenceChecks {
     }
 
     void check() {
-        project.below("services").entries().forEach((name, entry) -> {
+        project.mappingAt("services").entries().forEach((name, entry) -> {
             if (entry.value() instanceof Mapping service) {
-                service(service, KeyPath.of("services", name));
+                checkObjectReferences(service, KeyPath.of("services", name));
                 checkDependencies(service, KeyPath.of("services", name));
             }
         });
         // A job may wait for another job. A service cannot, because it is unknown when the job runs.
-        project.below("jobs").entries().forEach((name, entry) -> {
+        project.mappingAt("jobs").entries().forEach((name, entry) -> {
             if (entry.value() instanceof Mapping job) {
-                service(job, KeyPath.of("jobs", name));
-                checkDependencies(withoutJobs(job), KeyPath.of("jobs", name));
+                checkObjectReferences(job, KeyPath.of("jobs", name));
+                checkDependencies(withoutJobDependencies(job), KeyPath.of("jobs", name));
             }
         });
     }
@@ -42,48 +42,48 @@ final class ReferenceChecks {
     /// Checks `depends_on`. Docker's swarm deploys a plain dependency on a service outside the file, so the plan
     /// only warns of that.
     private void checkDependencies(Mapping service, KeyPath trail) {
-        Mapping dependencies = service.below("depends_on");
+        Mapping dependencies = service.mappingAt("depends_on");
         dependencies.entries().forEach((name, entry) -> {
-            boolean isOutside = everything.below("services").at(name).isEmpty()
-                    && everything.below("jobs").at(name).isEmpty();
-            boolean isPlain = dependencies.below(name).text("condition").equals(Optional.of("service_started"));
+            boolean isOutside = everything.mappingAt("services").at(name).isEmpty()
+                    && everything.mappingAt("jobs").at(name).isEmpty();
+            boolean isPlain = dependencies.mappingAt(name).text("condition").equals(Optional.of("service_started"));
             if (!isOutside || !isPlain) {
-                exists(name, "services", entry.place(), trail.at("depends_on").at(name));
+                requireDefined(name, "services", entry.place(), trail.at("depends_on").at(name));
             }
         });
     }
 
-    private Mapping withoutJobs(Mapping job) {
+    private Mapping withoutJobDependencies(Mapping job) {
         SequencedMap<String, Mapping.Entry> others =
-                new LinkedHashMap<>(job.below("depends_on").entries());
-        others.keySet().removeAll(project.below("jobs").entries().keySet());
+                new LinkedHashMap<>(job.mappingAt("depends_on").entries());
+        others.keySet().removeAll(project.mappingAt("jobs").entries().keySet());
         return Mapping.of("depends_on", new Mapping(job.place(), others));
     }
 
-    private void service(Mapping service, KeyPath trail) {
-        named(service, "networks", "networks", trail);
-        named(service, "models", "models", trail);
+    private void checkObjectReferences(Mapping service, KeyPath trail) {
+        checkMapReferences(service, "networks", "networks", trail);
+        checkMapReferences(service, "models", "models", trail);
         for (String kind : List.of("configs", "secrets", "volumes")) {
-            sources(service, kind, kind, trail);
+            checkSourceReferences(service, kind, kind, trail);
         }
-        sources(service, "mounts", "volumes", trail);
+        checkSourceReferences(service, "mounts", "volumes", trail);
     }
 
-    private void named(Mapping service, String key, String kind, KeyPath trail) {
-        service.below(key)
+    private void checkMapReferences(Mapping service, String key, String kind, KeyPath trail) {
+        service.mappingAt(key)
                 .entries()
                 .forEach((name, entry) ->
-                        exists(name, kind, entry.place(), trail.at(key).at(name)));
+                        requireDefined(name, kind, entry.place(), trail.at(key).at(name)));
     }
 
     /// The source of a mount is a name in the project only if the mount's type is `volume`.
-    private void sources(Mapping service, String key, String kind, KeyPath trail) {
+    private void checkSourceReferences(Mapping service, String key, String kind, KeyPath trail) {
         List<Tree> items = service.items(key);
         for (int i = 0; i < items.size(); i++) {
             if (items.get(i) instanceof Mapping item
                     && item.text("type").orElse("volume").equals("volume")
                     && item.text("source").isPresent()) {
-                exists(
+                requireDefined(
                         item.text("source").get(),
                         kind,
                         item.place(),
@@ -92,20 +92,20 @@ final class ReferenceChecks {
         }
     }
 
-    private void exists(String name, String kind, Place place, KeyPath trail) {
-        Mapping objects = project.below(kind);
+    private void requireDefined(String name, String kind, Place place, KeyPath trail) {
+        Mapping objects = project.mappingAt(kind);
         if (objects.at(name).isPresent()) {
             return;
         }
-        List<Tree> profiles = everything.below(kind).below(name).items("profiles");
+        List<Tree> profiles = everything.mappingAt(kind).mappingAt(name).items("profiles");
         if (!profiles.isEmpty() && profiles.getFirst() instanceof Scalar profile) {
-            findings.problem(place, trail, "`%s` is only included with `--profile %s`".formatted(name, profile.text()));
+            findings.addError(place, trail, "`%s` is only included with `--profile %s`".formatted(name, profile.text()));
             return;
         }
         String path = "; the path of a folder begins with `/`, `./` or `../`";
         boolean isPath = kind.equals("volumes") && name.contains("/");
         String help =
-                isPath ? path : Suggestions.question(name, objects.entries().sequencedKeySet());
-        findings.problem(place, trail, "`%s` is not defined in `%s`%s".formatted(name, kind, help));
+                isPath ? path : Suggestions.forComposeMessage(name, objects.entries().sequencedKeySet());
+        findings.addError(place, trail, "`%s` is not defined in `%s`%s".formatted(name, kind, help));
     }
 }

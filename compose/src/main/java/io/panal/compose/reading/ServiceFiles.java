@@ -24,26 +24,26 @@ final class ServiceFiles {
     }
 
     /// If a service's profile is not selected, its files may be missing.
-    Mapping resolved(Mapping project, ReadContext surroundings) {
+    Mapping inlineFiles(Mapping project, ReadContext surroundings) {
         Mapping resolved = project;
         for (String kind : List.of("services", "jobs")) {
             SequencedMap<String, Mapping.Entry> services =
-                    new LinkedHashMap<>(project.below(kind).entries());
-            services.replaceAll((name, entry) -> entry.value() instanceof Mapping service && profiles.ask(service)
-                    ? new Mapping.Entry(entry.place(), service(service, surroundings, KeyPath.of(kind, name)))
+                    new LinkedHashMap<>(project.mappingAt(kind).entries());
+            services.replaceAll((name, entry) -> entry.value() instanceof Mapping service && profiles.isEnabled(service)
+                    ? new Mapping.Entry(entry.place(), inlineServiceFiles(service, surroundings, KeyPath.of(kind, name)))
                     : entry);
             if (!services.isEmpty()) {
-                resolved = resolved.plus(kind, new Mapping(project.below(kind).place(), services));
+                resolved = resolved.with(kind, new Mapping(project.mappingAt(kind).place(), services));
             }
         }
         return resolved;
     }
 
-    private Mapping service(Mapping service, ReadContext surroundings, KeyPath trail) {
+    private Mapping inlineServiceFiles(Mapping service, ReadContext surroundings, KeyPath trail) {
         SequencedMap<String, String> variables = new LinkedHashMap<>();
         for (Tree item : service.items("env_file")) {
             if (item instanceof Mapping file) {
-                add(file, variables, surroundings, trail.at("env_file"));
+                loadEnvFile(file, variables, surroundings, trail.at("env_file"));
             }
         }
         SequencedMap<String, String> labels = new LinkedHashMap<>();
@@ -51,30 +51,30 @@ final class ServiceFiles {
             if (item instanceof Scalar path) {
                 // Labels do not get values from the environment.
                 texts.read(path.text(), path.place(), trail.at("label_file"))
-                        .filter(text -> growth.admits(Scalar.quoted(path.place(), text)))
+                        .filter(text -> growth.tryCharge(Scalar.ofString(path.place(), text)))
                         .ifPresent(text ->
                                 new EnvironmentFile(path.text(), text, _ -> Optional.empty(), findings).addTo(labels));
             }
         }
-        Mapping read = below(below(Mapping.empty(service.place()), "environment", variables), "labels", labels);
+        Mapping read = withDefaultEntries(withDefaultEntries(Mapping.empty(service.place()), "environment", variables), "labels", labels);
         Mapping resolved = service.without("env_file").without("label_file");
-        return growth.admits(read) ? below(below(resolved, "environment", variables), "labels", labels) : resolved;
+        return growth.tryCharge(read) ? withDefaultEntries(withDefaultEntries(resolved, "environment", variables), "labels", labels) : resolved;
     }
 
-    private void add(Mapping file, SequencedMap<String, String> variables, ReadContext surroundings, KeyPath trail) {
+    private void loadEnvFile(Mapping file, SequencedMap<String, String> variables, ReadContext surroundings, KeyPath trail) {
         String path = file.text("path").orElse("");
         boolean isOptional = file.text("required").filter("false"::equals).isPresent();
-        if (isOptional && !texts.isThere(path)) {
+        if (isOptional && !texts.exists(path)) {
             return;
         }
         boolean isKept = file.text(SopsFormat.KEY).equals(Optional.of(SopsFormat.KEEP));
         Optional<EnvironmentFile> read = texts.readAsStored(path, file.place(), trail)
-                .filter(text -> growth.admits(Scalar.quoted(file.place(), text)))
+                .filter(text -> growth.tryCharge(Scalar.ofString(file.place(), text)))
                 .flatMap(text -> isKept
                         ? Optional.of(new EnvironmentFile(path, text, surroundings::variable, findings))
-                        : texts.variables(new TextFileReader.RawFile(path, text, file.place(), trail), surroundings));
+                        : texts.openEnvironmentFile(new TextFileReader.RawFile(path, text, file.place(), trail), surroundings));
         // Docker decrypts nothing, so an encrypted file has only one meaning.
-        boolean isLiteral = surroundings.follows(DockerRule.LITERAL_ENV_FILE)
+        boolean isLiteral = surroundings.isEnabled(DockerRule.LITERAL_ENV_FILE)
                 && read.filter(EnvironmentFile::isDecrypted).isEmpty();
         if (isLiteral || file.text("format").isPresent()) {
             read.ifPresent(raw -> raw.addRawTo(variables));
@@ -83,14 +83,14 @@ final class ServiceFiles {
         }
     }
 
-    private static Mapping below(Mapping service, String key, SequencedMap<String, String> texts) {
+    private static Mapping withDefaultEntries(Mapping service, String key, SequencedMap<String, String> texts) {
         if (texts.isEmpty()) {
             return service;
         }
         Place place = service.place();
         SequencedMap<String, Mapping.Entry> all = new LinkedHashMap<>();
-        texts.forEach((name, text) -> all.put(name, new Mapping.Entry(place, Scalar.quoted(place, text))));
-        all.putAll(service.below(key).entries());
-        return service.plus(key, new Mapping(place, all));
+        texts.forEach((name, text) -> all.put(name, new Mapping.Entry(place, Scalar.ofString(place, text))));
+        all.putAll(service.mappingAt(key).entries());
+        return service.with(key, new Mapping(place, all));
     }
 }

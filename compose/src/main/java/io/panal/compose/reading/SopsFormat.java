@@ -29,22 +29,22 @@ public enum SopsFormat {
         if (!text.contains(CIPHERTEXT)) {
             return Optional.empty();
         }
-        if (has(text, "\\A\\s*+\\{") && has(text, "\"sops\"\\s*+:\\s*+\\{")) {
-            boolean hasOnlyData = has(text, "\\A\\s*+\\{\\s*+\"data\"\\s*+:\\s*+\"[^\"]*+\"\\s*+,\\s*+\"sops\"");
+        if (containsPattern(text, "\\A\\s*+\\{") && containsPattern(text, "\"sops\"\\s*+:\\s*+\\{")) {
+            boolean hasOnlyData = containsPattern(text, "\\A\\s*+\\{\\s*+\"data\"\\s*+:\\s*+\"[^\"]*+\"\\s*+,\\s*+\"sops\"");
             return Optional.of(hasOnlyData ? BINARY : JSON);
         }
-        if (has(text, "^sops:")) {
+        if (containsPattern(text, "^sops:")) {
             return Optional.of(YAML);
         }
-        if (has(text, "^\\[sops]")) {
+        if (containsPattern(text, "^\\[sops]")) {
             return Optional.of(INI);
         }
         // Any variable counts, so that a file which has lost its last lines does not pass as plain text.
-        return has(text, "^[\\w.-]++=" + Pattern.quote(CIPHERTEXT)) ? Optional.of(DOTENV) : Optional.empty();
+        return containsPattern(text, "^[\\w.-]++=" + Pattern.quote(CIPHERTEXT)) ? Optional.of(DOTENV) : Optional.empty();
     }
 
     /// The value of sops's `--input-type`.
-    public String word() {
+    public String inputType() {
         return name().toLowerCase(Locale.ROOT);
     }
 
@@ -53,7 +53,7 @@ public enum SopsFormat {
         return this != BINARY && this != DOTENV;
     }
 
-    private static boolean has(String text, String pattern) {
+    private static boolean containsPattern(String text, String pattern) {
         return Pattern.compile(pattern, Pattern.MULTILINE).matcher(text).find();
     }
 }

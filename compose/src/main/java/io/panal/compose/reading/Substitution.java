@@ -29,31 +29,31 @@ final class Substitution {
     }
 
     /// Returns the same object if it contains no variables.
-    Tree replaced(Tree tree, KeyPath trail) {
+    Tree interpolate(Tree tree, KeyPath trail) {
         return switch (tree) {
-            case Scalar scalar -> scalar.text().indexOf('$') < 0 ? scalar : replaced(scalar, trail);
-            case Sequence sequence -> replaced(sequence, trail);
-            case Mapping mapping -> replaced(mapping, trail);
+            case Scalar scalar -> scalar.text().indexOf('$') < 0 ? scalar : interpolate(scalar, trail);
+            case Sequence sequence -> interpolate(sequence, trail);
+            case Mapping mapping -> interpolate(mapping, trail);
         };
     }
 
-    private Tree replaced(Mapping mapping, KeyPath trail) {
+    private Tree interpolate(Mapping mapping, KeyPath trail) {
         SequencedMap<String, Mapping.Entry> replaced = new LinkedHashMap<>();
         boolean isSame = true;
         for (var entry : mapping.entries().entrySet()) {
             Tree old = entry.getValue().value();
-            Tree value = replaced(old, trail.at(entry.getKey()));
+            Tree value = interpolate(old, trail.at(entry.getKey()));
             isSame &= isSame(old, value);
             replaced.put(entry.getKey(), new Mapping.Entry(entry.getValue().place(), value));
         }
         return isSame ? mapping : new Mapping(mapping.place(), replaced);
     }
 
-    private Tree replaced(Sequence sequence, KeyPath trail) {
+    private Tree interpolate(Sequence sequence, KeyPath trail) {
         List<Tree> replaced = new ArrayList<>();
         boolean isSame = true;
         for (Tree item : sequence.items()) {
-            Tree value = replaced(item, trail.at(replaced.size()));
+            Tree value = interpolate(item, trail.at(replaced.size()));
             isSame &= isSame(item, value);
             replaced.add(value);
         }
@@ -66,31 +66,31 @@ final class Substitution {
         return old == replaced;
     }
 
-    private Scalar replaced(Scalar scalar, KeyPath trail) {
+    private Scalar interpolate(Scalar scalar, KeyPath trail) {
         if (length > LONGEST) {
             return scalar;
         }
-        Variables.Source source = source(scalar.place(), trail);
-        Variables.Outcome outcome = surroundings.follows(DockerRule.FLAT_DEFAULTS)
+        Variables.Source source = variableSource(scalar.place(), trail);
+        Variables.Outcome outcome = surroundings.isEnabled(DockerRule.FLAT_DEFAULTS)
                 ? DockerScalars.substitute(scalar.text(), source)
-                : Variables.replaced(scalar.text(), source);
+                : Variables.interpolate(scalar.text(), source);
         return switch (outcome) {
             case Variables.Outcome.Text(String text) -> {
                 length += text.length();
                 if (length > LONGEST) {
-                    findings.problem(
+                    findings.addError(
                             scalar.place(), trail, "the file's values are too long after variables are replaced");
                 }
                 yield new Scalar(scalar.place(), text, scalar.form());
             }
             case Variables.Outcome.Invalid(String reason) -> {
-                findings.problem(scalar.place(), trail, reason);
+                findings.addError(scalar.place(), trail, reason);
                 yield scalar;
             }
         };
     }
 
-    private Variables.Source source(Place place, KeyPath trail) {
+    private Variables.Source variableSource(Place place, KeyPath trail) {
         return new Variables.Source() {
             @Override
             public Optional<String> value(String name) {
@@ -98,9 +98,9 @@ final class Substitution {
             }
 
             @Override
-            public void isMissing(String name) {
+            public void onMissing(String name) {
                 if (missing.add(name)) {
-                    findings.remark(place, trail, "the variable `%s` is not set; it counts as empty".formatted(name));
+                    findings.addWarning(place, trail, "the variable `%s` is not set; it counts as empty".formatted(name));
                 }
             }
         };

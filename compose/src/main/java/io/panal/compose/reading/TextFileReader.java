@@ -22,12 +22,12 @@ final class TextFileReader {
     }
 
     /// Reads the same files without reporting errors, because they are read again later.
-    TextFileReader unheard() {
+    TextFileReader withoutErrorReporting() {
         return new TextFileReader(files, new Diagnostics());
     }
 
     /// Whether a file exists, regardless of its content.
-    boolean isThere(String path) {
+    boolean exists(String path) {
         return !(files.read(path, 0) instanceof FileSource.Result.Missing);
     }
 
@@ -38,21 +38,21 @@ final class TextFileReader {
 
     /// Adds the variables of environment files. Later files override earlier ones, and existing variables override
     /// all of them.
-    ReadContext with(List<String> environmentFiles, ReadContext surroundings, Place asker, KeyPath trail) {
+    ReadContext loadEnvironmentFiles(List<String> environmentFiles, ReadContext surroundings, Place asker, KeyPath trail) {
         SequencedMap<String, String> variables = new LinkedHashMap<>();
         for (String file : environmentFiles) {
             readAsStored(file, asker, trail)
-                    .flatMap(text -> variables(new RawFile(file, text, asker, trail), surroundings))
+                    .flatMap(text -> openEnvironmentFile(new RawFile(file, text, asker, trail), surroundings))
                     .ifPresent(read -> read.addTo(variables));
         }
-        return surroundings.extendedBy(variables);
+        return surroundings.withDefaultVariables(variables);
     }
 
     /// A file's text, which may be encrypted, and where the file is named.
-    record RawFile(String path, String text, Place asker, KeyPath trail) {}
+    record RawFile(String path, String text, Place referrer, KeyPath trail) {}
 
     /// Decrypts an environment file if sops has encrypted it.
-    Optional<EnvironmentFile> variables(RawFile file, ReadContext surroundings) {
+    Optional<EnvironmentFile> openEnvironmentFile(RawFile file, ReadContext surroundings) {
         // Git may have changed the ends of the lines, which sops cannot read then.
         byte[] bytes = file.text().replace("\r\n", "\n").getBytes(StandardCharsets.UTF_8);
         Optional<SopsFormat> format = SopsFormat.of(bytes);
@@ -61,16 +61,16 @@ final class TextFileReader {
         }
         FileSource.Result plain = format.get().isParsed()
                 ? new FileSource.Result.Unreadable("its format is %s: encrypt lines of NAME=value as dotenv or binary"
-                        .formatted(format.get().word()))
+                        .formatted(format.get().inputType()))
                 : files.decrypt(bytes, format.get());
         if (plain instanceof FileSource.Result.Unreadable(String reason)) {
-            findings.problem(
-                    file.asker(), file.trail(), "`%s` is encrypted with sops, and %s".formatted(file.path(), reason));
+            findings.addError(
+                    file.referrer(), file.trail(), "`%s` is encrypted with sops, and %s".formatted(file.path(), reason));
             return Optional.empty();
         }
-        return text(file.path(), plain, file.asker(), file.trail())
+        return textOrReportError(file.path(), plain, file.referrer(), file.trail())
                 .map(text -> new EnvironmentFile(file.path(), text, surroundings::variable, findings)
-                        .decrypted(files::noteDecrypted));
+                        .markDecrypted(files::onDecryptedValue));
     }
 
     /// Refuses an encrypted file: sops drops `!override` and `!reset` from a compose file.
@@ -80,7 +80,7 @@ final class TextFileReader {
         Optional<String> text = readAsStored(path, asker, trail);
         if (text.isPresent()
                 && SopsFormat.of(text.get().getBytes(StandardCharsets.UTF_8)).isPresent()) {
-            return problem(
+            return reportError(
                     asker,
                     trail,
                     "`%s` is encrypted with sops: keep it plain, and move its passwords to an encrypted secret, `env_file` or `.env`"
@@ -91,28 +91,28 @@ final class TextFileReader {
 
     Optional<String> readAsStored(String path, Place asker, KeyPath trail) {
         if (path.contains("://")) {
-            return problem(asker, trail, "`%s` is not on this machine; fetch it first".formatted(path));
+            return reportError(asker, trail, "`%s` is not on this machine; fetch it first".formatted(path));
         }
-        return text(path, files.read(path, FileSource.LONGEST_BYTES), asker, trail);
+        return textOrReportError(path, files.read(path, FileSource.LONGEST_BYTES), asker, trail);
     }
 
-    private Optional<String> text(String path, FileSource.Result found, Place asker, KeyPath trail) {
+    private Optional<String> textOrReportError(String path, FileSource.Result found, Place asker, KeyPath trail) {
         return switch (found) {
-            case FileSource.Result.Content(byte[] bytes) -> text(path, bytes, asker, trail);
-            case FileSource.Result.Missing _ -> problem(asker, trail, "there is no file `%s`".formatted(path));
+            case FileSource.Result.Content(byte[] bytes) -> decodeUtf8(path, bytes, asker, trail);
+            case FileSource.Result.Missing _ -> reportError(asker, trail, "there is no file `%s`".formatted(path));
             case FileSource.Result.TooLong(long bytes) ->
-                problem(
+                reportError(
                         asker,
                         trail,
                         "`%s` has %,d MB; the limit is %d MB"
                                 .formatted(
                                         path, bytes / BYTES_IN_MEGABYTE, FileSource.LONGEST_BYTES / BYTES_IN_MEGABYTE));
             case FileSource.Result.Unreadable(String reason) ->
-                problem(asker, trail, "could not read `%s`: %s".formatted(path, reason));
+                reportError(asker, trail, "could not read `%s`: %s".formatted(path, reason));
         };
     }
 
-    private Optional<String> text(String path, byte[] bytes, Place asker, KeyPath trail) {
+    private Optional<String> decodeUtf8(String path, byte[] bytes, Place asker, KeyPath trail) {
         try {
             String text = StandardCharsets.UTF_8
                     .newDecoder()
@@ -120,12 +120,12 @@ final class TextFileReader {
                     .toString();
             return Optional.of(text.startsWith("\uFEFF") ? text.substring(1) : text);
         } catch (CharacterCodingException _) {
-            return problem(asker, trail, "`%s` is not a text in UTF-8".formatted(path));
+            return reportError(asker, trail, "`%s` is not a text in UTF-8".formatted(path));
         }
     }
 
-    private Optional<String> problem(Place asker, KeyPath trail, String message) {
-        findings.problem(asker, trail, message);
+    private Optional<String> reportError(Place asker, KeyPath trail, String message) {
+        findings.addError(asker, trail, message);
         return Optional.empty();
     }
 }

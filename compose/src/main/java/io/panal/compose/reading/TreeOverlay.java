@@ -18,22 +18,22 @@ final class TreeOverlay {
 
     private TreeOverlay() {}
 
-    static Tree of(KeyShape shape, Tree earlier, Tree later) {
+    static Tree merge(KeyShape shape, Tree earlier, Tree later) {
         boolean isNothing = later instanceof Scalar scalar && scalar.isNull();
         return switch (shape.longForm()) {
             case KeyShape.Value(ValueKind kind, List<String> _) ->
                 isNothing && kind != ValueKind.VARIABLE ? earlier : later;
             case KeyShape.Items(KeyShape _, KeyShape.MergeRule.Replaced _) -> later;
             case KeyShape _ when isNothing -> earlier;
-            case KeyShape.Items(KeyShape _, KeyShape.MergeRule joining) -> items(joining, earlier, later);
-            case KeyShape.Names(KeyShape value) -> names(value, earlier, later);
-            case KeyShape.Section section -> section(section, earlier, later);
-            case KeyShape.Anything _, KeyShape.WithShortForm _ -> anything(earlier, later);
+            case KeyShape.Items(KeyShape _, KeyShape.MergeRule joining) -> mergeLists(joining, earlier, later);
+            case KeyShape.Names(KeyShape value) -> mergeMaps(value, earlier, later);
+            case KeyShape.Section section -> mergeSections(section, earlier, later);
+            case KeyShape.Anything _, KeyShape.WithShortForm _ -> mergeUntyped(earlier, later);
         };
     }
 
     /// Removes items that later items replace.
-    static List<Tree> unique(KeyShape.MergeRule joining, List<Tree> items) {
+    static List<Tree> deduplicate(KeyShape.MergeRule joining, List<Tree> items) {
         if (!(joining instanceof KeyShape.MergeRule.ByKeys(List<String> keys)) || items.size() < 2) {
             return items;
         }
@@ -50,71 +50,71 @@ final class TreeOverlay {
         return new ArrayList<>(unique.values());
     }
 
-    private static Tree items(KeyShape.MergeRule joining, Tree earlier, Tree later) {
+    private static Tree mergeLists(KeyShape.MergeRule joining, Tree earlier, Tree later) {
         if (!(earlier instanceof Sequence first && later instanceof Sequence second)) {
             return later;
         }
         List<Tree> items = new ArrayList<>(first.items());
         for (Tree item : second.items()) {
             if (joining instanceof KeyShape.MergeRule.ByKeys
-                    || items.stream().noneMatch(each -> saysTheSame(each, item))) {
+                    || items.stream().noneMatch(each -> hasSameContent(each, item))) {
                 items.add(item);
             }
         }
-        return new Sequence(second.place(), unique(joining, items));
+        return new Sequence(second.place(), deduplicate(joining, items));
     }
 
     /// Whether two trees are equal except for their positions in files.
-    static boolean saysTheSame(Tree one, Tree other) {
+    static boolean hasSameContent(Tree one, Tree other) {
         return switch (one) {
             case Scalar scalar ->
                 other instanceof Scalar same && scalar.text().equals(same.text()) && scalar.isNull() == same.isNull();
             case Sequence sequence ->
                 other instanceof Sequence same
                         && sequence.items().size() == same.items().size()
-                        && all(sequence.items(), same.items());
+                        && hasSameItems(sequence.items(), same.items());
             case Mapping mapping ->
                 other instanceof Mapping same
                         && mapping.entries().keySet().equals(same.entries().keySet())
-                        && mapping.entries().keySet().stream().allMatch(key -> saysTheSame(key, mapping, same));
+                        && mapping.entries().keySet().stream().allMatch(key -> hasSameContentAt(key, mapping, same));
         };
     }
 
-    private static boolean saysTheSame(String key, Mapping one, Mapping other) {
+    private static boolean hasSameContentAt(String key, Mapping one, Mapping other) {
         return one.at(key)
-                .flatMap(value -> other.at(key).map(same -> saysTheSame(value, same)))
+                .flatMap(value -> other.at(key).map(same -> hasSameContent(value, same)))
                 .orElse(false);
     }
 
-    private static boolean all(List<Tree> items, List<Tree> others) {
+    private static boolean hasSameItems(List<Tree> items, List<Tree> others) {
         for (int i = 0; i < items.size(); i++) {
-            if (!saysTheSame(items.get(i), others.get(i))) {
+            if (!hasSameContent(items.get(i), others.get(i))) {
                 return false;
             }
         }
         return true;
     }
 
-    private static Tree anything(Tree earlier, Tree later) {
+    private static Tree mergeUntyped(Tree earlier, Tree later) {
         return later instanceof Mapping
-                ? names(ANYTHING, earlier, later)
-                : items(new KeyShape.MergeRule.Appended(), earlier, later);
+                ? mergeMaps(ANYTHING, earlier, later)
+                : mergeLists(new KeyShape.MergeRule.Appended(), earlier, later);
     }
 
-    private static Tree names(KeyShape value, Tree earlier, Tree later) {
+    private static Tree mergeMaps(KeyShape value, Tree earlier, Tree later) {
         if (!(earlier instanceof Mapping first && later instanceof Mapping second)) {
             return later;
         }
         SequencedMap<String, Mapping.Entry> joined = new LinkedHashMap<>(first.entries());
-        second.entries().forEach((name, entry) -> joined.merge(name, entry, (old, over) -> over(value, old, over)));
+        second.entries().forEach((name, entry) -> joined.merge(name, entry, (old, over) -> mergeEntries(value, old, over)));
         return new Mapping(first.place(), joined);
     }
 
-    private static Tree section(KeyShape.Section section, Tree earlier, Tree later) {
+    private static Tree mergeSections(KeyShape.Section section, Tree earlier, Tree later) {
         if (!(earlier instanceof Mapping first && later instanceof Mapping second)) {
             return later;
         }
-        boolean isOther = section.alike()
+        boolean isOther = section.discriminator()
                 .filter(key -> first.text(key).isPresent() && second.text(key).isPresent())
                 .filter(key -> !first.text(key).equals(second.text(key)))
                 .isPresent();
@@ -125,12 +125,12 @@ final class TreeOverlay {
         second.entries()
                 .forEach((name, entry) -> joined.merge(name, entry, (old, over) -> {
                     SpecificationKey key = section.keys().get(name);
-                    return over(key == null ? ANYTHING : key.shape(), old, over);
+                    return mergeEntries(key == null ? ANYTHING : key.shape(), old, over);
                 }));
         return new Mapping(first.place(), joined);
     }
 
-    private static Mapping.Entry over(KeyShape shape, Mapping.Entry earlier, Mapping.Entry later) {
-        return new Mapping.Entry(later.place(), of(shape, earlier.value(), later.value()));
+    private static Mapping.Entry mergeEntries(KeyShape shape, Mapping.Entry earlier, Mapping.Entry later) {
+        return new Mapping.Entry(later.place(), merge(shape, earlier.value(), later.value()));
     }
 }

@@ -22,7 +22,7 @@ final class Variables {
         Optional<String> value(String name);
 
         /// Called for a variable that is not set and has no default value.
-        void isMissing(String name);
+        void onMissing(String name);
     }
 
     /// The result of a replacement.
@@ -47,18 +47,18 @@ final class Variables {
         this.source = source;
     }
 
-    static Outcome replaced(String text, Source source) {
+    static Outcome interpolate(String text, Source source) {
         if (text.indexOf('$') < 0) {
             return new Outcome.Text(text);
         }
         try {
-            return new Outcome.Text(new Variables(source).replaced(text, 0));
+            return new Outcome.Text(new Variables(source).interpolate(text, 0));
         } catch (Failure failure) {
             return new Outcome.Invalid(String.valueOf(failure.getMessage()));
         }
     }
 
-    private String replaced(String text, int depth) throws Failure {
+    private String interpolate(String text, int depth) throws Failure {
         if (depth > DEEPEST) {
             throw new Failure("variables are nested deeper than %d levels".formatted(DEEPEST));
         }
@@ -73,11 +73,11 @@ final class Variables {
             char next = text.charAt(dollar + 1);
             int nameEnd = nameEnd(text, dollar + 1);
             if (next == '{') {
-                at = closing(text, dollar + 2);
-                replaced.append(braced(text.substring(dollar + 2, at - 1), depth));
+                at = indexAfterClosingBrace(text, dollar + 2);
+                replaced.append(evaluateBraceExpression(text.substring(dollar + 2, at - 1), depth));
             } else if (nameEnd > dollar + 1) {
                 at = nameEnd;
-                replaced.append(value(text.substring(dollar + 1, nameEnd)));
+                replaced.append(valueOrEmpty(text.substring(dollar + 1, nameEnd)));
             } else {
                 // A dollar sign before any other character stays, and two become one.
                 at = next == '$' ? dollar + 2 : dollar + 1;
@@ -90,14 +90,14 @@ final class Variables {
         return replaced.append(text, at, text.length()).toString();
     }
 
-    private String braced(String inside, int depth) throws Failure {
+    private String evaluateBraceExpression(String inside, int depth) throws Failure {
         int end = nameEnd(inside, 0);
         String name = inside.substring(0, end);
         if (end == 0) {
             throw notAVariable(inside);
         }
         if (end == inside.length()) {
-            return value(name);
+            return valueOrEmpty(name);
         }
         boolean alsoEmpty = inside.charAt(end) == ':';
         int operator = alsoEmpty ? end + 1 : end;
@@ -107,11 +107,11 @@ final class Variables {
         Optional<String> value = source.value(name).filter(each -> !alsoEmpty || !each.isEmpty());
         String other = inside.substring(operator + 1);
         return switch (inside.charAt(operator)) {
-            case '-' -> value.isPresent() ? value.get() : replaced(other, depth + 1);
-            case '+' -> value.isPresent() ? replaced(other, depth + 1) : "";
+            case '-' -> value.isPresent() ? value.get() : interpolate(other, depth + 1);
+            case '+' -> value.isPresent() ? interpolate(other, depth + 1) : "";
             case '?' -> {
                 if (value.isEmpty()) {
-                    String reason = replaced(other, depth + 1);
+                    String reason = interpolate(other, depth + 1);
                     throw new Failure(
                             "needs the variable `%s`%s".formatted(name, reason.isEmpty() ? "" : ": " + reason));
                 }
@@ -121,16 +121,16 @@ final class Variables {
         };
     }
 
-    private String value(String name) {
+    private String valueOrEmpty(String name) {
         Optional<String> value = source.value(name);
         if (value.isEmpty()) {
-            source.isMissing(name);
+            source.onMissing(name);
         }
         return value.orElse("");
     }
 
     /// The position after the brace that closes the present expression.
-    private static int closing(String text, int from) throws Failure {
+    private static int indexAfterClosingBrace(String text, int from) throws Failure {
         int open = 1;
         for (int i = from; i < text.length(); i++) {
             char each = text.charAt(i);
@@ -144,13 +144,13 @@ final class Variables {
 
     private static int nameEnd(String text, int from) {
         int end = from;
-        while (end < text.length() && isOfName(text.charAt(end), end == from)) {
+        while (end < text.length() && isNameCharacter(text.charAt(end), end == from)) {
             end++;
         }
         return end;
     }
 
-    private static boolean isOfName(char each, boolean isFirst) {
+    private static boolean isNameCharacter(char each, boolean isFirst) {
         boolean isLetter = (each >= 'a' && each <= 'z') || (each >= 'A' && each <= 'Z') || each == '_';
         return isLetter || (!isFirst && each >= '0' && each <= '9');
     }

@@ -41,10 +41,10 @@ final class YamlDocuments {
 
     /// A value and its properties.
     ///
-    /// @param values the number of values in it, with aliases expanded
-    /// @param forgets as in [Document], with paths that begin below this value
-    /// @param handling the tag `!reset` or `!override`; empty if there is none
-    private record ParsedNode(Tree tree, long values, List<List<String>> forgets, String handling) {}
+    /// @param valueCount the number of values in it, with aliases expanded
+    /// @param resetPaths as in [Document], with paths that begin below this value
+    /// @param mergeTag the tag `!reset` or `!override`; empty if there is none
+    private record ParsedNode(Tree tree, long valueCount, List<List<String>> resetPaths, String mergeTag) {}
 
     private final String file;
     private final Diagnostics findings;
@@ -65,9 +65,9 @@ final class YamlDocuments {
     }
 
     /// Reads all documents of a file. Returns none if the file is not YAML, and adds the error to the findings.
-    static List<Document> of(String file, String text, Diagnostics findings) {
+    static List<Document> parse(String file, String text, Diagnostics findings) {
         try {
-            return new YamlDocuments(file, text, findings).all();
+            return new YamlDocuments(file, text, findings).parseDocuments();
         } catch (MarkedYamlEngineException exception) {
             Place place =
                     exception.getProblemMark().map(mark -> place(file, mark)).orElse(new Place(file, 1, 1));
@@ -75,30 +75,30 @@ final class YamlDocuments {
             String hint = "while scanning an alias".equals(exception.getContext())
                     ? "; a value that begins with `*` needs quotes"
                     : "";
-            findings.problem(place, KeyPath.of(), (isLimit ? "" : "is not YAML: ") + exception.getProblem() + hint);
+            findings.addError(place, KeyPath.of(), (isLimit ? "" : "is not YAML: ") + exception.getProblem() + hint);
         } catch (YamlEngineException exception) {
-            findings.problem(new Place(file, 1, 1), KeyPath.of(), "is not YAML: " + exception.getMessage());
+            findings.addError(new Place(file, 1, 1), KeyPath.of(), "is not YAML: " + exception.getMessage());
         }
         return List.of();
     }
 
-    private List<Document> all() {
+    private List<Document> parseDocuments() {
         List<Document> documents = new ArrayList<>();
         while (events.hasNext()) {
             if (events.next().getEventId() == Event.ID.DocumentStart) {
                 anchors.clear();
-                ParsedNode part = part(events.next());
+                ParsedNode part = parseNode(events.next());
                 if (part.tree() instanceof Mapping mapping) {
-                    documents.add(new Document(mapping, part.forgets()));
+                    documents.add(new Document(mapping, part.resetPaths()));
                 } else if (!(part.tree() instanceof Scalar scalar && scalar.isNull())) {
-                    findings.problem(part.tree().place(), KeyPath.of(), "must begin with a key, such as `services:`");
+                    findings.addError(part.tree().place(), KeyPath.of(), "must begin with a key, such as `services:`");
                 }
             }
         }
         return documents;
     }
 
-    private ParsedNode part(Event event) {
+    private ParsedNode parseNode(Event event) {
         if (event instanceof AliasEvent alias) {
             ParsedNode anchored = anchors.get(alias.getAlias().getValue());
             if (anchored == null) {
@@ -112,9 +112,9 @@ final class YamlDocuments {
         if (++depth > DEEPEST) {
             throw failure(event, "values are nested deeper than %d levels".formatted(DEEPEST));
         }
-        ParsedNode part = event instanceof ScalarEvent scalar ? scalar(scalar) : collection((CollectionStartEvent) event);
+        ParsedNode part = event instanceof ScalarEvent scalar ? parseScalar(scalar) : parseCollection((CollectionStartEvent) event);
         depth--;
-        if (part.values() > MOST_VALUES) {
+        if (part.valueCount() > MOST_VALUES) {
             throw failure(event, "there are more than %,d values, with aliases written out".formatted(MOST_VALUES));
         }
         if (event instanceof NodeEvent node) {
@@ -123,64 +123,64 @@ final class YamlDocuments {
         return part;
     }
 
-    private ParsedNode scalar(ScalarEvent event) {
+    private ParsedNode parseScalar(ScalarEvent event) {
         String tag = event.getTag().orElse("");
         String text = event.getValue();
         Place place = place(event);
         boolean isNull = (event.isPlain() && tag.isEmpty() && isNull(text)) || tag.endsWith(":null");
         Scalar scalar = isNull
                 ? Scalar.ofNull(place)
-                : event.isPlain() && !tag.endsWith(":str") ? Scalar.plain(place, text) : Scalar.quoted(place, text);
-        return new ParsedNode(scalar, 1, List.of(), handling(event, event.getTag()));
+                : event.isPlain() && !tag.endsWith(":str") ? Scalar.ofPlain(place, text) : Scalar.ofString(place, text);
+        return new ParsedNode(scalar, 1, List.of(), parseMergeTag(event, event.getTag()));
     }
 
-    private ParsedNode collection(CollectionStartEvent event) {
-        ParsedNode content = event.getEventId() == Event.ID.MappingStart ? mapping(event) : sequence(event);
-        return new ParsedNode(content.tree(), content.values(), content.forgets(), handling(event, event.getTag()));
+    private ParsedNode parseCollection(CollectionStartEvent event) {
+        ParsedNode content = event.getEventId() == Event.ID.MappingStart ? parseMapping(event) : parseSequence(event);
+        return new ParsedNode(content.tree(), content.valueCount(), content.resetPaths(), parseMergeTag(event, event.getTag()));
     }
 
-    private ParsedNode sequence(Event start) {
+    private ParsedNode parseSequence(Event start) {
         List<Tree> items = new ArrayList<>();
         long values = 1;
         for (Event event = events.next(); event.getEventId() != Event.ID.SequenceEnd; event = events.next()) {
-            ParsedNode item = part(event);
-            if (!item.handling().isEmpty() || !item.forgets().isEmpty()) {
-                findings.problem(
+            ParsedNode item = parseNode(event);
+            if (!item.mergeTag().isEmpty() || !item.resetPaths().isEmpty()) {
+                findings.addError(
                         place(event), KeyPath.of(), "`!reset` and `!override` only work at keys, not inside a list");
             }
             items.add(item.tree());
-            values += item.values();
+            values += item.valueCount();
         }
         return new ParsedNode(new Sequence(place(start), items), values, List.of(), "");
     }
 
-    private ParsedNode mapping(Event start) {
+    private ParsedNode parseMapping(Event start) {
         SequencedMap<String, Mapping.Entry> entries = new LinkedHashMap<>();
         SequencedMap<String, Mapping.Entry> inherited = new LinkedHashMap<>();
         List<List<String>> forgets = new ArrayList<>();
         long values = 1;
         for (Event event = events.next(); event.getEventId() != Event.ID.MappingEnd; event = events.next()) {
             Place place = place(event);
-            if (!(part(event).tree() instanceof Scalar key)) {
+            if (!(parseNode(event).tree() instanceof Scalar key)) {
                 throw failure(event, "a key must be a text");
             }
-            ParsedNode value = part(events.next());
-            values += value.values();
+            ParsedNode value = parseNode(events.next());
+            values += value.valueCount();
             if (key.text().equals("<<") && key.form() == Scalar.Form.PLAIN) {
-                inherit(value.tree(), inherited);
-                forgets.addAll(value.forgets());
+                applyMergeKey(value.tree(), inherited);
+                forgets.addAll(value.resetPaths());
                 continue;
             }
             if (entries.containsKey(key.text())) {
                 int first = entries.get(key.text()).place().line();
-                findings.problem(
+                findings.addError(
                         place, KeyPath.of(), "the key `%s` already exists in line %d".formatted(key.text(), first));
             }
-            value.forgets().forEach(below -> forgets.add(below(key.text(), below)));
-            if (!value.handling().isEmpty()) {
+            value.resetPaths().forEach(below -> forgets.add(prependKey(key.text(), below)));
+            if (!value.mergeTag().isEmpty()) {
                 forgets.add(List.of(key.text()));
             }
-            if (!value.handling().equals("!reset")) {
+            if (!value.mergeTag().equals("!reset")) {
                 entries.put(key.text(), new Mapping.Entry(place, value.tree()));
             }
         }
@@ -189,28 +189,28 @@ final class YamlDocuments {
     }
 
     /// Adds the keys of `<<`. If several mappings have a key, the first one counts.
-    private void inherit(Tree value, SequencedMap<String, Mapping.Entry> inherited) {
+    private void applyMergeKey(Tree value, SequencedMap<String, Mapping.Entry> inherited) {
         switch (value) {
             case Mapping mapping -> mapping.entries().forEach(inherited::putIfAbsent);
-            case Sequence sequence -> sequence.items().forEach(item -> inherit(item, inherited));
+            case Sequence sequence -> sequence.items().forEach(item -> applyMergeKey(item, inherited));
             case Scalar scalar ->
-                findings.problem(scalar.place(), KeyPath.of(), "`<<` needs a mapping, or a list of mappings");
+                findings.addError(scalar.place(), KeyPath.of(), "`<<` needs a mapping, or a list of mappings");
         }
     }
 
-    private String handling(Event event, Optional<String> tag) {
+    private String parseMergeTag(Event event, Optional<String> tag) {
         String name = tag.orElse("");
         if (name.equals("!reset") || name.equals("!override")) {
             return name;
         }
         if (!name.isEmpty() && !name.equals("!") && !name.startsWith("tag:yaml.org,2002:")) {
-            findings.problem(
+            findings.addError(
                     place(event), KeyPath.of(), "the tag `%s` is unknown; use `!reset` or `!override`".formatted(name));
         }
         return "";
     }
 
-    private static List<String> below(String key, List<String> path) {
+    private static List<String> prependKey(String key, List<String> path) {
         List<String> longer = new ArrayList<>(List.of(key));
         longer.addAll(path);
         return longer;

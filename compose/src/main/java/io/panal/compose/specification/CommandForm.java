@@ -19,12 +19,12 @@ final class CommandForm {
         }
         Optional<List<String>> words = ShellWords.split(line.text());
         if (words.isEmpty()) {
-            complaint.at(line.place(), "has a quote that is not closed");
+            complaint.error(line.place(), "has a quote that is not closed");
         }
         return words.map(all -> new Sequence(
                 line.place(),
                 all.stream()
-                        .<Tree>map(word -> Scalar.quoted(line.place(), word))
+                        .<Tree>map(word -> Scalar.ofString(line.place(), word))
                         .toList()));
     }
 }

@@ -18,12 +18,12 @@ import static io.panal.compose.specification.Shapes.TEXT;
 import static io.panal.compose.specification.Shapes.TEXTS;
 import static io.panal.compose.specification.Shapes.VARIABLES;
 import static io.panal.compose.specification.Shapes.items;
-import static io.panal.compose.specification.Shapes.named;
+import static io.panal.compose.specification.Shapes.referencesWith;
 import static io.panal.compose.specification.Shapes.oneOf;
 import static io.panal.compose.specification.Shapes.section;
-import static io.panal.compose.specification.Shapes.unique;
+import static io.panal.compose.specification.Shapes.uniqueItems;
 import static io.panal.compose.specification.SpecificationKey.key;
-import static io.panal.compose.specification.SpecificationKey.required;
+import static io.panal.compose.specification.SpecificationKey.requiredKey;
 
 import io.panal.compose.specification.KeyShape.Names;
 import io.panal.compose.specification.KeyShape.Section;
@@ -40,7 +40,7 @@ final class ContainerKeys {
             Optional.of("driver"));
 
     private static final KeyShape RATES =
-            items(section("blkio_limit", required("path", TEXT), required("rate", BYTES)));
+            items(section("blkio_limit", requiredKey("path", TEXT), requiredKey("rate", BYTES)));
 
     private static final KeyShape BLOCK_IO = section(
             "blkio_config",
@@ -49,7 +49,7 @@ final class ContainerKeys {
             key("device_write_bps", RATES),
             key("device_write_iops", RATES),
             key("weight", INTEGER),
-            key("weight_device", items(section("blkio_weight", required("path", TEXT), required("weight", INTEGER)))));
+            key("weight_device", items(section("blkio_weight", requiredKey("path", TEXT), requiredKey("weight", INTEGER)))));
 
     /// Devices selected by their capabilities, for `gpus` and `deploy`.
     static final Section DEVICE_REQUEST = section(
@@ -60,12 +60,12 @@ final class ContainerKeys {
             key("driver", TEXT),
             key("options", PAIRS));
 
-    private static final KeyShape DEVICES = unique(
+    private static final KeyShape DEVICES = uniqueItems(
             new WithShortForm(
                     MountForm.DEVICE,
                     section(
                             "device",
-                            required("source", TEXT),
+                            requiredKey("source", TEXT),
                             key("target", TEXT, "{source}"),
                             key("permissions", TEXT, "rwm"))),
             "target");
@@ -73,10 +73,10 @@ final class ContainerKeys {
     private static final KeyShape ENVIRONMENT_FILES = new WithShortForm(
             ShortForms.ONE,
             items(new WithShortForm(
-                    ShortForms.keyed("path"),
+                    ShortForms.singleKey("path"),
                     section(
                             "env_file",
-                            required("path", PATH),
+                            requiredKey("path", PATH),
                             key("format", oneOf("raw")),
                             key("required", BOOLEAN, "true")))));
 
@@ -97,14 +97,14 @@ final class ContainerKeys {
     private static final KeyShape IMAGE = section("image", key("subpath", TEXT));
     private static final String[] MOUNT_TYPES = {"bind", "volume", "tmpfs", "cluster", "npipe", "image"};
 
-    private static final KeyShape VOLUMES = unique(
+    private static final KeyShape VOLUMES = uniqueItems(
             new WithShortForm(
                     MountForm.VOLUME,
                     section(
                             "volume of a service",
-                            required("type", oneOf(MOUNT_TYPES)),
+                            requiredKey("type", oneOf(MOUNT_TYPES)),
                             key("source", TEXT),
-                            required("target", TEXT),
+                            requiredKey("target", TEXT),
                             key("read_only", BOOLEAN),
                             key("consistency", TEXT),
                             key(
@@ -127,12 +127,12 @@ final class ContainerKeys {
             "target");
 
     /// Like `--mount` of `docker run`; there is no short form.
-    private static final KeyShape MOUNTS = unique(
+    private static final KeyShape MOUNTS = uniqueItems(
             section(
                     "mount",
-                    required("type", oneOf(MOUNT_TYPES)),
+                    requiredKey("type", oneOf(MOUNT_TYPES)),
                     key("source", TEXT),
-                    required("target", TEXT),
+                    requiredKey("target", TEXT),
                     key("read_only", BOOLEAN),
                     key("consistency", TEXT),
                     key(
@@ -165,13 +165,13 @@ final class ContainerKeys {
             key("labels", PAIRS),
             key("label_file", PATHS),
             key("annotations", PAIRS),
-            key("configs", granted("/{source}")),
-            key("secrets", granted("/run/secrets/{source}")),
+            key("configs", fileReferences("/{source}")),
+            key("secrets", fileReferences("/run/secrets/{source}")),
             key("volumes", VOLUMES),
             key("volumes_from", TEXTS),
             key("mounts", MOUNTS),
             key("tmpfs", ONE_OR_MORE),
-            key("networks", named(NETWORK)),
+            key("networks", referencesWith(NETWORK)),
             key("network_mode", TEXT),
             key("mac_address", TEXT),
             key("hostname", TEXT),
@@ -188,7 +188,7 @@ final class ContainerKeys {
             key("stop_signal", TEXT),
             key("stop_grace_period", DURATION),
             key("logging", LOGGING),
-            key("models", named(section("model of a service", key("endpoint_var", TEXT), key("model_var", TEXT)))),
+            key("models", referencesWith(section("model of a service", key("endpoint_var", TEXT), key("model_var", TEXT)))),
             key("platform", TEXT),
             key(
                     "pull_policy",
@@ -248,13 +248,13 @@ final class ContainerKeys {
     private ContainerKeys() {}
 
     /// Configs or secrets as files in a container.
-    static KeyShape granted(String target) {
-        return unique(
+    static KeyShape fileReferences(String target) {
+        return uniqueItems(
                 new WithShortForm(
-                        ShortForms.keyed("source"),
+                        ShortForms.singleKey("source"),
                         section(
                                 "file of a container",
-                                required("source", TEXT),
+                                requiredKey("source", TEXT),
                                 key("target", TEXT, target),
                                 key("uid", TEXT),
                                 key("gid", TEXT),

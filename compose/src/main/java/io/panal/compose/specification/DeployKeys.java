@@ -11,7 +11,7 @@ import static io.panal.compose.specification.Shapes.items;
 import static io.panal.compose.specification.Shapes.oneOf;
 import static io.panal.compose.specification.Shapes.section;
 import static io.panal.compose.specification.SpecificationKey.key;
-import static io.panal.compose.specification.SpecificationKey.required;
+import static io.panal.compose.specification.SpecificationKey.requiredKey;
 
 import io.panal.compose.specification.KeyShape.Section;
 import io.panal.compose.tree.Scalar;
@@ -25,7 +25,7 @@ final class DeployKeys {
             "generic resource",
             key(
                     "discrete_resource_spec",
-                    section("discrete_resource_spec", required("kind", TEXT), required("value", INTEGER)))));
+                    section("discrete_resource_spec", requiredKey("kind", TEXT), requiredKey("value", INTEGER)))));
 
     private static final KeyShape RESOURCES = section(
             "resources",
@@ -46,7 +46,7 @@ final class DeployKeys {
             key("max_replicas_per_node", INTEGER));
 
     private static final KeyShape CONDITION =
-            new KeyShape.WithShortForm(new ShortForm("any", DeployKeys::condition), oneOf("none", "on-failure", "any"));
+            new KeyShape.WithShortForm(new ShortForm("any", DeployKeys::normalizeRestartCondition), oneOf("none", "on-failure", "any"));
 
     static final Section DEPLOY = section(
             "deploy",
@@ -54,8 +54,8 @@ final class DeployKeys {
             key("replicas", INTEGER),
             key("labels", PAIRS),
             key("endpoint_mode", oneOf("vip", "dnsrr")),
-            key("update_config", changes()),
-            key("rollback_config", changes()),
+            key("update_config", updateConfigShape()),
+            key("rollback_config", updateConfigShape()),
             key("resources", RESOURCES),
             key(
                     "restart_policy",
@@ -70,17 +70,17 @@ final class DeployKeys {
     private DeployKeys() {}
 
     /// Compose takes the words of `restart` here too.
-    private static Optional<Tree> condition(Tree typed, ShortForm.Reporter complaint) {
+    private static Optional<Tree> normalizeRestartCondition(Tree typed, ShortForm.Reporter complaint) {
         if (!(typed instanceof Scalar scalar)
                 || !List.of("no", "always", "unless-stopped").contains(scalar.text())) {
             return Optional.of(typed);
         }
         String meant = scalar.text().equals("no") ? "none" : "any";
-        complaint.remark(scalar.place(), "`%s` counts as `%s`".formatted(scalar.text(), meant));
-        return Optional.of(Scalar.quoted(scalar.place(), meant));
+        complaint.warn(scalar.place(), "`%s` counts as `%s`".formatted(scalar.text(), meant));
+        return Optional.of(Scalar.ofString(scalar.place(), meant));
     }
 
-    private static KeyShape changes() {
+    private static KeyShape updateConfigShape() {
         return section(
                 "changes",
                 key("parallelism", INTEGER),

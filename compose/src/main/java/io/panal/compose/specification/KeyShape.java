@@ -20,9 +20,9 @@ public sealed interface KeyShape {
     /// A mapping with the specification's keys, and any keys that begin with `x-`. Files are merged key by key.
     ///
     /// @param name the name in the words of the specification
-    /// @param alike a key that must have the same value in both files; otherwise the later file's section replaces
-    ///     the earlier one
-    record Section(String name, SequencedMap<String, SpecificationKey> keys, Optional<String> alike)
+    /// @param discriminator a key that must have the same value in both files; otherwise the later file's section
+    ///     replaces the earlier one
+    record Section(String name, SequencedMap<String, SpecificationKey> keys, Optional<String> discriminator)
             implements KeyShape {
         public Section {
             keys = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(keys));
@@ -33,10 +33,10 @@ public sealed interface KeyShape {
     record Names(KeyShape value) implements KeyShape {}
 
     /// A list.
-    record Items(KeyShape item, MergeRule joining) implements KeyShape {}
+    record Items(KeyShape item, MergeRule mergeRule) implements KeyShape {}
 
     /// A value that also has a short form.
-    record WithShortForm(ShortForm form, KeyShape written) implements KeyShape {}
+    record WithShortForm(ShortForm form, KeyShape expandedShape) implements KeyShape {}
 
     /// Any value. A later file's value replaces an earlier one.
     record Anything() implements KeyShape {}

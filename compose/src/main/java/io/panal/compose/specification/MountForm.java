@@ -12,12 +12,12 @@ import java.util.Optional;
 /// A source that begins with `/`, `.` or `~` is a path of the host. Everything else is the name of a volume, even
 /// a single letter.
 final class MountForm {
-    static final ShortForm VOLUME = new ShortForm("data:/var/lib/data:ro", MountForm::volume);
-    static final ShortForm DEVICE = new ShortForm("/dev/ttyUSB0:/dev/ttyS0:rw", MountForm::device);
+    static final ShortForm VOLUME = new ShortForm("data:/var/lib/data:ro", MountForm::expandVolume);
+    static final ShortForm DEVICE = new ShortForm("/dev/ttyUSB0:/dev/ttyS0:rw", MountForm::expandDevice);
 
     private MountForm() {}
 
-    private static Optional<Tree> volume(Tree typed, Reporter complaint) {
+    private static Optional<Tree> expandVolume(Tree typed, Reporter complaint) {
         if (!(typed instanceof Scalar scalar) || scalar.isNull()) {
             return Optional.of(typed);
         }
@@ -25,22 +25,22 @@ final class MountForm {
         String source = parts.size() > 1 ? parts.getFirst() : "";
         String target = parts.get(parts.size() > 1 ? 1 : 0);
         if (parts.size() > 3 || !target.startsWith("/") || (parts.size() > 1 && source.isEmpty())) {
-            complaint.at(scalar.place(), "must be `SOURCE:TARGET:OPTIONS` with a target that begins with `/`");
+            complaint.error(scalar.place(), "must be `SOURCE:TARGET:OPTIONS` with a target that begins with `/`");
             return Optional.empty();
         }
         boolean isPath = !source.isEmpty() && "/.~".indexOf(source.charAt(0)) >= 0;
-        Mapping mount = Mapping.empty(scalar.place()).plus("type", text(scalar, isPath ? "bind" : "volume"));
+        Mapping mount = Mapping.empty(scalar.place()).with("type", scalarAt(scalar, isPath ? "bind" : "volume"));
         if (!source.isEmpty()) {
-            mount = mount.plus("source", text(scalar, source));
+            mount = mount.with("source", scalarAt(scalar, source));
         }
-        mount = mount.plus("target", text(scalar, target.replaceFirst("(?<=.)/+$", "")));
+        mount = mount.with("target", scalarAt(scalar, target.replaceFirst("(?<=.)/+$", "")));
         if (isPath) {
-            mount = mount.plus("bind", Mapping.of("create_host_path", text(scalar, "true")));
+            mount = mount.with("bind", Mapping.of("create_host_path", scalarAt(scalar, "true")));
         }
         for (String option : parts.size() > 2 ? parts.get(2).split(",", -1) : new String[0]) {
-            Optional<Mapping> more = with(mount, option, scalar);
+            Optional<Mapping> more = withOption(mount, option, scalar);
             if (more.isEmpty()) {
-                complaint.remark(
+                complaint.warn(
                         scalar.place(),
                         "`%s` is not an option of volumes, and has no effect: remove it, or write `ro` or `rw`"
                                 .formatted(option));
@@ -50,40 +50,40 @@ final class MountForm {
         return Optional.of(mount);
     }
 
-    private static Optional<Mapping> with(Mapping mount, String option, Scalar typed) {
+    private static Optional<Mapping> withOption(Mapping mount, String option, Scalar typed) {
         return switch (option) {
             case "rw" -> Optional.of(mount);
-            case "ro" -> Optional.of(mount.plus("read_only", text(typed, "true")));
-            case "nocopy" -> Optional.of(within(mount, "volume", "nocopy", text(typed, "true")));
-            case "z", "Z" -> Optional.of(within(mount, "bind", "selinux", text(typed, option)));
+            case "ro" -> Optional.of(mount.with("read_only", scalarAt(typed, "true")));
+            case "nocopy" -> Optional.of(withNestedKey(mount, "volume", "nocopy", scalarAt(typed, "true")));
+            case "z", "Z" -> Optional.of(withNestedKey(mount, "bind", "selinux", scalarAt(typed, option)));
             case "shared", "rshared", "slave", "rslave", "private", "rprivate" ->
-                Optional.of(within(mount, "bind", "propagation", text(typed, option)));
-            case "cached", "delegated", "consistent" -> Optional.of(mount.plus("consistency", text(typed, option)));
+                Optional.of(withNestedKey(mount, "bind", "propagation", scalarAt(typed, option)));
+            case "cached", "delegated", "consistent" -> Optional.of(mount.with("consistency", scalarAt(typed, option)));
             default -> Optional.empty();
         };
     }
 
-    private static Mapping within(Mapping mount, String section, String key, Scalar value) {
-        return mount.plus(section, mount.below(section).plus(key, value));
+    private static Mapping withNestedKey(Mapping mount, String section, String key, Scalar value) {
+        return mount.with(section, mount.mappingAt(section).with(key, value));
     }
 
-    private static Optional<Tree> device(Tree typed, Reporter complaint) {
+    private static Optional<Tree> expandDevice(Tree typed, Reporter complaint) {
         if (!(typed instanceof Scalar scalar) || scalar.isNull()) {
             return Optional.of(typed);
         }
         List<String> parts = List.of(scalar.text().split(":", -1));
         if (parts.size() > 3 || parts.getFirst().isEmpty()) {
-            complaint.at(scalar.place(), "must be `SOURCE:TARGET:PERMISSIONS`");
+            complaint.error(scalar.place(), "must be `SOURCE:TARGET:PERMISSIONS`");
             return Optional.empty();
         }
-        Mapping device = Mapping.of("source", text(scalar, parts.getFirst()));
+        Mapping device = Mapping.of("source", scalarAt(scalar, parts.getFirst()));
         if (parts.size() > 1) {
-            device = device.plus("target", text(scalar, parts.get(1)));
+            device = device.with("target", scalarAt(scalar, parts.get(1)));
         }
-        return Optional.of(parts.size() > 2 ? device.plus("permissions", text(scalar, parts.get(2))) : device);
+        return Optional.of(parts.size() > 2 ? device.with("permissions", scalarAt(scalar, parts.get(2))) : device);
     }
 
-    private static Scalar text(Scalar typed, String text) {
-        return Scalar.quoted(typed.place(), text);
+    private static Scalar scalarAt(Scalar typed, String text) {
+        return Scalar.ofString(typed.place(), text);
     }
 }

@@ -12,7 +12,7 @@ import java.util.Optional;
 /// Reads `[[ADDRESS:]PUBLISHED:]TARGET[/PROTOCOL]`, where both ports may be ranges.
 final class PortForm {
     static final ShortForm SHORT = new ShortForm("127.0.0.1:8080-8081:80-81/tcp", (typed, complaint) -> switch (typed) {
-        case Sequence sequence -> all(sequence, complaint);
+        case Sequence sequence -> expandPorts(sequence, complaint);
         case Mapping _, Scalar _ -> Optional.of(typed);
     });
 
@@ -36,14 +36,14 @@ final class PortForm {
 
     private PortForm() {}
 
-    private static Optional<Tree> all(Sequence sequence, Reporter complaint) {
+    private static Optional<Tree> expandPorts(Sequence sequence, Reporter complaint) {
         List<Tree> ports = new ArrayList<>();
         for (Tree item : sequence.items()) {
             if (!(item instanceof Scalar scalar) || scalar.isNull()) {
                 ports.add(item);
                 continue;
             }
-            List<Tree> some = written(scalar, complaint);
+            List<Tree> some = expandPort(scalar, complaint);
             if (some.isEmpty()) {
                 return Optional.empty();
             }
@@ -53,7 +53,7 @@ final class PortForm {
     }
 
     /// @return empty if the text is invalid; `complaint` has then received the error
-    private static List<Tree> written(Scalar typed, Reporter complaint) {
+    private static List<Tree> expandPort(Scalar typed, Reporter complaint) {
         int slash = typed.text().lastIndexOf('/');
         String ports = slash < 0 ? typed.text() : typed.text().substring(0, slash);
         int colon = ports.lastIndexOf(':');
@@ -63,35 +63,35 @@ final class PortForm {
         Optional<Range> outside = published.isEmpty() ? target : Range.of(published);
         if (target.isEmpty() || outside.isEmpty()) {
             String wrong = target.isEmpty() ? ports.substring(colon + 1) : published;
-            complaint.at(typed.place(), "`%s` is not a port from 0 to 65535".formatted(wrong));
+            complaint.error(typed.place(), "`%s` is not a port from 0 to 65535".formatted(wrong));
             return List.of();
         }
         if (target.get().length() != outside.get().length() && target.get().length() > 1) {
-            complaint.at(
+            complaint.error(
                     typed.place(),
                     "the ranges `%s` and `%s` differ in length".formatted(published, ports.substring(colon + 1)));
             return List.of();
         }
         Mapping port = Mapping.empty(typed.place());
         if (before > 0) {
-            port = port.plus("host_ip", quoted(typed, ShortForms.withoutBrackets(ports.substring(0, before))));
+            port = port.with("host_ip", scalarAt(typed, ShortForms.withoutBrackets(ports.substring(0, before))));
         }
         if (slash >= 0) {
-            port = port.plus("protocol", quoted(typed, typed.text().substring(slash + 1)));
+            port = port.with("protocol", scalarAt(typed, typed.text().substring(slash + 1)));
         }
         List<Tree> written = new ArrayList<>();
         for (int i = 0; i < target.get().length(); i++) {
-            Mapping one = port.plus(
-                    "target", quoted(typed, String.valueOf(target.get().first() + i)));
+            Mapping one = port.with(
+                    "target", scalarAt(typed, String.valueOf(target.get().first() + i)));
             String outer = target.get().length() == 1
                     ? published
                     : String.valueOf(outside.get().first() + i);
-            written.add(published.isEmpty() ? one : one.plus("published", quoted(typed, outer)));
+            written.add(published.isEmpty() ? one : one.with("published", scalarAt(typed, outer)));
         }
         return written;
     }
 
-    private static Scalar quoted(Scalar typed, String text) {
-        return Scalar.quoted(typed.place(), text);
+    private static Scalar scalarAt(Scalar typed, String text) {
+        return Scalar.ofString(typed.place(), text);
     }
 }

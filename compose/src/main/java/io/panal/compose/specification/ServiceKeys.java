@@ -15,13 +15,13 @@ import static io.panal.compose.specification.Shapes.TEXT;
 import static io.panal.compose.specification.Shapes.TEXTS;
 import static io.panal.compose.specification.Shapes.VARIABLES;
 import static io.panal.compose.specification.Shapes.items;
-import static io.panal.compose.specification.Shapes.named;
+import static io.panal.compose.specification.Shapes.referencesWith;
 import static io.panal.compose.specification.Shapes.oneOf;
 import static io.panal.compose.specification.Shapes.section;
-import static io.panal.compose.specification.Shapes.unique;
+import static io.panal.compose.specification.Shapes.uniqueItems;
 import static io.panal.compose.specification.Shapes.value;
 import static io.panal.compose.specification.SpecificationKey.key;
-import static io.panal.compose.specification.SpecificationKey.required;
+import static io.panal.compose.specification.SpecificationKey.requiredKey;
 
 import io.panal.compose.specification.KeyShape.Items;
 import io.panal.compose.specification.KeyShape.MergeRule;
@@ -33,7 +33,7 @@ import java.util.List;
 /// The keys of services and jobs, in addition to those of all containers.
 final class ServiceKeys {
     private static final KeyShape BUILD = new WithShortForm(
-            ShortForms.keyed("context"),
+            ShortForms.singleKey("context"),
             section(
                     "build",
                     key("context", value(ValueKind.SOURCE), "."),
@@ -45,7 +45,7 @@ final class ServiceKeys {
                     key("platforms", TEXTS),
                     key("labels", PAIRS),
                     key("additional_contexts", new WithShortForm(ShortForms.PAIRS, new Names(value(ValueKind.SOURCE)))),
-                    key("secrets", ContainerKeys.granted("/run/secrets/{source}")),
+                    key("secrets", ContainerKeys.fileReferences("/run/secrets/{source}")),
                     key("ssh", new WithShortForm(ShortForms.ONE, new WithShortForm(ShortForms.PAIRS, new Names(TEXT)))),
                     key("cache_from", TEXTS),
                     key("cache_to", TEXTS),
@@ -62,7 +62,7 @@ final class ServiceKeys {
                     key("shm_size", BYTES),
                     key("ulimits", LIMITS)));
 
-    private static final KeyShape DEPENDENCIES = named(section(
+    private static final KeyShape DEPENDENCIES = referencesWith(section(
             "dependency",
             key(
                     "condition",
@@ -83,13 +83,13 @@ final class ServiceKeys {
 
     private static final KeyShape PORTS = new WithShortForm(
             PortForm.SHORT,
-            unique(
+            uniqueItems(
                     section(
                             "port",
                             key("name", TEXT),
                             key("mode", oneOf("ingress", "host"), "ingress"),
                             key("host_ip", TEXT),
-                            required("target", value(ValueKind.PORT)),
+                            requiredKey("target", value(ValueKind.PORT)),
                             key("published", value(ValueKind.PORTS)),
                             key("protocol", TEXT, "tcp"),
                             key("app_protocol", TEXT)),
@@ -111,7 +111,7 @@ final class ServiceKeys {
 
     private static final Section HOOK = section(
             "hook",
-            required("command", COMMAND),
+            requiredKey("command", COMMAND),
             key("user", TEXT),
             key("privileged", BOOLEAN),
             key("working_dir", TEXT),
@@ -123,8 +123,8 @@ final class ServiceKeys {
                     "watch",
                     items(section(
                             "watch",
-                            required("path", PATH),
-                            required("action", oneOf("rebuild", "sync", "restart", "sync+restart", "sync+exec")),
+                            requiredKey("path", PATH),
+                            requiredKey("action", oneOf("rebuild", "sync", "restart", "sync+restart", "sync+exec")),
                             key("target", TEXT),
                             key("ignore", ONE_OR_MORE),
                             key("include", ONE_OR_MORE),
@@ -137,8 +137,8 @@ final class ServiceKeys {
             key(
                     "extends",
                     new WithShortForm(
-                            ShortForms.keyed("service"),
-                            section("extends", required("service", TEXT), key("file", PATH)))),
+                            ShortForms.singleKey("service"),
+                            section("extends", requiredKey("service", TEXT), key("file", PATH)))),
             key("deploy", DeployKeys.DEPLOY),
             key("restart", oneOf("no", "always", "on-failure", "on-failure:*", "unless-stopped")),
             key("scale", INTEGER),
@@ -147,7 +147,7 @@ final class ServiceKeys {
             key("links", TEXTS),
             key("external_links", TEXTS),
             key("develop", DEVELOP),
-            key("provider", section("provider", required("type", TEXT), key("options", new Names(ONE_OR_MORE)))),
+            key("provider", section("provider", requiredKey("type", TEXT), key("options", new Names(ONE_OR_MORE)))),
             key("pre_start", items(section("pre_start", List.of(CONTAINER), key("per_replica", BOOLEAN)))),
             key("post_start", items(HOOK)),
             key("pre_stop", items(HOOK)));
@@ -156,7 +156,7 @@ final class ServiceKeys {
             "job",
             List.of(CONTAINER, WORKLOAD),
             key("deploy", DeployKeys.DEPLOY),
-            required(
+            requiredKey(
                     "triggers",
                     section(
                             "triggers",
@@ -164,10 +164,10 @@ final class ServiceKeys {
                             key(
                                     "schedule",
                                     items(new WithShortForm(
-                                            ShortForms.keyed("cron"),
+                                            ShortForms.singleKey("cron"),
                                             section(
                                                     "schedule",
-                                                    required("cron", TEXT),
+                                                    requiredKey("cron", TEXT),
                                                     key("timezone", TEXT, "UTC"),
                                                     key("concurrency", oneOf("forbid", "queue"), "forbid"),
                                                     key("missed_fires", oneOf("one", "skip"), "one"))))))));

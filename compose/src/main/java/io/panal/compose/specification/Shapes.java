@@ -45,7 +45,7 @@ final class Shapes {
 
     static final KeyShape LIMITS = new Names(new WithShortForm(
             ShortForms.LIMIT,
-            section("ulimit", SpecificationKey.required("soft", INTEGER), SpecificationKey.required("hard", INTEGER))));
+            section("ulimit", SpecificationKey.requiredKey("soft", INTEGER), SpecificationKey.requiredKey("hard", INTEGER))));
 
     private Shapes() {}
 
@@ -62,7 +62,7 @@ final class Shapes {
     }
 
     /// A list in which no two items have the same values at these keys.
-    static KeyShape unique(KeyShape item, String... keys) {
+    static KeyShape uniqueItems(KeyShape item, String... keys) {
         return new Items(item, new MergeRule.ByKeys(List.of(keys)));
     }
 
@@ -85,7 +85,7 @@ final class Shapes {
     }
 
     /// Names of a project's objects that a service uses, with the service's own settings for each.
-    static KeyShape named(Section settings) {
-        return new WithShortForm(ShortForms.names(settings), new Names(settings));
+    static KeyShape referencesWith(Section settings) {
+        return new WithShortForm(ShortForms.nameList(settings), new Names(settings));
     }
 }

@@ -18,17 +18,17 @@ import java.util.function.Function;
 /// Short forms that several keys share.
 final class ShortForms {
     /// A single value instead of a list with one item.
-    static final ShortForm ONE = ofText("a", typed -> new Sequence(typed.place(), List.of(typed)));
+    static final ShortForm ONE = ofScalar("a", typed -> new Sequence(typed.place(), List.of(typed)));
 
     static final ShortForm WORDS = new ShortForm("sh -c \"echo a\"", CommandForm::split);
 
-    static final ShortForm TEST = ofText(
+    static final ShortForm TEST = ofScalar(
             "curl localhost",
-            typed -> new Sequence(typed.place(), List.of(Scalar.quoted(typed.place(), "CMD-SHELL"), typed)));
+            typed -> new Sequence(typed.place(), List.of(Scalar.ofString(typed.place(), "CMD-SHELL"), typed)));
 
     /// `[A=1, B]` instead of `{A: 1, B: }`.
     static final ShortForm PAIRS = new ShortForm("[A=1]", (typed, complaint) -> switch (typed) {
-        case Sequence sequence -> pairs(sequence, complaint);
+        case Sequence sequence -> expandPairs(sequence, complaint);
         case Mapping _, Scalar _ -> Optional.of(typed);
     });
 
@@ -38,86 +38,86 @@ final class ShortForms {
     });
 
     static final ShortForm LIMIT =
-            ofText("1024", typed -> Mapping.of("soft", typed).plus("hard", typed));
+            ofScalar("1024", typed -> Mapping.of("soft", typed).with("hard", typed));
 
     static final ShortForm HOSTS = new ShortForm("{db: 10.0.0.1}", (typed, complaint) -> switch (typed) {
-        case Mapping mapping -> Optional.of(hosts(mapping));
-        case Sequence sequence -> hosts(sequence, complaint);
+        case Mapping mapping -> Optional.of(expandHostMap(mapping));
+        case Sequence sequence -> expandHostList(sequence, complaint);
         case Scalar _ -> Optional.of(typed);
     });
 
     /// In old files, `external: {name: x}` instead of `external: true` and `name: x`.
     static final ShortForm EXTERNAL = new ShortForm(
             "external: {name: x}",
-            (typed, _) -> Optional.of(typed instanceof Mapping mapping ? withoutOldExternal(mapping) : typed));
+            (typed, _) -> Optional.of(typed instanceof Mapping mapping ? expandLegacyExternal(mapping) : typed));
 
     private ShortForms() {}
 
-    private static Mapping withoutOldExternal(Mapping mapping) {
+    private static Mapping expandLegacyExternal(Mapping mapping) {
         if (!(mapping.at("external").orElse(Scalar.ofNull(mapping.place())) instanceof Mapping old)) {
             return mapping;
         }
-        Mapping external = mapping.plus("external", Scalar.plain(old.place(), "true"));
-        return old.at("name").map(name -> external.plus("name", name)).orElse(external);
+        Mapping external = mapping.with("external", Scalar.ofPlain(old.place(), "true"));
+        return old.at("name").map(name -> external.with("name", name)).orElse(external);
     }
 
     /// A single value instead of a section with only this key.
-    static ShortForm keyed(String key) {
-        return ofText(key + "'s value", typed -> Mapping.of(key, typed));
+    static ShortForm singleKey(String key) {
+        return ofScalar(key + "'s value", typed -> Mapping.of(key, typed));
     }
 
     /// A list of names instead of sections without values.
-    static ShortForm names(Section section) {
+    static ShortForm nameList(Section section) {
         return new ShortForm("[a, b]", (typed, complaint) -> {
             if (!(typed instanceof Sequence sequence)) {
                 return Optional.of(typed);
             }
             SequencedMap<String, Mapping.Entry> named = new LinkedHashMap<>();
             for (Tree item : sequence.items()) {
-                Optional<String> name = text(item, complaint);
+                Optional<String> name = requireString(item, complaint);
                 if (name.isEmpty()) {
                     return Optional.empty();
                 }
-                named.put(name.get(), new Mapping.Entry(item.place(), untouched(section, item.place())));
+                named.put(name.get(), new Mapping.Entry(item.place(), defaultsOf(section, item.place())));
             }
             return Optional.of(new Mapping(typed.place(), named));
         });
     }
 
-    private static Mapping untouched(Section section, Place place) {
+    private static Mapping defaultsOf(Section section, Place place) {
         Mapping untouched = Mapping.empty(place);
         for (SpecificationKey key : section.keys().values()) {
-            if (key.otherwise().isPresent()) {
-                untouched = untouched.plus(
-                        key.name(), Scalar.plain(place, key.otherwise().get()));
+            if (key.defaultValue().isPresent()) {
+                untouched = untouched.with(
+                        key.name(), Scalar.ofPlain(place, key.defaultValue().get()));
             }
         }
         return untouched;
     }
 
     /// The text of a list's item.
-    static Optional<String> text(Tree item, Reporter complaint) {
+    static Optional<String> requireString(Tree item, Reporter complaint) {
         if (item instanceof Scalar scalar && !scalar.isNull()) {
             return Optional.of(scalar.text());
         }
-        complaint.at(item.place(), "must be a text");
+        complaint.error(item.place(), "must be a text");
         return Optional.empty();
     }
 
-    private static ShortForm ofText(String example, Function<Scalar, Tree> writing) {
+    private static ShortForm ofScalar(String example, Function<Scalar, Tree> writing) {
         Expander longForm = (typed, _) ->
                 Optional.of(typed instanceof Scalar scalar && !scalar.isNull() ? writing.apply(scalar) : typed);
         return new ShortForm(example, longForm);
     }
 
-    private static Optional<Tree> pairs(Sequence sequence, Reporter complaint) {
+    private static Optional<Tree> expandPairs(Sequence sequence, Reporter complaint) {
         SequencedMap<String, Mapping.Entry> pairs = new LinkedHashMap<>();
         for (Tree item : sequence.items()) {
             if (item instanceof Mapping) {
-                complaint.at(item.place(), "must be a text: write `- NAME=VALUE`, or `NAME: VALUE` without the hyphen");
+                complaint.error(item.place(), "must be a text: write `- NAME=VALUE`, or `NAME: VALUE` without the hyphen");
                 return Optional.empty();
             }
-            Optional<String> text = text(item, complaint);
+            Optional<String> text = requireString(item, complaint);
             if (text.isEmpty()) {
                 return Optional.empty();
             }
@@ -125,13 +125,13 @@ final class ShortForms {
             Place place = item.place();
             Tree value = equals < 0
                     ? Scalar.ofNull(place)
-                    : Scalar.quoted(place, text.get().substring(equals + 1));
+                    : Scalar.ofString(place, text.get().substring(equals + 1));
             pairs.put(equals < 0 ? text.get() : text.get().substring(0, equals), new Mapping.Entry(place, value));
         }
         return Optional.of(new Mapping(sequence.place(), pairs));
     }
 
-    private static Tree hosts(Mapping mapping) {
+    private static Tree expandHostMap(Mapping mapping) {
         List<Tree> hosts = new ArrayList<>();
         for (var entry : mapping.entries().entrySet()) {
             Tree value = entry.getValue().value();
@@ -139,23 +139,23 @@ final class ShortForms {
             for (Tree address : addresses) {
                 hosts.add(
                         address instanceof Scalar scalar
-                                ? Scalar.quoted(scalar.place(), entry.getKey() + "=" + withoutBrackets(scalar.text()))
+                                ? Scalar.ofString(scalar.place(), entry.getKey() + "=" + withoutBrackets(scalar.text()))
                                 : address);
             }
         }
         return new Sequence(mapping.place(), hosts);
     }
 
-    private static Optional<Tree> hosts(Sequence sequence, Reporter complaint) {
+    private static Optional<Tree> expandHostList(Sequence sequence, Reporter complaint) {
         List<Tree> hosts = new ArrayList<>();
         for (Tree item : sequence.items()) {
-            String text = text(item, complaint).orElse("");
+            String text = requireString(item, complaint).orElse("");
             int end = text.indexOf('=') < 0 ? text.indexOf(':') : text.indexOf('=');
             if (end < 1) {
-                complaint.at(item.place(), "must be a name and its address, as in `db=10.0.0.1`");
+                complaint.error(item.place(), "must be a name and its address, as in `db=10.0.0.1`");
                 return Optional.empty();
             }
-            hosts.add(Scalar.quoted(
+            hosts.add(Scalar.ofString(
                     item.place(), text.substring(0, end) + "=" + withoutBrackets(text.substring(end + 1))));
         }
         return Optional.of(new Sequence(sequence.place(), hosts));

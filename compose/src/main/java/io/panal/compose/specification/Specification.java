@@ -11,7 +11,7 @@ import static io.panal.compose.specification.Shapes.items;
 import static io.panal.compose.specification.Shapes.section;
 import static io.panal.compose.specification.Shapes.value;
 import static io.panal.compose.specification.SpecificationKey.key;
-import static io.panal.compose.specification.SpecificationKey.required;
+import static io.panal.compose.specification.SpecificationKey.requiredKey;
 
 import io.panal.compose.specification.KeyShape.Items;
 import io.panal.compose.specification.KeyShape.Names;
@@ -94,13 +94,13 @@ public final class Specification {
     private static final KeyShape MODEL = section(
             "model",
             key("name", TEXT),
-            required("model", TEXT),
+            requiredKey("model", TEXT),
             key("context_size", INTEGER),
             key("runtime_flags", TEXTS));
 
     private static final KeyShape INCLUDE = items(new WithShortForm(
-            ShortForms.keyed("path"),
-            section("include", required("path", PATHS), key("env_file", PATHS), key("project_directory", PATH))));
+            ShortForms.singleKey("path"),
+            section("include", requiredKey("path", PATHS), key("env_file", PATHS), key("project_directory", PATH))));
 
     /// A compose file.
     public static final Section PROJECT = section(
@@ -121,21 +121,21 @@ public final class Specification {
     /// All keys by their paths, such as `services.*.ports[].target`.
     public static SequencedMap<String, SpecificationKey> keys() {
         SequencedMap<String, SpecificationKey> keys = new LinkedHashMap<>();
-        collect(PROJECT, "", keys);
+        collectKeys(PROJECT, "", keys);
         return Collections.unmodifiableSequencedMap(keys);
     }
 
-    private static void collect(KeyShape shape, String path, SequencedMap<String, SpecificationKey> keys) {
+    private static void collectKeys(KeyShape shape, String path, SequencedMap<String, SpecificationKey> keys) {
         switch (shape.longForm()) {
             case Section section -> {
                 for (SpecificationKey key : section.keys().values()) {
                     String below = path.isEmpty() ? key.name() : path + "." + key.name();
                     keys.put(below, key);
-                    collect(key.shape(), below, keys);
+                    collectKeys(key.shape(), below, keys);
                 }
             }
-            case Names(KeyShape value) -> collect(value, path + ".*", keys);
-            case Items(KeyShape item, KeyShape.MergeRule _) -> collect(item, path + "[]", keys);
+            case Names(KeyShape value) -> collectKeys(value, path + ".*", keys);
+            case Items(KeyShape item, KeyShape.MergeRule _) -> collectKeys(item, path + "[]", keys);
             case KeyShape.Value _, KeyShape.Anything _, KeyShape.WithShortForm _ -> {}
         }
     }

@@ -12,17 +12,17 @@ public final class Units {
     private Units() {}
 
     /// A size in bytes, or -1 for no limit.
-    public static Optional<Long> bytes(String text) {
+    public static Optional<Long> parseBytes(String text) {
         return text.equals("-1") ? Optional.of(-1L) : Sizes.parse(text.strip());
     }
 
     /// Reads `1m30s`, `1.5h` or `2d`; empty if the unit is missing, except for `0`.
-    public static Optional<Duration> duration(String text) {
+    public static Optional<Duration> parseDuration(String text) {
         return Durations.parseWithDays(text).filter(duration -> !duration.isNegative());
     }
 
     /// Reads a number that consists only of digits and at most one point, without exponent.
-    static Optional<BigDecimal> number(String text) {
+    static Optional<BigDecimal> parseDecimal(String text) {
         boolean isNegative = text.startsWith("-");
         String digits = isNegative ? text.substring(1) : text;
         boolean isNumber = digits.chars().allMatch(each -> (each >= '0' && each <= '9') || each == '.')

@@ -15,43 +15,43 @@ public final class ValueForms {
     /// Texts stay unchanged, numbers and booleans lose their quotes, and sizes become bytes.
     ///
     /// @return empty if the value does not match the kind
-    public static Optional<Scalar> of(ValueKind kind, Scalar typed) {
+    public static Optional<Scalar> normalize(ValueKind kind, Scalar typed) {
         String text = typed.text();
         return switch (kind) {
-            case TEXT, CONTENT, VARIABLE, PATH, SOURCE -> Optional.of(Scalar.quoted(typed.place(), text));
-            case NAME -> isName(text) ? Optional.of(Scalar.quoted(typed.place(), text)) : Optional.empty();
-            case PORTS -> isPorts(text) ? Optional.of(Scalar.quoted(typed.place(), text)) : Optional.empty();
-            case BOOLEAN -> plain(typed, truth(text));
-            case INTEGER -> plain(typed, integer(text));
-            case COUNT -> plain(typed, text.equals("all") ? Optional.of("-1") : integer(text));
-            case DECIMAL -> plain(typed, Units.number(text).map(_ -> text));
-            case BYTES -> plain(typed, Units.bytes(text).map(String::valueOf));
+            case TEXT, CONTENT, VARIABLE, PATH, SOURCE -> Optional.of(Scalar.ofString(typed.place(), text));
+            case NAME -> isContainerName(text) ? Optional.of(Scalar.ofString(typed.place(), text)) : Optional.empty();
+            case PORTS -> isPortOrRange(text) ? Optional.of(Scalar.ofString(typed.place(), text)) : Optional.empty();
+            case BOOLEAN -> plainScalarAt(typed, normalizeBoolean(text));
+            case INTEGER -> plainScalarAt(typed, normalizeInteger(text));
+            case COUNT -> plainScalarAt(typed, text.equals("all") ? Optional.of("-1") : normalizeInteger(text));
+            case DECIMAL -> plainScalarAt(typed, Units.parseDecimal(text).map(_ -> text));
+            case BYTES -> plainScalarAt(typed, Units.parseBytes(text).map(String::valueOf));
             case DURATION ->
-                plain(typed, Units.duration(text).map(Duration::toNanos).map(Durations::format));
-            case MODE -> mode(typed).map(mode -> Scalar.quoted(typed.place(), "0%o".formatted(mode)));
-            case PORT -> plain(typed, integer(text).filter(ValueForms::isPort));
+                plainScalarAt(typed, Units.parseDuration(text).map(Duration::toNanos).map(Durations::format));
+            case MODE -> parseFileMode(typed).map(mode -> Scalar.ofString(typed.place(), "0%o".formatted(mode)));
+            case PORT -> plainScalarAt(typed, normalizeInteger(text).filter(ValueForms::isPort));
         };
     }
 
     /// Whether the text is a boolean only in old versions of YAML, such as `yes`.
-    public static boolean isOldTruth(String text) {
-        return truth(text).filter(each -> !each.equalsIgnoreCase(text)).isPresent();
+    public static boolean isLegacyBoolean(String text) {
+        return normalizeBoolean(text).filter(each -> !each.equalsIgnoreCase(text)).isPresent();
     }
 
     /// Whether a file mode was probably meant as an octal number, although YAML reads it as decimal.
-    public static boolean isDoubtfulMode(Scalar typed) {
+    public static boolean isAmbiguousMode(Scalar typed) {
         return typed.form() == Scalar.Form.PLAIN && typed.text().matches("[1-7][0-7]{2,3}");
     }
 
     static boolean isPort(String text) {
-        return integer(text)
+        return normalizeInteger(text)
                 .filter(digits -> digits.length() <= 5 && !digits.startsWith("-"))
                 .map(Integer::parseInt)
                 .filter(port -> port <= LAST_PORT)
                 .isPresent();
     }
 
-    private static boolean isPorts(String text) {
+    private static boolean isPortOrRange(String text) {
         int dash = text.indexOf('-');
         return dash < 0
                 ? isPort(text)
@@ -60,11 +60,11 @@ public final class ValueForms {
                         && Integer.parseInt(text.substring(0, dash)) <= Integer.parseInt(text.substring(dash + 1));
     }
 
-    private static boolean isName(String text) {
+    private static boolean isContainerName(String text) {
         return text.matches("[a-zA-Z0-9][a-zA-Z0-9_.-]+");
     }
 
-    private static Optional<String> truth(String text) {
+    private static Optional<String> normalizeBoolean(String text) {
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "true", "yes", "y", "on" -> Optional.of("true");
             case "false", "no", "n", "off" -> Optional.of("false");
@@ -72,7 +72,7 @@ public final class ValueForms {
         };
     }
 
-    private static Optional<String> integer(String text) {
+    private static Optional<String> normalizeInteger(String text) {
         boolean isInteger = text.length() < 19
                 && !text.isEmpty()
                 && !text.equals("-")
@@ -81,14 +81,14 @@ public final class ValueForms {
     }
 
     /// A quoted mode is octal. Without quotes, YAML's rules apply: only `0440` and `0o440` are octal.
-    private static Optional<Integer> mode(Scalar typed) {
+    private static Optional<Integer> parseFileMode(Scalar typed) {
         String digits = typed.text().replaceFirst("^0[oO]", "0");
         boolean isOctal = typed.form() == Scalar.Form.QUOTED || digits.startsWith("0");
         boolean isMode = digits.matches(isOctal ? "[0-7]{1,7}" : "[0-9]{1,7}");
         return isMode ? Optional.of(Integer.parseInt(digits, isOctal ? 8 : 10)) : Optional.empty();
     }
 
-    private static Optional<Scalar> plain(Scalar typed, Optional<String> text) {
-        return text.map(each -> Scalar.plain(typed.place(), each));
+    private static Optional<Scalar> plainScalarAt(Scalar typed, Optional<String> text) {
+        return text.map(each -> Scalar.ofPlain(typed.place(), each));
     }
 }

@@ -28,7 +28,7 @@ public enum ValueKind {
     }
 
     /// For messages such as "must be a whole number".
-    public String words() {
+    public String description() {
         return words;
     }
 }

@@ -41,75 +41,75 @@ final class BindMounts {
     /// @return empty if a copy takes the place of the mount
     Optional<Mount> plan(ProjectPart mount) {
         if (mount.relativePath("source").isEmpty()) {
-            return Optional.of(ofEachNode(mount));
+            return Optional.of(planAbsoluteMount(mount));
         }
         if (project.client().exists(source(mount))
-                || (creates(mount) && writer(mount).isPresent())) {
-            obstacle(mount).ifPresent(obstacle -> pin(mount, obstacle));
+                || (createsHostPath(mount) && findOverlappingWritableMount(mount).isPresent())) {
+            tryCopy(mount).ifPresent(obstacle -> pinToNode(mount, obstacle));
         } else {
-            mount.refuse("source", "%s does not exist: create it, or correct the path".formatted(source(mount)));
+            mount.reportError("source", "%s does not exist: create it, or correct the path".formatted(source(mount)));
         }
         boolean isCopied = copies.stream().anyMatch(copy -> copy.target().name().equals(target(mount)));
         boolean runsElsewhere = pin.isPresent() && pin.get().constraint().isEmpty();
-        return isCopied ? Optional.empty() : Optional.of(bind(mount, creates(mount) && !runsElsewhere));
+        return isCopied ? Optional.empty() : Optional.of(toBindMount(mount, createsHostPath(mount) && !runsElsewhere));
     }
 
-    private Mount ofEachNode(ProjectPart mount) {
+    private Mount planAbsoluteMount(ProjectPart mount) {
         // The short form implies `create_host_path`, but Docker's swarm passes that over. The path may lie on a share
         // that is not mounted, where a new directory would become an empty database.
         boolean isWritten = !mount.part("bind").place("create_host_path").equals(mount.place("source"));
-        boolean isFilled = creates(mount) && writer(mount).isPresent();
+        boolean isFilled = createsHostPath(mount) && findOverlappingWritableMount(mount).isPresent();
         boolean isOnOneNode = constraints().stream().anyMatch(BindMounts::namesOneNode);
-        if (isFilled && !isOnOneNode && !isGlobal() && !SystemPaths.contain(source(mount))) {
-            mount.remark(
+        if (isFilled && !isOnOneNode && !isGlobal() && !SystemPaths.isSystemPath(source(mount))) {
+            mount.warn(
                     "source",
                     "each node has its own %s, unless it lies on a share, and a node without it %s: use a named volume, or a constraint such as node.hostname==NAME"
                             .formatted(
                                     source(mount),
                                     isWritten ? "starts the task with an empty directory" : "rejects the task"));
         }
-        return bind(mount, (creates(mount) && isWritten) || (isFilled && isOnOneNode));
+        return toBindMount(mount, (createsHostPath(mount) && isWritten) || (isFilled && isOnOneNode));
     }
 
     /// Why files cannot be copied, and what to do if the service cannot be pinned either.
     private record CopyFailure(String reason, String advice) {}
 
     /// Copies the files if that is possible.
-    private Optional<CopyFailure> obstacle(ProjectPart mount) {
-        if (!mount.says("read_only")) {
+    private Optional<CopyFailure> tryCopy(ProjectPart mount) {
+        if (!mount.isTrue("read_only")) {
             return Optional.of(new CopyFailure(
                     "it is mounted without `:ro`",
                     "add `:ro` if the service only reads it, or use a named volume for data"));
         }
-        Optional<ProjectPart> writer = writer(mount);
+        Optional<ProjectPart> writer = findOverlappingWritableMount(mount);
         if (writer.isPresent()) {
             return Optional.of(new CopyFailure(
                     writer.get().path() + " can write there", "add `:ro` there too, or use a named volume in both"));
         }
-        Files found = project.client().files(source(mount), Contents.CONFIG_BYTES);
+        Files found = project.client().readFiles(source(mount), Contents.CONFIG_BYTES);
         Optional<String> reason = switch (found) {
             case Files.NotCopyable(String unfit) -> Optional.of(unfit);
-            case Files.Whole(PackedFiles files) -> copy(mount, files);
+            case Files.Whole(PackedFiles files) -> addCopy(mount, files);
         };
         return reason.map(text -> new CopyFailure(text, "mount less, or put the files into the image or a named volume"));
     }
 
     /// @return why not
-    private Optional<String> copy(ProjectPart mount, PackedFiles files) {
+    private Optional<String> addCopy(ProjectPart mount, PackedFiles files) {
         boolean isSecret = CopiedFiles.arePrivate(files);
         int limit = isSecret ? Contents.SECRET_BYTES : Contents.CONFIG_BYTES;
         if (CopiedFiles.content(files).length >= limit) {
             return Optional.of(
                     "it %sis larger than %s".formatted(isSecret ? "has private files and " : "", Sizes.binary(limit)));
         }
-        if (files.top().kind() == PackedFiles.Kind.DIRECTORY && files.entries().size() == 1) {
-            mount.remark(
-                    "source", "%s is empty, and tasks see new files only after a deployment".formatted(typed(mount)));
+        if (files.root().kind() == PackedFiles.Kind.DIRECTORY && files.entries().size() == 1) {
+            mount.warn(
+                    "source", "%s is empty, and tasks see new files only after a deployment".formatted(relativeSource(mount)));
         }
         if (files.entries().stream()
                         .anyMatch(entry -> SopsFormat.of(entry.content()).isPresent())
                 && !Contents.staysEncrypted(mount)) {
-            mount.remark(
+            mount.warn(
                     "source",
                     "a mount does not decrypt what sops has encrypted: make it a secret; " + SopsFormat.HOW_TO_KEEP);
         }
@@ -119,28 +119,28 @@ final class BindMounts {
 
     /// A writable mount of the same path, or of one above or below it, in any service. `/` and the like do not
     /// count.
-    private Optional<ProjectPart> writer(ProjectPart mount) {
+    private Optional<ProjectPart> findOverlappingWritableMount(ProjectPart mount) {
         String hostPath = source(mount);
         return Stream.of("services", "jobs")
-                .flatMap(kind -> project.root().named(kind).values().stream())
+                .flatMap(kind -> project.root().partsByName(kind).values().stream())
                 .flatMap(other -> other.parts("volumes").stream())
-                .filter(other -> other.text("type").orElse("").equals("bind") && !other.says("read_only"))
+                .filter(other -> other.text("type").orElse("").equals("bind") && !other.isTrue("read_only"))
                 .filter(other -> isInside(source(other), hostPath)
                         || (isInside(hostPath, source(other)) && !SystemPaths.ALL.contains(source(other))))
                 .findFirst();
     }
 
-    private void pin(ProjectPart mount, CopyFailure obstacle) {
-        String stays = "%s cannot be copied to the nodes, because %s".formatted(typed(mount), obstacle.reason());
+    private void pinToNode(ProjectPart mount, CopyFailure obstacle) {
+        String stays = "%s cannot be copied to the nodes, because %s".formatted(relativeSource(mount), obstacle.reason());
         String otherwise = "%s; for a path that the nodes have, write an absolute one".formatted(obstacle.advice());
-        switch (project.client().sharing(source(mount))) {
+        switch (project.client().findSharingNode(source(mount))) {
             case Sharing.NotChecked _ ->
-                mount.remark("source", stays + ": the stack can be deployed only on a node that has this path");
+                mount.warn("source", stays + ": the stack can be deployed only on a node that has this path");
             case Sharing.None(String reason) ->
-                mount.refuse("source", "%s, and %s: %s".formatted(stays, reason, otherwise));
+                mount.reportError("source", "%s, and %s: %s".formatted(stays, reason, otherwise));
             case Sharing.WithNode with
             when !Constraint.allMatch(constraints(), with.node()) -> {
-                mount.remark(
+                mount.warn(
                         "source",
                         "%s, and the service's constraints exclude node %s, so a node that lacks %s rejects the task: %s"
                                 .formatted(stays, with.node().hostname(), source(mount), obstacle.advice()));
@@ -148,19 +148,19 @@ final class BindMounts {
             }
             case Sharing.WithNode with -> {
                 String node = with.node().hostname();
-                conflict(with)
-                        .ifPresent(reason -> mount.refuse(
+                findPlacementConflict(with)
+                        .ifPresent(reason -> mount.reportError(
                                 "source",
                                 "%s, and only node %s has it, but %s: %s".formatted(stays, node, reason, otherwise)));
                 String empty = project.client().exists(source(mount)) ? "" : "; it is new and starts empty";
-                mount.remark("source", "%s runs only on node %s: %s%s".formatted(name, node, stays, empty));
+                mount.warn("source", "%s runs only on node %s: %s%s".formatted(name, node, stays, empty));
                 recordPin(mount, Optional.of("node.id==" + with.node().id().value()));
             }
         }
     }
 
     private void recordPin(ProjectPart mount, Optional<String> constraint) {
-        boolean hasData = writer(mount).isPresent();
+        boolean hasData = findOverlappingWritableMount(mount).isPresent();
         if (pin.isEmpty() || hasData) {
             pin = Optional.of(new StackPlan.Pin(
                     name, constraint, hasData ? Optional.of(target(mount)) : Optional.empty(), mount.place("source")));
@@ -168,7 +168,7 @@ final class BindMounts {
     }
 
     /// What the file says against running all tasks on that node.
-    private Optional<String> conflict(Sharing.WithNode with) {
+    private Optional<String> findPlacementConflict(Sharing.WithNode with) {
         ProjectPart deploy = service.part("deploy");
         List<Constraint> constraints = constraints();
         long most = deploy.part("placement").number("max_replicas_per_node").orElse(0L);
@@ -204,7 +204,7 @@ final class BindMounts {
         return mount.text("source").orElse("");
     }
 
-    private static String typed(ProjectPart mount) {
+    private static String relativeSource(ProjectPart mount) {
         return mount.relativePath("source").orElse("");
     }
 
@@ -212,11 +212,11 @@ final class BindMounts {
         return mount.text("target").orElse("");
     }
 
-    private static boolean creates(ProjectPart mount) {
-        return mount.part("bind").says("create_host_path");
+    private static boolean createsHostPath(ProjectPart mount) {
+        return mount.part("bind").isTrue("create_host_path");
     }
 
-    private static Mount bind(ProjectPart mount, boolean creates) {
+    private static Mount toBindMount(ProjectPart mount, boolean creates) {
         ProjectPart bind = mount.part("bind");
         String below = bind.text("recursive").orElse("enabled");
         var options = new BindOptions(
@@ -229,7 +229,7 @@ final class BindMounts {
                 "bind",
                 source(mount),
                 target(mount),
-                mount.says("read_only"),
+                mount.isTrue("read_only"),
                 "",
                 mount.has("bind") ? Optional.of(options) : Optional.empty(),
                 Optional.empty(),

@@ -7,10 +7,10 @@ import java.util.List;
 /// The host that has the compose file, for mounts such as `./site:/www`. Paths are absolute.
 public interface ClientHost {
     /// Reads a file, or a directory with all that is in it. It follows a link only if the path itself is one.
-    Files files(String path, int atMostBytes);
+    Files readFiles(String path, int atMostBytes);
 
     /// Finds the node for which the path is the same file as for the client.
-    Sharing sharing(String path);
+    Sharing findSharingNode(String path);
 
     boolean exists(String path);
 

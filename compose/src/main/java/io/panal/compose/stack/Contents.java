@@ -30,10 +30,10 @@ final class Contents {
     static List<ConfigSpec> configs(Project project) {
         var contents = new Contents(project, false);
         ProjectObjects configs = project.configs();
-        return configs.desired().stream()
+        return configs.keysToCreate().stream()
                 .map(name -> {
-                    ProjectPart part = configs.part(name);
-                    String data = contents.data(part, CONFIG_BYTES);
+                    ProjectPart part = configs.definition(name);
+                    String data = contents.readBase64(part, CONFIG_BYTES);
                     return new ConfigSpec(configs.fullName(name), configs.labels(part), data, templating(part));
                 })
                 .toList();
@@ -42,10 +42,10 @@ final class Contents {
     static List<SecretSpec> secrets(Project project) {
         var contents = new Contents(project, true);
         ProjectObjects secrets = project.secrets();
-        return secrets.desired().stream()
+        return secrets.keysToCreate().stream()
                 .map(name -> {
-                    ProjectPart part = secrets.part(name);
-                    String data = contents.data(part, SECRET_BYTES);
+                    ProjectPart part = secrets.definition(name);
+                    String data = contents.readBase64(part, SECRET_BYTES);
                     return new SecretSpec(
                             secrets.fullName(name), secrets.labels(part), data, Optional.empty(), templating(part));
                 })
@@ -57,23 +57,23 @@ final class Contents {
     }
 
     /// Base64.
-    private String data(ProjectPart part, int tooManyBytes) {
+    private String readBase64(ProjectPart part, int tooManyBytes) {
         for (String key : List.of("content", "environment", "file")) {
             if (part.has(key)) {
-                return Base64.getEncoder().encodeToString(checked(part, key, tooManyBytes));
+                return Base64.getEncoder().encodeToString(readValidated(part, key, tooManyBytes));
             }
         }
-        part.refuse(
+        part.reportError(
                 "it has no content: set `file`, `environment` or `content`, or `external: true` if it exists already");
         return "";
     }
 
-    private byte[] checked(ProjectPart part, String key, int tooManyBytes) {
-        Optional<byte[]> found = bytes(part, key, tooManyBytes).flatMap(stored -> plain(part, key, stored));
+    private byte[] readValidated(ProjectPart part, String key, int tooManyBytes) {
+        Optional<byte[]> found = readRaw(part, key, tooManyBytes).flatMap(stored -> decryptIfNeeded(part, key, stored));
         found.filter(bytes -> bytes.length == 0)
-                .ifPresent(_ -> part.refuse(key, "it is empty; a swarm refuses empty configs and secrets"));
+                .ifPresent(_ -> part.reportError(key, "it is empty; a swarm refuses empty configs and secrets"));
         found.filter(bytes -> bytes.length >= tooManyBytes)
-                .ifPresent(bytes -> part.refuse(key, tooLong(bytes.length, tooManyBytes)));
+                .ifPresent(bytes -> part.reportError(key, tooLargeMessage(bytes.length, tooManyBytes)));
         return found.filter(bytes -> bytes.length < tooManyBytes).orElse(new byte[0]);
     }
 
@@ -83,7 +83,7 @@ final class Contents {
                 .isPresent();
     }
 
-    private Optional<byte[]> plain(ProjectPart part, String key, byte[] stored) {
+    private Optional<byte[]> decryptIfNeeded(ProjectPart part, String key, byte[] stored) {
         Optional<SopsFormat> format = SopsFormat.of(stored);
         if (format.isEmpty() || staysEncrypted(part)) {
             return Optional.of(stored);
@@ -92,53 +92,53 @@ final class Contents {
                 ? project.files().decrypt(stored, format.get())
                 : new Result.Unreadable("`config inspect` would show its plain text: make it a secret");
         if (plain instanceof Result.Unreadable(String reason)) {
-            part.refuse(key, "it is encrypted with sops, and %s; %s".formatted(reason, SopsFormat.HOW_TO_KEEP));
+            part.reportError(key, "it is encrypted with sops, and %s; %s".formatted(reason, SopsFormat.HOW_TO_KEEP));
         } else if (format.get().isParsed()) {
-            part.remark(
+            part.warn(
                     key,
                     ("sops has parsed it as %s, which can cut or round values: to keep each byte, encrypt the"
                                     + " original with `--input-type binary --output-type binary`")
-                            .formatted(format.get().word()));
+                            .formatted(format.get().inputType()));
         }
         return plain instanceof Result.Content(byte[] bytes) ? Optional.of(bytes) : Optional.empty();
     }
 
     /// Empty after an error that is already reported.
-    private Optional<byte[]> bytes(ProjectPart part, String key, int tooManyBytes) {
+    private Optional<byte[]> readRaw(ProjectPart part, String key, int tooManyBytes) {
         String said = part.text(key).orElse("");
         return switch (key) {
             case "content" -> Optional.of(said.getBytes(StandardCharsets.UTF_8));
-            case "environment" -> variable(part, said);
-            default -> file(part, said, tooManyBytes);
+            case "environment" -> readVariable(part, said);
+            default -> readFile(part, said, tooManyBytes);
         };
     }
 
-    private Optional<byte[]> variable(ProjectPart part, String name) {
+    private Optional<byte[]> readVariable(ProjectPart part, String name) {
         Optional<String> value =
                 Optional.ofNullable(project.sources().environment().get(name));
         if (value.isEmpty()) {
-            part.refuse("environment", "the variable %s is not set".formatted(name));
+            part.reportError("environment", "the variable %s is not set".formatted(name));
         }
         return value.map(text -> text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private Optional<byte[]> file(ProjectPart part, String path, int tooManyBytes) {
+    private Optional<byte[]> readFile(ProjectPart part, String path, int tooManyBytes) {
         // The limit is for the plain text, which is shorter than an encrypted file.
         return switch (project.files().read(path, FileSource.LONGEST_BYTES)) {
             case Result.Content content -> Optional.of(content.bytes());
-            case Result.Missing _ -> without(part, "file %s does not exist".formatted(path));
+            case Result.Missing _ -> reportFileError(part, "file %s does not exist".formatted(path));
             case Result.Unreadable unreadable ->
-                without(part, "cannot read %s: %s".formatted(path, unreadable.reason()));
-            case Result.TooLong tooLong -> without(part, tooLong(tooLong.bytes(), tooManyBytes));
+                reportFileError(part, "cannot read %s: %s".formatted(path, unreadable.reason()));
+            case Result.TooLong tooLong -> reportFileError(part, tooLargeMessage(tooLong.bytes(), tooManyBytes));
         };
     }
 
-    private static Optional<byte[]> without(ProjectPart part, String reason) {
-        part.refuse("file", reason);
+    private static Optional<byte[]> reportFileError(ProjectPart part, String reason) {
+        part.reportError("file", reason);
         return Optional.empty();
     }
 
-    private static String tooLong(long bytes, int tooMany) {
+    private static String tooLargeMessage(long bytes, int tooMany) {
         return "it has %d bytes; the limit is %d".formatted(bytes, tooMany);
     }
 }

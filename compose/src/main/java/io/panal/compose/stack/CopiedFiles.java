@@ -27,9 +27,9 @@ final class CopiedFiles {
 
     /// What one mount gets.
     ///
-    /// @param typed the source as the file has it
+    /// @param source the source as the file has it
     /// @param data base 64
-    record Copy(String name, String typed, boolean isSecret, String data, FileTarget target) {}
+    record Copy(String name, String source, boolean isSecret, String data, FileTarget target) {}
 
     /// Whether the files belong into a secret, because managers show the content of configs.
     static boolean arePrivate(PackedFiles files) {
@@ -40,19 +40,19 @@ final class CopiedFiles {
 
     /// A single file is an ordinary config or secret, unless it is empty.
     static byte[] content(PackedFiles files) {
-        Entry top = files.top();
+        Entry top = files.root();
         boolean isPlain =
                 top.kind() == PackedFiles.Kind.FILE && top.content().length > 0 && !PackedFiles.isPacked(top.content());
         return isPlain
                 ? top.content()
                 : new PackedFiles(
-                                files.entries().stream().map(CopiedFiles::owned).toList())
-                        .packed();
+                                files.entries().stream().map(CopiedFiles::normalizeOwnership).toList())
+                        .serialize();
     }
 
     /// An owner matters only if it may read or run more than all others. Without it, each user's checkout is
     /// the same.
-    private static Entry owned(Entry entry) {
+    private static Entry normalizeOwnership(Entry entry) {
         boolean matters = (entry.mode() >> 6 & ~entry.mode() & READ_AND_RUN) != 0
                 || (entry.mode() >> 3 & ~entry.mode() & READ_AND_RUN) != 0;
         // The copy is read-only, so it does not matter whom the checkout's umask has allowed to write.
@@ -63,10 +63,10 @@ final class CopiedFiles {
 
     /// @param service its full name
     Copy add(String service, ProjectPart mount, PackedFiles files, Project project) {
-        Entry top = owned(files.top());
+        Entry top = normalizeOwnership(files.root());
         String target = mount.text("target").orElse("");
         var copy = new Copy(
-                name(service + target, project),
+                generateName(service + target, project),
                 mount.relativePath("source").orElse(""),
                 arePrivate(files),
                 Base64.getEncoder().encodeToString(content(files)),
@@ -80,7 +80,7 @@ final class CopiedFiles {
     }
 
     /// The name comes from the service and the target, so it does not depend on where the project is.
-    private String name(String mount, Project project) {
+    private String generateName(String mount, Project project) {
         String plain = mount.replaceAll("[^a-zA-Z0-9_.-]+", "_").replaceFirst("[_.-]+$", "");
         boolean isTaken = copies.stream().anyMatch(copy -> copy.name().equalsIgnoreCase(plain))
                 || project.configs().defines(plain)
@@ -107,6 +107,6 @@ final class CopiedFiles {
     }
 
     private static Map<String, String> labels(Copy copy, Project project) {
-        return project.labelled(Map.of(Label.COPY_OF.key(), copy.typed()));
+        return project.withStackLabel(Map.of(Label.COPY_OF.key(), copy.source()));
     }
 }

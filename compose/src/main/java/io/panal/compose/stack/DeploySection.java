@@ -26,10 +26,10 @@ final class DeploySection {
         return switch (deploy.text("mode").orElse(completes ? "replicated-job" : "replicated")) {
             case "replicated" -> new Mode.Replicated(replicas);
             case "replicated-job" -> new Mode.ReplicatedJob(replicas, replicas);
-            case "global" -> onEachNode(service, new Mode.Global());
-            case "global-job" -> onEachNode(service, new Mode.GlobalJob());
+            case "global" -> validateGlobalMode(service, new Mode.Global());
+            case "global-job" -> validateGlobalMode(service, new Mode.GlobalJob());
             case String other -> {
-                deploy.refuse(
+                deploy.reportError(
                         "mode", "\"%s\" is not replicated, global, replicated-job or global-job".formatted(other));
                 yield Mode.REPLICATED_ONCE;
             }
@@ -40,33 +40,33 @@ final class DeploySection {
         Optional<Long> replicas = deploy.number(REPLICAS);
         Optional<Long> scale = service.number("scale");
         if (replicas.isPresent() && scale.isPresent() && !replicas.equals(scale)) {
-            service.refuse("scale", "it differs from `deploy.replicas`: remove one of them");
+            service.reportError("scale", "it differs from `deploy.replicas`: remove one of them");
         }
         return replicas.or(() -> scale);
     }
 
-    private static Mode onEachNode(ProjectPart service, Mode mode) {
+    private static Mode validateGlobalMode(ProjectPart service, Mode mode) {
         ProjectPart deploy = service.part("deploy");
         if (deploy.has(REPLICAS)) {
-            deploy.refuse(REPLICAS, "a global service has one task on each node: remove `replicas`");
+            deploy.reportError(REPLICAS, "a global service has one task on each node: remove `replicas`");
         } else if (service.has("scale")) {
-            service.refuse("scale", "a global service has one task on each node: remove `scale`");
+            service.reportError("scale", "a global service has one task on each node: remove `scale`");
         }
         return mode;
     }
 
     /// @param key `update_config` or `rollback_config`
-    static Optional<UpdateConfig> update(ProjectPart deploy, String key, Mode mode) {
+    static Optional<UpdateConfig> updateConfig(ProjectPart deploy, String key, Mode mode) {
         boolean isJob = mode instanceof Mode.ReplicatedJob || mode instanceof Mode.GlobalJob;
         if (isJob && deploy.has(key)) {
-            deploy.refuse(key, "jobs have no rolling updates: remove it");
+            deploy.reportError(key, "jobs have no rolling updates: remove it");
         }
         if (!deploy.has(key)) {
             return Optional.empty();
         }
         ProjectPart section = deploy.part(key);
         if (key.equals("rollback_config") && section.text("failure_action").equals(Optional.of("rollback"))) {
-            section.remark("failure_action", "a rollback is never rolled back: if it fails, it pauses");
+            section.warn("failure_action", "a rollback is never rolled back: if it fails, it pauses");
         }
         return Optional.of(new UpdateConfig(
                 section.number("parallelism").orElse(1L),
@@ -74,12 +74,12 @@ final class DeploySection {
                 section.choice("failure_action", List.of(FailureAction.values()), FailureAction::word)
                         .orElse(FailureAction.PAUSE),
                 section.duration("monitor").filter(time -> !time.isZero()),
-                section.read("max_failure_ratio", "a number from 0 to 1", DeploySection::share)
+                section.read("max_failure_ratio", "a number from 0 to 1", DeploySection::parseRatio)
                         .orElse(0.0),
                 section.choice("order", List.of(Order.values()), Order::word).orElse(Order.STOP_FIRST)));
     }
 
-    private static Optional<Double> share(String text) {
+    private static Optional<Double> parseRatio(String text) {
         return text.matches("[01]?(?:\\.[0-9]{0,9})?") && !text.matches("\\.?")
                 ? Optional.of(Double.parseDouble(text)).filter(share -> share <= 1)
                 : Optional.empty();
@@ -109,7 +109,7 @@ final class DeploySection {
             try {
                 constraints.add(Constraint.parse(text));
             } catch (Constraint.Malformed malformed) {
-                placement.refuse(
+                placement.reportError(
                         "constraints",
                         "\"%s\": %s: write it like node.role==manager".formatted(text, malformed.getMessage()));
             }

@@ -28,7 +28,7 @@ final class DnsAliases {
                 if (services.containsKey(pair[0])) {
                     links.add(pair[0], pair[pair.length - 1], part, "links");
                 } else {
-                    part.remark("links", "the stack has no service \"%s\", so the link is ignored".formatted(pair[0]));
+                    part.warn("links", "the stack has no service \"%s\", so the link is ignored".formatted(pair[0]));
                 }
             }
         });
@@ -38,13 +38,13 @@ final class DnsAliases {
     private void add(String service, String alias, ProjectPart part, String key) {
         String owner = owners.putIfAbsent(alias, service);
         if (owner != null && !owner.equals(service)) {
-            part.remark(key, "service %s already has the name \"%s\", and keeps it".formatted(owner, alias));
+            part.warn(key, "service %s already has the name \"%s\", and keeps it".formatted(owner, alias));
         } else if (!alias.equals(service)) {
             names.computeIfAbsent(service, _ -> new TreeSet<>()).add(alias);
         }
     }
 
-    Set<String> namesOf(String service) {
+    Set<String> aliasesOf(String service) {
         return names.getOrDefault(service, Set.of());
     }
 }

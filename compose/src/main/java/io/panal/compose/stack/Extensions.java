@@ -29,7 +29,7 @@ final class Extensions {
     private static Map<String, Dependency> dependencies(
             ProjectPart service, Project project, Predicate<String> isThere) {
         Map<String, Dependency> dependencies = new TreeMap<>();
-        service.named("depends_on").forEach((name, dependency) -> {
+        service.partsByName("depends_on").forEach((name, dependency) -> {
             boolean isRequired = dependency.flag("required").orElse(true);
             Condition condition = dependency
                     .choice("condition", List.of(Condition.values()), Condition::word)
@@ -37,14 +37,14 @@ final class Extensions {
             if (isThere.test(name)) {
                 dependencies.put(
                         project.serviceName(name),
-                        new Dependency(condition, Optional.of(isRequired), dependency.says("restart")));
+                        new Dependency(condition, Optional.of(isRequired), dependency.isTrue("restart")));
             } else if (isRequired
                     && (condition != Condition.SERVICE_STARTED
                             || project.root().part("jobs").has(name))) {
-                service.part("depends_on").refuse(name, "the stack has no service with this name");
+                service.part("depends_on").reportError(name, "the stack has no service with this name");
             } else {
                 service.part("depends_on")
-                        .remark(name, "the stack has no service with this name, so the service does not wait for it");
+                        .warn(name, "the stack has no service with this name, so the service does not wait for it");
             }
         });
         return dependencies;
@@ -55,14 +55,14 @@ final class Extensions {
                 .map(part -> new Hook(
                         part.texts("command"),
                         part.text("user").orElse(""),
-                        part.says("privileged"),
+                        part.isTrue("privileged"),
                         part.text("working_dir").orElse(""),
                         part.assignments("environment"),
                         part.text("image")
                                 .map(ImageNames::familiar)
-                                .map(ImageNames::tagged)
+                                .map(ImageNames::withDefaultTag)
                                 .orElse(""),
-                        part.says("per_replica")))
+                        part.isTrue("per_replica")))
                 .toList();
     }
 
@@ -73,28 +73,28 @@ final class Extensions {
         ProjectPart triggers = service.part("triggers");
         List<ProjectPart> schedules = triggers.parts("schedule");
         if (schedules.size() > 1) {
-            triggers.refuse("schedule", "a job can have only one schedule: create a job for each");
+            triggers.reportError("schedule", "a job can have only one schedule: create a job for each");
         }
-        schedules.forEach(Extensions::check);
+        schedules.forEach(Extensions::validateCron);
         return schedules.stream()
                 .findFirst()
                 .map(schedule -> new Schedule(
                         schedule.text("cron").orElse(""),
                         schedule.text("timezone").orElse(""),
                         Optional.empty(),
-                        schedule.read("missed_fires", "one or skip", Extensions::missed)));
+                        schedule.read("missed_fires", "one or skip", Extensions::parseMissedFires)));
     }
 
-    private static void check(ProjectPart schedule) {
+    private static void validateCron(ProjectPart schedule) {
         try {
             var _ = Cron.of(
                     schedule.text("cron").orElse(""), schedule.text("timezone").orElse(""));
         } catch (Cron.Malformed wrong) {
-            schedule.refuse("cron", String.valueOf(wrong.getMessage()));
+            schedule.reportError("cron", String.valueOf(wrong.getMessage()));
         }
     }
 
-    private static Optional<Missed> missed(String word) {
+    private static Optional<Missed> parseMissedFires(String word) {
         return switch (word) {
             case "one" -> Optional.of(Missed.RUN_ONCE);
             case "skip" -> Optional.of(Missed.SKIP);

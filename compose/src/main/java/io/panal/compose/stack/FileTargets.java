@@ -37,7 +37,7 @@ final class FileTargets {
     }
 
     private static boolean isDefined(ProjectPart part, ProjectObjects defined) {
-        return defined.referred(source(part), part, "source").isPresent();
+        return defined.resolveReference(source(part), part, "source").isPresent();
     }
 
     private static String source(ProjectPart part) {
@@ -62,6 +62,6 @@ final class FileTargets {
                 target,
                 part.text("uid").orElse("0"),
                 part.text("gid").orElse("0"),
-                part.mode("mode").orElse(ALL_READ));
+                part.fileMode("mode").orElse(ALL_READ));
     }
 }

@@ -17,17 +17,17 @@ final class HostOptions {
 
     static ServiceHostOptions plan(ProjectPart service) {
         return new ServiceHostOptions(
-                service.says("privileged"),
+                service.isTrue("privileged"),
                 devices(service),
                 requests(service),
                 service.texts("device_cgroup_rules"),
-                shared(service, "pid", List.of("host")),
-                shared(service, "ipc", List.of("host", "none", "private", "shareable")),
+                namespaceMode(service, "pid", List.of("host")),
+                namespaceMode(service, "ipc", List.of("host", "none", "private", "shareable")),
                 "",
                 service.size("shm_size").orElse(0L));
     }
 
-    private static String shared(ProjectPart service, String key, List<String> known) {
+    private static String namespaceMode(ProjectPart service, String key, List<String> known) {
         String what = String.join(" or ", known) + "; services cannot share it with each other";
         return service.read(
                         key,
@@ -38,7 +38,7 @@ final class HostOptions {
 
     private static List<Device> devices(ProjectPart service) {
         return service.parts("devices").stream()
-                .filter(part -> !isDescribed(part))
+                .filter(part -> !isCdiDevice(part))
                 .map(part -> {
                     String source = part.text("source").orElse("");
                     return new Device(
@@ -49,14 +49,14 @@ final class HostOptions {
                 .toList();
     }
 
-    private static boolean isDescribed(ProjectPart device) {
+    private static boolean isCdiDevice(ProjectPart device) {
         return device.text("source").orElse("").matches(DESCRIBED_BY_VENDOR);
     }
 
     private static List<DeviceRequest> requests(ProjectPart service) {
         List<DeviceRequest> requests = new ArrayList<>();
         List<String> described = service.parts("devices").stream()
-                .filter(HostOptions::isDescribed)
+                .filter(HostOptions::isCdiDevice)
                 .map(part -> part.text("source").orElse(""))
                 .toList();
         if (!described.isEmpty()) {
@@ -85,6 +85,6 @@ final class HostOptions {
                         : part.number("count").orElse((long) all).intValue(),
                 ids,
                 capabilities.isEmpty() ? List.of() : List.of(capabilities),
-                part.pairs("options"));
+                part.stringMap("options"));
     }
 }

@@ -23,7 +23,7 @@ final class ImageBuilds {
     private ImageBuilds() {}
 
     /// The name of an image that the file does not name, as compose chooses it.
-    static String name(String stack, String service) {
+    static String defaultImageName(String stack, String service) {
         return (stack + "-" + service).toLowerCase(Locale.ROOT);
     }
 
@@ -34,20 +34,20 @@ final class ImageBuilds {
             return Optional.empty();
         }
         if (service.has("image") && !service.text("pull_policy").orElse("").equals("build")) {
-            service.remark(
+            service.warn(
                     "build",
                     "the stack runs %s and does not build it: to build it at each deployment, set `pull_policy: build`"
                             .formatted(image));
             return Optional.empty();
         }
         ProjectPart section = service.part("build");
-        String tagged = ImageNames.tagged(ImageNames.familiar(image));
+        String tagged = ImageNames.withDefaultTag(ImageNames.familiar(image));
         var build = new ImageBuild(
                 tagged,
                 section.text("context").orElse(""),
                 section.text("dockerfile").orElse("Dockerfile"),
                 section.text("dockerfile_inline"),
-                parameters(tagged, service),
+                buildQueryParameters(tagged, service),
                 service.place("build"));
         checkKeys(section);
         checkFiles(build, section, client);
@@ -57,37 +57,37 @@ final class ImageBuilds {
     private static void checkKeys(ProjectPart section) {
         IGNORED.stream()
                 .filter(section::has)
-                .forEach(key -> section.remark(key, "it has no effect on the build of a stack"));
-        REFUSED.stream().filter(section::has).forEach(key -> section.refuse(key, INSTEAD));
-        if (section.says("privileged")) {
-            section.refuse("privileged", INSTEAD);
+                .forEach(key -> section.warn(key, "it has no effect on the build of a stack"));
+        REFUSED.stream().filter(section::has).forEach(key -> section.reportError(key, INSTEAD));
+        if (section.isTrue("privileged")) {
+            section.reportError("privileged", INSTEAD);
         }
         if (section.texts("platforms").size() > 1) {
-            section.refuse("platforms", "a stack builds for one platform: name only that of the nodes");
+            section.reportError("platforms", "a stack builds for one platform: name only that of the nodes");
         }
     }
 
     private static void checkFiles(ImageBuild build, ProjectPart section, ClientHost client) {
         if (build.isRemote()) {
-            build.inline().ifPresent(_ -> section.refuse("dockerfile_inline", "it needs a `context` on this host"));
+            build.inline().ifPresent(_ -> section.reportError("dockerfile_inline", "it needs a `context` on this host"));
         } else if (!client.exists(build.context())) {
-            section.refuse("context", "%s does not exist: correct the path".formatted(build.context()));
+            section.reportError("context", "%s does not exist: correct the path".formatted(build.context()));
         } else if (build.inline().isEmpty() && !client.exists(build.dockerfilePath())) {
-            section.refuse(
+            section.reportError(
                     "dockerfile",
                     "%s does not exist: create it, or correct the path".formatted(build.dockerfilePath()));
         }
     }
 
-    private static List<Map.Entry<String, String>> parameters(String image, ProjectPart service) {
+    private static List<Map.Entry<String, String>> buildQueryParameters(String image, ProjectPart service) {
         ProjectPart section = service.part("build");
         List<Map.Entry<String, String>> all = new ArrayList<>();
         all.add(Map.entry("t", image));
         section.texts("tags").forEach(tag -> all.add(Map.entry("t", tag)));
-        all.add(Map.entry("buildargs", json(arguments(section))));
-        all.add(Map.entry("labels", json(section.pairs("labels"))));
-        all.add(Map.entry("nocache", Boolean.toString(section.says("no_cache"))));
-        all.add(Map.entry("pull", Boolean.toString(section.says("pull"))));
+        all.add(Map.entry("buildargs", json(buildArguments(section))));
+        all.add(Map.entry("labels", json(section.stringMap("labels"))));
+        all.add(Map.entry("nocache", Boolean.toString(section.isTrue("no_cache"))));
+        all.add(Map.entry("pull", Boolean.toString(section.isTrue("pull"))));
         section.text("target").ifPresent(stage -> all.add(Map.entry("target", stage)));
         section.text("network").ifPresent(network -> all.add(Map.entry("networkmode", network)));
         section.size("shm_size").ifPresent(bytes -> all.add(Map.entry("shmsize", bytes.toString())));
@@ -99,8 +99,8 @@ final class ImageBuilds {
     }
 
     /// An argument without a value keeps the Dockerfile's default.
-    private static Map<String, String> arguments(ProjectPart section) {
-        Map<String, String> arguments = new TreeMap<>(section.pairs("args"));
+    private static Map<String, String> buildArguments(ProjectPart section) {
+        Map<String, String> arguments = new TreeMap<>(section.stringMap("args"));
         arguments.keySet().removeIf(name -> !section.part("args").has(name));
         return arguments;
     }

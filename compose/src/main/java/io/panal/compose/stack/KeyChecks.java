@@ -19,27 +19,27 @@ final class KeyChecks {
     }
 
     static void run(ProjectPart root) {
-        new KeyChecks(root.findings()).look(root.mapping(), "", "");
+        new KeyChecks(root.findings()).checkTree(root.mapping(), "", "");
     }
 
     /// @param above the path of the tree in the table
     /// @param path the path of the tree in the file
-    private void look(Tree tree, String above, String path) {
+    private void checkTree(Tree tree, String above, String path) {
         switch (tree) {
             case Scalar _ -> {}
             case Sequence sequence -> {
                 for (int i = 0; i < sequence.items().size(); i++) {
-                    look(sequence.items().get(i), above, "%s[%d]".formatted(path, i));
+                    checkTree(sequence.items().get(i), above, "%s[%d]".formatted(path, i));
                 }
             }
             case Mapping mapping ->
                 mapping.entries().forEach((name, entry) -> {
                     String below = path.isEmpty() ? name : path + "." + name;
                     if (!name.startsWith("x-")) {
-                        note(entry, Treatments.below(above, name), below);
+                        checkEntry(entry, Treatments.childPath(above, name), below);
                     } else if (name.matches("(?i)x-panal([.].*)?")
                             || (name.startsWith("x-panal-") && !path.isEmpty() && !isPlatformKey(above, name))) {
-                        findings.remark(new Problem(
+                        findings.addWarning(new Problem(
                                 entry.place(),
                                 below,
                                 "Panal does not read it: its settings are the labels io.panal.*"));
@@ -51,39 +51,39 @@ final class KeyChecks {
     /// Returns whether the key is the extension in which an export writes a service's platform.
     private static boolean isPlatformKey(String above, String name) {
         return name.equals(StackPlan.PLATFORM_KEY)
-                && Treatments.below(above, "platform").equals("services.*.platform");
+                && Treatments.childPath(above, "platform").equals("services.*.platform");
     }
 
-    private void note(Mapping.Entry entry, String key, String path) {
+    private void checkEntry(Mapping.Entry entry, String key, String path) {
         Optional<Treatment> treatment = Treatments.of(key);
         treatment
-                .filter(rule -> says(entry.value(), rule))
-                .ifPresent(rule -> tell(rule.kind(), new Problem(entry.place(), path, rule.words())));
-        if (Treatments.isPart(key)) {
-            look(entry.value(), key, path);
+                .filter(rule -> hasNonDefaultValue(entry.value(), rule))
+                .ifPresent(rule -> report(rule.kind(), new Problem(entry.place(), path, rule.explanation())));
+        if (Treatments.hasNestedKeys(key)) {
+            checkTree(entry.value(), key, path);
         } else if (treatment.isEmpty()) {
-            findings.refuse(new Problem(entry.place(), path, "unknown key"));
+            findings.addError(new Problem(entry.place(), path, "unknown key"));
         }
     }
 
-    private void tell(Treatment.Kind kind, Problem problem) {
+    private void report(Treatment.Kind kind, Problem problem) {
         switch (kind) {
-            case REFUSED -> findings.refuse(problem);
-            case IGNORED -> findings.remark(problem);
+            case REFUSED -> findings.addError(problem);
+            case IGNORED -> findings.addWarning(problem);
             case HONOURED, NOT_NEEDED -> {}
         }
     }
 
-    private static boolean saysNothing(Scalar scalar, Treatment treatment) {
-        return treatment.usual().isEmpty()
+    private static boolean isDefaultValue(Scalar scalar, Treatment treatment) {
+        return treatment.defaultValues().isEmpty()
                 ? scalar.form() == Scalar.Form.PLAIN && NOTHING.contains(scalar.text())
-                : treatment.usual().contains(scalar.text());
+                : treatment.defaultValues().contains(scalar.text());
     }
 
     /// Whether a value asks for something that a stack does not do anyway.
-    private static boolean says(Tree value, Treatment treatment) {
+    private static boolean hasNonDefaultValue(Tree value, Treatment treatment) {
         return switch (value) {
-            case Scalar scalar -> !scalar.text().isEmpty() && !saysNothing(scalar, treatment);
+            case Scalar scalar -> !scalar.text().isEmpty() && !isDefaultValue(scalar, treatment);
             case Sequence sequence -> !sequence.items().isEmpty();
             case Mapping mapping -> !mapping.entries().isEmpty();
         };

@@ -24,23 +24,23 @@ final class ManagerRules {
     /// @param mounted the mounts of the services before this one, by volume; gets those of this one too
     static void check(ServiceSpec spec, Map<String, List<VolumeUse>> mounted, Project project) {
         String name = Stream.of("services", "jobs")
-                .flatMap(section -> project.root().named(section).keySet().stream())
+                .flatMap(section -> project.root().partsByName(section).keySet().stream())
                 .filter(key -> project.serviceName(key).equals(spec.name()))
                 .findFirst()
                 .orElseThrow();
         String kind = project.root().part("services").has(name) ? "services" : "jobs";
-        ServiceRules.refusal(complete(spec))
+        ServiceRules.refusal(withPlaceholderIds(spec))
                 .or(() -> LabelErrors.of(spec).stream().findFirst().map(LabelError::message))
-                .or(() -> conflict(spec, mounted))
-                .ifPresent(reason -> project.root().part(kind).refuse(name, reason));
+                .or(() -> findVolumeLabelConflict(spec, mounted))
+                .ifPresent(reason -> project.root().part(kind).reportError(name, reason));
     }
 
-    private static Optional<String> conflict(ServiceSpec spec, Map<String, List<VolumeUse>> mounted) {
+    private static Optional<String> findVolumeLabelConflict(ServiceSpec spec, Map<String, List<VolumeUse>> mounted) {
         for (VolumeUse use : StackPlan.volumes(spec)) {
             List<VolumeUse> uses = mounted.computeIfAbsent(
                     use.name().replace(StackPlan.UNKNOWN_ID, spec.name()), _ -> new ArrayList<>());
             uses.add(use);
-            Optional<LabelError> error = LabelErrors.conflict(uses);
+            Optional<LabelError> error = LabelErrors.findConflict(uses);
             if (error.isPresent()) {
                 return Optional.of(error.get().message()
                         + ", together with another mount: write a volume's labels once, in the top-level `volumes`");
@@ -52,10 +52,10 @@ final class ManagerRules {
     /// The spec with ids for configs and secrets, because the rules need them and the plan has none.
     ///
     /// A conversion to JSON and back would delay a new process by a third of a second.
-    private static ServiceSpec complete(ServiceSpec spec) {
+    private static ServiceSpec withPlaceholderIds(ServiceSpec spec) {
         TaskSpec task = spec.taskTemplate();
         var completed = new TaskSpec(
-                task.containerSpec().map(ManagerRules::complete),
+                task.containerSpec().map(ManagerRules::withPlaceholderIds),
                 task.resources(),
                 task.restartPolicy(),
                 task.placement(),
@@ -74,8 +74,8 @@ final class ManagerRules {
                 spec.endpointSpec());
     }
 
-    private static ContainerSpec complete(ContainerSpec container) {
-        return container.holding(
+    private static ContainerSpec withPlaceholderIds(ContainerSpec container) {
+        return container.withSecretsAndConfigs(
                 container.secrets().stream()
                         .map(secret -> new SecretReference(secret.file(), PLANNED, secret.secretName()))
                         .toList(),

@@ -21,8 +21,8 @@ final class Networks {
 
     static List<NetworkSpec> plan(Project project) {
         ProjectObjects networks = project.networks();
-        return networks.desired().stream()
-                .map(name -> spec(networks.fullName(name), networks.part(name), networks))
+        return networks.keysToCreate().stream()
+                .map(name -> spec(networks.fullName(name), networks.definition(name), networks))
                 .toList();
     }
 
@@ -31,18 +31,18 @@ final class Networks {
                 name,
                 networks.labels(part),
                 driver(part),
-                options(part, "driver_opts", OptionKeys.OVERLAY),
-                part.says("internal"),
-                part.says("attachable"),
+                readValidatedOptions(part, "driver_opts", OptionKeys.OVERLAY),
+                part.isTrue("internal"),
+                part.isTrue("attachable"),
                 false,
-                part.says("enable_ipv6"),
+                part.isTrue("enable_ipv6"),
                 ipam(part));
     }
 
-    private static Map<String, String> options(ProjectPart part, String key, OptionKeys keys) {
-        Map<String, String> options = part.pairs(key);
-        keys.refusal(options).ifPresent(reason -> part.refuse(key, reason));
-        keys.warnings(options).forEach(warning -> part.remark(key, warning.replaceFirst("\\.$", "")));
+    private static Map<String, String> readValidatedOptions(ProjectPart part, String key, OptionKeys keys) {
+        Map<String, String> options = part.stringMap(key);
+        keys.refusal(options).ifPresent(reason -> part.reportError(key, reason));
+        keys.warnings(options).forEach(warning -> part.warn(key, warning.replaceFirst("\\.$", "")));
         return options;
     }
 
@@ -52,13 +52,13 @@ final class Networks {
         return switch (driver) {
             case "", "default", OVERLAY -> OVERLAY;
             case "bridge" -> {
-                part.remark(
+                part.warn(
                         "driver",
                         "the stack uses an overlay instead, because a bridge connects containers of one host only");
                 yield OVERLAY;
             }
             default -> {
-                part.refuse(
+                part.reportError(
                         "driver",
                         "a stack can only create overlays: create the %s network with `docker network create --scope swarm`, and set `external: true`"
                                 .formatted(driver));
@@ -77,16 +77,16 @@ final class Networks {
                         part.text("subnet").orElse(""),
                         part.text("ip_range").orElse(""),
                         part.text("gateway").orElse(""),
-                        part.pairs("aux_addresses")))
+                        part.stringMap("aux_addresses")))
                 .toList();
         return Optional.of(
-                new Ipam(ipam.text("driver").orElse(""), options(ipam, "options", OptionKeys.IPAM_OF_SWARM), subnets));
+                new Ipam(ipam.text("driver").orElse(""), readValidatedOptions(ipam, "options", OptionKeys.IPAM_OF_SWARM), subnets));
     }
 
     /// The networks of a service.
     ///
     /// @param further additional names of the service
-    static List<NetworkTarget> joined(ProjectPart part, Project project, String service, Set<String> further) {
+    static List<NetworkTarget> planAttachments(ProjectPart part, Project project, String service, Set<String> further) {
         List<String> names = new ArrayList<>(further);
         names.add(service);
         List<NetworkTarget> targets = new ArrayList<>();
@@ -94,19 +94,19 @@ final class Networks {
             if (NetworkSpec.OF_NODE.contains(mode)) {
                 targets.add(new NetworkTarget(mode, List.of(), Map.of()));
             } else {
-                part.refuse("network_mode", instead(mode));
+                part.reportError("network_mode", unsupportedModeMessage(mode));
             }
         });
-        part.named("networks")
+        part.partsByName("networks")
                 .forEach((name, attachment) -> project.networks()
-                        .referred(name, part.part("networks"), name)
+                        .resolveReference(name, part.part("networks"), name)
                         .ifPresent(_ -> targets.add(target(project.networks().fullName(name), attachment, names))));
         return targets.stream()
                 .sorted(Comparator.comparing(NetworkTarget::target))
                 .toList();
     }
 
-    private static String instead(String mode) {
+    private static String unsupportedModeMessage(String mode) {
         return mode.equals(NONE)
                 ? "services always have a network: use a network with `internal: true`"
                 : "services cannot share the network of another container: connect both to the same network, and use their names";

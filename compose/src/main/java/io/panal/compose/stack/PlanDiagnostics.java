@@ -16,12 +16,12 @@ final class PlanDiagnostics {
     private final List<Problem> remarks = new ArrayList<>();
 
     /// Adds an error: the plan is refused.
-    void refuse(Problem problem) {
+    void addError(Problem problem) {
         problems.add(problem);
     }
 
     /// Adds a warning.
-    void remark(Problem remark) {
+    void addWarning(Problem remark) {
         remarks.add(remark);
     }
 
@@ -29,7 +29,7 @@ final class PlanDiagnostics {
         return problems.stream().distinct().sorted(AS_IN_THE_FILE).toList();
     }
 
-    List<Problem> remarks() {
+    List<Problem> warnings() {
         return remarks.stream().distinct().sorted(AS_IN_THE_FILE).toList();
     }
 }

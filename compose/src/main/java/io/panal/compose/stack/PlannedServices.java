@@ -36,13 +36,13 @@ final class PlannedServices {
 
     private PlannedServices(Project project) {
         this.project = project;
-        all = new LinkedHashMap<>(project.root().named("services"));
+        all = new LinkedHashMap<>(project.root().partsByName("services"));
         links = DnsAliases.of(all);
         SequencedMap<String, ProjectPart> scheduled = scheduledJobs(project.root());
         jobs = scheduled.keySet();
         all.putAll(scheduled);
         completing = all.values().stream()
-                .flatMap(part -> part.named("depends_on").entrySet().stream())
+                .flatMap(part -> part.partsByName("depends_on").entrySet().stream())
                 .filter(entry -> entry.getValue()
                         .text("condition")
                         .filter(Condition.SERVICE_COMPLETED_SUCCESSFULLY.word()::equals)
@@ -54,18 +54,18 @@ final class PlannedServices {
     /// Jobs with a schedule. Manual jobs are not part of a stack, because deploying does not start them.
     private static SequencedMap<String, ProjectPart> scheduledJobs(ProjectPart root) {
         SequencedMap<String, ProjectPart> scheduled = new LinkedHashMap<>();
-        root.named("jobs").forEach((name, part) -> {
+        root.partsByName("jobs").forEach((name, part) -> {
             if (root.part("services").has(name)) {
-                root.part("jobs").refuse(name, "a service has the same name");
+                root.part("jobs").reportError(name, "a service has the same name");
             } else if (!part.part("triggers").parts("schedule").isEmpty()) {
                 scheduled.put(name, part);
-            } else if (part.part("triggers").says("manual")) {
-                part.remark(
+            } else if (part.part("triggers").isTrue("manual")) {
+                part.warn(
                         "triggers",
                         "the job is not deployed, because it only runs when you start it: `docker compose run %s`"
                                 .formatted(name));
             } else {
-                part.refuse("triggers", "set a schedule, such as `schedule: [\"0 3 * * *\"]`");
+                part.reportError("triggers", "set a schedule, such as `schedule: [\"0 3 * * *\"]`");
             }
         });
         return scheduled;
@@ -80,8 +80,8 @@ final class PlannedServices {
             binds.pin().ifPresent(pinned);
             ImageBuilds.plan(services.image(name, part), part, project.client()).ifPresent(built);
         });
-        StackPorts.noteClashes(planned, project.root().part("services"));
-        StackRoutes.noteClashes(planned, project.root().part("services"));
+        StackPorts.reportConflicts(planned, project.root().part("services"));
+        StackRoutes.reportConflicts(planned, project.root().part("services"));
         return planned.values().stream()
                 .sorted(Comparator.comparing(ServiceSpec::name))
                 .toList();
@@ -92,35 +92,35 @@ final class PlannedServices {
                 .filter(other ->
                         !other.equals(name) && project.serviceName(other).equals(project.serviceName(name)))
                 .forEach(other ->
-                        part.refuse("it would have the same name in the swarm as %s: rename one".formatted(other)));
+                        part.reportError("it would have the same name in the swarm as %s: rename one".formatted(other)));
         boolean completes = completing.contains(name) || jobs.contains(name);
         Mode mode = DeploySection.mode(part, completes);
         ProjectPart deploy = part.part("deploy");
         if (jobs.contains(name) && (mode instanceof Mode.Replicated || mode instanceof Mode.Global)) {
-            deploy.refuse("mode", "a job runs until it ends: use replicated-job or global-job");
+            deploy.reportError("mode", "a job runs until it ends: use replicated-job or global-job");
         }
         return new ServiceSpec(
                 project.serviceName(name),
                 labels(name, part),
                 task(name, part, completes, binds),
                 mode,
-                DeploySection.update(deploy, "update_config", mode),
-                DeploySection.update(deploy, "rollback_config", mode),
+                DeploySection.updateConfig(deploy, "update_config", mode),
+                DeploySection.updateConfig(deploy, "rollback_config", mode),
                 List.of(),
                 Optional.of(endpoint(part)));
     }
 
     private String image(String name, ProjectPart part) {
         if (!part.has("image") && !part.has("build") && !part.has("provider")) {
-            part.refuse("it has no `image`");
+            part.reportError("it has no `image`");
         }
-        return part.text("image").orElse(ImageBuilds.name(project.name(), name));
+        return part.text("image").orElse(ImageBuilds.defaultImageName(project.name(), name));
     }
 
     private Map<String, String> labels(String name, ProjectPart part) {
         ServiceExtensions extensions = Extensions.plan(part, project, all::containsKey);
         Map<String, String> labels =
-                new TreeMap<>(project.labelled(part.part("deploy").pairs("labels")));
+                new TreeMap<>(project.withStackLabel(part.part("deploy").stringMap("labels")));
         labels.put(StackPlan.IMAGE_LABEL, image(name, part));
         labels.putAll(extensions.labels());
         StackRoutes.plan(part, project, labels);
@@ -134,7 +134,7 @@ final class PlannedServices {
                 Optional.of(ResourceSection.plan(part)),
                 RestartSection.plan(part, completes),
                 Optional.of(DeploySection.placement(part, binds.pin())),
-                Networks.joined(part, project, name, links.namesOf(name)),
+                Networks.planAttachments(part, project, name, links.aliasesOf(name)),
                 logDriver(part),
                 0,
                 "");
@@ -144,12 +144,12 @@ final class PlannedServices {
         ProjectPart logging = part.part("logging");
         String driver = logging.text("driver").orElse("");
         if (!List.of("", "none").contains(driver) && !Drivers.OF_LOGS.contains(driver)) {
-            logging.refuse(
+            logging.reportError(
                     "driver",
                     "Panal has no log driver \"%s\", and no plugins: use %s or none"
                             .formatted(driver, String.join(", ", Drivers.OF_LOGS)));
         }
-        return part.has("logging") ? Optional.of(new LogDriver(driver, logging.pairs("options"))) : Optional.empty();
+        return part.has("logging") ? Optional.of(new LogDriver(driver, logging.stringMap("options"))) : Optional.empty();
     }
 
     private static EndpointSpec endpoint(ProjectPart part) {
@@ -160,7 +160,7 @@ final class PlannedServices {
                 StackPorts.plan(part));
         if (endpoint.mode().equals("dnsrr")
                 && endpoint.ports().stream().anyMatch(port -> port.publishMode() == PublishMode.INGRESS)) {
-            deploy.refuse(
+            deploy.reportError(
                     "endpoint_mode",
                     "dnsrr does not work with ports that are published on all nodes: set `mode: host` for the ports, or remove dnsrr");
         }

@@ -30,7 +30,7 @@ final class Privileges {
 
     static ContainerSpec.Privileges plan(ProjectPart service, Project project) {
         var privileges = new Privileges(service, project);
-        service.texts("security_opt").forEach(privileges::take);
+        service.texts("security_opt").forEach(privileges::applySecurityOption);
         return new ContainerSpec.Privileges(
                 Optional.empty(),
                 privileges.selinux,
@@ -40,30 +40,30 @@ final class Privileges {
     }
 
     /// @param option name and value, separated by `=` or `:`
-    private void take(String option) {
+    private void applySecurityOption(String option) {
         String[] pair = option.split("[=:]", 2);
         String value = pair.length == 2 ? pair[1] : "true";
         switch (pair[0]) {
             case "no-new-privileges" -> noNewPrivileges = !value.equals("false");
-            case "seccomp" -> seccomp = profile(value);
+            case "seccomp" -> seccomp = loadSeccompProfile(value);
             case "apparmor" -> appArmor = appArmor(value);
             case "label" -> selinux = selinux(value);
-            default -> refuse(option, "use no-new-privileges, seccomp=FILE, seccomp=unconfined or apparmor=unconfined");
+            default -> reportUnsupported(option, "use no-new-privileges, seccomp=FILE, seccomp=unconfined or apparmor=unconfined");
         }
     }
 
-    private void refuse(String option, String instead) {
-        service.refuse("security_opt", "\"%s\" is not available for services: %s".formatted(option, instead));
+    private void reportUnsupported(String option, String instead) {
+        service.reportError("security_opt", "\"%s\" is not available for services: %s".formatted(option, instead));
     }
 
-    private Optional<Profile> profile(String value) {
+    private Optional<Profile> loadSeccompProfile(String value) {
         if (value.equals(UNCONFINED)) {
             return Optional.of(new Profile(UNCONFINED, ""));
         }
         if (project.files().read(value, LONGEST_PROFILE_BYTES) instanceof Result.Content content) {
             return Optional.of(new Profile("custom", Base64.getEncoder().encodeToString(content.bytes())));
         }
-        service.refuse("security_opt", "cannot read the seccomp profile %s".formatted(value));
+        service.reportError("security_opt", "cannot read the seccomp profile %s".formatted(value));
         return Optional.empty();
     }
 
@@ -72,7 +72,7 @@ final class Privileges {
             case UNCONFINED -> Optional.of(new Profile("disabled", ""));
             case "docker-default" -> Optional.of(new Profile("default", ""));
             default -> {
-                refuse("apparmor=" + value, "use apparmor=unconfined, or remove it to use the default profile");
+                reportUnsupported("apparmor=" + value, "use apparmor=unconfined, or remove it to use the default profile");
                 yield Optional.empty();
             }
         };
@@ -80,20 +80,20 @@ final class Privileges {
 
     private Optional<SelinuxContext> selinux(String value) {
         if (!value.equals("disable")) {
-            service.remark("security_opt", "\"label=%s\" has no effect: nodes have no SELinux labels".formatted(value));
+            service.warn("security_opt", "\"label=%s\" has no effect: nodes have no SELinux labels".formatted(value));
             return selinux;
         }
         return Optional.of(new SelinuxContext(true, "", "", "", ""));
     }
 
     /// Added capabilities; `ALL` replaces all others.
-    static List<String> added(ProjectPart service) {
+    static List<String> addedCapabilities(ProjectPart service) {
         return capabilities(service, "cap_add");
     }
 
     /// Dropped capabilities; a capability that is both added and dropped is added.
-    static List<String> dropped(ProjectPart service) {
-        List<String> added = added(service);
+    static List<String> droppedCapabilities(ProjectPart service) {
+        List<String> added = addedCapabilities(service);
         return capabilities(service, "cap_drop").stream()
                 .filter(name -> !added.contains(name))
                 .toList();

@@ -51,20 +51,20 @@ record Project(
         return fullName(service.replace('.', '-'));
     }
 
-    Map<String, String> labelled(Map<String, String> given) {
-        return networks.labelled(given);
+    Map<String, String> withStackLabel(Map<String, String> given) {
+        return networks.withStackLabel(given);
     }
 
     /// Makes the secret that a label names a part of the stack. Managers try the stack's prefix themselves, so the
     /// label stays as the stock client sends it, unless the secret has another name.
     ///
     /// @return the label's value for the swarm
-    String secretOfLabel(String secret, ProjectPart labels, String label) {
-        if (!root().named("secrets").containsKey(secret)) {
-            secrets().expect(secret, labels.place(label));
+    String resolveSecretInLabel(String secret, ProjectPart labels, String label) {
+        if (!root().partsByName("secrets").containsKey(secret)) {
+            secrets().requireExisting(secret, labels.place(label));
             return secret;
         }
-        var _ = secrets().referred(secret, labels, label);
+        var _ = secrets().resolveReference(secret, labels, label);
         return secrets().fullName(secret).equals(fullName(secret))
                 ? secret
                 : secrets().fullName(secret);

@@ -17,32 +17,32 @@ final class ProjectLabels {
     /// Checks the top-level definitions. Call it after the services are planned.
     static void checkDefinitions(Project project) {
         ProjectPart root = project.root();
-        List<String> mounted = project.volumes().desired();
-        root.named("volumes").forEach((name, volume) -> {
-            if (mounted.contains(name) || !LabelErrors.hasSettings(volume.pairs("labels"))) {
+        List<String> mounted = project.volumes().keysToCreate();
+        root.partsByName("volumes").forEach((name, volume) -> {
+            if (mounted.contains(name) || !LabelErrors.hasSettings(volume.stringMap("labels"))) {
                 return;
             }
             check(volume, LabelPlace.VOLUME);
-            if (ProjectObjects.isOutside(volume)) {
-                volume.refuse(
+            if (ProjectObjects.isExternal(volume)) {
+                volume.reportError(
                         "labels",
                         "an external volume cannot have labels: remove `external` and keep `name`, or write them below `volume` in the mount");
             } else {
-                volume.remark("labels", "they have no effect, because no service mounts the volume");
+                volume.warn("labels", "they have no effect, because no service mounts the volume");
             }
         });
-        root.named("networks").values().forEach(network -> check(network, LabelPlace.OTHER));
-        root.named("secrets").values().forEach(secret -> check(secret, LabelPlace.SECRET));
-        root.named("configs").values().forEach(config -> check(config, LabelPlace.CONFIG));
+        root.partsByName("networks").values().forEach(network -> check(network, LabelPlace.OTHER));
+        root.partsByName("secrets").values().forEach(secret -> check(secret, LabelPlace.SECRET));
+        root.partsByName("configs").values().forEach(config -> check(config, LabelPlace.CONFIG));
     }
 
     /// @param labels the labels of the service, with those that other keys have added
     static void checkService(ProjectPart service, Map<String, String> labels) {
-        refuse(service.part("deploy"), LabelErrors.of(labels, LabelPlace.SERVICE));
-        refuse(
+        reportErrors(service.part("deploy"), LabelErrors.of(labels, LabelPlace.SERVICE));
+        reportErrors(
                 service,
                 LabelErrors.ofContainers(
-                        service.pairs("labels"), service.part("deploy").pairs("labels")));
+                        service.stringMap("labels"), service.part("deploy").stringMap("labels")));
         check(service.part("build"), LabelPlace.OTHER);
     }
 
@@ -52,31 +52,31 @@ final class ProjectLabels {
     /// @param definition the volume's definition in the top-level `volumes`; empty for an anonymous or external
     ///     volume
     static Map<String, String> ofMount(ProjectPart options, Optional<ProjectPart> definition, Project project) {
-        Map<String, String> labels = new TreeMap<>(options.pairs("labels"));
+        Map<String, String> labels = new TreeMap<>(options.stringMap("labels"));
         definition.map(project.volumes()::labels).ifPresent(labels::putAll);
         List<LabelError> errors = LabelErrors.of(labels, LabelPlace.VOLUME);
-        refuse(options, errors);
-        definition.ifPresent(part -> refuse(part, errors));
+        reportErrors(options, errors);
+        definition.ifPresent(part -> reportErrors(part, errors));
         String key = Label.BACKUP_TO.key();
         String secret = VolumeSettings.of(labels).repository();
         if (!secret.isEmpty()) {
             ProjectPart owner =
                     definition.filter(part -> part.part("labels").has(key)).orElse(options);
-            labels.put(key, project.secretOfLabel(secret, owner.part("labels"), key));
+            labels.put(key, project.resolveSecretInLabel(secret, owner.part("labels"), key));
         }
         return labels;
     }
 
     private static void check(ProjectPart owner, LabelPlace place) {
-        refuse(owner, LabelErrors.of(owner.pairs("labels"), place));
+        reportErrors(owner, LabelErrors.of(owner.stringMap("labels"), place));
     }
 
     /// Reports the errors of the labels that this part has written.
-    private static void refuse(ProjectPart owner, List<LabelError> errors) {
+    private static void reportErrors(ProjectPart owner, List<LabelError> errors) {
         ProjectPart labels = owner.part("labels");
         for (LabelError error : errors) {
             if (labels.mapping().entries().containsKey(error.label())) {
-                labels.refuse(error.label(), error.reason());
+                labels.reportError(error.label(), error.reason());
             }
         }
     }

@@ -21,30 +21,30 @@ final class ProjectObjects {
     ProjectObjects(String stack, ProjectPart project, String kind) {
         this.stack = stack;
         this.kind = kind;
-        parts = project.named(kind);
+        parts = project.partsByName(kind);
     }
 
     /// Finds a definition and marks it as used; the stack creates only those that are used.
     ///
     /// @param key the key of `from` that names the definition
-    Optional<ProjectPart> referred(String name, ProjectPart from, String key) {
+    Optional<ProjectPart> resolveReference(String name, ProjectPart from, String key) {
         Optional<ProjectPart> found = Optional.ofNullable(parts.get(name));
         if (found.isEmpty()) {
-            from.refuse(key, "\"%s\" is not defined: add it to the top-level `%s`".formatted(name, kind));
+            from.reportError(key, "\"%s\" is not defined: add it to the top-level `%s`".formatted(name, kind));
         }
         found.ifPresent(_ -> used.add(name));
         return found;
     }
 
     /// Notes an object that the file uses without a definition, so it must exist already.
-    void expect(String fullName, Place place) {
+    void requireExisting(String fullName, Place place) {
         expected.putIfAbsent(fullName, place);
     }
 
     /// The name in the swarm: from the file, or with the stack's name, such as `shop_data`.
     String fullName(String name) {
         return Optional.ofNullable(parts.get(name))
-                .flatMap(part -> part.text("name").or(() -> isOutside(part) ? Optional.of(name) : Optional.empty()))
+                .flatMap(part -> part.text("name").or(() -> isExternal(part) ? Optional.of(name) : Optional.empty()))
                 .orElse(stack + "_" + name);
     }
 
@@ -54,27 +54,27 @@ final class ProjectObjects {
     }
 
     /// Whether it exists already, created outside this stack.
-    static boolean isOutside(ProjectPart definition) {
-        return definition.says("external");
+    static boolean isExternal(ProjectPart definition) {
+        return definition.isTrue("external");
     }
 
     /// The keys of the definitions that the stack creates.
-    List<String> desired() {
-        return used.stream().filter(name -> !isOutside(part(name))).toList();
+    List<String> keysToCreate() {
+        return used.stream().filter(name -> !isExternal(definition(name))).toList();
     }
 
     /// The used definitions that must exist already.
-    List<ExternalObject> outside(ExternalObject.Kind as) {
+    List<ExternalObject> externalObjects(ExternalObject.Kind as) {
         Map<String, Place> all = new TreeMap<>(expected);
         used.stream()
-                .filter(name -> isOutside(part(name)))
-                .forEach(name -> all.put(fullName(name), part(name).mapping().place()));
+                .filter(name -> isExternal(definition(name)))
+                .forEach(name -> all.put(fullName(name), definition(name).mapping().place()));
         return all.entrySet().stream()
                 .map(each -> new ExternalObject(as, each.getKey(), each.getValue()))
                 .toList();
     }
 
-    ProjectPart part(String name) {
+    ProjectPart definition(String name) {
         ProjectPart part = parts.get(name);
         if (part == null) {
             throw new IllegalArgumentException("%s has no %s".formatted(kind, name));
@@ -84,10 +84,10 @@ final class ProjectObjects {
 
     /// The labels of a definition and of the stack.
     Map<String, String> labels(ProjectPart definition) {
-        return labelled(definition.pairs("labels"));
+        return withStackLabel(definition.stringMap("labels"));
     }
 
-    Map<String, String> labelled(Map<String, String> given) {
+    Map<String, String> withStackLabel(Map<String, String> given) {
         Map<String, String> labels = new TreeMap<>(given);
         labels.put(StackPlan.LABEL, stack);
         return labels;

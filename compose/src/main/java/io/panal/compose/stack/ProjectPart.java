@@ -37,34 +37,34 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
     }
 
     /// Reports an error of the whole mapping.
-    void refuse(String reason) {
-        findings.refuse(new Problem(mapping.place(), path, reason));
+    void reportError(String reason) {
+        findings.addError(new Problem(mapping.place(), path, reason));
     }
 
     /// Reports an error of a key.
-    void refuse(String key, String reason) {
-        findings.refuse(new Problem(place(key), below(key), reason));
+    void reportError(String key, String reason) {
+        findings.addError(new Problem(place(key), pathOf(key), reason));
     }
 
     /// Reports a warning about a key.
-    void remark(String key, String what) {
-        findings.remark(new Problem(place(key), below(key), what));
+    void warn(String key, String what) {
+        findings.addWarning(new Problem(place(key), pathOf(key), what));
     }
 
     Optional<String> text(String key) {
-        return value(key).flatMap(tree -> scalar(tree, below(key)).map(Scalar::text));
+        return value(key).flatMap(tree -> requireScalar(tree, pathOf(key)).map(Scalar::text));
     }
 
     /// The path as it was typed; empty if it was absolute.
     Optional<String> relativePath(String key) {
         return value(key)
-                .flatMap(tree -> scalar(tree, below(key)))
+                .flatMap(tree -> requireScalar(tree, pathOf(key)))
                 .map(Scalar::relative)
                 .filter(path -> !path.isEmpty());
     }
 
     /// Whether the key is true; a missing key is false.
-    boolean says(String key) {
+    boolean isTrue(String key) {
         return flag(key).orElse(false);
     }
 
@@ -84,24 +84,24 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
 
     /// A size in bytes.
     Optional<Long> size(String key) {
-        return read(key, "a size such as 64m", text -> Units.bytes(text).filter(bytes -> bytes >= 0));
+        return read(key, "a size such as 64m", text -> Units.parseBytes(text).filter(bytes -> bytes >= 0));
     }
 
     /// Permissions of a file.
-    Optional<Integer> mode(String key) {
-        return read(key, "an octal number such as 0440", ProjectPart::octal);
+    Optional<Integer> fileMode(String key) {
+        return read(key, "an octal number such as 0440", ProjectPart::parseOctal);
     }
 
-    static Optional<Integer> octal(String text) {
+    static Optional<Integer> parseOctal(String text) {
         return text.matches("[0-7]{1,5}") ? Optional.of(Integer.parseInt(text, 8)) : Optional.empty();
     }
 
     Optional<Duration> duration(String key) {
-        return read(key, "a time with a unit, such as 90s or 1m30s", Units::duration);
+        return read(key, "a time with a unit, such as 90s or 1m30s", Units::parseDuration);
     }
 
     /// An amount of CPU in billionths of a core.
-    Optional<Long> cpus(String key) {
+    Optional<Long> nanoCpus(String key) {
         return read(
                 key,
                 "a number of cores such as 0.5",
@@ -116,7 +116,7 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
         return text(key).flatMap(text -> {
             Optional<T> found = reading.apply(text);
             if (found.isEmpty()) {
-                refuse(key, "\"%s\" is not %s".formatted(text, what));
+                reportError(key, "\"%s\" is not %s".formatted(text, what));
             }
             return found;
         });
@@ -138,17 +138,17 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
     List<String> texts(String key) {
         List<String> texts = new ArrayList<>();
         for (Tree item : items(key)) {
-            scalar(item, below(key)).ifPresent(scalar -> texts.add(scalar.text()));
+            requireScalar(item, pathOf(key)).ifPresent(scalar -> texts.add(scalar.text()));
         }
         return texts;
     }
 
     /// A map of texts; null becomes an empty text.
-    SequencedMap<String, String> pairs(String key) {
+    SequencedMap<String, String> stringMap(String key) {
         SequencedMap<String, String> pairs = new LinkedHashMap<>();
         values(key)
                 .forEach((name, tree) ->
-                        scalar(tree, below(key) + "." + name).ifPresent(scalar -> pairs.put(name, scalar.text())));
+                        requireScalar(tree, pathOf(key) + "." + name).ifPresent(scalar -> pairs.put(name, scalar.text())));
         return pairs;
     }
 
@@ -156,7 +156,7 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
     List<String> assignments(String key) {
         List<String> assignments = new ArrayList<>();
         values(key)
-                .forEach((name, tree) -> scalar(tree, below(key) + "." + name)
+                .forEach((name, tree) -> requireScalar(tree, pathOf(key) + "." + name)
                         .ifPresent(scalar -> assignments.add(scalar.isNull() ? name : name + "=" + scalar.text())));
         return assignments;
     }
@@ -164,28 +164,28 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
     /// The mapping at a key; an empty one if the key is missing.
     ProjectPart part(String key) {
         return value(key)
-                .flatMap(tree -> mapping(tree, below(key)))
-                .orElseGet(() -> new ProjectPart(new Mapping(place(key), new LinkedHashMap<>()), below(key), findings));
+                .flatMap(tree -> requireMapping(tree, pathOf(key)))
+                .orElseGet(() -> new ProjectPart(new Mapping(place(key), new LinkedHashMap<>()), pathOf(key), findings));
     }
 
     /// The mappings of a list.
     List<ProjectPart> parts(String key) {
         List<ProjectPart> parts = new ArrayList<>();
         for (Tree item : items(key)) {
-            mapping(item, "%s[%d]".formatted(below(key), parts.size())).ifPresent(parts::add);
+            requireMapping(item, "%s[%d]".formatted(pathOf(key), parts.size())).ifPresent(parts::add);
         }
         return parts;
     }
 
     /// The mappings inside a key, by name; null becomes an empty mapping.
-    SequencedMap<String, ProjectPart> named(String key) {
+    SequencedMap<String, ProjectPart> partsByName(String key) {
         SequencedMap<String, ProjectPart> named = new LinkedHashMap<>();
         values(key).forEach((name, tree) -> {
-            String keyPath = below(key) + "." + name;
+            String keyPath = pathOf(key) + "." + name;
             Tree filled = tree instanceof Scalar scalar && scalar.isNull()
                     ? new Mapping(part(key).place(name), new LinkedHashMap<>())
                     : tree;
-            mapping(filled, keyPath).ifPresent(part -> named.put(name, part));
+            requireMapping(filled, keyPath).ifPresent(part -> named.put(name, part));
         });
         return named;
     }
@@ -202,7 +202,7 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
             case Sequence sequence -> sequence.items();
             case Scalar scalar -> List.of(scalar);
             case Mapping _ -> {
-                refuse(key, "expected a list, not a mapping");
+                reportError(key, "expected a list, not a mapping");
                 yield List.of();
             }
         };
@@ -212,23 +212,23 @@ record ProjectPart(Mapping mapping, String path, PlanDiagnostics findings) {
         return mapping.at(key).filter(tree -> !(tree instanceof Scalar scalar && scalar.isNull()));
     }
 
-    private Optional<Scalar> scalar(Tree tree, String keyPath) {
+    private Optional<Scalar> requireScalar(Tree tree, String keyPath) {
         if (tree instanceof Scalar scalar) {
             return Optional.of(scalar);
         }
-        findings.refuse(new Problem(tree.place(), keyPath, "expected a single value"));
+        findings.addError(new Problem(tree.place(), keyPath, "expected a single value"));
         return Optional.empty();
     }
 
-    private Optional<ProjectPart> mapping(Tree tree, String keyPath) {
+    private Optional<ProjectPart> requireMapping(Tree tree, String keyPath) {
         if (tree instanceof Mapping found) {
             return Optional.of(new ProjectPart(found, keyPath, findings));
         }
-        findings.refuse(new Problem(tree.place(), keyPath, "expected a mapping"));
+        findings.addError(new Problem(tree.place(), keyPath, "expected a mapping"));
         return Optional.empty();
     }
 
-    private String below(String key) {
+    private String pathOf(String key) {
         return path.isEmpty() ? key : path + "." + key;
     }
 }

@@ -28,27 +28,27 @@ final class ResourceSection {
 
     static ResourceRequirements plan(ProjectPart service) {
         var amounts = new ResourceSection(service);
-        Limit limit = amounts.limit();
-        Resources kept = amounts.kept();
+        Limit limit = amounts.planLimit();
+        Resources kept = amounts.planReservation();
         return new ResourceRequirements(
                 Optional.of(limit).filter(limits -> !limits.equals(new Limit(0, 0, 0))),
                 Optional.of(kept).filter(reserved -> !reserved.equals(new Resources(0, 0, List.of()))),
-                amounts.swapBeside(limit.memoryBytes()),
+                amounts.swapBytes(limit.memoryBytes()),
                 service.number("mem_swappiness"));
     }
 
-    private Limit limit() {
-        long cpus = either(limits, "cpus", "cpus", ProjectPart::cpus)
-                .or(this::quota)
+    private Limit planLimit() {
+        long cpus = readWithLegacyKey(limits, "cpus", "cpus", ProjectPart::nanoCpus)
+                .or(this::nanoCpusFromQuota)
                 .orElse(0L);
-        long memory = either(limits, "memory", "mem_limit", ProjectPart::size).orElse(0L);
+        long memory = readWithLegacyKey(limits, "memory", "mem_limit", ProjectPart::size).orElse(0L);
         long processes =
-                either(limits, "pids", "pids_limit", ProjectPart::number).orElse(0L);
+                readWithLegacyKey(limits, "pids", "pids_limit", ProjectPart::number).orElse(0L);
         return new Limit(cpus, memory, Math.max(0, processes));
     }
 
     /// `cpu_quota` microseconds of each `cpu_period`.
-    private Optional<Long> quota() {
+    private Optional<Long> nanoCpusFromQuota() {
         long period = service.number("cpu_period").filter(micros -> micros > 0).orElse(USUAL_CPU_PERIOD);
         return service.number("cpu_quota")
                 .filter(quota -> quota > 0)
@@ -58,7 +58,7 @@ final class ResourceSection {
                         .longValue());
     }
 
-    private Resources kept() {
+    private Resources planReservation() {
         List<GenericResource> things = reservations.parts("generic_resources").stream()
                 .map(part -> part.part("discrete_resource_spec"))
                 .map(part -> new GenericResource.Discrete(
@@ -66,18 +66,18 @@ final class ResourceSection {
                 .map(thing -> new GenericResource(Optional.empty(), Optional.of(thing)))
                 .toList();
         return new Resources(
-                reservations.cpus("cpus").orElse(0L),
-                either(reservations, "memory", "mem_reservation", ProjectPart::size)
+                reservations.nanoCpus("cpus").orElse(0L),
+                readWithLegacyKey(reservations, "memory", "mem_reservation", ProjectPart::size)
                         .orElse(0L),
                 things);
     }
 
     /// Compose counts memory and swap together; a service counts swap alone.
-    private Optional<Long> swapBeside(long memory) {
-        Optional<Long> together = service.read("memswap_limit", "a size such as 1g, or -1", Units::bytes);
+    private Optional<Long> swapBytes(long memory) {
+        Optional<Long> together = service.read("memswap_limit", "a size such as 1g, or -1", Units::parseBytes);
         return together.filter(bytes -> bytes != 0).map(bytes -> {
             if (bytes > 0 && (memory == 0 || bytes < memory)) {
-                service.refuse(
+                service.reportError(
                         "memswap_limit",
                         "it limits memory and swap together: set `mem_limit` too, to the same value or less");
             }
@@ -86,12 +86,12 @@ final class ResourceSection {
     }
 
     /// The value of either of two keys that mean the same.
-    private <T> Optional<T> either(
+    private <T> Optional<T> readWithLegacyKey(
             ProjectPart newer, String key, String older, BiFunction<ProjectPart, String, Optional<T>> reading) {
         Optional<T> said = reading.apply(newer, key);
         Optional<T> alsoSaid = reading.apply(service, older);
         if (said.isPresent() && alsoSaid.isPresent() && !said.equals(alsoSaid)) {
-            service.refuse(older, "it differs from `%s.%s`: remove one of them".formatted(newer.path(), key));
+            service.reportError(older, "it differs from `%s.%s`: remove one of them".formatted(newer.path(), key));
         }
         return said.or(() -> alsoSaid);
     }

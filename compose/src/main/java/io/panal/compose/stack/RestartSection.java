@@ -14,17 +14,17 @@ final class RestartSection {
     /// @param completes whether other services wait for its completion
     static Optional<RestartPolicy> plan(ProjectPart service, boolean completes) {
         ProjectPart deploy = service.part("deploy");
-        Optional<RestartPolicy> simple = simple(service);
+        Optional<RestartPolicy> simple = readRestartKey(service);
         Optional<RestartPolicy> policy =
                 deploy.has("restart_policy") ? Optional.of(policy(deploy.part("restart_policy"))) : simple;
         if (simple.isPresent() && !condition(simple).equals(condition(policy))) {
-            service.remark("restart", "`deploy.restart_policy` replaces it: set `condition` there");
+            service.warn("restart", "`deploy.restart_policy` replaces it: set `condition` there");
         }
         boolean never = policy.flatMap(RestartPolicy::condition)
                 .filter(Condition.ANY::equals)
                 .isPresent();
         if (completes && never) {
-            service.refuse(
+            service.reportError(
                     deploy.has("restart_policy") ? "deploy" : "restart",
                     "another service waits for its completion, but a service that always restarts never completes: use on-failure");
         }
@@ -43,16 +43,16 @@ final class RestartSection {
                 section.duration("window"));
     }
 
-    private static Optional<RestartPolicy> simple(ProjectPart service) {
+    private static Optional<RestartPolicy> readRestartKey(ProjectPart service) {
         return service.read(
-                "restart", "no, always, unless-stopped, on-failure or on-failure:N", RestartSection::simple);
+                "restart", "no, always, unless-stopped, on-failure or on-failure:N", RestartSection::parseRestartValue);
     }
 
-    private static Optional<RestartPolicy> simple(String word) {
+    private static Optional<RestartPolicy> parseRestartValue(String word) {
         return switch (word) {
-            case "no" -> Optional.of(on(Condition.NONE));
-            case "always", "unless-stopped" -> Optional.of(on(Condition.ANY));
-            case "on-failure" -> Optional.of(on(Condition.ON_FAILURE));
+            case "no" -> Optional.of(policyWith(Condition.NONE));
+            case "always", "unless-stopped" -> Optional.of(policyWith(Condition.ANY));
+            case "on-failure" -> Optional.of(policyWith(Condition.ON_FAILURE));
             case String other
             when other.matches("on-failure:[0-9]{1,9}") ->
                 Optional.of(new RestartPolicy(
@@ -64,7 +64,7 @@ final class RestartSection {
         };
     }
 
-    private static RestartPolicy on(Condition condition) {
+    private static RestartPolicy policyWith(Condition condition) {
         return new RestartPolicy(Optional.of(condition), Optional.empty(), Optional.empty(), Optional.empty());
     }
 }

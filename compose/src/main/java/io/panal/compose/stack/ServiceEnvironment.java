@@ -15,19 +15,19 @@ final class ServiceEnvironment {
     /// Ordered by name. A swarm's template, such as `{{.Node.Hostname}}`, is sent as it is.
     static List<String> plan(ProjectPart service, Project project) {
         var template =
-                TaskTemplate.ofAny(project.labelled(service.part("deploy").pairs("labels")));
+                TaskTemplate.forValidation(project.withStackLabel(service.part("deploy").stringMap("labels")));
         return service.assignments("environment").stream()
-                .map(variable -> template.expand(variable).isPresent() ? variable : escaped(variable, service))
+                .map(variable -> template.expand(variable).isPresent() ? variable : escapeForeignTemplates(variable, service))
                 .sorted()
                 .toList();
     }
 
     /// A swarm would refuse a template for the container's own program, such as `{{json .}}`, but compose takes it.
-    private static String escaped(String variable, ProjectPart service) {
+    private static String escapeForeignTemplates(String variable, ProjectPart service) {
         String escaped = BRACES.matcher(variable).replaceAll(AS_TYPED);
         if (!escaped.equals(variable)) {
             service.part("environment")
-                    .remark(
+                    .warn(
                             variable.split("=", 2)[0],
                             "it is not a template that a swarm can fill in, so the container gets its braces");
         }

@@ -19,7 +19,7 @@ import java.util.Optional;
 /// these do not exist yet.
 ///
 /// @param name the value of [#LABEL] for all objects of the stack
-/// @param outside objects that must exist already
+/// @param externals objects that must exist already
 /// @param builds images to build first, in the order of the file
 public record StackPlan(
         String name,
@@ -27,7 +27,7 @@ public record StackPlan(
         List<ConfigSpec> configs,
         List<SecretSpec> secrets,
         List<ServiceSpec> services,
-        List<ExternalObject> outside,
+        List<ExternalObject> externals,
         List<Pin> pins,
         List<ImageBuild> builds) {
     /// Docker's label for the objects of a stack.
@@ -49,12 +49,12 @@ public record StackPlan(
         configs = List.copyOf(configs);
         secrets = List.copyOf(secrets);
         services = List.copyOf(services);
-        outside = List.copyOf(outside);
+        externals = List.copyOf(externals);
     }
 
     /// The named local volumes of all slots of a service. A name that contains the service's id is not known yet.
     public static List<VolumeUse> volumes(ServiceSpec spec) {
-        return VolumeUse.all(Service.created(new Id<>(UNKNOWN_ID), spec, new Id<>(UNKNOWN_ID), Instant.EPOCH))
+        return VolumeUse.all(Service.create(new Id<>(UNKNOWN_ID), spec, new Id<>(UNKNOWN_ID), Instant.EPOCH))
                 .distinct()
                 .toList();
     }

@@ -43,7 +43,7 @@ final class StackPorts {
     /// Ordered by published port, as the stock client does.
     static List<PortConfig> plan(ProjectPart service) {
         List<PortConfig> ports = new ArrayList<>();
-        service.parts("ports").forEach(part -> ports.addAll(ports(part)));
+        service.parts("ports").forEach(part -> ports.addAll(expandPortRange(part)));
         return ports.stream()
                 .distinct()
                 .sorted(Comparator.comparingInt(PortConfig::publishedPort))
@@ -53,7 +53,7 @@ final class StackPorts {
     /// Reports services that publish the same port on all nodes.
     ///
     /// @param planned the planned specs, by service name
-    static void noteClashes(SequencedMap<String, ServiceSpec> planned, ProjectPart services) {
+    static void reportConflicts(SequencedMap<String, ServiceSpec> planned, ProjectPart services) {
         Map<Integer, List<ServicePort>> byNumber = new TreeMap<>();
         planned.forEach((name, spec) -> {
             for (PortConfig port : spec.ingressPorts()) {
@@ -63,7 +63,7 @@ final class StackPorts {
                                 other.port().overlaps(port) && !other.service().equals(name))
                         .findFirst()
                         .ifPresent(other -> services.part(name)
-                                .refuse(
+                                .reportError(
                                         "ports",
                                         "service %s already publishes port %d/%s"
                                                 .formatted(
@@ -77,16 +77,16 @@ final class StackPorts {
 
     private record ServicePort(String service, PortConfig port) {}
 
-    private static List<PortConfig> ports(ProjectPart part) {
+    private static List<PortConfig> expandPortRange(ProjectPart part) {
         Range target = range(part, "target").orElse(new Range(0, 0));
         Range published = range(part, "published").orElse(new Range(0, target.length() - 1));
         boolean isOpen = !part.has("published");
         if (target.length() != published.length() && target.length() != 1) {
-            part.refuse(
+            part.reportError(
                     "published",
                     "the range has %d ports, but %d are published".formatted(target.length(), published.length()));
         }
-        String name = name(part);
+        String name = nameWithAddress(part);
         List<PortConfig> ports = new ArrayList<>();
         for (int i = 0; i < published.length(); i++) {
             int targetPort = Math.min(target.first() + i, target.last());
@@ -95,17 +95,17 @@ final class StackPorts {
         return ports;
     }
 
-    private static String name(ProjectPart part) {
+    private static String nameWithAddress(ProjectPart part) {
         String name = part.text("name").orElse("");
         if (part.text("host_ip").orElse("").isEmpty()) {
             // Otherwise the end of the name would be read as an address.
-            return name.contains("@") ? PortConfig.nameOn(name, PortConfig.ALL_ADDRESSES) : name;
+            return name.contains("@") ? PortConfig.nameWithAddress(name, PortConfig.ALL_ADDRESSES) : name;
         }
         Optional<String> address = part.read("host_ip", PortAddresses.EXPECTED, PortAddresses::canonical);
         if (address.equals(Optional.of("::1")) && protocol(part) == Protocol.UDP) {
-            part.refuse("host_ip", "UDP ports cannot be published on ::1: use 127.0.0.1");
+            part.reportError("host_ip", "UDP ports cannot be published on ::1: use 127.0.0.1");
         }
-        return address.map(ip -> PortConfig.nameOn(name, ip)).orElse(name);
+        return address.map(ip -> PortConfig.nameWithAddress(name, ip)).orElse(name);
     }
 
     private static Optional<Range> range(ProjectPart part, String key) {

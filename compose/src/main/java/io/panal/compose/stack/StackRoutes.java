@@ -33,12 +33,12 @@ final class StackRoutes {
             labels.computeIfPresent(
                     label,
                     (_, secret) ->
-                            project.secretOfLabel(secret, service.part("deploy").part("labels"), label));
+                            project.resolveSecretInLabel(secret, service.part("deploy").part("labels"), label));
         }
-        addPorts(service, labels);
+        addRoutesFromExtension(service, labels);
     }
 
-    private static void addPorts(ProjectPart service, Map<String, String> labels) {
+    private static void addRoutesFromExtension(ProjectPart service, Map<String, String> labels) {
         // A key that begins with x- may be anybody's, such as an anchor for `ports`.
         if (!(service.mapping().at(KEY).orElse(null) instanceof Sequence entries)) {
             return;
@@ -51,10 +51,10 @@ final class StackRoutes {
                     var _ = Route.parse(https.group(1));
                     labels.merge(Label.HTTPS.key(), https.group(1), (before, next) -> before + ", " + next);
                 } catch (IllegalArgumentException wrong) {
-                    service.refuse(KEY, String.valueOf(wrong.getMessage()));
+                    service.reportError(KEY, String.valueOf(wrong.getMessage()));
                 }
             } else if (entry.matches("(?s).*(/https?|@host)")) {
-                service.refuse(
+                service.reportError(
                         KEY,
                         "\"%s\" is not supported: write NAME:PORT/https for a route, or use `ports`"
                                 .formatted(Printable.line(entry)));
@@ -65,14 +65,14 @@ final class StackRoutes {
     /// Reports services that claim the same route.
     ///
     /// @param planned the planned specs, by service name
-    static void noteClashes(SequencedMap<String, ServiceSpec> planned, ProjectPart services) {
+    static void reportConflicts(SequencedMap<String, ServiceSpec> planned, ProjectPart services) {
         Map<String, String> owners = new TreeMap<>();
         planned.forEach((name, spec) -> {
             RouteClaim claim = spec.routeClaim();
             for (Route route : claim.isOfTraefik() ? List.<Route>of() : claim.routes()) {
                 String owner = owners.putIfAbsent(route.name(), name);
                 if (owner != null) {
-                    services.part(name).refuse("service %s already has the route %s".formatted(owner, route.name()));
+                    services.part(name).reportError("service %s already has the route %s".formatted(owner, route.name()));
                 }
             }
         });

@@ -36,26 +36,26 @@ public final class Stacks {
         var plan = new StackPlan(
                 planned.name(),
                 Networks.plan(planned),
-                joined(Contents.configs(planned), planned.copies().configs(planned)),
-                joined(Contents.secrets(planned), planned.copies().secrets(planned)),
+                concat(Contents.configs(planned), planned.copies().configs(planned)),
+                concat(Contents.secrets(planned), planned.copies().secrets(planned)),
                 services,
-                outside(planned),
+                externalObjects(planned),
                 pins,
                 builds);
         return findings.problems().isEmpty()
-                ? new Planning.Planned(plan, findings.remarks())
+                ? new Planning.Planned(plan, findings.warnings())
                 : new Planning.Refused(findings.problems());
     }
 
-    private static <T> List<T> joined(List<T> defined, List<T> copied) {
+    private static <T> List<T> concat(List<T> defined, List<T> copied) {
         return Stream.concat(defined.stream(), copied.stream()).toList();
     }
 
-    private static List<ExternalObject> outside(Project project) {
+    private static List<ExternalObject> externalObjects(Project project) {
         return Stream.of(
-                        project.networks().outside(ExternalObject.Kind.NETWORK),
-                        project.configs().outside(ExternalObject.Kind.CONFIG),
-                        project.secrets().outside(ExternalObject.Kind.SECRET))
+                        project.networks().externalObjects(ExternalObject.Kind.NETWORK),
+                        project.configs().externalObjects(ExternalObject.Kind.CONFIG),
+                        project.secrets().externalObjects(ExternalObject.Kind.SECRET))
                 .flatMap(List::stream)
                 .toList();
     }

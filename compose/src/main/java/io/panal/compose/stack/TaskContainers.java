@@ -18,8 +18,8 @@ final class TaskContainers {
     static ContainerSpec plan(String image, ProjectPart service, Project project, BindMounts binds) {
         List<ContainerSpec.Mount> mounts = TaskMounts.plan(service, project, binds);
         return new ContainerSpec(
-                ImageNames.tagged(ImageNames.familiar(image)),
-                project.labelled(service.pairs("labels")),
+                ImageNames.withDefaultTag(ImageNames.familiar(image)),
+                project.withStackLabel(service.stringMap("labels")),
                 entrypoint(service),
                 command(service),
                 hostname(service),
@@ -30,22 +30,22 @@ final class TaskContainers {
                 Optional.of(Privileges.plan(service, project)),
                 service.flag("init"),
                 service.text("stop_signal").orElse(""),
-                service.says("tty"),
-                service.says("stdin_open"),
-                service.says("read_only"),
+                service.isTrue("tty"),
+                service.isTrue("stdin_open"),
+                service.isTrue("read_only"),
                 mounts,
                 service.duration("stop_grace_period"),
                 health(service),
-                hosts(service),
-                names(service),
+                extraHosts(service),
+                dnsConfig(service),
                 Stream.concat(FileTargets.secrets(service, project).stream(), binds.secrets())
                         .toList(),
                 Stream.concat(FileTargets.configs(service, project).stream(), binds.configs())
                         .toList(),
                 service.text("isolation").orElse(""),
-                service.pairs("sysctls"),
-                Privileges.added(service),
-                Privileges.dropped(service),
+                service.stringMap("sysctls"),
+                Privileges.addedCapabilities(service),
+                Privileges.droppedCapabilities(service),
                 ulimits(service),
                 service.number("oom_score_adj").orElse(0L));
     }
@@ -69,7 +69,7 @@ final class TaskContainers {
     private static List<String> command(ProjectPart service) {
         List<String> words = service.texts("command");
         if (words.isEmpty() && service.has("command") && !service.has("entrypoint")) {
-            service.remark(
+            service.warn(
                     "command", "an empty command runs the image's command: to prevent this, set `entrypoint` too");
         }
         return words;
@@ -81,7 +81,7 @@ final class TaskContainers {
         }
         ProjectPart check = service.part("healthcheck");
         return Optional.of(new HealthConfig(
-                check.says("disable") ? List.of("NONE") : check.texts("test"),
+                check.isTrue("disable") ? List.of("NONE") : check.texts("test"),
                 check.duration("interval"),
                 check.duration("timeout"),
                 check.duration("start_period"),
@@ -90,27 +90,27 @@ final class TaskContainers {
     }
 
     /// Compose writes `name=address`; `/etc/hosts` has the address first.
-    private static List<String> hosts(ProjectPart service) {
+    private static List<String> extraHosts(ProjectPart service) {
         List<String> hosts = new ArrayList<>();
         for (String text : service.texts("extra_hosts")) {
             String[] pair = text.split("=", 2);
             if (pair.length == 2) {
                 hosts.add(pair[1] + " " + pair[0]);
             } else {
-                service.refuse("extra_hosts", "\"%s\" has no address: write it like db=10.0.0.1".formatted(text));
+                service.reportError("extra_hosts", "\"%s\" has no address: write it like db=10.0.0.1".formatted(text));
             }
         }
         return hosts;
     }
 
-    private static Optional<DnsConfig> names(ProjectPart service) {
+    private static Optional<DnsConfig> dnsConfig(ProjectPart service) {
         var names = new DnsConfig(service.texts("dns"), service.texts("dns_search"), service.texts("dns_opt"));
         return Optional.of(names).filter(dns -> !dns.equals(new DnsConfig(List.of(), List.of(), List.of())));
     }
 
     private static List<Ulimit> ulimits(ProjectPart service) {
         List<Ulimit> limits = new ArrayList<>();
-        service.named("ulimits")
+        service.partsByName("ulimits")
                 .forEach((name, part) -> limits.add(new Ulimit(
                         name,
                         part.number("hard").orElse(0L),

@@ -28,48 +28,48 @@ final class TaskMounts {
         String type = part.text("type").orElse("volume");
         for (String other : List.of("bind", "volume", "tmpfs")) {
             if (!other.equals(type) && part.has(other)) {
-                part.remark(other, "these options have no effect on a mount of type " + type);
+                part.warn(other, "these options have no effect on a mount of type " + type);
             }
         }
         return switch (type) {
             case "bind" -> binds.plan(part);
-            case "volume" -> volume(part, project);
+            case "volume" -> planVolumeMount(part, project);
             case "tmpfs" -> Optional.of(TmpfsMounts.ofVolume(part));
             case String other -> {
-                part.refuse("type", "services have no mounts of type %s: use bind, volume or tmpfs".formatted(other));
+                part.reportError("type", "services have no mounts of type %s: use bind, volume or tmpfs".formatted(other));
                 yield Optional.empty();
             }
         };
     }
 
-    private static Optional<Mount> volume(ProjectPart part, Project project) {
+    private static Optional<Mount> planVolumeMount(ProjectPart part, Project project) {
         ProjectObjects volumes = project.volumes();
         ProjectPart section = part.part("volume");
         String source = part.text("source").orElse("");
         if (source.isEmpty()) {
             var options = new VolumeOptions(
-                    section.says("nocopy"),
+                    section.isTrue("nocopy"),
                     ProjectLabels.ofMount(section, Optional.empty(), project),
                     section.text("subpath").orElse(""),
                     Optional.empty());
-            return Optional.of(volume(part, "", options));
+            return Optional.of(toVolumeMount(part, "", options));
         }
-        return volumes.referred(source, part, "source").map(definition -> {
+        return volumes.resolveReference(source, part, "source").map(definition -> {
             Map<String, String> labels = ProjectLabels.ofMount(
-                    section, Optional.of(definition).filter(found -> !ProjectObjects.isOutside(found)), project);
+                    section, Optional.of(definition).filter(found -> !ProjectObjects.isExternal(found)), project);
             var options = new VolumeOptions(
-                    section.says("nocopy"), labels, section.text("subpath").orElse(""), driver(definition));
-            return volume(part, volumes.fullName(source), options);
+                    section.isTrue("nocopy"), labels, section.text("subpath").orElse(""), volumeDriver(definition));
+            return toVolumeMount(part, volumes.fullName(source), options);
         });
     }
 
     /// Without a name, each task gets a new volume; the stock client then writes no empty options.
-    private static Mount volume(ProjectPart part, String name, VolumeOptions options) {
+    private static Mount toVolumeMount(ProjectPart part, String name, VolumeOptions options) {
         return new Mount(
                 "volume",
                 name,
                 part.text("target").orElse(""),
-                part.says("read_only"),
+                part.isTrue("read_only"),
                 "",
                 Optional.empty(),
                 Optional.of(options).filter(given -> !name.isEmpty() || !given.equals(NO_OPTIONS)),
@@ -77,10 +77,10 @@ final class TaskMounts {
                 Optional.empty());
     }
 
-    private static Optional<LogDriverLike> driver(ProjectPart definition) {
-        var driver = new LogDriverLike(definition.text("driver").orElse(""), definition.pairs("driver_opts"));
+    private static Optional<LogDriverLike> volumeDriver(ProjectPart definition) {
+        var driver = new LogDriverLike(definition.text("driver").orElse(""), definition.stringMap("driver_opts"));
         if (!List.of("", Drivers.OF_VOLUMES).contains(driver.name())) {
-            definition.refuse(
+            definition.reportError(
                     "driver",
                     ("Panal has no volume driver \"%s\", and no plugins: remove it; for shared storage, set"
                                     + " `driver_opts` with the `type`, `o` and `device` of an NFS or CIFS mount")

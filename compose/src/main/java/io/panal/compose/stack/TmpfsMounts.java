@@ -16,16 +16,16 @@ final class TmpfsMounts {
     static Mount ofVolume(ProjectPart part) {
         ProjectPart tmpfs = part.part("tmpfs");
         var options = new TmpfsOptions(
-                tmpfs.size("size").orElse(0L), tmpfs.mode("mode").orElse(0), List.of());
-        return mount(part.text("target").orElse(""), part.says("read_only"), options);
+                tmpfs.size("size").orElse(0L), tmpfs.fileMode("mode").orElse(0), List.of());
+        return mount(part.text("target").orElse(""), part.isTrue("read_only"), options);
     }
 
     /// The mounts of the key `tmpfs`.
     static List<Mount> plan(ProjectPart service) {
-        return service.texts("tmpfs").stream().map(text -> mount(text, service)).toList();
+        return service.texts("tmpfs").stream().map(text -> parseMount(text, service)).toList();
     }
 
-    private static Mount mount(String text, ProjectPart service) {
+    private static Mount parseMount(String text, ProjectPart service) {
         int colon = text.indexOf(':');
         long size = 0;
         int mode = 0;
@@ -37,9 +37,9 @@ final class TmpfsMounts {
             switch (pair[0]) {
                 case "", "rw" -> {}
                 case "ro" -> readOnly = true;
-                case "size" -> size = Units.bytes(pair[pair.length - 1]).orElseGet(() -> wrong(service, option));
+                case "size" -> size = Units.parseBytes(pair[pair.length - 1]).orElseGet(() -> reportInvalidOption(service, option));
                 case "mode" ->
-                    mode = ProjectPart.octal(pair[pair.length - 1]).orElseGet(() -> (int) wrong(service, option));
+                    mode = ProjectPart.parseOctal(pair[pair.length - 1]).orElseGet(() -> (int) reportInvalidOption(service, option));
                 default -> others.add(List.of(pair));
             }
         }
@@ -47,8 +47,8 @@ final class TmpfsMounts {
         return mount(target, readOnly, new TmpfsOptions(size, mode, others));
     }
 
-    private static long wrong(ProjectPart service, String option) {
-        service.refuse("tmpfs", "\"%s\" has no valid value: write it like /run:size=64m,mode=1777".formatted(option));
+    private static long reportInvalidOption(ProjectPart service, String option) {
+        service.reportError("tmpfs", "\"%s\" has no valid value: write it like /run:size=64m,mode=1777".formatted(option));
         return 0;
     }
 

@@ -5,9 +5,9 @@ import java.util.List;
 /// What a stack does with one key of the compose specification.
 ///
 /// @param path the path of the key, such as `services.*.ports.target`; `*` stands for any name
-/// @param words what the key does; or why a stack does not use it, and what to write instead
-/// @param usual values that change nothing, so they cause neither a warning nor an error
-public record Treatment(String path, Kind kind, String words, List<String> usual) {
+/// @param explanation what the key does; or why a stack does not use it, and what to write instead
+/// @param defaultValues values that change nothing, so they cause neither a warning nor an error
+public record Treatment(String path, Kind kind, String explanation, List<String> defaultValues) {
     public enum Kind {
         /// The plan contains it, or is refused because of its value.
         HONOURED,
@@ -20,6 +20,6 @@ public record Treatment(String path, Kind kind, String words, List<String> usual
     }
 
     public Treatment {
-        usual = List.copyOf(usual);
+        defaultValues = List.copyOf(defaultValues);
     }
 }

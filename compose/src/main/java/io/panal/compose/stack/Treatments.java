@@ -43,7 +43,7 @@ public final class Treatments {
 
     private static final String JOB = "jobs.*.";
     private static final String SERVICE = "services.*.";
-    private static final List<Treatment> ALL = read();
+    private static final List<Treatment> ALL = parseTable();
     private static final NavigableMap<String, Treatment> BY_PATH = byPath();
 
     private Treatments() {}
@@ -60,18 +60,18 @@ public final class Treatments {
     }
 
     /// Whether the table has keys below the one at a path.
-    static boolean isPart(String path) {
+    static boolean hasNestedKeys(String path) {
         String next = BY_PATH.higherKey(path + ".");
         return next != null && next.startsWith(path + ".");
     }
 
     /// The path of a key below another, with `*` where the user chooses names.
-    static String below(String above, String name) {
+    static String childPath(String above, String name) {
         String before = above.isEmpty() ? "" : above + ".";
-        if (isPart(before + "*")) {
+        if (hasNestedKeys(before + "*")) {
             return before + "*";
         }
-        boolean isOfService = before.equals(JOB) && !BY_PATH.containsKey(before + name) && !isPart(before + name);
+        boolean isOfService = before.equals(JOB) && !BY_PATH.containsKey(before + name) && !hasNestedKeys(before + name);
         return (isOfService ? SERVICE : before) + name;
     }
 
@@ -81,14 +81,14 @@ public final class Treatments {
         return treatments;
     }
 
-    private static List<Treatment> read() {
+    private static List<Treatment> parseTable() {
         List<Treatment> treatments = new ArrayList<>();
-        TOP.lines().forEach(line -> add(line, "", treatments));
-        ServiceTreatments.TABLE.lines().forEach(line -> add(line, SERVICE, treatments));
+        TOP.lines().forEach(line -> parseRow(line, "", treatments));
+        ServiceTreatments.TABLE.lines().forEach(line -> parseRow(line, SERVICE, treatments));
         return List.copyOf(treatments);
     }
 
-    private static void add(String line, String above, List<Treatment> treatments) {
+    private static void parseRow(String line, String above, List<Treatment> treatments) {
         String[] cells = line.split(" \\| ", 3);
         int colon = cells[0].indexOf(':');
         String below = above + (colon < 0 ? "" : cells[0].substring(0, colon) + ".");

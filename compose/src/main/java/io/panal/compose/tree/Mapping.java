@@ -20,7 +20,7 @@ public record Mapping(Place place, SequencedMap<String, Entry> entries) implemen
     }
 
     public static Mapping of(String key, Tree value) {
-        return empty(value.place()).plus(key, value);
+        return empty(value.place()).with(key, value);
     }
 
     public Optional<Tree> at(String key) {
@@ -36,7 +36,7 @@ public record Mapping(Place place, SequencedMap<String, Entry> entries) implemen
     }
 
     /// The mapping at a key; an empty one if there is none.
-    public Mapping below(String key) {
+    public Mapping mappingAt(String key) {
         return at(key).filter(Mapping.class::isInstance)
                 .map(Mapping.class::cast)
                 .orElseGet(() -> empty(place));
@@ -51,7 +51,7 @@ public record Mapping(Place place, SequencedMap<String, Entry> entries) implemen
     }
 
     /// Adds or replaces a value.
-    public Mapping plus(String key, Tree value) {
+    public Mapping with(String key, Tree value) {
         SequencedMap<String, Entry> more = new LinkedHashMap<>(entries);
         more.put(key, new Entry(value.place(), value));
         return new Mapping(place, more);

@@ -19,11 +19,11 @@ public record Scalar(Place place, String text, Form form, String relative) imple
         NULL
     }
 
-    public static Scalar plain(Place place, String text) {
+    public static Scalar ofPlain(Place place, String text) {
         return new Scalar(place, text, Form.PLAIN);
     }
 
-    public static Scalar quoted(Place place, String text) {
+    public static Scalar ofString(Place place, String text) {
         return new Scalar(place, text, Form.QUOTED);
     }
 

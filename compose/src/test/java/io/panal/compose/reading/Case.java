@@ -76,26 +76,26 @@ record Case(
                 .filter(argument -> argument.contains("="))
                 .forEach(argument -> environment.put(
                         argument.substring(0, argument.indexOf('=')), argument.substring(argument.indexOf('=') + 1)));
-        List<String> named = after("-f");
+        List<String> named = optionValues("-f");
         boolean isUsual = arguments.contains("--directory");
         return new Request(
-                after("--directory").stream().findFirst().orElse("/project"),
-                named.isEmpty() && !isUsual ? List.of(first()) : named,
-                after("--env-file"),
-                after("--profile"),
-                after("-p").isEmpty()
+                optionValues("--directory").stream().findFirst().orElse("/project"),
+                named.isEmpty() && !isUsual ? List.of(firstFileName()) : named,
+                optionValues("--env-file"),
+                optionValues("--profile"),
+                optionValues("-p").isEmpty()
                         ? Optional.of("shop")
-                        : after("-p").stream()
+                        : optionValues("-p").stream()
                                 .filter(name -> !name.equals("none"))
                                 .findFirst(),
                 environment);
     }
 
-    private String first() {
+    private String firstFileName() {
         return files.isEmpty() ? name + ".yml" : files.firstEntry().getKey();
     }
 
-    private List<String> after(String option) {
+    private List<String> optionValues(String option) {
         return Stream.iterate(0, i -> i < arguments.size() - 1, i -> i + 1)
                 .filter(i -> arguments.get(i).equals(option))
                 .map(i -> arguments.get(i + 1))
@@ -107,13 +107,13 @@ record Case(
             return new FileSource.Result.Unreadable("is a directory");
         }
         Optional<byte[]> bytes = files.isEmpty()
-                ? shared(path)
+                ? readSharedFile(path)
                 : Optional.ofNullable(files.get(path.replaceFirst("^/project/", "")))
                         .map(text -> text.getBytes(StandardCharsets.UTF_8));
         return bytes.<FileSource.Result>map(FileSource.Result.Content::new).orElseGet(FileSource.Result.Missing::new);
     }
 
-    private static Optional<byte[]> shared(String path) {
+    private static Optional<byte[]> readSharedFile(String path) {
         Path file = SHARED.resolve(path.replaceFirst("^/project/", ""));
         try {
             return java.nio.file.Files.isRegularFile(file)

@@ -13,14 +13,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 class CasesTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("io.panal.compose.reading.Case#all")
-    void aFileIsReadAsWrittenDown(Case each) {
+    void eachCaseGivesTheExpectedResult(Case each) {
         assertThat(each.outcome()).isEqualTo(each.expected());
     }
 
     /// A saved result gives the same project when it is read again.
     @ParameterizedTest(name = "{0}")
     @MethodSource("io.panal.compose.reading.Case#all")
-    void whatIsReadCanBeReadAgain(Case each) {
+    void parsingIsIdempotent(Case each) {
         String read = each.expected().get("read");
         if (read != null) {
             Case again = new Case(

@@ -43,7 +43,7 @@ class VariablesTest {
         $(SET)                        | $(SET)
         """)
     void aVariableIsReplaced(String text, String replaced) {
-        assertThat(outcome(text)).isEqualTo(new Variables.Outcome.Text(replaced));
+        assertThat(interpolate(text)).isEqualTo(new Variables.Outcome.Text(replaced));
     }
 
     @ParameterizedTest(name = "{0}: {1}")
@@ -59,19 +59,19 @@ class VariablesTest {
         ${É}                | `${É}` is not a variable; write `$$` for a dollar sign
         ${SET               | no `}` closes `${SET`
         """)
-    void whatIsNoVariableIsRefused(String text, String reason) {
-        assertThat(outcome(text)).isEqualTo(new Variables.Outcome.Invalid(reason));
+    void anInvalidInterpolationIsRejected(String text, String reason) {
+        assertThat(interpolate(text)).isEqualTo(new Variables.Outcome.Invalid(reason));
     }
 
-    private static Variables.Outcome outcome(String text) {
-        return Variables.replaced(text, new Variables.Source() {
+    private static Variables.Outcome interpolate(String text) {
+        return Variables.interpolate(text, new Variables.Source() {
             @Override
             public Optional<String> value(String name) {
                 return Optional.ofNullable(KNOWN.get(name));
             }
 
             @Override
-            public void isMissing(String name) {
+            public void onMissing(String name) {
                 assertThat(name).isEqualTo("NO");
             }
         });

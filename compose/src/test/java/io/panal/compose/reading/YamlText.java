@@ -51,7 +51,7 @@ final class YamlText {
 
     private void add(Tree tree) {
         switch (tree) {
-            case Scalar scalar -> events.add(event(scalar.isNull() ? "null" : dollars(scalar.text()), style(scalar)));
+            case Scalar scalar -> events.add(scalarEvent(scalar.isNull() ? "null" : escapeDollars(scalar.text()), style(scalar)));
             case Sequence sequence -> {
                 FlowStyle style = sequence.items().isEmpty() ? FlowStyle.FLOW : FlowStyle.BLOCK;
                 events.add(new SequenceStartEvent(Optional.empty(), Optional.empty(), true, style));
@@ -62,7 +62,7 @@ final class YamlText {
                 FlowStyle style = mapping.entries().isEmpty() ? FlowStyle.FLOW : FlowStyle.BLOCK;
                 events.add(new MappingStartEvent(Optional.empty(), Optional.empty(), true, style));
                 mapping.entries().forEach((key, entry) -> {
-                    events.add(event(key, isClear(key) ? ScalarStyle.PLAIN : ScalarStyle.DOUBLE_QUOTED));
+                    events.add(scalarEvent(key, isSafeUnquoted(key) ? ScalarStyle.PLAIN : ScalarStyle.DOUBLE_QUOTED));
                     add(entry.value());
                 });
                 events.add(new MappingEndEvent());
@@ -70,23 +70,23 @@ final class YamlText {
         }
     }
 
-    private static ScalarEvent event(String text, ScalarStyle style) {
+    private static ScalarEvent scalarEvent(String text, ScalarStyle style) {
         return new ScalarEvent(Optional.empty(), Optional.empty(), new ImplicitTuple(true, true), text, style);
     }
 
-    private static String dollars(String text) {
+    private static String escapeDollars(String text) {
         return text.replace("$", "$$");
     }
 
     private static ScalarStyle style(Scalar scalar) {
-        if (scalar.form() != Scalar.Form.QUOTED || isClear(scalar.text())) {
+        if (scalar.form() != Scalar.Form.QUOTED || isSafeUnquoted(scalar.text())) {
             return ScalarStyle.PLAIN;
         }
         return scalar.text().contains("\n") ? ScalarStyle.LITERAL : ScalarStyle.DOUBLE_QUOTED;
     }
 
     /// Whether every version of YAML reads a text without quotes as a text.
-    private static boolean isClear(String text) {
+    private static boolean isSafeUnquoted(String text) {
         if (text.isEmpty() || text.contains("\n") || !(Character.isLetter(text.charAt(0)) || text.charAt(0) == '/')) {
             return false;
         }

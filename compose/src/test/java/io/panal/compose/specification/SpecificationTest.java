@@ -23,9 +23,9 @@ class SpecificationTest {
 
     /// Default values are added after files are merged, and only single values can be added then.
     @Test
-    void onlySingleValuesAreUsual() {
+    void onlyScalarKeysHaveDefaults() {
         assertThat(Specification.keys().values())
-                .filteredOn(key -> key.otherwise().isPresent())
+                .filteredOn(key -> key.defaultValue().isPresent())
                 .allMatch(key -> key.shape() instanceof KeyShape.Value);
     }
 }

@@ -26,8 +26,8 @@ class UnitsTest {
         m        |
         1.2.3m   |
         """)
-    void aSizeHasAUnitOrNone(String text, @Nullable Long bytes) {
-        assertThat(Units.bytes(text).orElse(null)).isEqualTo(bytes);
+    void theUnitOfASizeIsOptional(String text, @Nullable Long bytes) {
+        assertThat(Units.parseBytes(text).orElse(null)).isEqualTo(bytes);
     }
 
     @ParameterizedTest(name = "{0} is {1}")
@@ -50,8 +50,8 @@ class UnitsTest {
         1 s              |
         99999999999999w  |
         """)
-    void aTimeNeedsAUnit(String text, @Nullable String written) {
-        assertThat(Units.duration(text)
+    void aDurationRequiresAUnit(String text, @Nullable String written) {
+        assertThat(Units.parseDuration(text)
                         .map(Duration::toNanos)
                         .map(Durations::format)
                         .orElse(null))

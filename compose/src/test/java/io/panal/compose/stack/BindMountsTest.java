@@ -28,7 +28,7 @@ class BindMountsTest {
         }
 
         @Override
-        public Files files(String path, int atMostBytes) {
+        public Files readFiles(String path, int atMostBytes) {
             var file = new PackedFiles.Entry(
                     "",
                     PackedFiles.Kind.FILE,
@@ -39,16 +39,16 @@ class BindMountsTest {
         }
 
         @Override
-        public Sharing sharing(String path) {
+        public Sharing findSharingNode(String path) {
             return isNode
                     ? new Sharing.WithNode(
-                            Node.admitted(new Id<>("m"), Node.Role.MANAGER, ""),
-                            List.of(Node.admitted(new Id<>("w"), Node.Role.WORKER, "")))
+                            Node.create(new Id<>("m"), Node.Role.MANAGER, ""),
+                            List.of(Node.create(new Id<>("w"), Node.Role.WORKER, "")))
                     : new Sharing.None("it is far");
         }
     }
 
-    private static String planned(boolean isNode, String volume, String more) {
+    private static String planWithVolume(boolean isNode, String volume, String more) {
         String yaml = "services: {a: {image: x, volumes: [%s], %s}, b: {image: x, volumes: ['%s:/b']}}"
                 .formatted(volume, more, volume.contains("shared") ? "./shared/in" : "/run/b");
         var folder = new ProjectFolder(Path.of("nowhere"), Map.of("compose.yaml", yaml), Map.of());
@@ -86,7 +86,7 @@ class BindMountsTest {
             false | /srv/data:/c:ro    | deploy: {mode: global} | /srv/data                              | CreateMountpoint
             false | /var/run/docker.sock:/s, /etc/timezone:/t:ro | `` | "ReadOnly":true,"BindOptions":{} | each node
             """)
-    void isCopiedPinnedOrRefused(boolean isNode, String volume, String more, String said, String notSaid) {
-        assertThat(planned(isNode, volume, more)).contains(said).doesNotContain(notSaid);
+    void aBindMountIsCopiedPinnedOrRejected(boolean isNode, String volume, String more, String said, String notSaid) {
+        assertThat(planWithVolume(isNode, volume, more)).contains(said).doesNotContain(notSaid);
     }
 }

@@ -39,7 +39,7 @@ class CasesTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("cases")
-    void isPlannedAsWanted(String name) throws IOException {
+    void thePlanMatchesTheRecordedExpectation(String name) throws IOException {
         JsonNode expected =
                 Codec.JSON.parse(Files.readAllBytes(CASES.resolve("wanted").resolve(name + ".json")));
 
@@ -48,9 +48,9 @@ class CasesTest {
 
         switch (planning) {
             case Planning.Refused refused ->
-                assertThat(places(refused.problems())).isEqualTo(texts(expected.path("problems")));
+                assertThat(problemLocations(refused.problems())).isEqualTo(texts(expected.path("problems")));
             case Planning.Planned planned -> {
-                assertThat(places(planned.remarks())).isEqualTo(texts(expected.path("remarks")));
+                assertThat(problemLocations(planned.remarks())).isEqualTo(texts(expected.path("remarks")));
                 assertSame(planned.plan(), expected.has("plan") ? expected.path("plan") : expected.path("docker"));
             }
         }
@@ -71,7 +71,7 @@ class CasesTest {
         return list.valueStream().map(JsonNode::asString).toList();
     }
 
-    private static List<String> places(List<Problem> problems) {
+    private static List<String> problemLocations(List<Problem> problems) {
         return problems.stream()
                 .map(problem -> problem.place() + (problem.path().isEmpty() ? "" : ": " + problem.path()))
                 .map(place -> place.replace("/project/", ""))
@@ -81,7 +81,7 @@ class CasesTest {
     /// Every difference has a reason, and nothing else has one.
     @ParameterizedTest(name = "{0}")
     @MethodSource("cases")
-    void differsFromDockerWithAReason(String name) throws IOException {
+    void eachDifferenceFromDockerHasAReason(String name) throws IOException {
         JsonNode expected =
                 Codec.JSON.parse(Files.readAllBytes(CASES.resolve("wanted").resolve(name + ".json")));
         boolean isRefusedByOne =

@@ -19,7 +19,7 @@ import org.snakeyaml.engine.v2.nodes.SequenceNode;
 /// @param column from 0
 record KeyPosition(int number, int column) {
     /// All lines with the key at a path of the table.
-    static Stream<KeyPosition> in(String text, String path) {
+    static Stream<KeyPosition> findAll(String text, String path) {
         List<KeyPosition> found = new ArrayList<>();
         new Compose(LoadSettings.builder().build())
                 .composeString(text)
@@ -33,7 +33,7 @@ record KeyPosition(int number, int column) {
         }
         if (node instanceof MappingNode mapping) {
             for (NodeTuple tuple : mapping.getValue()) {
-                String keyPath = Treatments.below(above, ((ScalarNode) tuple.getKeyNode()).getValue());
+                String keyPath = Treatments.childPath(above, ((ScalarNode) tuple.getKeyNode()).getValue());
                 if (keyPath.equals(path)) {
                     Mark mark = tuple.getKeyNode().getStartMark().orElseThrow();
                     found.add(new KeyPosition(mark.getLine() + 1, mark.getColumn()));
@@ -44,7 +44,7 @@ record KeyPosition(int number, int column) {
     }
 
     /// The text without the key and its value.
-    String removedFrom(String text) {
+    String removeFrom(String text) {
         List<String> lines = new ArrayList<>(Arrays.asList(text.split("\n", -1)));
         int end = number;
         while (end < lines.size() && indentation(lines.get(end)) > column) {

@@ -43,12 +43,12 @@ record ProjectFolder(Path path, Map<String, String> changed, Map<String, String>
     }
 
     @Override
-    public Files files(String asked, int atMostBytes) {
+    public Files readFiles(String asked, int atMostBytes) {
         return new Files.NotCopyable("it is not read");
     }
 
     @Override
-    public Sharing sharing(String asked) {
+    public Sharing findSharingNode(String asked) {
         return new Sharing.NotChecked();
     }
 

@@ -27,16 +27,16 @@ class TreatmentsTest {
     void everyKeyOfTheSpecificationIsInTheTable() {
         assertThat(Specification.keys().keySet().stream()
                         .map(key -> key.replace("[]", ""))
-                        .filter(key -> !isListed(key)))
+                        .filter(key -> !hasTreatment(key)))
                 .isEmpty();
     }
 
     /// The keys inside a refused or ignored key share its treatment.
-    private static boolean isListed(String key) {
+    private static boolean hasTreatment(String key) {
         String path = "";
         for (String name : key.split("\\.", -1)) {
-            path = Treatments.below(path, name);
-            if (!Treatments.isPart(path)) {
+            path = Treatments.childPath(path, name);
+            if (!Treatments.hasNestedKeys(path)) {
                 return Treatments.of(path).isPresent();
             }
         }
@@ -53,38 +53,38 @@ class TreatmentsTest {
                 .doesNotHaveDuplicates();
     }
 
-    static Stream<Treatment> honoured() {
-        return of(Kind.HONOURED);
+    static Stream<Treatment> honouredKeys() {
+        return treatmentsOfKind(Kind.HONOURED);
     }
 
-    private static Stream<Treatment> of(Kind kind) {
+    private static Stream<Treatment> treatmentsOfKind(Kind kind) {
         return Treatments.all().stream().filter(treatment -> treatment.kind() == kind);
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("honoured")
+    @MethodSource("honouredKeys")
     void thePlanChangesWithoutAnHonouredKey(Treatment treatment) throws IOException {
         String text = Files.readString(FOLDER.resolve(TAKEN));
-        String whole = withRemarks(plan(TAKEN, text));
+        String whole = describeWithRemarks(plan(TAKEN, text));
 
         assertThat(whole).doesNotStartWith("refused");
-        assertThat(KeyPosition.in(text, treatment.path()).map(line -> withRemarks(plan(TAKEN, line.removedFrom(text)))))
+        assertThat(KeyPosition.findAll(text, treatment.path()).map(line -> describeWithRemarks(plan(TAKEN, line.removeFrom(text)))))
                 .as("plans of %s, each without a %s", TAKEN, treatment.path())
                 .anyMatch(without -> !without.equals(whole));
     }
 
-    static Stream<Treatment> ignored() {
-        return Stream.concat(of(Kind.IGNORED), of(Kind.NOT_NEEDED));
+    static Stream<Treatment> ignoredKeys() {
+        return Stream.concat(treatmentsOfKind(Kind.IGNORED), treatmentsOfKind(Kind.NOT_NEEDED));
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("ignored")
+    @MethodSource("ignoredKeys")
     void thePlanIsTheSameWithoutAnIgnoredKey(Treatment treatment) throws IOException {
         String text = Files.readString(FOLDER.resolve(TAKEN));
 
-        assertThat(KeyPosition.in(text, treatment.path()).map(line -> text(plan(TAKEN, line.removedFrom(text)))))
+        assertThat(KeyPosition.findAll(text, treatment.path()).map(line -> describe(plan(TAKEN, line.removeFrom(text)))))
                 .isNotEmpty()
-                .containsOnly(text(plan(TAKEN, text)));
+                .containsOnly(describe(plan(TAKEN, text)));
     }
 
     @Test
@@ -94,8 +94,8 @@ class TreatmentsTest {
         assertThat(plan(TAKEN, text))
                 .isInstanceOfSatisfying(
                         Planning.Planned.class,
-                        planned -> assertThat(planned.remarks().stream().map(TreatmentsTest::lineAndWords))
-                                .containsAll(linesAndWords(text, Kind.IGNORED)));
+                        planned -> assertThat(planned.remarks().stream().map(TreatmentsTest::lineAndMessage))
+                                .containsAll(expectedLinesAndMessages(text, Kind.IGNORED)));
     }
 
     @Test
@@ -105,20 +105,20 @@ class TreatmentsTest {
         assertThat(plan(REFUSED, text))
                 .isInstanceOfSatisfying(
                         Planning.Refused.class,
-                        refused -> assertThat(refused.problems().stream().map(TreatmentsTest::lineAndWords))
-                                .containsAll(linesAndWords(text, Kind.REFUSED)));
+                        refused -> assertThat(refused.problems().stream().map(TreatmentsTest::lineAndMessage))
+                                .containsAll(expectedLinesAndMessages(text, Kind.REFUSED)));
     }
 
-    private static String lineAndWords(Problem problem) {
+    private static String lineAndMessage(Problem problem) {
         return problem.place().line() + " " + problem.message();
     }
 
-    private static List<String> linesAndWords(String text, Kind kind) {
-        return of(kind).map(treatment -> KeyPosition.in(text, treatment.path().replace(".others", ".hostname"))
+    private static List<String> expectedLinesAndMessages(String text, Kind kind) {
+        return treatmentsOfKind(kind).map(treatment -> KeyPosition.findAll(text, treatment.path().replace(".others", ".hostname"))
                                 .findFirst()
                                 .map(line -> line.number() + " ")
                                 .orElse("missing: ")
-                        + treatment.words())
+                        + treatment.explanation())
                 .toList();
     }
 
@@ -126,20 +126,20 @@ class TreatmentsTest {
         return new ProjectFolder(FOLDER, Map.of(name, text), Map.of("KEY", "secret")).plan(name);
     }
 
-    private static String withRemarks(Planning planning) {
+    private static String describeWithRemarks(Planning planning) {
         return planning instanceof Planning.Planned planned
-                ? text(planned)
+                ? describe(planned)
                         + planned.remarks().stream().map(Problem::message).toList()
-                : text(planning);
+                : describe(planning);
     }
 
     /// The whole plan except lines of the file.
-    private static String text(Planning planning) {
+    private static String describe(Planning planning) {
         return switch (planning) {
             case Planning.Refused refused -> "refused: " + refused.problems();
             case Planning.Planned planned -> {
                 StackPlan plan = planned.plan();
-                List<String> outside = plan.outside().stream()
+                List<String> outside = plan.externals().stream()
                         .map(each -> each.kind() + " " + each.name())
                         .toList();
                 yield outside

@@ -22,11 +22,11 @@ class ValuesTest {
         return new ProjectFolder(NOWHERE, all, Map.of()).plan("shop", "compose.yaml");
     }
 
-    private static Planning ofService(String keys) {
+    private static Planning planService(String keys) {
         return plan("services: {a: {image: x, %s}, b: {image: x}}".formatted(keys), Map.of("profile.json", "{}"));
     }
 
-    private static String json(Planning planning) {
+    private static String servicesJson(Planning planning) {
         assertThat(planning).isInstanceOf(Planning.Planned.class);
         return planning instanceof Planning.Planned planned
                 ? new String(Codec.JSON.write(planned.plan().services()), StandardCharsets.UTF_8)
@@ -60,10 +60,10 @@ class ValuesTest {
             logging: {driver: journald}             | "LogDriver":{"Name":"journald"}
             environment: {VERSION: 3.10, ZIP: 08001} | "Env":["VERSION=3.10","ZIP=08001"]
             """)
-    void becomes(String keys, String expected) {
+    void aKeyIsTranslatedToTheServiceSpec(String keys, String expected) {
         String overriding = keys.startsWith("image:")
-                ? json(plan("services: {a: {%s}}".formatted(keys), Map.of()))
-                : json(ofService(keys));
+                ? servicesJson(plan("services: {a: {%s}}".formatted(keys), Map.of()))
+                : servicesJson(planService(keys));
 
         assertThat(overriding).contains(expected);
     }
@@ -84,8 +84,8 @@ class ValuesTest {
             pull_policy: build, build: {ssh: [default]} | services.a.build.ssh: a stack cannot build with it
             tmpfs: ["/run:size=much"]                   | services.a.tmpfs: "size=much" has no valid value
             """)
-    void isRefused(String keys, String expected) {
-        assertThat(ofService(keys))
+    void anInvalidValueIsRejected(String keys, String expected) {
+        assertThat(planService(keys))
                 .isInstanceOfSatisfying(
                         Planning.Refused.class,
                         refused -> assertThat(refused.problems().stream().map(Problem::toString))
@@ -102,8 +102,8 @@ class ValuesTest {
             security_opt: ["label:type:spc_t"]                                    | nodes have no SELinux labels
             restart: "no", deploy: {restart_policy: {delay: 3s}}                  | `deploy.restart_policy` replaces it
             """)
-    void aKeyThatAnotherOneCancelsIsNotDroppedSilently(String keys, String expected) {
-        assertThat(ofService(keys))
+    void aKeyOverriddenByAnotherKeyGetsARemark(String keys, String expected) {
+        assertThat(planService(keys))
                 .isInstanceOfSatisfying(
                         Planning.Planned.class,
                         planned -> assertThat(planned.remarks())
@@ -114,7 +114,7 @@ class ValuesTest {
 
     @Test
     void theExportedPlatformGetsAWarningOnlyWhereItIsNotRead() {
-        assertThat(ofService("x-panal-platform: linux/arm64, deploy: {x-panal-platform: linux/arm64}"))
+        assertThat(planService("x-panal-platform: linux/arm64, deploy: {x-panal-platform: linux/arm64}"))
                 .isInstanceOfSatisfying(
                         Planning.Planned.class,
                         planned -> assertThat(planned.remarks())
@@ -144,7 +144,7 @@ class ValuesTest {
     }
 
     @Test
-    void aVolumeDriverThatNoNodeCanHaveIsRefusedAtItsLine() {
+    void anUnsupportedVolumeDriverIsRejectedWithItsLine() {
         String yaml = "services: {a: {image: x, volumes: ['v:/v']}}\nvolumes:\n  v:\n    driver: rexray";
 
         assertThat(plan(yaml, Map.of()))
@@ -160,7 +160,7 @@ class ValuesTest {
     void aDotInANameBecomesAHyphenExceptInDns() {
         String yaml = "services: {app.test: {image: x}, %s: {image: x, depends_on: [app.test]}}";
 
-        assertThat(json(plan(yaml.formatted("b"), Map.of())))
+        assertThat(servicesJson(plan(yaml.formatted("b"), Map.of())))
                 .contains("\"Name\":\"shop_app-test\"", "\"Aliases\":[\"app.test\"]", "{\\\"shop_app-test\\\":");
         assertThat(plan(yaml.formatted("app-test"), Map.of())).isInstanceOf(Planning.Refused.class);
     }
@@ -181,7 +181,7 @@ class ValuesTest {
                   migrate: {image: x, restart: %s}
                 """;
 
-        assertThat(json(plan(yaml.formatted("on-failure"), Map.of()))).contains("\"Mode\":{\"ReplicatedJob\":{}}");
+        assertThat(servicesJson(plan(yaml.formatted("on-failure"), Map.of()))).contains("\"Mode\":{\"ReplicatedJob\":{}}");
         assertThat(plan(yaml.formatted("always"), Map.of())).isInstanceOf(Planning.Refused.class);
     }
 
@@ -193,7 +193,7 @@ class ValuesTest {
             environment: MISSING  | the variable MISSING is not set
             labels: {}            | it has no content
             """)
-    void aConfigNeedsContentThatASwarmCanKeep(String source, String reason) {
+    void aConfigRequiresContentThatASwarmCanStore(String source, String reason) {
         String yaml = "{services: {a: {image: x, configs: [c]}}, configs: {c: {%s}}}".formatted(source);
 
         assertThat(plan(yaml, Map.of("empty", "", "long", "x".repeat(1_024_000))))
@@ -243,7 +243,7 @@ class ValuesTest {
     }
 
     @Test
-    void whatNoServiceRefersToIsNotMade() {
+    void unreferencedNetworksConfigsAndSecretsAreNotCreated() {
         Planning planning = plan("""
                 services: {a: {image: x}}
                 networks: {n: {}}
@@ -261,10 +261,10 @@ class ValuesTest {
     }
 
     @Test
-    void aJobSaysWhenItRuns() {
+    void aJobsScheduleBecomesALabel() {
         String yaml = "jobs: {j: {image: x, triggers: {schedule: [{cron: \"%s\", timezone: Europe/Madrid}]}}}";
 
-        assertThat(json(plan(yaml.formatted("0 3 * * *"), Map.of())))
+        assertThat(servicesJson(plan(yaml.formatted("0 3 * * *"), Map.of())))
                 .contains(
                         "\"io.panal.schedule\":\"{\\\"cron\\\":\\\"0 3 * * *\\\",\\\"time_zone\\\":\\\"Europe/Madrid\\\"")
                 .contains("\"Mode\":{\"ReplicatedJob\":{}}");
@@ -272,11 +272,11 @@ class ValuesTest {
     }
 
     @Test
-    void aJobThatWaitsForSomebodyIsNoPartOfTheStack() {
+    void aManuallyTriggeredJobIsNotDeployed() {
         Planning planning =
                 plan("{services: {a: {image: x}}, jobs: {j: {image: x, triggers: {manual: true}}}}", Map.of());
 
-        assertThat(json(planning)).contains("shop_a").doesNotContain("shop_j");
+        assertThat(servicesJson(planning)).contains("shop_a").doesNotContain("shop_j");
         assertThat(planning)
                 .isInstanceOfSatisfying(
                         Planning.Planned.class,
@@ -293,27 +293,27 @@ class ValuesTest {
             links: [elsewhere]                                   | the link is ignored
             links: ["b:a"]                                       | service a already has the name "a"
             """)
-    void whatDockersSwarmDeploysGetsAWarning(String keys, String warning) {
-        assertThat(ofService(keys))
+    void anUnsupportedValueThatDockerSwarmAcceptsOnlyGetsAWarning(String keys, String warning) {
+        assertThat(planService(keys))
                 .isInstanceOfSatisfying(
                         Planning.Planned.class,
                         planned -> assertThat(planned.remarks().toString()).contains(warning));
-        assertThat(json(ofService(keys))).doesNotContain("elsewhere");
+        assertThat(servicesJson(planService(keys))).doesNotContain("elsewhere");
     }
 
     @Test
     void replicasShareTheirContainerName() {
-        assertThat(json(ofService("container_name: shared, deploy: {replicas: 2}")))
+        assertThat(servicesJson(planService("container_name: shared, deploy: {replicas: 2}")))
                 .contains("\"shared\"", "\"Replicas\":2");
     }
 
     @Test
-    void aScheduledJobTakesDeployButStaysAJob() {
+    void aScheduledJobAcceptsDeployKeysButStaysAJob() {
         String yaml = "jobs: {a: {image: x, triggers: {schedule: ['0 3 * * *']}, deploy: {%s}}}";
 
-        assertThat(json(plan(yaml.formatted("placement: {constraints: [node.role==manager]}"), Map.of())))
+        assertThat(servicesJson(plan(yaml.formatted("placement: {constraints: [node.role==manager]}"), Map.of())))
                 .contains("node.role==manager", "ReplicatedJob");
-        assertThat(json(plan(yaml.formatted("mode: global-job"), Map.of()))).contains("GlobalJob");
+        assertThat(servicesJson(plan(yaml.formatted("mode: global-job"), Map.of()))).contains("GlobalJob");
         assertThat(plan(yaml.formatted("mode: global"), Map.of()).toString()).contains("replicated-job or global-job");
     }
 }

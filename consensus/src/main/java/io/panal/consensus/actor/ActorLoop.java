@@ -29,13 +29,14 @@ import org.jspecify.annotations.Nullable;
 
 /// Runs an actor on its own thread.
 ///
-/// An exception in the actor means a broken invariant, and the node stops: a replica with a wrong state is worse than
-/// one that restarts.
+/// An exception in the actor means a broken invariant, and the node stops: a replica with a wrong state is worse
+/// than one that restarts.
 ///
 /// The mailbox has two limits. Clients and other nodes can send any amount, so their events go through [#offer],
-/// which makes them wait. The node's own events go through [#tell], which never waits, so that actors can tell
-/// themselves and each other; their number follows from the node's own work. If they reach their limit all the same,
-/// the actor hangs, and the node stops: a restart rebuilds what they said, whereas a dropped event would stay lost.
+/// which makes them wait. The node's own events go through [#post], which never waits, so that actors can tell
+/// themselves and each other; their number follows from the node's own work. If they reach their limit all the
+/// same, the actor hangs, and the node stops: a restart rebuilds what they said, whereas a dropped event would
+/// stay lost.
 ///
 /// @param <E> events for the actor
 /// @param <F> effects that the actor returns
@@ -73,7 +74,7 @@ public final class ActorLoop<E, F> implements AutoCloseable {
     /// @param bytes its share of the room for offered events
     private record QueuedEvent<E>(E event, int bytes, Stopwatch waiting) {
         QueuedEvent(E event, int bytes) {
-            this(event, bytes, Stopwatch.started());
+            this(event, bytes, Stopwatch.start());
         }
     }
 
@@ -130,8 +131,8 @@ public final class ActorLoop<E, F> implements AutoCloseable {
     }
 
     /// Adds an event of this node itself to the mailbox; never blocks.
-    public void tell(E event) {
-        add(new QueuedEvent<>(event, 0));
+    public void post(E event) {
+        enqueue(new QueuedEvent<>(event, 0));
     }
 
     /// Adds an event of a client or another node to the mailbox; waits while too many of these are in it. The
@@ -144,7 +145,7 @@ public final class ActorLoop<E, F> implements AutoCloseable {
         if (hasEnded.get() || !room.tryAcquire(counted, timeout.toNanos(), TimeUnit.NANOSECONDS)) {
             return false;
         }
-        add(new QueuedEvent<>(event, counted));
+        enqueue(new QueuedEvent<>(event, counted));
         return true;
     }
 
@@ -162,16 +163,16 @@ public final class ActorLoop<E, F> implements AutoCloseable {
         return List.of(thread.getStackTrace());
     }
 
-    private void endWait() {
+    private void closeDequeueWatch() {
         unread.getAndSet(Optional.empty()).ifPresent(StallMonitor.TrackedOperation::close);
     }
 
-    private void add(QueuedEvent<E> letter) {
+    private void enqueue(QueuedEvent<E> letter) {
         if (thread.isAlive() && unread.get().isEmpty()) {
             unread.getAndSet(Optional.of(StallMonitor.beginFor(thread, "a turn", TURN)))
                     .ifPresent(StallMonitor.TrackedOperation::close);
             if (hasEnded.get()) {
-                endWait();
+                closeDequeueWatch();
             }
         }
         if (!hasEnded.get() && !mailbox.offer(letter) && hasEnded.compareAndSet(false, true)) {
@@ -184,8 +185,8 @@ public final class ActorLoop<E, F> implements AutoCloseable {
     private void run() {
         try {
             while (!Thread.currentThread().isInterrupted()) {
-                QueuedEvent<E> letter = next();
-                endWait();
+                QueuedEvent<E> letter = awaitNextEvent();
+                closeDequeueWatch();
                 HostClock.Reading look = clock.read();
                 if (look.isJump()) {
                     LOG.log(INFO, () -> "clock was set actor=%s by=%s".formatted(name, look.jump()));
@@ -216,7 +217,7 @@ public final class ActorLoop<E, F> implements AutoCloseable {
         for (F effect : actor.on(event, now)) {
             performer.accept(effect);
         }
-        cpuTimes.ifPresent(histogram -> histogram.took(Duration.ofNanos(readCpuNanos() - beginNanos)));
+        cpuTimes.ifPresent(histogram -> histogram.observe(Duration.ofNanos(readCpuNanos() - beginNanos)));
     }
 
     /// Returns the CPU time that the calling thread has used.
@@ -224,7 +225,7 @@ public final class ActorLoop<E, F> implements AutoCloseable {
         return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }
 
-    private @Nullable QueuedEvent<E> next() throws InterruptedException {
+    private @Nullable QueuedEvent<E> awaitNextEvent() throws InterruptedException {
         Duration wait = actor.wakeAt()
                 .map(clock::until)
                 .filter(left -> left.compareTo(IDLE_TIMEOUT) < 0)
@@ -241,7 +242,7 @@ public final class ActorLoop<E, F> implements AutoCloseable {
     @Override
     public void close() {
         hasEnded.set(true);
-        endWait();
+        closeDequeueWatch();
         thread.interrupt();
         if (Thread.currentThread() != thread) {
             SingleUseThread.awaitEnd(thread);

@@ -67,14 +67,14 @@ public final class CertificateAuthority {
         var name = X500Name.getInstance(new X500Principal("CN=swarm-ca").getEncoded());
         try {
             var builder = builder(name, name, pair.getPublic(), now, ROOT_VALIDITY);
-            addAuthoritysExtensions(builder, new JcaX509ExtensionUtils().createSubjectKeyIdentifier(pair.getPublic()));
-            return new CertificateAuthority(signed(builder, pair.getPrivate()), pair.getPrivate(), List.of());
+            addCaExtensions(builder, new JcaX509ExtensionUtils().createSubjectKeyIdentifier(pair.getPublic()));
+            return new CertificateAuthority(buildAndSign(builder, pair.getPrivate()), pair.getPrivate(), List.of());
         } catch (IOException | GeneralSecurityException e) {
             throw new IllegalStateException("a new root cannot be made", e);
         }
     }
 
-    private static void addAuthoritysExtensions(X509v3CertificateBuilder builder, SubjectKeyIdentifier key)
+    private static void addCaExtensions(X509v3CertificateBuilder builder, SubjectKeyIdentifier key)
             throws IOException {
         builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(1));
         builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
@@ -90,33 +90,33 @@ public final class CertificateAuthority {
     }
 
     /// Signs another root, so that nodes that trust only this one accept certificates of the other.
-    public X509Certificate endorse(X509Certificate next, Instant now) {
+    public X509Certificate crossSign(X509Certificate next, Instant now) {
         try {
             var builder = builder(
-                    name(certificate),
-                    name(next),
+                    subjectOf(certificate),
+                    subjectOf(next),
                     next.getPublicKey(),
                     now,
-                    bounded(now, Duration.between(now, next.getNotAfter().toInstant())));
-            addAuthoritysExtensions(builder, keyId(next));
+                    capAtRootExpiry(now, Duration.between(now, next.getNotAfter().toInstant())));
+            addCaExtensions(builder, keyId(next));
             builder.addExtension(
                     Extension.authorityKeyIdentifier,
                     false,
                     new AuthorityKeyIdentifier(keyId(certificate).getKeyIdentifier()));
-            return signed(builder, key);
+            return buildAndSign(builder, key);
         } catch (IOException | GeneralSecurityException e) {
             throw new IllegalStateException("the swarm's root cannot sign the next one", e);
         }
     }
 
     /// Writes the request with which an external CA signs this root.
-    String endorsementRequest() throws IOException {
+    String crossSigningRequest() throws IOException {
         var extensions = new ExtensionsGenerator();
         extensions.addExtension(Extension.basicConstraints, true, new BasicConstraints(true));
         try {
-            var request = new JcaPKCS10CertificationRequestBuilder(name(certificate), certificate.getPublicKey())
+            var request = new JcaPKCS10CertificationRequestBuilder(subjectOf(certificate), certificate.getPublicKey())
                     .addAttribute(PKCSObjectIdentifiers.pkcs_9_at_extensionRequest, extensions.generate())
-                    .build(new JcaContentSignerBuilder(Credentials.signatureOf(key.getAlgorithm())).build(key));
+                    .build(new JcaContentSignerBuilder(Credentials.signatureAlgorithmFor(key.getAlgorithm())).build(key));
             return Pem.text("CERTIFICATE REQUEST", request.getEncoded());
         } catch (OperatorCreationException e) {
             throw new IllegalStateException("the next root cannot sign", e);
@@ -124,7 +124,7 @@ public final class CertificateAuthority {
     }
 
     /// The same root with additional certificates, which its nodes send after their own.
-    public CertificateAuthority endorsedBy(List<X509Certificate> others) {
+    public CertificateAuthority withIntermediates(List<X509Certificate> others) {
         return new CertificateAuthority(certificate, key, others);
     }
 
@@ -133,7 +133,7 @@ public final class CertificateAuthority {
         return Stream.concat(Stream.of(issued), endorsements.stream()).toList();
     }
 
-    private static X500Name name(X509Certificate certificate) {
+    private static X500Name subjectOf(X509Certificate certificate) {
         return X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
     }
 
@@ -146,7 +146,7 @@ public final class CertificateAuthority {
             throw new IOException("no CERTIFICATE block");
         }
         var authority = new CertificateAuthority(certificates.getFirst(), Pem.key(keyText), List.of());
-        if (!new Credentials(authority.key, List.of(authority.certificate), List.of()).keyFits()) {
+        if (!new Credentials(authority.key, List.of(authority.certificate), List.of()).keyMatchesCertificate()) {
             throw new IOException("the key does not belong to the certificate");
         }
         return authority;
@@ -174,9 +174,9 @@ public final class CertificateAuthority {
                 .addRDN(BCStyle.OU, name.role().unit())
                 .addRDN(BCStyle.CN, name.nodeId())
                 .build();
-        var issuer = name(certificate);
+        var issuer = subjectOf(certificate);
         try {
-            var builder = builder(issuer, subject, request.publicKey(), now, bounded(now, validity));
+            var builder = builder(issuer, subject, request.publicKey(), now, capAtRootExpiry(now, validity));
             builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
             builder.addExtension(
                     Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature | KeyUsage.keyEncipherment));
@@ -188,7 +188,7 @@ public final class CertificateAuthority {
                     Extension.authorityKeyIdentifier,
                     false,
                     new AuthorityKeyIdentifier(keyId(certificate).getKeyIdentifier()));
-            return signed(builder, key);
+            return buildAndSign(builder, key);
         } catch (IOException | GeneralSecurityException e) {
             throw new IllegalStateException("the swarm's root cannot sign for " + name, e);
         }
@@ -199,7 +199,7 @@ public final class CertificateAuthority {
     /// @param statement text that begins with its subject, so that it cannot be mistaken for a certificate
     public byte[] sign(String statement) {
         try {
-            Signature signature = Signature.getInstance(Credentials.signatureOf(key.getAlgorithm()));
+            Signature signature = Signature.getInstance(Credentials.signatureAlgorithmFor(key.getAlgorithm()));
             signature.initSign(key);
             signature.update(statement.getBytes(StandardCharsets.UTF_8));
             return signature.sign();
@@ -210,10 +210,10 @@ public final class CertificateAuthority {
 
     /// Checks a result of [#sign].
     public boolean hasSigned(String statement, byte[] signed) {
-        return Credentials.isSigned(certificate.getPublicKey(), statement, signed);
+        return Credentials.isValidSignature(certificate.getPublicKey(), statement, signed);
     }
 
-    private Duration bounded(Instant now, Duration validity) {
+    private Duration capAtRootExpiry(Instant now, Duration validity) {
         Duration left = Duration.between(now, certificate.getNotAfter().toInstant());
         return validity.compareTo(left) < 0 ? validity : left;
     }
@@ -232,9 +232,9 @@ public final class CertificateAuthority {
         return new JcaX509v3CertificateBuilder(issuer, serial, notBefore, Date.from(now.plus(validity)), subject, key);
     }
 
-    private static X509Certificate signed(X509v3CertificateBuilder builder, PrivateKey key)
+    private static X509Certificate buildAndSign(X509v3CertificateBuilder builder, PrivateKey key)
             throws GeneralSecurityException {
-        String algorithm = Credentials.signatureOf(key.getAlgorithm());
+        String algorithm = Credentials.signatureAlgorithmFor(key.getAlgorithm());
         try {
             var signer = new JcaContentSignerBuilder(algorithm).build(key);
             return new JcaX509CertificateConverter().getCertificate(builder.build(signer));

@@ -36,13 +36,13 @@ public final class CertificateFiles {
     /// Writes all three files. The key's file also contains the certificate and decides if they differ, so that one
     /// rename changes both.
     public synchronized void save(Credentials credentials) throws IOException {
-        write(roots(), credentials.rootsText());
-        String keys = kept(credentials.keyText() + Pem.text(DISK_KEY, diskKey().encoded())) + credentials.chainText();
-        write(key(), keys + checksum(keys));
-        write(certificate(), credentials.chainText());
+        write(rootsFile(), credentials.rootsText());
+        String keys = encryptIfLocked(credentials.keyText() + Pem.text(DISK_KEY, diskKey().toBytes())) + credentials.chainText();
+        write(keyFile(), keys + checksumBlock(keys));
+        write(certificateFile(), credentials.chainText());
     }
 
-    private static String checksum(String text) {
+    private static String checksumBlock(String text) {
         var sum = new CRC32C();
         sum.update(text.getBytes(StandardCharsets.US_ASCII));
         return Pem.text(
@@ -51,31 +51,31 @@ public final class CertificateFiles {
     }
 
     /// A damaged certificate can often still be read, and would only make every other node refuse this one.
-    private Optional<String> readKey() throws IOException {
-        Optional<String> text = read(key());
+    private Optional<String> readKeyFile() throws IOException {
+        Optional<String> text = read(keyFile());
         int end = text.map(all -> all.indexOf("-----BEGIN " + CHECKSUM)).orElse(-1);
         if (end < 0) {
             return text;
         }
         String content = text.get().substring(0, end);
-        if (!text.get().equals(content + checksum(content))) {
-            throw new IOException(key().path() + " is damaged: its checksum is wrong");
+        if (!text.get().equals(content + checksumBlock(content))) {
+            throw new IOException(keyFile().path() + " is damaged: its checksum is wrong");
         }
         return Optional.of(content);
     }
 
     /// A root signs itself, unless it is an external CA's intermediate one; other programs read that file, so it has no
     /// checksum.
-    private static boolean areIntact(List<X509Certificate> roots, List<X509Certificate> chain) {
+    private static boolean areRootsIntact(List<X509Certificate> roots, List<X509Certificate> chain) {
         Predicate<X509Certificate> claimsRoot =
                 root -> root.getSubjectX500Principal().equals(root.getIssuerX500Principal());
-        return roots.stream().filter(claimsRoot).allMatch(root -> isSigned(root, root))
+        return roots.stream().filter(claimsRoot).allMatch(root -> isIssuedBy(root, root))
                 && roots.stream()
                         .anyMatch(root -> claimsRoot.test(root)
-                                || chain.stream().anyMatch(certificate -> isSigned(certificate, root)));
+                                || chain.stream().anyMatch(certificate -> isIssuedBy(certificate, root)));
     }
 
-    static boolean isSigned(X509Certificate certificate, X509Certificate by) {
+    static boolean isIssuedBy(X509Certificate certificate, X509Certificate by) {
         try {
             certificate.verify(by.getPublicKey());
             return certificate.getIssuerX500Principal().equals(by.getSubjectX500Principal());
@@ -84,7 +84,7 @@ public final class CertificateFiles {
         }
     }
 
-    private String kept(String keys) {
+    private String encryptIfLocked(String keys) {
         return unlockKey
                 .map(key -> Pem.text(SEALED, key.seal(keys.getBytes(StandardCharsets.US_ASCII), BOUND)))
                 .orElse(keys);
@@ -122,17 +122,17 @@ public final class CertificateFiles {
 
     /// Whether [#unlock] must be called before [#load].
     public synchronized boolean isLocked() throws IOException {
-        Optional<String> text = readKey();
+        Optional<String> text = readKeyFile();
         return unlockKey.isEmpty()
                 && text.isPresent()
-                && !parsed(key(), () -> Pem.blocks(text.get(), SEALED)).isEmpty();
+                && !parseFile(keyFile(), () -> Pem.blocks(text.get(), SEALED)).isEmpty();
     }
 
     /// Sets the unlock key.
     ///
     /// @return false if it is wrong
     public synchronized boolean unlock(EncryptionKey key) throws IOException {
-        String text = readKey().orElse("");
+        String text = readKeyFile().orElse("");
         for (byte[] sealed : Pem.blocks(text, SEALED)) {
             try {
                 byte[] _ = key.open(sealed, BOUND);
@@ -148,25 +148,25 @@ public final class CertificateFiles {
     ///
     /// @throws IOException if the files are damaged, do not belong together, or are locked
     public synchronized Optional<Credentials> load() throws IOException {
-        Optional<String> rootsText = read(roots());
-        Optional<String> text = readKey();
+        Optional<String> rootsText = read(rootsFile());
+        Optional<String> text = readKeyFile();
         if (rootsText.isEmpty() || text.isEmpty()) {
             return Optional.empty();
         }
-        List<X509Certificate> roots = parsed(roots(), () -> Pem.certificates(rootsText.get()));
-        Credentials credentials = parsed(key(), () -> {
-            String keys = opened(text.get());
+        List<X509Certificate> roots = parseFile(rootsFile(), () -> Pem.certificates(rootsText.get()));
+        Credentials credentials = parseFile(keyFile(), () -> {
+            String keys = decryptIfLocked(text.get());
             List<byte[]> disk = Pem.blocks(keys, DISK_KEY);
             if (!disk.isEmpty()) {
                 diskKey = EncryptionKey.decode(disk.getFirst());
             }
             return new Credentials(Pem.key(keys), Pem.certificates(text.get()), roots);
         });
-        if (!areIntact(roots, credentials.chain())) {
-            throw new IOException(roots().path() + " is damaged: it contains no certificate with a valid signature");
+        if (!areRootsIntact(roots, credentials.chain())) {
+            throw new IOException(rootsFile().path() + " is damaged: it contains no certificate with a valid signature");
         }
-        if (credentials.chain().isEmpty() || !credentials.keyFits()) {
-            throw new IOException(key().path() + " is damaged: its key and certificate do not belong together");
+        if (credentials.chain().isEmpty() || !credentials.keyMatchesCertificate()) {
+            throw new IOException(keyFile().path() + " is damaged: its key and certificate do not belong together");
         }
         return Optional.of(credentials);
     }
@@ -175,7 +175,7 @@ public final class CertificateFiles {
         T parse() throws IOException;
     }
 
-    private static <T> T parsed(DurableFile file, Parser<T> parser) throws IOException {
+    private static <T> T parseFile(DurableFile file, Parser<T> parser) throws IOException {
         try {
             return parser.parse();
         } catch (IOException | IllegalArgumentException unreadable) {
@@ -183,7 +183,7 @@ public final class CertificateFiles {
         }
     }
 
-    private String opened(String text) throws IOException {
+    private String decryptIfLocked(String text) throws IOException {
         List<byte[]> sealed = Pem.blocks(text, SEALED);
         if (sealed.isEmpty()) {
             return text;
@@ -196,7 +196,7 @@ public final class CertificateFiles {
     public synchronized EncryptionKey diskKey() {
         EncryptionKey known = diskKey;
         if (known == null) {
-            known = EncryptionKey.fresh();
+            known = EncryptionKey.generate();
             diskKey = known;
         }
         return known;
@@ -204,22 +204,22 @@ public final class CertificateFiles {
 
     /// Deletes the files when the node leaves the swarm.
     public synchronized void remove() throws IOException {
-        key().remove();
-        certificate().remove();
-        roots().remove();
+        keyFile().remove();
+        certificateFile().remove();
+        rootsFile().remove();
         unlockKey = Optional.empty();
         diskKey = null;
     }
 
-    private DurableFile roots() {
+    private DurableFile rootsFile() {
         return new DurableFile(directory.resolve("swarm-root-ca.crt"));
     }
 
-    private DurableFile certificate() {
+    private DurableFile certificateFile() {
         return new DurableFile(directory.resolve("swarm-node.crt"));
     }
 
-    private DurableFile key() {
+    private DurableFile keyFile() {
         return new DurableFile(directory.resolve("swarm-node.key"));
     }
 

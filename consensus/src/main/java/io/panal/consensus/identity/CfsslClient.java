@@ -34,7 +34,7 @@ final class CfsslClient {
     /// @param root must have signed the server's own certificate
     /// @param caller empty to send no certificate
     CfsslClient(X509Certificate root, Optional<Identity> caller) {
-        tls = TlsContexts.of(caller.map(Identity::keys), TlsContexts.trusting(List.of(root)));
+        tls = TlsContexts.of(caller.map(Identity::keyManager), TlsContexts.trusting(List.of(root)));
     }
 
     X509Certificate sign(String url, Map<String, Object> request, Duration limit) throws IOException {
@@ -77,7 +77,7 @@ final class CfsslClient {
         } catch (TimeoutException e) {
             throw new IOException("it did not respond within %d ms".formatted(limit.toMillis()), e);
         } catch (ExecutionException e) {
-            throw new IOException(reason(e), e);
+            throw new IOException(describeFailure(e), e);
         } catch (InterruptedException _) {
             throw Interrupts.failure("interrupted");
         } finally {
@@ -85,7 +85,7 @@ final class CfsslClient {
         }
     }
 
-    private static String reason(ExecutionException failure) {
+    private static String describeFailure(ExecutionException failure) {
         String said = "";
         for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
             said = String.valueOf(cause.getMessage());

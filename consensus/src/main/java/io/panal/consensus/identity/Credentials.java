@@ -38,25 +38,25 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509
                 || NodeName.of(credentials.chain.getFirst()).isEmpty()) {
             throw new IOException("the certificate names no node");
         }
-        if (!credentials.keyFits()) {
+        if (!credentials.keyMatchesCertificate()) {
             throw new IOException("the certificate is for another key");
         }
-        if (!new TrustedRoots(credentials.roots).signed(credentials.chain)) {
+        if (!new TrustedRoots(credentials.roots).isTrusted(credentials.chain)) {
             throw new IOException("no trusted CA has signed the certificate");
         }
         return credentials;
     }
 
     /// Whether each certificate is signed by the next, which is an authority, and one by a root. Ignores dates.
-    public static boolean isIssued(List<X509Certificate> chain, List<X509Certificate> roots) {
+    public static boolean chainsToRoot(List<X509Certificate> chain, List<X509Certificate> roots) {
         for (int i = 1; i < chain.size(); i++) {
-            if (chain.get(i).getBasicConstraints() < 0 || !CertificateFiles.isSigned(chain.get(i - 1), chain.get(i))) {
+            if (chain.get(i).getBasicConstraints() < 0 || !CertificateFiles.isIssuedBy(chain.get(i - 1), chain.get(i))) {
                 return false;
             }
         }
         // After a rotation, the chain may end with the former root's signature of the present one.
         return chain.stream()
-                .anyMatch(certificate -> roots.stream().anyMatch(root -> CertificateFiles.isSigned(certificate, root)));
+                .anyMatch(certificate -> roots.stream().anyMatch(root -> CertificateFiles.isIssuedBy(certificate, root)));
     }
 
     public X509Certificate certificate() {
@@ -70,7 +70,7 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509
     }
 
     /// The same credentials with other trusted roots.
-    public Credentials trusting(List<X509Certificate> others) {
+    public Credentials withRoots(List<X509Certificate> others) {
         return new Credentials(key, chain, others);
     }
 
@@ -86,7 +86,7 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509
         return Pem.text(key);
     }
 
-    public boolean expired(Instant now) {
+    public boolean isExpired(Instant now) {
         return now.isAfter(certificate().getNotAfter().toInstant());
     }
 
@@ -102,12 +102,12 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509
 
     /// Checks that a trusted root has signed a statement with [CertificateAuthority#sign].
     public boolean isSignedByRoot(String statement, byte[] signed) {
-        return roots.stream().anyMatch(root -> isSigned(root.getPublicKey(), statement, signed));
+        return roots.stream().anyMatch(root -> isValidSignature(root.getPublicKey(), statement, signed));
     }
 
-    static boolean isSigned(PublicKey root, String statement, byte[] signed) {
+    static boolean isValidSignature(PublicKey root, String statement, byte[] signed) {
         try {
-            Signature signature = Signature.getInstance(signatureOf(root.getAlgorithm()));
+            Signature signature = Signature.getInstance(signatureAlgorithmFor(root.getAlgorithm()));
             signature.initVerify(root);
             signature.update(statement.getBytes(StandardCharsets.UTF_8));
             return signature.verify(signed);
@@ -117,14 +117,14 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509
     }
 
     /// @param keyAlgorithm the JDK's name, `EC` or `RSA`
-    static String signatureOf(String keyAlgorithm) {
+    static String signatureAlgorithmFor(String keyAlgorithm) {
         return keyAlgorithm.equals("RSA") ? "SHA256withRSA" : "SHA256withECDSA";
     }
 
     /// Whether key and certificate belong together.
-    public boolean keyFits() {
+    public boolean keyMatchesCertificate() {
         try {
-            var signature = Signature.getInstance(signatureOf(key.getAlgorithm()));
+            var signature = Signature.getInstance(signatureAlgorithmFor(key.getAlgorithm()));
             signature.initSign(key);
             signature.update(certificate().getSerialNumber().toByteArray());
             byte[] signed = signature.sign();

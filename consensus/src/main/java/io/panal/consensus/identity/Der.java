@@ -14,24 +14,24 @@ final class Der {
     private Der() {}
 
     static byte[] sequence(byte[]... parts) {
-        return tagged(SEQUENCE, parts);
+        return encodeTagLengthValue(SEQUENCE, parts);
     }
 
     /// Supports a single element: several would have to be sorted.
     static byte[] set(byte[] part) {
-        return tagged(SET, part);
+        return encodeTagLengthValue(SET, part);
     }
 
-    static byte[] text(String text) {
-        return tagged(UTF8_STRING, text.getBytes(StandardCharsets.UTF_8));
+    static byte[] utf8String(String text) {
+        return encodeTagLengthValue(UTF8_STRING, text.getBytes(StandardCharsets.UTF_8));
     }
 
     /// Writes whole bytes, without unused bits.
-    static byte[] bits(byte[] bytes) {
-        return tagged(BIT_STRING, new byte[] {0}, bytes);
+    static byte[] bitString(byte[] bytes) {
+        return encodeTagLengthValue(BIT_STRING, new byte[] {0}, bytes);
     }
 
-    private static byte[] tagged(int tag, byte[]... parts) {
+    private static byte[] encodeTagLengthValue(int tag, byte[]... parts) {
         var content = new ByteArrayOutputStream();
         for (byte[] part : parts) {
             content.writeBytes(part);

@@ -13,7 +13,7 @@ import javax.crypto.spec.SecretKeySpec;
 
 /// A key that encrypts files (AES-256-GCM).
 public final class EncryptionKey {
-    /// Length of [#encoded].
+    /// Length of [#toBytes].
     public static final int BYTES = 32;
 
     private static final String UNLOCK_PREFIX = "SWMKEY-1-";
@@ -28,13 +28,13 @@ public final class EncryptionKey {
         key = new SecretKeySpec(encoded, "AES");
     }
 
-    public static EncryptionKey fresh() {
+    public static EncryptionKey generate() {
         var encoded = new byte[BYTES];
         RANDOM.nextBytes(encoded);
         return new EncryptionKey(encoded);
     }
 
-    /// Reads the result of [#encoded].
+    /// Reads the result of [#toBytes].
     ///
     /// @throws IOException if the length is wrong
     public static EncryptionKey decode(byte[] encoded) throws IOException {
@@ -59,11 +59,11 @@ public final class EncryptionKey {
 
     /// The key in swarmkit's form for users: `SWMKEY-1-` and unpadded base 64.
     public String unlockKey() {
-        return UNLOCK_PREFIX + Base64.getEncoder().withoutPadding().encodeToString(encoded());
+        return UNLOCK_PREFIX + Base64.getEncoder().withoutPadding().encodeToString(toBytes());
     }
 
     /// The unencrypted key.
-    public byte[] encoded() {
+    public byte[] toBytes() {
         return key.getEncoded();
     }
 

@@ -55,51 +55,51 @@ public final class ExternalCaSigner {
         var names = List.of(Map.of("O", name.clusterId(), "OU", name.role().unit()));
         Map<String, Object> subject = Map.of("CN", name.nodeId(), "names", names);
         X509Certificate issued =
-                signed(Map.of("certificate_request", request, "subject", subject, "hosts", hosts), key, response -> {
+                requestCertificate(Map.of("certificate_request", request, "subject", subject, "hosts", hosts), key, response -> {
                     checkNames(response, name, hosts);
-                    checkUse(response);
+                    checkUsage(response);
                 });
         return Stream.concat(Stream.of(issued), endorsements.stream()).toList();
     }
 
     /// Creates a key and has it signed.
-    public Credentials credentials(NodeName name, List<X509Certificate> trusted) throws IOException {
+    public Credentials issueCredentials(NodeName name, List<X509Certificate> trusted) throws IOException {
         KeyPair key = SigningRequest.newKey();
-        List<X509Certificate> chain = issue(SigningRequest.text(key), key.getPublic(), name);
-        if (!new TrustedRoots(trusted).signed(chain)) {
+        List<X509Certificate> chain = issue(SigningRequest.createPem(key), key.getPublic(), name);
+        if (!new TrustedRoots(trusted).isTrusted(chain)) {
             throw new IOException("nodes that trust the present root would not accept the external CA's certificates");
         }
         return new Credentials(key.getPrivate(), chain, trusted);
     }
 
     /// Has the next root signed, with the signing profile `CA` as in swarmkit.
-    public X509Certificate endorse(CertificateAuthority next) throws IOException {
+    public X509Certificate crossSign(CertificateAuthority next) throws IOException {
         X509Certificate trial = next.issue(
                 new SigningRequest(SigningRequest.newKey().getPublic()),
                 new NodeName("trial", NodeRole.WORKER, "trial"),
                 Instant.now(),
                 LEAST_VALIDITY);
-        return signed(
-                Map.of("certificate_request", next.endorsementRequest(), "profile", "CA"),
+        return requestCertificate(
+                Map.of("certificate_request", next.crossSigningRequest(), "profile", "CA"),
                 next.certificate().getPublicKey(),
                 response -> require(
-                        new TrustedRoots(List.of(root)).signed(List.of(trial, response)),
+                        new TrustedRoots(List.of(root)).isTrusted(List.of(trial, response)),
                         "is not a CA's with the next root's name"));
     }
 
     private interface CertificateValidator {
-        void of(X509Certificate response) throws CertificateException;
+        void validate(X509Certificate response) throws CertificateException;
     }
 
-    private X509Certificate signed(Map<String, Object> request, PublicKey key, CertificateValidator check) throws IOException {
+    private X509Certificate requestCertificate(Map<String, Object> request, PublicKey key, CertificateValidator check) throws IOException {
         long end = System.nanoTime() + LIMIT.toNanos();
         var failures = new ArrayList<String>();
         for (String url : urls) {
             Duration share = Duration.ofNanos(end - System.nanoTime()).dividedBy(urls.size() - failures.size());
             try {
                 X509Certificate response = client.sign(url, request, share);
-                checkOrigin(response, key);
-                check.of(response);
+                checkKeyIssuerAndValidity(response, key);
+                check.validate(response);
                 return response;
             } catch (InterruptedIOException interrupted) {
                 throw interrupted;
@@ -111,7 +111,7 @@ public final class ExternalCaSigner {
         throw new IOException("no external CA signed the certificate: " + String.join("; ", failures));
     }
 
-    private void checkOrigin(X509Certificate response, PublicKey key) throws CertificateException {
+    private void checkKeyIssuerAndValidity(X509Certificate response, PublicKey key) throws CertificateException {
         require(Arrays.equals(response.getPublicKey().getEncoded(), key.getEncoded()), "is for another key");
         try {
             response.verify(root.getPublicKey());
@@ -146,7 +146,7 @@ public final class ExternalCaSigner {
                 "names other hosts");
     }
 
-    private void checkUse(X509Certificate response) throws CertificateException {
+    private void checkUsage(X509Certificate response) throws CertificateException {
         require(response.getBasicConstraints() < 0, "would make the node a CA");
         var trusted = new TrustedRoots(List.of(root));
         X509Certificate[] chain = {response};

@@ -50,17 +50,17 @@ public final class Identity {
     }
 
     /// The node's key and certificate, for both ends of a connection.
-    public X509ExtendedKeyManager keys() {
+    public X509ExtendedKeyManager keyManager() {
         return new CurrentKeys();
     }
 
     /// For a server: accepts any node of this swarm. Each service checks the role itself.
-    public X509ExtendedTrustManager anyNode() {
+    public X509ExtendedTrustManager trustAnyNode() {
         return new SwarmTrust(Optional.empty());
     }
 
     /// For a client: accepts only managers of this swarm, at any address.
-    public X509ExtendedTrustManager managersOnly() {
+    public X509ExtendedTrustManager trustManagersOnly() {
         return new SwarmTrust(Optional.of(NodeRole.MANAGER));
     }
 
@@ -91,13 +91,13 @@ public final class Identity {
         @Override
         public @Nullable String chooseServerAlias(
                 String type, Principal @Nullable [] issuers, @Nullable Socket socket) {
-            return fits(type) ? ALIAS : null;
+            return matchesKeyType(type) ? ALIAS : null;
         }
 
         @Override
         public @Nullable String chooseEngineServerAlias(
                 String type, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
-            return fits(type) ? ALIAS : null;
+            return matchesKeyType(type) ? ALIAS : null;
         }
 
         @Override
@@ -110,7 +110,7 @@ public final class Identity {
             return state.credentials.key();
         }
 
-        private boolean fits(String type) {
+        private boolean matchesKeyType(String type) {
             return type.startsWith(state.credentials.key().getAlgorithm());
         }
     }

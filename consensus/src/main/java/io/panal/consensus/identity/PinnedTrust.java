@@ -15,7 +15,7 @@ public final class PinnedTrust extends ChainTrust {
     }
 
     /// Accepts any server; used only to fetch the root certificate, which is then compared with the token.
-    public static X509ExtendedTrustManager anyone() {
+    public static X509ExtendedTrustManager trustAnyServer() {
         return new PinnedTrust(Optional.empty());
     }
 

@@ -69,8 +69,8 @@ public record SigningRequest(PublicKey publicKey) {
     /// Writes the request for a P-256 key.
     ///
     /// Does not use Bouncy Castle, because only managers should have to load that library.
-    public static String text(KeyPair key) {
-        byte[] name = Der.sequence(Der.set(Der.sequence(COMMON_NAME, Der.text("swarm-node"))));
+    public static String createPem(KeyPair key) {
+        byte[] name = Der.sequence(Der.set(Der.sequence(COMMON_NAME, Der.utf8String("swarm-node"))));
         byte[] asked = Der.sequence(VERSION, name, key.getPublic().getEncoded(), NO_ATTRIBUTES);
         try {
             Signature signature = Signature.getInstance("SHA256withECDSA");
@@ -78,7 +78,7 @@ public record SigningRequest(PublicKey publicKey) {
             signature.update(asked);
             return Pem.text(
                     "CERTIFICATE REQUEST",
-                    Der.sequence(asked, Der.sequence(ECDSA_WITH_SHA256), Der.bits(signature.sign())));
+                    Der.sequence(asked, Der.sequence(ECDSA_WITH_SHA256), Der.bitString(signature.sign())));
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("a fresh key cannot sign", e);
         }
@@ -87,7 +87,7 @@ public record SigningRequest(PublicKey publicKey) {
     /// Reads a request; empty if it is malformed, its key is not accepted, or its signature is wrong.
     ///
     /// Checks the kind of key before it computes anything with it.
-    public static Optional<SigningRequest> read(String text) {
+    public static Optional<SigningRequest> parse(String text) {
         if (text.length() > TEXT_MAX) {
             return Optional.empty();
         }
@@ -98,7 +98,7 @@ public record SigningRequest(PublicKey publicKey) {
             }
             var request = new JcaPKCS10CertificationRequest(blocks.getFirst());
             if (!SIGNATURES.contains(request.getSignatureAlgorithm().getAlgorithm())
-                    || !isTaken(request.getSubjectPublicKeyInfo())) {
+                    || !isAcceptedKey(request.getSubjectPublicKeyInfo())) {
                 return Optional.empty();
             }
             PublicKey key = request.getPublicKey();
@@ -113,7 +113,7 @@ public record SigningRequest(PublicKey publicKey) {
         }
     }
 
-    private static boolean isTaken(SubjectPublicKeyInfo key) throws IOException {
+    private static boolean isAcceptedKey(SubjectPublicKeyInfo key) throws IOException {
         ASN1ObjectIdentifier kind = key.getAlgorithm().getAlgorithm();
         if (kind.equals(X9ObjectIdentifiers.id_ecPublicKey)) {
             return key.getAlgorithm().getParameters() instanceof ASN1ObjectIdentifier curve && CURVES.contains(curve);

@@ -16,7 +16,7 @@ public final class TlsInfos {
 
     /// For a root that signs certificates.
     public static Node.TlsInfo of(X509Certificate root) {
-        return facts(Pem.text(List.of(root)), root.getSubjectX500Principal(), root);
+        return toTlsInfo(Pem.text(List.of(root)), root.getSubjectX500Principal(), root);
     }
 
     /// For a node: its trusted roots and the issuer of its certificate.
@@ -31,10 +31,10 @@ public final class TlsInfos {
                         .findFirst()
                         .orElse(credentials.roots().getFirst());
         // An external CA may have encoded the name differently when it signed the next root.
-        return facts(credentials.rootsText(), credentials.certificate().getIssuerX500Principal(), issuer);
+        return toTlsInfo(credentials.rootsText(), credentials.certificate().getIssuerX500Principal(), issuer);
     }
 
-    private static Node.TlsInfo facts(String roots, X500Principal name, X509Certificate issuer) {
+    private static Node.TlsInfo toTlsInfo(String roots, X500Principal name, X509Certificate issuer) {
         Base64.Encoder base64 = Base64.getEncoder();
         return new Node.TlsInfo(
                 roots,

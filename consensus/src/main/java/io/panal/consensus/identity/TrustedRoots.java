@@ -22,7 +22,7 @@ final class TrustedRoots {
         validator.checkClientTrusted(chain, type);
     }
 
-    boolean signed(List<X509Certificate> chain) {
+    boolean isTrusted(List<X509Certificate> chain) {
         try {
             validator.checkClientTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN");
             return true;

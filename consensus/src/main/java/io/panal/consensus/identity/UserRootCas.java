@@ -19,14 +19,14 @@ public final class UserRootCas {
     private UserRootCas() {}
 
     /// @return empty without a key, which only an external CA has then
-    public static Optional<CertificateAuthority> authority(String certificate, String key) {
+    public static Optional<CertificateAuthority> parseCa(String certificate, String key) {
         if (key.isEmpty()) {
             return Optional.empty();
         }
         try {
             for (X509Certificate root :
                     Pem.certificates(certificate).stream().limit(1).toList()) {
-                check(root);
+                requireValidCa(root);
                 checkStrength(root.getPublicKey());
             }
             return Optional.of(CertificateAuthority.read(certificate, key));
@@ -36,20 +36,20 @@ public final class UserRootCas {
     }
 
     /// Reads a root certificate that comes without its key.
-    public static X509Certificate certificate(String certificate) {
+    public static X509Certificate parseCertificate(String certificate) {
         try {
             List<X509Certificate> found = Pem.certificates(certificate);
             if (found.size() != 1) {
                 throw ApiRefusal.invalid("give exactly one CA certificate, not " + found.size());
             }
-            check(found.getFirst());
+            requireValidCa(found.getFirst());
             return found.getFirst();
         } catch (IOException unreadable) {
             throw ApiRefusal.invalid("the given CA certificate cannot be used: " + unreadable.getMessage());
         }
     }
 
-    private static void check(X509Certificate root) {
+    private static void requireValidCa(X509Certificate root) {
         if (root.getBasicConstraints() < 0) {
             throw ApiRefusal.invalid("the given certificate is not a CA certificate");
         }

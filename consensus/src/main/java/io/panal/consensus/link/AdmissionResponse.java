@@ -15,8 +15,8 @@ sealed interface AdmissionResponse {
 
     record Later(String reason) implements AdmissionResponse {}
 
-    default byte[] encoded() {
-        return LinkProtocol.bytes(out -> {
+    default byte[] encode() {
+        return LinkProtocol.serialize(out -> {
             switch (this) {
                 case Granted(String chain, String roots) -> {
                     out.writeByte(0);

@@ -13,7 +13,7 @@ final class Backoff {
 
     /// @param lasted how long the session was open; zero if it was refused
     /// @return 0.1 to 3 s
-    Duration after(Duration lasted) {
+    Duration nextDelay(Duration lasted) {
         Duration twice = pause.multipliedBy(2);
         if (lasted.compareTo(LONGEST_PAUSE) > 0) {
             pause = SHORTEST_PAUSE;

@@ -55,7 +55,7 @@ final class CallAuthorization implements ServerInterceptor {
     }
 
     /// Whether the state contains no such node; calls of strangers have the lowest priority.
-    boolean isStranger(Caller caller) {
+    boolean isUntrusted(Caller caller) {
         return caller.name().flatMap(peer -> services.roleOf(peer.nodeId())).isEmpty();
     }
 
@@ -72,15 +72,15 @@ final class CallAuthorization implements ServerInterceptor {
                 .map(_ -> AUDIENCES.get(call.getMethodDescriptor().getBareMethodName()))
                 .orElse(Audience.NOBODY);
         Optional<Status> refusal = service.equals(LinkProtocol.DOCKERS_SERVICE)
-                ? Optional.of(denied(NOT_FOR_DOCKER))
-                : refusal(audience, caller.name());
+                ? Optional.of(permissionDenied(NOT_FOR_DOCKER))
+                : findRejection(audience, caller.name());
         if (refusal.isPresent()) {
             call.close(refusal.get(), new Metadata());
             return new ServerCall.Listener<>() {};
         }
         Context known = Context.current().withValue(CALLER, caller);
         return new ReauthorizingListener<>(
-                Contexts.interceptCall(known, call, headers, next), call, () -> refusal(audience, caller.name()));
+                Contexts.interceptCall(known, call, headers, next), call, () -> findRejection(audience, caller.name()));
     }
 
     /// Checks the caller again before each message and before the call is carried out, because its node may
@@ -97,7 +97,7 @@ final class CallAuthorization implements ServerInterceptor {
             this.refusal = refusal;
         }
 
-        private boolean isAdmitted() {
+        private boolean reauthorize() {
             Optional<Status> reason = refused ? Optional.empty() : refusal.get();
             if (reason.isPresent()) {
                 refused = true;
@@ -111,14 +111,14 @@ final class CallAuthorization implements ServerInterceptor {
 
         @Override
         public void onMessage(Q message) {
-            if (isAdmitted()) {
+            if (reauthorize()) {
                 super.onMessage(message);
             }
         }
 
         @Override
         public void onHalfClose() {
-            if (isAdmitted()) {
+            if (reauthorize()) {
                 super.onHalfClose();
             }
         }
@@ -138,40 +138,40 @@ final class CallAuthorization implements ServerInterceptor {
         }
     }
 
-    private Optional<Status> refusal(Audience allowed, Optional<NodeName> caller) {
+    private Optional<Status> findRejection(Audience allowed, Optional<NodeName> caller) {
         if (allowed == Audience.NOBODY) {
-            return Optional.of(denied("nobody may make this call"));
+            return Optional.of(permissionDenied("nobody may make this call"));
         }
         if (allowed == Audience.ANYBODY) {
             return Optional.empty();
         }
         if (caller.isEmpty()) {
-            return Optional.of(denied("a certificate of this swarm is needed"));
+            return Optional.of(permissionDenied("a certificate of this swarm is needed"));
         }
         NodeName peer = caller.get();
         if (allowed != Audience.NODES && peer.role() != NodeRole.MANAGER) {
-            return Optional.of(denied("for the swarm's managers only"));
+            return Optional.of(permissionDenied("for the swarm's managers only"));
         }
         if (allowed == Audience.MANAGERS_ONCE) {
             return Optional.empty();
         }
         Optional<NodeRole> role = services.roleOf(peer.nodeId());
         if (role.isEmpty()) {
-            return Optional.of(unknown("node %s is not part of this swarm".formatted(peer.nodeId())));
+            return Optional.of(unknownNodeStatus("node %s is not part of this swarm".formatted(peer.nodeId())));
         }
         return allowed == Audience.MANAGERS && role.get() != NodeRole.MANAGER
-                ? Optional.of(unknown("node %s is not a manager of this swarm".formatted(peer.nodeId())))
+                ? Optional.of(unknownNodeStatus("node %s is not a manager of this swarm".formatted(peer.nodeId())))
                 : Optional.empty();
     }
 
     /// Only the leader's state is the newest: another manager may not know a new node yet.
-    private Status unknown(String reason) {
+    private Status unknownNodeStatus(String reason) {
         return services.isLeading()
-                ? denied(reason)
+                ? permissionDenied(reason)
                 : Status.FAILED_PRECONDITION.withDescription(reason + ", as far as this manager knows");
     }
 
-    private static Status denied(String reason) {
+    private static Status permissionDenied(String reason) {
         return Status.PERMISSION_DENIED.withDescription(reason);
     }
 }

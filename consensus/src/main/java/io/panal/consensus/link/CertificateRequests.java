@@ -67,38 +67,38 @@ public final class CertificateRequests {
 
     private static CertificateResult enroll(String manager, KeyPair key, JoinToken token, List<String> fields, Duration limit)
             throws InterruptedException {
-        byte[] request = LinkProtocol.bytes(out -> {
+        byte[] request = LinkProtocol.serialize(out -> {
             LinkProtocol.writeText(out, token.toString());
-            LinkProtocol.writeText(out, SigningRequest.text(key));
+            LinkProtocol.writeText(out, SigningRequest.createPem(key));
             for (String field : fields) {
                 LinkProtocol.writeText(out, field);
             }
         });
-        return ask(manager, limit, key, address -> {
-            Optional<X509Certificate> root = pinnedRoot(address, token);
+        return requestWithRetries(manager, limit, key, address -> {
+            Optional<X509Certificate> root = fetchPinnedRoot(address, token);
             if (root.isEmpty()) {
                 throw new RootMismatchException();
             }
             X509ExtendedTrustManager trust = PinnedTrust.managersSignedBy(root.get());
             ManagedChannel channel = LinkClient.channel(address, trust);
-            return AdmissionResponse.decode(called(channel, LinkProtocol.ENROLL, request));
+            return AdmissionResponse.decode(callAndShutDown(channel, LinkProtocol.ENROLL, request));
         });
     }
 
     /// Requests this node's next certificate, perhaps with another role.
     public static CertificateResult renew(String manager, Identity identity, Duration limit) throws InterruptedException {
         KeyPair key = SigningRequest.newKey();
-        byte[] request = LinkProtocol.bytes(out -> LinkProtocol.writeText(out, SigningRequest.text(key)));
-        return ask(
+        byte[] request = LinkProtocol.serialize(out -> LinkProtocol.writeText(out, SigningRequest.createPem(key)));
+        return requestWithRetries(
                 manager,
                 limit,
                 key,
                 address -> AdmissionResponse.decode(
-                        called(LinkClient.channel(address, identity), LinkProtocol.RENEW, request)));
+                        callAndShutDown(LinkClient.channel(address, identity), LinkProtocol.RENEW, request)));
     }
 
-    private static Optional<X509Certificate> pinnedRoot(String address, JoinToken token) throws IOException {
-        byte[] response = called(LinkClient.channel(address, PinnedTrust.anyone()), LinkProtocol.ROOTS, new byte[0]);
+    private static Optional<X509Certificate> fetchPinnedRoot(String address, JoinToken token) throws IOException {
+        byte[] response = callAndShutDown(LinkClient.channel(address, PinnedTrust.trustAnyServer()), LinkProtocol.ROOTS, new byte[0]);
         List<X509Certificate> roots = Pem.certificates(LinkProtocol.readText(LinkProtocol.reader(response)));
         return roots.stream().filter(token::pins).findFirst();
     }
@@ -108,10 +108,10 @@ public final class CertificateRequests {
     }
 
     private interface CertificateCall {
-        AdmissionResponse at(String address) throws IOException;
+        AdmissionResponse sendTo(String address) throws IOException;
     }
 
-    private static CertificateResult ask(String manager, Duration limit, KeyPair key, CertificateCall asking) throws InterruptedException {
+    private static CertificateResult requestWithRetries(String manager, Duration limit, KeyPair key, CertificateCall asking) throws InterruptedException {
         Deadline deadline = Deadline.after(limit);
         String address = manager;
         String description;
@@ -119,7 +119,7 @@ public final class CertificateRequests {
         do {
             isPortClosed = false;
             try {
-                switch (asking.at(address)) {
+                switch (asking.sendTo(address)) {
                     case AdmissionResponse.Granted(String chain, String roots) -> {
                         return new CertificateResult.Admitted(Credentials.of(key.getPrivate(), chain, roots));
                     }
@@ -150,7 +150,7 @@ public final class CertificateRequests {
         return new CertificateResult.TimedOut(description, isPortClosed);
     }
 
-    private static byte[] called(ManagedChannel channel, String name, byte[] request) throws IOException {
+    private static byte[] callAndShutDown(ManagedChannel channel, String name, byte[] request) throws IOException {
         try {
             return LinkClient.call(channel, name, request, CALL_LIMIT);
         } finally {

@@ -27,9 +27,9 @@ final class ClientStream implements ByteStream {
         try {
             byte[] frame = call.read();
             peerEnded = frame == null || LinkProtocol.isEnd(frame);
-            return peerEnded || frame == null ? Optional.empty() : Optional.of(LinkProtocol.content(frame));
+            return peerEnded || frame == null ? Optional.empty() : Optional.of(LinkProtocol.frameContent(frame));
         } catch (StatusException e) {
-            throw failure(e.getStatus());
+            throw toIoException(e.getStatus());
         }
     }
 
@@ -41,7 +41,7 @@ final class ClientStream implements ByteStream {
                 throw new IOException("the stream has ended");
             }
         } catch (StatusException e) {
-            throw failure(e.getStatus());
+            throw toIoException(e.getStatus());
         } finally {
             sending.unlock();
         }
@@ -69,7 +69,7 @@ final class ClientStream implements ByteStream {
         }
     }
 
-    static IOException failure(Status status) {
+    static IOException toIoException(Status status) {
         Throwable cause = status.getCause();
         String reason = status.getDescription() == null ? status.getCode().name() : status.getDescription();
         String detail = cause == null ? "" : ": " + cause.getMessage();

@@ -20,9 +20,9 @@ public interface Enrollment {
     /// Checks a token before anything else of the request is read; empty if the token is valid.
     ///
     /// Called for unauthenticated requests, so it must be fast and take constant time.
-    Optional<Verdict> refusal(String token);
+    Optional<Verdict> validateToken(String token);
 
-    /// Admits a node without a certificate; [#refusal] has accepted its token.
+    /// Admits a node without a certificate; [#validateToken] has accepted its token.
     Verdict enroll(Applicant applicant);
 
     /// Decides about a node's next certificate; its role may have changed.
@@ -43,7 +43,7 @@ public interface Enrollment {
             return previous.stream()
                     .findFirst()
                     .filter(certificate ->
-                            certificate.getPublicKey().equals(key) && Credentials.isIssued(previous, roots))
+                            certificate.getPublicKey().equals(key) && Credentials.chainsToRoot(previous, roots))
                     .flatMap(NodeName::of);
         }
     }
@@ -54,7 +54,7 @@ public interface Enrollment {
         ///
         /// @param validity the validity from now
         /// @param trusted roots that the node must trust from now on
-        record Admitted(CertificateAuthority authority, NodeName name, Duration validity, List<X509Certificate> trusted)
+        record Admitted(CertificateAuthority ca, NodeName name, Duration validity, List<X509Certificate> trusted)
                 implements Verdict {
             public Admitted {
                 trusted = List.copyOf(trusted);

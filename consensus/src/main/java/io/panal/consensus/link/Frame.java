@@ -31,8 +31,8 @@ sealed interface Frame {
         }
     }
 
-    default byte[] encoded() {
-        return LinkProtocol.bytes(out -> {
+    default byte[] encode() {
+        return LinkProtocol.serialize(out -> {
             switch (this) {
                 case Message message -> {
                     out.writeByte(0);

@@ -73,15 +73,15 @@ public final class Generations {
     /// Handles another manager's statement about its generation.
     ///
     /// @return whether its generation is proven and newer than this manager's, which then has to stop
-    boolean isOvertaken(long generation, long said, byte[] proof) {
-        if (said <= generation || !isProven(statement(said), proof)) {
+    boolean detectNewerGeneration(long generation, long said, byte[] proof) {
+        if (said <= generation || !hasValidSignature(statement(said), proof)) {
             return false;
         }
         outcast.accept(said);
         return true;
     }
 
-    private boolean isProven(String statement, byte[] proof) {
+    private boolean hasValidSignature(String statement, byte[] proof) {
         return identity.credentials().isSignedByRoot(statement, proof)
                 || standIn.get().filter(key -> key.hasSigned(statement, proof)).isPresent();
     }

@@ -57,51 +57,51 @@ final class LinkCalls {
         if (roots.isEmpty()) {
             throw notReady();
         }
-        return LinkProtocol.bytes(out -> LinkProtocol.writeText(out, Pem.text(roots)));
+        return LinkProtocol.serialize(out -> LinkProtocol.writeText(out, Pem.text(roots)));
     }
 
     /// Returns the refusal for a malformed request or a wrong token; empty if the request may continue.
-    Optional<byte[]> refusal(byte[] request) throws IOException {
+    Optional<byte[]> validateJoinRequest(byte[] request) throws IOException {
         if (request.length > ENROLMENT_BYTES_MAX) {
             throw new IOException("a request to join may have at most %d KiB".formatted(ENROLMENT_BYTES_MAX >> 10));
         }
         return enrollment
-                .refusal(LinkProtocol.readText(LinkProtocol.reader(request)))
-                .map(verdict -> answered(verdict).encoded());
+                .validateToken(LinkProtocol.readText(LinkProtocol.reader(request)))
+                .map(verdict -> toResponse(verdict).encode());
     }
 
-    /// Enrolls a node whose request [#refusal] has accepted.
+    /// Enrolls a node whose request [#validateJoinRequest] has accepted.
     ///
     /// A follower asks the leader itself, because the leader's firewall admits only nodes.
     byte[] enroll(Caller caller, byte[] request) throws IOException {
-        AdmissionResponse issued = enrolled(caller.remoteAddress(), request);
+        AdmissionResponse issued = processJoinRequest(caller.remoteAddress(), request);
         if (issued instanceof AdmissionResponse.Elsewhere(String leader)) {
             try {
-                return managers.relay(leader, caller.remoteAddress(), request).encoded();
+                return managers.relay(leader, caller.remoteAddress(), request).encode();
             } catch (IOException _) {
                 // The node may reach a leader that this manager does not.
-                return issued.encoded();
+                return issued.encode();
             }
         }
-        return issued.encoded();
+        return issued.encode();
     }
 
     /// Enrolls a node that has asked another manager.
-    byte[] relayed(byte[] relayed) throws IOException {
+    byte[] enrollRelayed(byte[] relayed) throws IOException {
         DataInputStream in = LinkProtocol.reader(relayed);
         String address = LinkProtocol.readText(in);
         byte[] request = LinkProtocol.readBytes(in);
-        Optional<byte[]> refusal = refusal(request);
-        return refusal.isPresent() ? refusal.get() : enrolled(address, request).encoded();
+        Optional<byte[]> refusal = validateJoinRequest(request);
+        return refusal.isPresent() ? refusal.get() : processJoinRequest(address, request).encode();
     }
 
-    private AdmissionResponse enrolled(String address, byte[] request) throws IOException {
+    private AdmissionResponse processJoinRequest(String address, byte[] request) throws IOException {
         DataInputStream in = LinkProtocol.reader(request);
         String token = LinkProtocol.readText(in);
         String text = LinkProtocol.readText(in);
         String arrival = LinkProtocol.readText(in);
         List<X509Certificate> previous = in.available() > 0 ? Pem.certificates(LinkProtocol.readText(in)) : List.of();
-        return read(text)
+        return parseSigningRequest(text)
                 .map(key -> issue(
                         enrollment.enroll(new Enrollment.Applicant(key.publicKey(), token, arrival, address, previous)),
                         key,
@@ -111,43 +111,43 @@ final class LinkCalls {
 
     byte[] renew(NodeName peer, byte[] request) throws IOException {
         String text = LinkProtocol.readText(LinkProtocol.reader(request));
-        return read(text)
-                .map(key -> issue(renewal(peer), key, text))
+        return parseSigningRequest(text)
+                .map(key -> issue(decideRenewal(peer), key, text))
                 .orElseGet(() -> new AdmissionResponse.Refused("the certificate request cannot be read"))
-                .encoded();
+                .encode();
     }
 
-    private Enrollment.Verdict renewal(NodeName peer) {
+    private Enrollment.Verdict decideRenewal(NodeName peer) {
         try (var _ = HeldLock.lock(signing)) {
             return enrollment.renew(peer);
         }
     }
 
-    private Optional<SigningRequest> read(String text) {
+    private Optional<SigningRequest> parseSigningRequest(String text) {
         try (var _ = HeldLock.lock(signing)) {
-            return SigningRequest.read(text);
+            return SigningRequest.parse(text);
         }
     }
 
-    private X509Certificate signed(Enrollment.Verdict.Admitted admitted, SigningRequest key) {
+    private X509Certificate signCertificate(Enrollment.Verdict.Admitted admitted, SigningRequest key) {
         try (var _ = HeldLock.lock(signing)) {
-            return admitted.authority().issue(key, admitted.name(), Instant.now(), admitted.validity());
+            return admitted.ca().issue(key, admitted.name(), Instant.now(), admitted.validity());
         }
     }
 
     private AdmissionResponse issue(Enrollment.Verdict verdict, SigningRequest key, String request) {
         if (verdict instanceof Enrollment.Verdict.Delegated delegated) {
-            return answered(delegated.signing().apply(request, key.publicKey()));
+            return toResponse(delegated.signing().apply(request, key.publicKey()));
         }
         if (verdict instanceof Enrollment.Verdict.Admitted admitted) {
-            X509Certificate certificate = signed(admitted, key);
+            X509Certificate certificate = signCertificate(admitted, key);
             return new AdmissionResponse.Granted(
-                    Pem.text(admitted.authority().chain(certificate)), Pem.text(admitted.trusted()));
+                    Pem.text(admitted.ca().chain(certificate)), Pem.text(admitted.trusted()));
         }
-        return answered(verdict);
+        return toResponse(verdict);
     }
 
-    private static AdmissionResponse answered(Enrollment.Verdict verdict) {
+    private static AdmissionResponse toResponse(Enrollment.Verdict verdict) {
         return switch (verdict) {
             case Enrollment.Verdict.Admitted admitted ->
                 throw new IllegalStateException("nothing was signed for " + admitted.name());
@@ -165,27 +165,27 @@ final class LinkCalls {
         Duration left = deadline == null
                 ? FORWARD_LIMIT
                 : Duration.ofMillis(Math.max(0, deadline.timeRemaining(TimeUnit.MILLISECONDS)));
-        Optional<byte[]> response = services.forwarded(peer, request, left);
-        return response.map(LinkProtocol::data).orElse(new byte[0]);
+        Optional<byte[]> response = services.onForwardedRequest(peer, request, left);
+        return response.map(LinkProtocol::dataFrame).orElse(new byte[0]);
     }
 
     /// Only the leader sends the data keys, after the other members have confirmed its leadership: a disconnected
     /// manager's state may still contain managers that were removed.
     byte[] introduce(NodeName peer, byte[] request) throws IOException, InterruptedException {
-        Consensus member = member();
+        Consensus member = requireConsensus();
         if (!member.isLeader()) {
-            return elsewhere(member).encoded();
+            return redirectToLeader(member).encode();
         }
         if (!member.readBarrier(BARRIER_LIMIT)) {
-            return new AdmissionResponse.Later("this manager is not certain that it leads").encoded();
+            return new AdmissionResponse.Later("this manager is not certain that it leads").encode();
         }
         if (services.roleOf(peer.nodeId()).filter(NodeRole.MANAGER::equals).isEmpty()) {
             return new AdmissionResponse.Refused("node %s is not a manager of this swarm".formatted(peer.nodeId()))
-                    .encoded();
+                    .encode();
         }
         String introduction =
-                Base64.getEncoder().encodeToString(member.introduction().encoded());
-        return new AdmissionResponse.Granted(introduction, "").encoded();
+                Base64.getEncoder().encodeToString(member.joiningInformation().encode());
+        return new AdmissionResponse.Granted(introduction, "").encode();
     }
 
     byte[] join(NodeName peer, byte[] request) throws IOException, InterruptedException {
@@ -194,19 +194,19 @@ final class LinkCalls {
         if (!joiner.nodeId().equals(peer.nodeId())) {
             throw new IOException("a node can only join as itself");
         }
-        Consensus member = member();
-        return added(member, services.voteRequested(joiner, in.readInt())).encoded();
+        Consensus member = requireConsensus();
+        return toJoinResponse(member, services.onVoteRequested(joiner, in.readInt())).encode();
     }
 
-    private static AdmissionResponse added(Consensus member, ChangeResult outcome) {
+    private static AdmissionResponse toJoinResponse(Consensus member, ChangeResult outcome) {
         return switch (outcome) {
             case ChangeResult.Done _ -> new AdmissionResponse.Granted("", "");
-            case ChangeResult.NotLeader _ -> elsewhere(member);
+            case ChangeResult.NotLeader _ -> redirectToLeader(member);
             case ChangeResult.Failed(String reason) -> new AdmissionResponse.Later(reason);
         };
     }
 
-    private static AdmissionResponse elsewhere(Consensus member) {
+    private static AdmissionResponse redirectToLeader(Consensus member) {
         return member.leaderAddress()
                 .<AdmissionResponse>map(AdmissionResponse.Elsewhere::new)
                 .orElse(new AdmissionResponse.Later("the swarm has no leader at the moment"));
@@ -214,17 +214,17 @@ final class LinkCalls {
 
     /// Tells a former or future manager only this swarm's generation and that it is not a member.
     byte[] announce(NodeName peer, byte[] request) throws IOException {
-        Consensus member = member();
+        Consensus member = requireConsensus();
         DataInputStream in = LinkProtocol.reader(request);
         String address = LinkProtocol.readText(in);
         long generation = in.readLong();
         boolean isManager = isManager(member, peer.nodeId());
-        if (!generations.isOvertaken(member.generation(), generation, LinkProtocol.readBytes(in))
+        if (!generations.detectNewerGeneration(member.generation(), generation, LinkProtocol.readBytes(in))
                 && isManager
                 && generation == member.generation()) {
-            member.greet(peer.nodeId(), address);
+            member.onMemberAnnounced(peer.nodeId(), address);
         }
-        return LinkProtocol.bytes(out -> {
+        return LinkProtocol.serialize(out -> {
             out.writeLong(member.generation());
             Map<String, String> addresses = isManager ? member.addresses() : Map.of();
             out.writeInt(addresses.size());
@@ -233,13 +233,13 @@ final class LinkCalls {
                 LinkProtocol.writeText(out, known.getValue());
             }
             LinkProtocol.writeMembership(
-                    out, member.membership().map(whole -> isManager ? whole : aboutCaller(member, whole)));
+                    out, member.membership().map(whole -> isManager ? whole : redactMembers(member, whole)));
             LinkProtocol.writeBytes(out, generations.proof(member.generation()));
         });
     }
 
     /// Reveals only that the caller is not among the members.
-    private static MemberSet aboutCaller(Consensus member, MemberSet whole) {
+    private static MemberSet redactMembers(Consensus member, MemberSet whole) {
         return new MemberSet(whole.index(), List.of(member.self().id()));
     }
 
@@ -248,10 +248,10 @@ final class LinkCalls {
     private boolean isManager(Consensus member, String nodeId) {
         return services.roleOf(nodeId)
                 .map(NodeRole.MANAGER::equals)
-                .orElseGet(() -> !services.isLeading() && member.holds(nodeId));
+                .orElseGet(() -> !services.isLeading() && member.isMember(nodeId));
     }
 
-    private Consensus member() {
+    private Consensus requireConsensus() {
         Consensus member = consensus;
         if (member == null) {
             throw notReady();

@@ -57,13 +57,13 @@ final class LinkClient {
     }
 
     /// Waits until the connection is open or has failed.
-    static Connected connected(ManagedChannel channel, Duration limit) throws InterruptedException {
+    static Connected awaitConnection(ManagedChannel channel, Duration limit) throws InterruptedException {
         Deadline deadline = Deadline.after(limit);
         ConnectivityState state = channel.getState(true);
         while (state == ConnectivityState.IDLE || state == ConnectivityState.CONNECTING) {
             var changed = new CountDownLatch(1);
             channel.notifyWhenStateChanged(state, changed::countDown);
-            if (!changed.await(deadline.left().toNanos(), TimeUnit.NANOSECONDS)) {
+            if (!changed.await(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
                 return Connected.NOT_YET;
             }
             state = channel.getState(true);
@@ -74,7 +74,7 @@ final class LinkClient {
     /// Opens a channel with this node's certificate that accepts only managers of its swarm.
     static ManagedChannel channel(String address, Identity identity) {
         return channel(
-                address, GrpcSslContexts.forClient().keyManager(identity.keys()).trustManager(identity.managersOnly()));
+                address, GrpcSslContexts.forClient().keyManager(identity.keyManager()).trustManager(identity.trustManagersOnly()));
     }
 
     /// Opens a channel for a node without a certificate.
@@ -121,7 +121,7 @@ final class LinkClient {
             this.content = content;
         }
 
-        Optional<NodeName> by() {
+        Optional<NodeName> serverName() {
             return by;
         }
 
@@ -131,21 +131,21 @@ final class LinkClient {
     }
 
     static byte[] call(Channel channel, String name, byte[] request, Duration limit) throws IOException {
-        return ask(channel, name, request, limit).content();
+        return callWithServerName(channel, name, request, limit).content();
     }
 
-    static Response ask(Channel channel, String name, byte[] request, Duration limit) throws IOException {
+    static Response callWithServerName(Channel channel, String name, byte[] request, Duration limit) throws IOException {
         var options = CallOptions.DEFAULT.withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS);
         ClientCall<byte[], byte[]> call = channel.newCall(method(name, MethodDescriptor.MethodType.UNARY), options);
         try {
             byte[] content = ClientCalls.blockingUnaryCall(call, request);
             return new Response(NodeName.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION)), content);
         } catch (StatusRuntimeException e) {
-            throw ClientStream.failure(e.getStatus());
+            throw ClientStream.toIoException(e.getStatus());
         }
     }
 
-    static ClientStream stream(Channel channel, String name) {
+    static ClientStream openStream(Channel channel, String name) {
         return new ClientStream(ClientCalls.blockingBidiStreamingCall(
                 channel, method(name, MethodDescriptor.MethodType.BIDI_STREAMING), CallOptions.DEFAULT));
     }
@@ -160,7 +160,7 @@ final class LinkClient {
     }
 
     /// Reads the response to a forwarded request; empty if that manager does not lead.
-    static Optional<byte[]> forwarded(byte[] response) {
-        return response.length == 0 ? Optional.empty() : Optional.of(LinkProtocol.content(response));
+    static Optional<byte[]> decodeForwardResponse(byte[] response) {
+        return response.length == 0 ? Optional.empty() : Optional.of(LinkProtocol.frameContent(response));
     }
 }

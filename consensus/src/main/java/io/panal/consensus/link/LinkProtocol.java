@@ -49,7 +49,7 @@ final class LinkProtocol {
     private LinkProtocol() {}
 
     /// Frames a message from the manager's side of a stream.
-    static byte[] data(byte[] content) {
+    static byte[] dataFrame(byte[] content) {
         var frame = new byte[content.length + 1];
         System.arraycopy(content, 0, frame, 1, content.length);
         return frame;
@@ -59,19 +59,19 @@ final class LinkProtocol {
         return frame.length == 1 && frame[0] == END[0];
     }
 
-    static byte[] content(byte[] frame) {
+    static byte[] frameContent(byte[] frame) {
         return Arrays.copyOfRange(frame, 1, frame.length);
     }
 
     /// Writes a record to memory, which cannot fail.
     interface FieldWriter {
-        void to(DataOutputStream out) throws IOException;
+        void writeTo(DataOutputStream out) throws IOException;
     }
 
-    static byte[] bytes(FieldWriter writing) {
+    static byte[] serialize(FieldWriter writing) {
         var bytes = new ByteArrayOutputStream();
         try (var out = new DataOutputStream(bytes)) {
-            writing.to(out);
+            writing.writeTo(out);
         } catch (IOException e) {
             throw new IllegalStateException("memory cannot be written", e);
         }

@@ -42,7 +42,7 @@ public final class LinkServer implements PortServices, AutoCloseable {
     private final Executor threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("link-", 0).factory());
     /// A single thread, so that unauthenticated callers cannot use all processors.
-    private final Executor strangers = strangers();
+    private final Executor strangers = createUntrustedExecutor();
 
     public LinkServer(Enrollment enrollment, ManagerServices services, Generations generations, ManagerLinks managers) {
         sessions = new Sessions(services, threads);
@@ -50,7 +50,7 @@ public final class LinkServer implements PortServices, AutoCloseable {
         authorization = new CallAuthorization(services);
     }
 
-    private static Executor strangers() {
+    private static Executor createUntrustedExecutor() {
         var pool = new ThreadPoolExecutor(
                 1,
                 1,
@@ -89,12 +89,12 @@ public final class LinkServer implements PortServices, AutoCloseable {
         builder.addStreamTracerFactory(new MessageMemory());
         builder.callExecutor(new CallExecutors());
         builder.intercept(authorization);
-        builder.addService(definition());
-        builder.addService(dockersFirstCall());
+        builder.addService(serviceDefinition());
+        builder.addService(swarmkitCaStub());
     }
 
     /// [CallAuthorization] refuses this call with a reason; gRPC would only say that it does not know the method.
-    private static ServerServiceDefinition dockersFirstCall() {
+    private static ServerServiceDefinition swarmkitCaStub() {
         MethodDescriptor<byte[], byte[]> method = unary(LinkProtocol.ROOTS).toBuilder()
                 .setFullMethodName(LinkProtocol.DOCKERS_SERVICE + "/GetRootCACertificate")
                 .build();
@@ -106,28 +106,28 @@ public final class LinkServer implements PortServices, AutoCloseable {
     }
 
     /// [CallAuthorization] checks who may make each call.
-    private ServerServiceDefinition definition() {
+    private ServerServiceDefinition serviceDefinition() {
         return ServerServiceDefinition.builder(LinkProtocol.SERVICE)
                 .addMethod(unary(LinkProtocol.ROOTS), handler((_, _) -> calls.roots()))
                 .addMethod(unary(LinkProtocol.ENROLL), ServerCalls.asyncUnaryCall(this::enroll))
-                .addMethod(unary(LinkProtocol.RELAY), handler((_, request) -> calls.relayed(request)))
-                .addMethod(unary(LinkProtocol.RENEW), handler(named(calls::renew)))
-                .addMethod(unary(LinkProtocol.FORWARD), handler(named(calls::forward)))
-                .addMethod(unary(LinkProtocol.INTRODUCE), handler(named(calls::introduce)))
-                .addMethod(unary(LinkProtocol.JOIN), handler(named(calls::join)))
-                .addMethod(unary(LinkProtocol.ANNOUNCE), handler(named(calls::announce)))
+                .addMethod(unary(LinkProtocol.RELAY), handler((_, request) -> calls.enrollRelayed(request)))
+                .addMethod(unary(LinkProtocol.RENEW), handler(withPeerName(calls::renew)))
+                .addMethod(unary(LinkProtocol.FORWARD), handler(withPeerName(calls::forward)))
+                .addMethod(unary(LinkProtocol.INTRODUCE), handler(withPeerName(calls::introduce)))
+                .addMethod(unary(LinkProtocol.JOIN), handler(withPeerName(calls::join)))
+                .addMethod(unary(LinkProtocol.ANNOUNCE), handler(withPeerName(calls::announce)))
                 .addMethod(stream(LinkProtocol.SESSION), ServerCalls.asyncBidiStreamingCall(out -> {
                     Caller caller = CallAuthorization.CALLER.get();
-                    return started(out, stream -> sessions.run(name(caller), caller.remoteAddress(), stream));
+                    return startStreamHandler(out, stream -> sessions.run(requirePeerName(caller), caller.remoteAddress(), stream));
                 }))
                 .addMethod(stream(LinkProtocol.STREAM), ServerCalls.asyncBidiStreamingCall(out -> {
                     Caller caller = CallAuthorization.CALLER.get();
-                    return started(out, stream -> sessions.answered(name(caller), stream));
+                    return startStreamHandler(out, stream -> sessions.onStreamOpened(requirePeerName(caller), stream));
                 }))
                 .build();
     }
 
-    private ServerStream started(StreamObserver<byte[]> out, Consumer<ServerStream> service) {
+    private ServerStream startStreamHandler(StreamObserver<byte[]> out, Consumer<ServerStream> service) {
         var stream = new ServerStream((ServerCallStreamObserver<byte[]>) out);
         threads.execute(() -> service.accept(stream));
         stream.begin();
@@ -138,7 +138,7 @@ public final class LinkServer implements PortServices, AutoCloseable {
     private void enroll(byte[] request, StreamObserver<byte[]> out) {
         Caller caller = CallAuthorization.CALLER.get();
         respond(out, () -> {
-            Optional<byte[]> refusal = calls.refusal(request);
+            Optional<byte[]> refusal = calls.validateJoinRequest(request);
             if (refusal.isEmpty()) {
                 threads.execute(() -> respond(out, () -> Optional.of(calls.enroll(caller, request))));
             }
@@ -156,11 +156,11 @@ public final class LinkServer implements PortServices, AutoCloseable {
         byte[] respond(NodeName peer, byte[] request) throws IOException, InterruptedException;
     }
 
-    private static UnaryHandler named(AuthenticatedHandler work) {
-        return (caller, request) -> work.respond(name(caller), request);
+    private static UnaryHandler withPeerName(AuthenticatedHandler work) {
+        return (caller, request) -> work.respond(requirePeerName(caller), request);
     }
 
-    private static NodeName name(Caller caller) {
+    private static NodeName requirePeerName(Caller caller) {
         return caller.name()
                 .orElseThrow(
                         () -> new IllegalStateException("a caller without a certificate passed the authorization"));
@@ -175,12 +175,12 @@ public final class LinkServer implements PortServices, AutoCloseable {
 
     /// Returns the response; empty if another thread sends it later.
     private interface Responder {
-        Optional<byte[]> given() throws IOException, InterruptedException;
+        Optional<byte[]> computeResponse() throws IOException, InterruptedException;
     }
 
     private static void respond(StreamObserver<byte[]> out, Responder response) {
         try {
-            response.given().ifPresent(given -> {
+            response.computeResponse().ifPresent(given -> {
                 out.onNext(given);
                 out.onCompleted();
             });
@@ -221,7 +221,7 @@ public final class LinkServer implements PortServices, AutoCloseable {
             if (!LinkProtocol.SERVICE.equals(call.getMethodDescriptor().getServiceName())) {
                 return null;
             }
-            return authorization.isStranger(Caller.of(call)) ? strangers : threads;
+            return authorization.isUntrusted(Caller.of(call)) ? strangers : threads;
         }
     }
 }

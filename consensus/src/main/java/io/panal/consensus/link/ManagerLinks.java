@@ -38,7 +38,7 @@ public final class ManagerLinks implements AutoCloseable {
     private final Identity identity;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final Set<PendingForward> forwards = ConcurrentHashMap.newKeySet();
-    private final Runnable renewed = this::drop;
+    private final Runnable renewed = this::dropChannels;
     private volatile boolean closed;
 
     public ManagerLinks(Identity identity) {
@@ -56,7 +56,7 @@ public final class ManagerLinks implements AutoCloseable {
     public Optional<byte[]> forward(String leader, byte[] request, Duration limit)
             throws IOException, InterruptedException {
         ManagedChannel channel = channel(leader);
-        switch (LinkClient.connected(
+        switch (LinkClient.awaitConnection(
                 channel, limit.compareTo(CONNECT_POLL_INTERVAL) < 0 ? limit : CONNECT_POLL_INTERVAL)) {
             case YES -> {}
             // The leader may have changed.
@@ -64,7 +64,7 @@ public final class ManagerLinks implements AutoCloseable {
                 return Optional.empty();
             }
             case NO -> {
-                drop(leader, channel);
+                dropChannel(leader, channel);
                 Thread.sleep(RECONNECT_DELAY);
                 return Optional.empty();
             }
@@ -73,7 +73,7 @@ public final class ManagerLinks implements AutoCloseable {
         forwards.add(forward);
         Context previous = forward.context().attach();
         try {
-            return LinkClient.forwarded(call(leader, LinkProtocol.FORWARD, request, limit));
+            return LinkClient.decodeForwardResponse(call(leader, LinkProtocol.FORWARD, request, limit));
         } catch (IOException e) {
             if (Status.fromThrowable(e).getCode() == Status.Code.FAILED_PRECONDITION) {
                 return Optional.empty();
@@ -90,7 +90,7 @@ public final class ManagerLinks implements AutoCloseable {
     ///
     /// @param applicant the IP address from which the request came
     AdmissionResponse relay(String leader, String applicant, byte[] request) throws IOException {
-        byte[] relayed = LinkProtocol.bytes(out -> {
+        byte[] relayed = LinkProtocol.serialize(out -> {
             LinkProtocol.writeText(out, applicant);
             LinkProtocol.writeBytes(out, request);
         });
@@ -98,7 +98,7 @@ public final class ManagerLinks implements AutoCloseable {
     }
 
     /// Cancels requests to a former leader, because another manager leads now.
-    public void leaderIs(String leader) {
+    public void onLeaderChanged(String leader) {
         for (PendingForward forward : forwards) {
             if (!forward.leader().equals(leader)) {
                 boolean _ = forward.context().cancel(new IOException("the leader is now " + leader));
@@ -111,8 +111,8 @@ public final class ManagerLinks implements AutoCloseable {
     /// Requests the information that [Consensus#join] needs.
     ///
     /// @throws IOException if the manager refuses or cannot be reached in time, with a message for the user
-    public JoiningInformation introduce(String manager, Duration limit) throws IOException, InterruptedException {
-        String granted = ask(manager, LinkProtocol.INTRODUCE, () -> new byte[0], Deadline.after(limit))
+    public JoiningInformation fetchJoiningInformation(String manager, Duration limit) throws IOException, InterruptedException {
+        String granted = requestWithRetries(manager, LinkProtocol.INTRODUCE, () -> new byte[0], Deadline.after(limit))
                 .chain();
         return JoiningInformation.decode(Base64.getDecoder().decode(granted));
     }
@@ -124,28 +124,28 @@ public final class ManagerLinks implements AutoCloseable {
     public void join(String manager, Consensus joiner, Duration limit) throws IOException, InterruptedException {
         Member self = joiner.self();
         RequestFactory request = () -> {
-            joiner.introduceAgain(introduce(manager, limit));
-            return LinkProtocol.bytes(out -> {
+            joiner.refreshJoiningInformation(fetchJoiningInformation(manager, limit));
+            return LinkProtocol.serialize(out -> {
                 LinkProtocol.writeText(out, self.id());
                 LinkProtocol.writeText(out, self.address());
                 out.writeInt(joiner.newestKey());
             });
         };
-        ask(manager, LinkProtocol.JOIN, request, Deadline.after(limit));
+        requestWithRetries(manager, LinkProtocol.JOIN, request, Deadline.after(limit));
     }
 
     /// Creates the request for each attempt.
     private interface RequestFactory {
-        byte[] made() throws IOException, InterruptedException;
+        byte[] create() throws IOException, InterruptedException;
     }
 
-    private AdmissionResponse.Granted ask(String manager, String name, RequestFactory request, Deadline end)
+    private AdmissionResponse.Granted requestWithRetries(String manager, String name, RequestFactory request, Deadline end)
             throws IOException, InterruptedException {
         String address = manager;
         String description;
         do {
             try {
-                switch (AdmissionResponse.decode(call(address, name, request.made(), CALL_LIMIT))) {
+                switch (AdmissionResponse.decode(call(address, name, request.create(), CALL_LIMIT))) {
                     case AdmissionResponse.Granted granted -> {
                         return granted;
                     }
@@ -191,7 +191,7 @@ public final class ManagerLinks implements AutoCloseable {
         Thread.ofVirtual().name("announce").start(() -> {
             Set<String> told = new TreeSet<>();
             Duration pause = RETRY_DELAY;
-            while (!closed && !consensus.isClosed() && !announced(consensus, told, generations)) {
+            while (!closed && !consensus.isClosed() && !announceToRemaining(consensus, told, generations)) {
                 try {
                     Thread.sleep(pause);
                 } catch (InterruptedException _) {
@@ -205,14 +205,14 @@ public final class ManagerLinks implements AutoCloseable {
     /// Asks the known members once for the present list of members, on a virtual thread.
     ///
     /// @param generations as for [#announce]
-    public void inquire(Consensus consensus, Generations generations) {
+    public void refreshMembership(Consensus consensus, Generations generations) {
         Thread.ofVirtual().name("inquire").start(() -> {
             for (Member other : consensus.members()) {
                 if (closed || other.nodeId().equals(consensus.self().nodeId())) {
                     continue;
                 }
                 try {
-                    if (announced(consensus, other.nodeId(), other.address(), generations)) {
+                    if (announceTo(consensus, other.nodeId(), other.address(), generations)) {
                         return;
                     }
                 } catch (IOException e) {
@@ -224,7 +224,7 @@ public final class ManagerLinks implements AutoCloseable {
         });
     }
 
-    private boolean announced(Consensus consensus, Set<String> told, Generations generations) {
+    private boolean announceToRemaining(Consensus consensus, Set<String> told, Generations generations) {
         Member self = consensus.self();
         told.add(self.nodeId());
         // Includes former members, which may not know yet that the swarm was recreated without them.
@@ -232,7 +232,7 @@ public final class ManagerLinks implements AutoCloseable {
         for (var other : others.entrySet()) {
             if (!told.contains(other.getKey())) {
                 try {
-                    if (announced(consensus, other.getKey(), other.getValue(), generations)) {
+                    if (announceTo(consensus, other.getKey(), other.getValue(), generations)) {
                         return true;
                     }
                     told.add(other.getKey());
@@ -250,17 +250,17 @@ public final class ManagerLinks implements AutoCloseable {
     /// @return whether the other manager said that this one is no longer a member
     /// @throws IOException if the call must be repeated: the other manager was not reached, or proves nothing
     ///   yet
-    private boolean announced(Consensus consensus, String nodeId, String address, Generations generations)
+    private boolean announceTo(Consensus consensus, String nodeId, String address, Generations generations)
             throws IOException {
         Member self = consensus.self();
         long localGeneration = consensus.generation();
         byte[] proof = generations.proof(localGeneration);
-        byte[] announcement = LinkProtocol.bytes(out -> {
+        byte[] announcement = LinkProtocol.serialize(out -> {
             LinkProtocol.writeText(out, self.address());
             out.writeLong(localGeneration);
             LinkProtocol.writeBytes(out, proof);
         });
-        LinkClient.Response response = answered(address, LinkProtocol.ANNOUNCE, announcement, CALL_LIMIT);
+        LinkClient.Response response = callOrDropChannel(address, LinkProtocol.ANNOUNCE, announcement, CALL_LIMIT);
         if (consensus.isClosed()) {
             // The node may have another log by now, of which the answer says nothing.
             throw new IOException("the log is closed");
@@ -269,7 +269,7 @@ public final class ManagerLinks implements AutoCloseable {
         long said = in.readLong();
         Map<String, String> addresses = addresses(in);
         Optional<MemberSet> membership = LinkProtocol.readMembership(in);
-        if (generations.isOvertaken(localGeneration, said, LinkProtocol.readBytes(in))) {
+        if (generations.detectNewerGeneration(localGeneration, said, LinkProtocol.readBytes(in))) {
             return true;
         }
         if (said > localGeneration || (said < localGeneration && proof.length == 0)) {
@@ -278,10 +278,10 @@ public final class ManagerLinks implements AutoCloseable {
         }
         // Another node may answer at a member's address.
         boolean isMember =
-                response.by().map(NodeName::nodeId).filter(nodeId::equals).isPresent() && consensus.holds(nodeId);
+                response.serverName().map(NodeName::nodeId).filter(nodeId::equals).isPresent() && consensus.isMember(nodeId);
         if (said == localGeneration && isMember) {
-            addresses.forEach(consensus::hearAddress);
-            membership.ifPresent(heard -> consensus.hear(nodeId, heard));
+            addresses.forEach(consensus::updateAddressFromPeer);
+            membership.ifPresent(heard -> consensus.onPeerMembership(nodeId, heard));
         }
         return false;
     }
@@ -296,25 +296,25 @@ public final class ManagerLinks implements AutoCloseable {
     }
 
     private byte[] call(String address, String name, byte[] request, Duration limit) throws IOException {
-        return answered(address, name, request, limit).content();
+        return callOrDropChannel(address, name, request, limit).content();
     }
 
     // After a failure the channel is dropped, because it would wait longer and longer before it reconnects; the next
     // call opens a new one.
-    private LinkClient.Response answered(String address, String name, byte[] request, Duration limit)
+    private LinkClient.Response callOrDropChannel(String address, String name, byte[] request, Duration limit)
             throws IOException {
         ManagedChannel channel = channel(address);
         try {
-            return LinkClient.ask(channel, name, request, limit);
+            return LinkClient.callWithServerName(channel, name, request, limit);
         } catch (IOException e) {
             if (Status.fromThrowable(e).getCode() == Status.Code.UNAVAILABLE) {
-                drop(address, channel);
+                dropChannel(address, channel);
             }
             throw e;
         }
     }
 
-    private void drop(String address, ManagedChannel channel) {
+    private void dropChannel(String address, ManagedChannel channel) {
         if (channels.remove(address, channel)) {
             channel.shutdown();
         }
@@ -328,7 +328,7 @@ public final class ManagerLinks implements AutoCloseable {
     }
 
     /// Makes the next calls open new connections.
-    public void drop() {
+    public void dropChannels() {
         for (String address : List.copyOf(channels.keySet())) {
             ManagedChannel channel = channels.remove(address);
             if (channel != null) {
@@ -341,6 +341,6 @@ public final class ManagerLinks implements AutoCloseable {
     public void close() {
         closed = true;
         identity.unwatch(renewed);
-        drop();
+        dropChannels();
     }
 }

@@ -10,24 +10,24 @@ import java.util.Optional;
 /// Answers other nodes' requests to this manager. Each call has its own virtual thread and may block.
 public interface ManagerServices {
     /// Handles a node that has connected.
-    SessionDecision sessionOpened(NodeSession session);
+    SessionDecision onSessionOpened(NodeSession session);
 
     /// Handles a message on an accepted session; calls for one session come one after the other, in order.
-    void sessionMessage(NodeSession session, byte[] message);
+    void onSessionMessage(NodeSession session, byte[] message);
 
     /// Handles the end of an accepted session; called once, after its last message.
-    void sessionClosed(NodeSession session, String reason);
+    void onSessionClosed(NodeSession session, String reason);
 
     /// Answers another manager's request to the leader.
     ///
     /// @param left how long the caller still waits
     /// @return empty if this member does not lead: it has not processed the request
-    Optional<byte[]> forwarded(NodeName peer, byte[] request, Duration left);
+    Optional<byte[]> onForwardedRequest(NodeName peer, byte[] request, Duration left);
 
     /// Handles a manager's request for a vote. After [ChangeResult.Failed] it asks again.
     ///
     /// @param newestKey the number of the newest data key that it has
-    ChangeResult voteRequested(Member joiner, int newestKey) throws InterruptedException;
+    ChangeResult onVoteRequested(Member joiner, int newestKey) throws InterruptedException;
 
     /// Returns a node's role in this manager's copy of the state; empty if the state does not contain the node. Must
     /// not block.

@@ -34,7 +34,7 @@ final class MessageMemory extends ServerStreamTracer.Factory {
     }
 
     /// Charges the account even if it is full: other work must yield, so that no tenant can end a node's session.
-    private synchronized long addToSum(long change) {
+    private synchronized long addToTotal(long change) {
         sum += change;
         memory.resize(sum);
         return sum;
@@ -51,28 +51,28 @@ final class MessageMemory extends ServerStreamTracer.Factory {
         public synchronized void serverCallStarted(ServerCallInfo<?, ?> call) {
             node = NodeName.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION))
                     .map(NodeName::nodeId);
-            hold(BYTES_PER_CALL);
+            setBufferedBytes(BYTES_PER_CALL);
         }
 
         @Override
         public void inboundMessage(int number) {
-            hold(BYTES_PER_CALL);
+            setBufferedBytes(BYTES_PER_CALL);
         }
 
         @Override
         public synchronized void inboundWireSize(long more) {
-            hold(bytes + more);
+            setBufferedBytes(bytes + more);
         }
 
         @Override
         public synchronized void streamClosed(Status status) {
-            hold(0);
+            setBufferedBytes(0);
             // Bytes that still arrive are not kept.
             node = Optional.empty();
         }
 
         /// An exception here ends the call, like a message that is too large.
-        private synchronized void hold(long now) {
+        private synchronized void setBufferedBytes(long now) {
             long change = now - bytes;
             bytes = now;
             if (node.isEmpty()) {
@@ -81,7 +81,7 @@ final class MessageMemory extends ServerStreamTracer.Factory {
             long all = Optional.ofNullable(held.merge(
                             node.get(), change, (previous, more) -> previous + more == 0 ? null : previous + more))
                     .orElse(0L);
-            long most = addToSum(change) > sumMax
+            long most = addToTotal(change) > sumMax
                     ? Math.min(BYTES_PER_NODE, sumMax / Math.max(1, held.size()))
                     : BYTES_PER_NODE;
             if (change > 0 && all > most) {

@@ -9,17 +9,17 @@ public final class NettyMemory {
     /// Call this first in the process: Netty reads the settings once, when its first class is loaded.
     ///
     /// Keeps values from the command line. An idle manager with two malloc arenas used 149 MB instead of 176 MB.
-    public static void bound() {
+    public static void limitBufferPools() {
         for (String prefix : new String[] {"", RATIS}) {
-            set(prefix + "io.netty.allocator.numDirectArenas", "1");
-            set(prefix + "io.netty.allocator.numHeapArenas", "1");
+            setPropertyIfAbsent(prefix + "io.netty.allocator.numDirectArenas", "1");
+            setPropertyIfAbsent(prefix + "io.netty.allocator.numHeapArenas", "1");
             // Chunks of 256 KiB instead of 4 MiB.
-            set(prefix + "io.netty.allocator.maxOrder", "5");
-            set(prefix + "io.netty.allocator.useCacheForAllThreads", "false");
+            setPropertyIfAbsent(prefix + "io.netty.allocator.maxOrder", "5");
+            setPropertyIfAbsent(prefix + "io.netty.allocator.useCacheForAllThreads", "false");
         }
     }
 
-    private static void set(String name, String value) {
+    private static void setPropertyIfAbsent(String name, String value) {
         if (System.getProperty(name) == null) {
             System.setProperty(name, value);
         }

@@ -30,8 +30,8 @@ public final class NodeConnections extends ServerTransportFilter {
 
     private record Connection(String nodeId, InetSocketAddress localAddress) {}
 
-    /// @param heard how long ago the node's kernel last answered
-    public record Peer(String nodeId, InetAddress address, Duration heard) {}
+    /// @param sinceLastSegment how long ago the node's kernel last answered
+    public record Peer(String nodeId, InetAddress address, Duration sinceLastSegment) {}
 
     NodeConnections() {}
 

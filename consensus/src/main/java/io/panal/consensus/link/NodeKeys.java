@@ -32,7 +32,7 @@ public final class NodeKeys {
     }
 
     /// The present key was on disk in plain text before autolock.
-    public void exposed() {
+    public void markKeyExposed() {
         isExposed.set(true);
     }
 
@@ -53,9 +53,9 @@ public final class NodeKeys {
     }
 
     /// @param role a certificate for another one is not used: the manager may be a deposed leader
-    public void request(String manager, NodeRole role) throws IOException, InterruptedException {
+    public void renewCertificate(String manager, NodeRole role) throws IOException, InterruptedException {
         switch (CertificateRequests.renew(manager, identity, Duration.ZERO)) {
-            case CertificateResult.Admitted(Credentials given) when given.name().role() == role -> use(given);
+            case CertificateResult.Admitted(Credentials given) when given.name().role() == role -> install(given);
             case CertificateResult.Admitted _ -> throw new IOException("the leader has another role for it");
             case CertificateResult.Refused(String reason) -> throw new IOException(reason);
             case CertificateResult.TimedOut(String reason, boolean _) -> throw new IOException(reason);
@@ -63,8 +63,8 @@ public final class NodeKeys {
         }
     }
 
-    public void trust(String roots) throws IOException {
-        use(Credentials.of(identity.credentials().key(), identity.credentials().chainText(), roots));
+    public void replaceRoots(String roots) throws IOException {
+        install(Credentials.of(identity.credentials().key(), identity.credentials().chainText(), roots));
     }
 
     public void unlock() throws IOException {
@@ -72,7 +72,7 @@ public final class NodeKeys {
     }
 
     /// Saves credentials, and uses them for new connections.
-    public void use(Credentials next) throws IOException {
+    public void install(Credentials next) throws IOException {
         files.save(next);
         isExposed.compareAndSet(true, next.key().equals(identity.credentials().key()));
         identity.replace(next);

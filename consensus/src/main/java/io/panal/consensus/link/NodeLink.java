@@ -40,7 +40,7 @@ public final class NodeLink implements AutoCloseable {
     private final Supplier<List<String>> managers;
     private final UnaryOperator<String> dialAddress;
     private final NodeServices services;
-    private final Runnable renewed = this::identityChanged;
+    private final Runnable renewed = this::onIdentityChanged;
     private final Executor threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("node-link-", 0).factory());
     private final Thread thread;
@@ -56,7 +56,7 @@ public final class NodeLink implements AutoCloseable {
     private volatile boolean closed;
     private volatile @Nullable ClientStream session;
 
-    /// @param managers returns the `host:port` of the managers to try; call [#connectAgain] when they change
+    /// @param managers returns the `host:port` of the managers to try; call [#skipBackoff] when they change
     /// @param dialAddress returns the address at which this node dials a manager
     public NodeLink(
             Identity identity,
@@ -99,7 +99,7 @@ public final class NodeLink implements AutoCloseable {
     }
 
     /// Ends the present delay, because another manager may be available now.
-    public void connectAgain() {
+    public void skipBackoff() {
         LockSupport.unpark(thread);
     }
 
@@ -111,7 +111,7 @@ public final class NodeLink implements AutoCloseable {
         }
     }
 
-    private void identityChanged() {
+    private void onIdentityChanged() {
         reconnect("this node has a new certificate");
     }
 
@@ -127,23 +127,23 @@ public final class NodeLink implements AutoCloseable {
         Backoff timeout = new Backoff();
         while (!closed) {
             Duration lasted = Duration.ZERO;
-            Optional<String> next = any();
+            Optional<String> next = chooseManager();
             if (next.isEmpty()) {
                 LockSupport.parkNanos(NO_MANAGER_PAUSE.toNanos());
                 continue;
             }
             for (int jump = 0; jump < REDIRECTIONS_MAX && next.isPresent() && !closed; jump++) {
-                AttemptResult outcome = attempt(next.get());
-                lasted = lasted.plus(outcome.lasted());
-                next = outcome.elsewhere();
+                AttemptResult outcome = attemptSession(next.get());
+                lasted = lasted.plus(outcome.sessionDuration());
+                next = outcome.redirect();
             }
-            LockSupport.parkNanos((long) (timeout.after(lasted).toNanos()
+            LockSupport.parkNanos((long) (timeout.nextDelay(lasted).toNanos()
                     * (0.5 + ThreadLocalRandom.current().nextDouble())));
         }
     }
 
     // Chooses a manager. Those that failed take turns, so that dead ones cannot keep a node from the one that lives.
-    private Optional<String> any() {
+    private Optional<String> chooseManager() {
         var known = new ArrayList<>(managers.get());
         unresponsive.keySet().retainAll(known);
         Collections.shuffle(known);
@@ -163,23 +163,23 @@ public final class NodeLink implements AutoCloseable {
 
     /// The result of one attempt.
     ///
-    /// @param lasted how long its session was open; zero if it was refused
-    private record AttemptResult(Duration lasted, Optional<String> elsewhere) {}
+    /// @param sessionDuration how long its session was open; zero if it was refused
+    private record AttemptResult(Duration sessionDuration, Optional<String> redirect) {}
 
-    private AttemptResult attempt(String address) {
+    private AttemptResult attemptSession(String address) {
         ManagedChannel channel = LinkClient.channel(dialAddress.apply(address), identity);
-        ClientStream stream = LinkClient.stream(channel, LinkProtocol.SESSION);
+        ClientStream stream = LinkClient.openStream(channel, LinkProtocol.SESSION);
         try (stream) {
-            return serve(channel, stream, address);
+            return runSession(channel, stream, address);
         } finally {
             channel.shutdownNow();
         }
     }
 
-    private AttemptResult serve(ManagedChannel channel, ClientStream stream, String address) {
+    private AttemptResult runSession(ManagedChannel channel, ClientStream stream, String address) {
         boolean connected = false;
         boolean isLost = false;
-        Stopwatch since = Stopwatch.started();
+        Stopwatch since = Stopwatch.start();
         String reason = "the manager ended the session";
         Optional<String> elsewhere = Optional.empty();
         try {
@@ -188,13 +188,13 @@ public final class NodeLink implements AutoCloseable {
                 switch (Frame.decode(received.get())) {
                     case Frame.Welcome _ -> {
                         connected = true;
-                        since = Stopwatch.started();
+                        since = Stopwatch.start();
                         session = stream;
-                        services.connected(address);
+                        services.onConnected(address);
                     }
-                    case Frame.Message message -> services.message(message.content());
-                    case Frame.Open open -> threads.execute(() -> respond(channel, open));
-                    case Frame.Cancel(String number) -> threads.execute(() -> cancel(number));
+                    case Frame.Message message -> services.onMessage(message.content());
+                    case Frame.Open open -> threads.execute(() -> openRequestedStream(channel, open));
+                    case Frame.Cancel(String number) -> threads.execute(() -> cancelStreamAfterGrace(number));
                     case Frame.GoTo goTo -> {
                         reason = goTo.reason();
                         elsewhere = goTo.address().isEmpty() ? Optional.empty() : Optional.of(goTo.address());
@@ -206,7 +206,7 @@ public final class NodeLink implements AutoCloseable {
             reason = String.valueOf(e.getMessage());
             isLost = Status.fromThrowable(e).getCode() == Status.Code.UNAVAILABLE;
             if (Status.fromThrowable(e).getCode() == Status.Code.PERMISSION_DENIED) {
-                services.removed();
+                services.onRemoved();
             }
         } catch (InterruptedException _) {
             reason = "this node closes its link";
@@ -220,7 +220,7 @@ public final class NodeLink implements AutoCloseable {
         }
         served = connected ? address : "";
         if (connected) {
-            services.disconnected(reason);
+            services.onDisconnected(reason);
         } else if (elsewhere.isEmpty() && !reason.equals(refused)) {
             LOG.log(System.Logger.Level.INFO, "could not open a session manager=" + address + " reason=" + reason);
             refused = reason;
@@ -228,13 +228,13 @@ public final class NodeLink implements AutoCloseable {
         return new AttemptResult(connected ? since.elapsed() : Duration.ZERO, elsewhere);
     }
 
-    private void respond(ManagedChannel channel, Frame.Open open) {
-        try (ClientStream stream = LinkClient.stream(channel, LinkProtocol.STREAM)) {
+    private void openRequestedStream(ManagedChannel channel, Frame.Open open) {
+        try (ClientStream stream = LinkClient.openStream(channel, LinkProtocol.STREAM)) {
             streams.put(open.stream(), stream);
-            stream.send(LinkProtocol.bytes(out -> LinkProtocol.writeText(out, open.stream())));
+            stream.send(LinkProtocol.serialize(out -> LinkProtocol.writeText(out, open.stream())));
             Optional<byte[]> request = stream.receive();
             if (request.isPresent()) {
-                serve(open.kind(), request.get(), stream);
+                serveStream(open.kind(), request.get(), stream);
                 awaitPeer(stream);
             }
         } catch (IOException e) {
@@ -248,16 +248,16 @@ public final class NodeLink implements AutoCloseable {
         }
     }
 
-    private void serve(String kind, byte[] request, ClientStream stream) {
+    private void serveStream(String kind, byte[] request, ClientStream stream) {
         try {
-            services.streamOpened(kind, request, stream);
+            services.onStreamOpened(kind, request, stream);
         } catch (RuntimeException | Error fault) {
             stream.abort("the node failed: " + fault);
             throw fault;
         }
     }
 
-    private void cancel(String number) {
+    private void cancelStreamAfterGrace(String number) {
         Interrupts.runOrReturn(() -> Thread.sleep(CANCEL_GRACE));
         Optional.ofNullable(streams.get(number)).ifPresent(stream -> stream.abort("the manager has given it up"));
     }

@@ -42,16 +42,16 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
     ServerStream(ServerCallStreamObserver<byte[]> out) {
         this.out = out;
         out.disableAutoRequest();
-        out.setOnReadyHandler(this::ready);
+        out.setOnReadyHandler(this::onReady);
         out.setOnCloseHandler(finished::countDown);
         out.setOnCancelHandler(() -> {
-            broke("the connection ended");
+            markBroken("the connection ended");
             finished.countDown();
         });
     }
 
     /// Makes [#offer] share its limit with other streams; call it before the first one.
-    void countWaitingIn(AtomicLong bytes) {
+    void shareWaitingBytes(AtomicLong bytes) {
         nodesWaitingBytes = bytes;
     }
 
@@ -60,11 +60,11 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
         try {
             finished.await();
         } finally {
-            forgetWaiting();
+            resetWaitingCounts();
         }
     }
 
-    private void forgetWaiting() {
+    private void resetWaitingCounts() {
         try (var _ = HeldLock.lock(lock)) {
             nodesWaitingBytes.addAndGet(-waitingBytes);
             waitingMessages = 0;
@@ -87,7 +87,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
     }
 
     /// @param action runs when this side aborts the stream, or closes it before the peer's end
-    void whenGivenUp(Runnable action) {
+    void whenAbandoned(Runnable action) {
         onGivingUp = action;
     }
 
@@ -115,8 +115,8 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
             while (broken == null && !selfEnded && !out.isReady()) {
                 changed.await();
             }
-            check();
-            out.onNext(LinkProtocol.data(message));
+            checkWritable();
+            out.onNext(LinkProtocol.dataFrame(message));
         }
     }
 
@@ -127,7 +127,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
                 return false;
             }
             if (out.isReady()) {
-                forgetWaiting();
+                resetWaitingCounts();
             }
             if (++waitingMessages > WAITING_MESSAGES_MAX || nodesWaitingBytes.get() > WAITING_BYTES_MAX) {
                 fail(Status.RESOURCE_EXHAUSTED.withDescription("the node does not read"));
@@ -135,7 +135,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
             }
             waitingBytes += message.length;
             nodesWaitingBytes.addAndGet(message.length);
-            out.onNext(LinkProtocol.data(message));
+            out.onNext(LinkProtocol.dataFrame(message));
             return true;
         }
     }
@@ -147,7 +147,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
             if (broken == null && !selfEnded) {
                 selfEnded = true;
                 out.onNext(LinkProtocol.END);
-                complete();
+                completeIfBothEnded();
                 changed.signalAll();
             }
         }
@@ -169,7 +169,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
             }
             end();
             peerEnded = true;
-            complete();
+            completeIfBothEnded();
             changed.signalAll();
         }
         if (isEarly) {
@@ -187,32 +187,32 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
 
     @Override
     public void onError(Throwable problem) {
-        broke(String.valueOf(Status.fromThrowable(problem).getDescription()));
+        markBroken(String.valueOf(Status.fromThrowable(problem).getDescription()));
     }
 
     @Override
     public void onCompleted() {
         try (var _ = HeldLock.lock(lock)) {
             peerEnded = true;
-            complete();
+            completeIfBothEnded();
             changed.signalAll();
         }
     }
 
-    private void complete() {
+    private void completeIfBothEnded() {
         if (selfEnded && peerEnded && !completed && broken == null) {
             completed = true;
             out.onCompleted();
         }
     }
 
-    private void ready() {
+    private void onReady() {
         try (var _ = HeldLock.lock(lock)) {
             changed.signalAll();
         }
     }
 
-    private void broke(String reason) {
+    private void markBroken(String reason) {
         try (var _ = HeldLock.lock(lock)) {
             if (broken == null) {
                 broken = reason;
@@ -228,11 +228,11 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
                 completed = true;
                 out.onError(new StatusRuntimeException(status));
             }
-            broke(String.valueOf(status.getDescription()));
+            markBroken(String.valueOf(status.getDescription()));
         }
     }
 
-    private void check() throws IOException {
+    private void checkWritable() throws IOException {
         if (broken != null) {
             throw new IOException(broken);
         }

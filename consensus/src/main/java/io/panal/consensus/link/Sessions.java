@@ -33,10 +33,10 @@ final class Sessions {
 
     /// What the sessions of one node share, so that more sessions get no more memory.
     ///
-    /// @param turn held while a message is handled: decoding takes several times its size
-    private record NodeQuota(int sessions, ReentrantLock turn, AtomicLong waitingBytes) {
-        NodeQuota plus(int more) {
-            return new NodeQuota(sessions + more, turn, waitingBytes);
+    /// @param handlerLock held while a message is handled: decoding takes several times its size
+    private record NodeQuota(int sessions, ReentrantLock handlerLock, AtomicLong waitingBytes) {
+        NodeQuota withAddedSessions(int more) {
+            return new NodeQuota(sessions + more, handlerLock, waitingBytes);
         }
     }
 
@@ -49,22 +49,22 @@ final class Sessions {
     /// Serves one session until its end, on the session's own thread.
     void run(NodeName peer, String remoteAddress, ServerStream stream) {
         NodeQuota share = shares.merge(
-                peer.nodeId(), new NodeQuota(1, new ReentrantLock(), new AtomicLong()), (known, _) -> known.plus(1));
+                peer.nodeId(), new NodeQuota(1, new ReentrantLock(), new AtomicLong()), (known, _) -> known.withAddedSessions(1));
         try {
             if (share.sessions() > SESSIONS_PER_NODE) {
                 stream.abort("this node has %d sessions already".formatted(SESSIONS_PER_NODE));
                 return;
             }
-            stream.countWaitingIn(share.waitingBytes());
+            stream.shareWaitingBytes(share.waitingBytes());
             try {
-                serve(peer, remoteAddress, stream, share.turn());
+                serve(peer, remoteAddress, stream, share.handlerLock());
             } finally {
                 stream.awaitFinish();
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
-            shares.computeIfPresent(peer.nodeId(), (_, known) -> known.sessions() == 1 ? null : known.plus(-1));
+            shares.computeIfPresent(peer.nodeId(), (_, known) -> known.sessions() == 1 ? null : known.withAddedSessions(-1));
         }
     }
 
@@ -74,7 +74,7 @@ final class Sessions {
         String reason = "the node ended it";
         boolean accepted = false;
         try {
-            accepted = received(session);
+            accepted = admitSession(session);
             while (accepted) {
                 stream.awaitMessage();
                 try (var _ = HeldLock.lockInterruptibly(turn)) {
@@ -82,7 +82,7 @@ final class Sessions {
                     if (message.isEmpty()) {
                         break;
                     }
-                    services.sessionMessage(session, message.get());
+                    services.onSessionMessage(session, message.get());
                 }
             }
         } catch (IOException e) {
@@ -94,19 +94,19 @@ final class Sessions {
             session.end();
             open.remove(session);
             if (accepted) {
-                services.sessionClosed(session, reason);
+                services.onSessionClosed(session, reason);
             }
         }
     }
 
-    private boolean received(Session session) {
+    private boolean admitSession(Session session) {
         if (closed) {
             session.sendFrame(new Frame.GoTo("", "this manager stops"));
             return false;
         }
-        return switch (services.sessionOpened(session)) {
+        return switch (services.onSessionOpened(session)) {
             case ManagerServices.SessionDecision.Accepted _ -> {
-                session.welcome();
+                session.sendWelcome();
                 yield true;
             }
             case ManagerServices.SessionDecision.Redirect(String address) -> {
@@ -121,7 +121,7 @@ final class Sessions {
     }
 
     /// Handles a stream that a node has opened on request; its first message is the stream's number.
-    void answered(NodeName peer, ServerStream stream) {
+    void onStreamOpened(NodeName peer, ServerStream stream) {
         try {
             String number =
                     LinkProtocol.readText(LinkProtocol.reader(stream.receive().orElse(new byte[0])));
@@ -169,11 +169,11 @@ final class Sessions {
 
         @Override
         public boolean send(byte[] message) {
-            return sendOnceWelcome(new Frame.Message(message));
+            return sendAfterWelcome(new Frame.Message(message));
         }
 
         // Sends the welcome first, and then the messages that the manager queued while it was accepting the session.
-        void welcome() {
+        void sendWelcome() {
             try (var _ = HeldLock.lock(held)) {
                 boolean _ = sendFrame(new Frame.Welcome());
                 early.forEach(this::sendFrame);
@@ -182,14 +182,14 @@ final class Sessions {
             }
         }
 
-        private boolean sendOnceWelcome(Frame frame) {
+        private boolean sendAfterWelcome(Frame frame) {
             try (var _ = HeldLock.lock(held)) {
                 return welcomed ? sendFrame(frame) : early.add(frame);
             }
         }
 
         boolean sendFrame(Frame frame) {
-            return stream.offer(frame.encoded());
+            return stream.offer(frame.encode());
         }
 
         @Override
@@ -198,11 +198,11 @@ final class Sessions {
             var future = new CompletableFuture<ServerStream>();
             awaited.put(number, new PendingStream(peer.nodeId(), future));
             try {
-                if (!sendOnceWelcome(new Frame.Open(number, kind))) {
+                if (!sendAfterWelcome(new Frame.Open(number, kind))) {
                     throw new IOException("node " + peer.nodeId() + " is not connected");
                 }
                 ServerStream answered = future.get(OPEN_SECONDS, TimeUnit.SECONDS);
-                answered.whenGivenUp(() -> sendFrame(new Frame.Cancel(number)));
+                answered.whenAbandoned(() -> sendFrame(new Frame.Cancel(number)));
                 answered.send(request);
                 return answered;
             } catch (TimeoutException _) {

@@ -51,13 +51,13 @@ final class AddressBook {
     }
 
     /// Stores what a node says about itself; returns true if it is new.
-    synchronized boolean putFirsthand(String nodeId, String address) {
+    synchronized boolean putSelfReported(String nodeId, String address) {
         firsthand.add(nodeId);
         return put(nodeId, address);
     }
 
     /// Stores what a third node says, which may not have heard of a move; returns true if it is new.
-    synchronized boolean putHearsay(String nodeId, String address) {
+    synchronized boolean putReportedByPeer(String nodeId, String address) {
         return !firsthand.contains(nodeId) && put(nodeId, address);
     }
 

@@ -49,7 +49,7 @@ class CheckedSender extends GrpcLogAppender {
                 LOG.log(INFO, () -> "could not send the log to a joining member reason=" + failed);
                 synchronized (getServer()) {
                     getLeaderState().restart(this);
-                    RatisInternals.matchSenders(getServer());
+                    RatisInternals.reconcileSenders(getServer());
                 }
             }
             throw failed;
@@ -60,33 +60,33 @@ class CheckedSender extends GrpcLogAppender {
     public @Nullable SnapshotInfo shouldInstallSnapshot() {
         SnapshotInfo needed = super.shouldInstallSnapshot();
         if (hasSentSnapshot && needed != null) {
-            pause();
+            backOff();
         }
         // Reading a large snapshot takes seconds, which are wasted on a follower that is down.
-        hasSentSnapshot = needed != null && pausedUntil.isOver() && isAnswering() && verify(needed);
+        hasSentSnapshot = needed != null && pausedUntil.isOver() && isFollowerResponding() && verifyChecksum(needed);
         isWithholding = needed != null && !hasSentSnapshot;
         return hasSentSnapshot ? needed : null;
     }
 
-    private boolean isAnswering() {
+    private boolean isFollowerResponding() {
         return getFollower().getLastRpcResponseTime().elapsedTimeMs() < RatisSettings.ELECTION_MILLIS_MIN;
     }
 
-    private boolean verify(SnapshotInfo snapshot) {
+    private boolean verifyChecksum(SnapshotInfo snapshot) {
         FileInfo file = snapshot.getFiles().getFirst();
         try {
             if (MD5FileUtil.computeMd5ForFile(file.getPath().toFile()).equals(file.getFileDigest())) {
                 return true;
             }
-            events.damaged(file.getPath() + " has a wrong checksum");
+            events.onFileDamaged(file.getPath() + " has a wrong checksum");
         } catch (IOException unreadable) {
-            events.damaged(file.getPath() + " cannot be read: " + unreadable);
+            events.onFileDamaged(file.getPath() + " cannot be read: " + unreadable);
         }
-        pause();
+        backOff();
         return false;
     }
 
-    private void pause() {
+    private void backOff() {
         pausedUntil = Deadline.after(pause);
         pause = pause.compareTo(LONGEST_PAUSE) < 0 ? pause.multipliedBy(2) : pause;
     }
@@ -102,7 +102,7 @@ class CheckedSender extends GrpcLogAppender {
             return isHeartbeat || getHeartbeatWaitTimeMs() <= 0 ? super.newAppendEntriesRequest(call, true) : null;
         }
         if (!canReadBatch()) {
-            pause();
+            backOff();
             return null;
         }
         AppendEntriesRequestProto request = super.newAppendEntriesRequest(call, false);
@@ -129,7 +129,7 @@ class CheckedSender extends GrpcLogAppender {
             if (!isRunning()) {
                 throw unreadable;
             }
-            events.damaged("the file with entry %d cannot be read: %s".formatted(index, unreadable.getCause()));
+            events.onFileDamaged("the file with entry %d cannot be read: %s".formatted(index, unreadable.getCause()));
             return false;
         }
     }

@@ -30,7 +30,7 @@ final class CommitPiggybacking {
     private final AtomicLong urgent = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
 
     /// Creates the leader's sender of entries for one follower.
-    LogAppender sender(RaftServer.Division leader, LeaderState state, FollowerInfo follower) {
+    LogAppender createSender(RaftServer.Division leader, LeaderState state, FollowerInfo follower) {
         return new Sender(leader, state, follower);
     }
 
@@ -40,7 +40,7 @@ final class CommitPiggybacking {
     }
 
     /// Ends the wait for notes of commits up to this index.
-    void hurry(long committed) {
+    void flushUpTo(long committed) {
         urgent.accumulateAndGet(committed, Math::max);
         senders.forEach(LogAppender::notifyLogAppender);
     }
@@ -69,11 +69,11 @@ final class CommitPiggybacking {
         public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long call, boolean isHeartbeat)
                 throws RaftLogIOException {
             boolean isDue = isHeartbeat || getHeartbeatWaitTimeMs() <= 0;
-            if (!isDue && isNewNoteAlone()) {
+            if (!isDue && isOnlyNewCommitRecordPending()) {
                 heldNote = getFollower().getNextIndex();
                 heldUntil = Deadline.after(WAIT);
             }
-            if (!isDue && isHolding()) {
+            if (!isDue && isHoldingCommitRecord()) {
                 return null;
             }
             AppendEntriesRequestProto request = super.newAppendEntriesRequest(call, isHeartbeat);
@@ -85,19 +85,19 @@ final class CommitPiggybacking {
 
         @Override
         public long getWaitTimeMs() {
-            return isHolding()
-                    ? Math.min(heldUntil.left().toMillis() + 1, getHeartbeatWaitTimeMs())
+            return isHoldingCommitRecord()
+                    ? Math.min(heldUntil.remaining().toMillis() + 1, getHeartbeatWaitTimeMs())
                     : super.getWaitTimeMs();
         }
 
-        private boolean isNewNoteAlone() throws RaftLogIOException {
+        private boolean isOnlyNewCommitRecordPending() throws RaftLogIOException {
             long next = getFollower().getNextIndex();
             LogEntryProto entry =
                     next != heldNote && isLast(next) ? getRaftLog().get(next) : null;
             return entry != null && entry.hasMetadataEntry();
         }
 
-        private boolean isHolding() {
+        private boolean isHoldingCommitRecord() {
             return heldNote == getFollower().getNextIndex()
                     && urgent.get() <= toldCommit
                     && !heldUntil.isOver()

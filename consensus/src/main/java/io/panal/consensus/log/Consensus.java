@@ -75,11 +75,11 @@ public final class Consensus implements AutoCloseable {
     /// Creates a new log of a later [#generation], for a swarm that is restored.
     public static Consensus bootstrap(
             ConsensusSettings settings, StateAndListener hosted, SecurePort port, long generation) throws IOException {
-        new LogDiskSpace(settings.directory()).refuseShortage();
-        if (Files.exists(settings.log())) {
-            throw new IOException(settings.log() + " holds a log already");
+        new LogDiskSpace(settings.directory()).requireWritableSpace();
+        if (Files.exists(settings.logDirectory())) {
+            throw new IOException(settings.logDirectory() + " holds a log already");
         }
-        KeyRing keys = KeyRing.begin(settings, DataKeys.create());
+        KeyRing keys = KeyRing.create(settings, DataKeys.create());
         if (generation > 1) {
             new Generation(generation).save(settings);
         }
@@ -95,7 +95,7 @@ public final class Consensus implements AutoCloseable {
     /// @throws IOException also if the port is in use
     public static Consensus restart(ConsensusSettings settings, StateAndListener hosted, SecurePort port)
             throws IOException {
-        new LogDiskSpace(settings.directory()).refuseShortage();
+        new LogDiskSpace(settings.directory()).requireWritableSpace();
         LogCheck.verify(settings);
         var consensus = new Consensus(settings, KeyRing.load(settings), hosted, port, StartMode.AGAIN);
         consensus.start();
@@ -106,13 +106,13 @@ public final class Consensus implements AutoCloseable {
     public static Consensus join(
             ConsensusSettings settings, JoiningInformation introduction, StateAndListener hosted, SecurePort port)
             throws IOException {
-        new LogDiskSpace(settings.directory()).refuseShortage();
+        new LogDiskSpace(settings.directory()).requireWritableSpace();
         FileTrees.delete(settings.directory());
         try {
-            KeyRing keys = KeyRing.begin(settings, introduction.keys());
+            KeyRing keys = KeyRing.create(settings, introduction.keys());
             new Generation(introduction.generation()).save(settings);
             var consensus = new Consensus(settings, keys, hosted, port, new StartMode(false, introduction.members()));
-            introduction.addresses().forEach(consensus::hearAddress);
+            introduction.addresses().forEach(consensus::updateAddressFromPeer);
             consensus.start();
             return consensus;
         } catch (IOException failed) {
@@ -128,8 +128,8 @@ public final class Consensus implements AutoCloseable {
     }
 
     /// The name of the log in a directory; empty if there is none, or if it cannot be read.
-    public static Optional<Membership.LogId> nameOf(Path directory) {
-        return MemberFiles.nameOf(directory);
+    public static Optional<Membership.LogId> readLogId(Path directory) {
+        return MemberFiles.readLogId(directory);
     }
 
     /// Closes this member and removes all others from its files. [#restart] then opens a new generation of the log
@@ -141,36 +141,36 @@ public final class Consensus implements AutoCloseable {
         long index = division.getRaftConf().getLogEntryIndex() + 1;
         long term = division.getInfo().getCurrentTerm();
         close();
-        generation.next(settings, MemberChanges.peer(self()), term, index);
+        generation.advanceAsSoleMember(settings, MemberChanges.toRaftPeer(self()), term, index);
     }
 
     /// Moves a closed log away after the swarm was recreated without it; replaces a log that was moved there
     /// before.
     ///
     /// @param by the new generation
-    public static void putAside(Path directory, Path aside, long by) throws IOException {
-        Generation.overtaken(directory, by);
-        moveAway(directory, aside);
+    public static void archiveSupersededLog(Path directory, Path aside, long by) throws IOException {
+        Generation.markSuperseded(directory, by);
+        archiveLog(directory, aside);
     }
 
     /// Moves a closed log away, if there is one; replaces a log that was moved there before.
-    public static void moveAway(Path directory, Path aside) throws IOException {
+    public static void archiveLog(Path directory, Path aside) throws IOException {
         if (Files.exists(directory)) {
             FileTrees.delete(aside);
             Files.move(directory, aside);
         }
     }
 
-    /// Moves a log back after [#putAside]. [#restart] then opens it, and [#removeOthers] recreates the swarm from
-    /// it.
+    /// Moves a log back after [#archiveSupersededLog]. [#restart] then opens it, and [#removeOthers] recreates the
+    /// swarm from it.
     ///
     /// @return false if there is none
-    public static boolean bringBack(ConsensusSettings settings, Path aside) throws IOException {
+    public static boolean restoreSupersededLog(ConsensusSettings settings, Path aside) throws IOException {
         if (exists(aside) && !exists(settings.directory())) {
             FileTrees.delete(settings.directory());
             Files.move(aside, settings.directory());
         }
-        return Generation.regain(settings);
+        return Generation.raiseAboveSuccessor(settings);
     }
 
     /// The log's generation: 1, and one more each time the swarm was recreated from one manager. The highest is
@@ -193,31 +193,31 @@ public final class Consensus implements AutoCloseable {
 
     /// How the membership begins.
     ///
-    /// @param alone whether this member creates a new log
-    /// @param introduced the members when this one joined; empty if unknown
-    private record StartMode(boolean alone, Set<String> introduced) {
+    /// @param createsLog whether this member creates a new log
+    /// @param membersAtJoin the members when this one joined; empty if unknown
+    private record StartMode(boolean createsLog, Set<String> membersAtJoin) {
         static final StartMode ALONE = new StartMode(true, Set.of());
         static final StartMode AGAIN = new StartMode(false, Set.of());
     }
 
     private Consensus(ConsensusSettings settings, KeyRing keys, StateAndListener hosted, SecurePort port, StartMode entry)
             throws IOException {
-        RatisProcessDefaults.use();
+        RatisProcessDefaults.ensureInitialized();
         this.settings = settings;
         this.keys = keys;
         retention = settings.retention();
         room = new LogDiskSpace(settings.directory());
-        addressBook = new AddressBook(settings.addresses());
+        addressBook = new AddressBook(settings.addressesFile());
         addressBook.put(settings.nodeId(), settings.advertised());
         self = RaftPeerId.valueOf(MemberFiles.memberId(settings));
-        generation = Generation.of(settings);
+        generation = Generation.load(settings);
         group = generation.group(settings.clusterId());
         watch = new MemberWatch(this, settings, hosted.listener());
         access = new LogAccess(
-                entry.introduced(),
+                entry.membersAtJoin(),
                 node -> addressBook.address(node).isPresent(),
-                hosted.listener()::unknownManagerCalled);
-        MemberNames.use(addressBook);
+                hosted.listener()::onUnknownManagerCall);
+        MemberNames.addAddressBook(addressBook);
         machine = new RatisStateMachine(hosted.state(), keys, watch, this::retention);
         var builder = RaftServer.newBuilder()
                 .setServerId(self)
@@ -227,13 +227,13 @@ public final class Consensus implements AutoCloseable {
                 .setParameters(SecureRpc.parameters(
                         port.identity(), new SharedPort(port.identity(), port.services(), new Callers()), notes))
                 .setOption(RaftStorage.StartupOption.RECOVER);
-        if (entry.alone()) {
-            builder.setGroup(RaftGroup.valueOf(group, MemberChanges.peer(self())));
+        if (entry.createsLog()) {
+            builder.setGroup(RaftGroup.valueOf(group, MemberChanges.toRaftPeer(self())));
         }
         try {
             server = builder.build();
         } catch (IOException | RuntimeException e) {
-            MemberNames.forget(addressBook);
+            MemberNames.removeAddressBook(addressBook);
             throw new IOException("cannot open the log: " + e.getMessage(), e);
         }
         connections = new MemberConnections(server);
@@ -241,14 +241,14 @@ public final class Consensus implements AutoCloseable {
         proofs = new LeadershipProofs(submissions);
         rotation = new KeyProposals(keys, submissions);
         changes = new MemberChanges(server, self, group, client, rotation);
-        elections = new Elections(settings.nodeId(), this::division, addressBook::address, watch::broken);
+        elections = new Elections(settings.nodeId(), this::division, addressBook::address, watch::onFatalFailure);
         snapshots = new Snapshots(server, self, group, machine);
     }
 
     private void start() throws IOException {
         try {
             server.start();
-            enterGroup();
+            createGroupIfMissing();
         } catch (IOException | RuntimeException e) {
             close();
             throw startFailure(e);
@@ -256,9 +256,9 @@ public final class Consensus implements AutoCloseable {
         PauseMonitor.stop(server);
         division()
                 .ifPresent(division ->
-                        forEachAddress(List.copyOf(division.getRaftConf().getCurrentPeers())));
+                        storeMissingAddresses(List.copyOf(division.getRaftConf().getCurrentPeers())));
         watch.begin();
-        elections.begin();
+        elections.start();
     }
 
     private IOException startFailure(Exception thrown) {
@@ -279,7 +279,7 @@ public final class Consensus implements AutoCloseable {
         return new IOException("the log in %s cannot be opened: %s".formatted(settings.directory(), first), thrown);
     }
 
-    private void enterGroup() throws IOException {
+    private void createGroupIfMissing() throws IOException {
         for (RaftGroupId held : server.getGroupIds()) {
             if (held.equals(group)) {
                 return;
@@ -299,16 +299,16 @@ public final class Consensus implements AutoCloseable {
 
     /// Appends an entry to the log in the term in which this member leads.
     ///
-    /// @param term the term from [ConsensusListener#leadershipGained]; an entry that reaches the log in a later
+    /// @param term the term from [ConsensusListener#onLeadershipGained]; an entry that reaches the log in a later
     ///   term has no effect
     /// @param outcome called once, on a thread of Ratis or of the caller; must not block
     public void submit(long term, byte[] entry, Consumer<Submission> outcome) {
         if (entry.length > ENTRY_BYTES_MAX) {
             outcome.accept(new Submission.TooLarge(entry.length));
-        } else if (!leads(term)) {
+        } else if (!isLeaderOfTerm(term)) {
             outcome.accept(new Submission.NotLeader(leader()));
         } else {
-            Optional<String> full = room.shortage();
+            Optional<String> full = room.findShortage();
             if (full.isPresent()) {
                 outcome.accept(new Submission.Busy(full.get()));
             } else {
@@ -325,8 +325,8 @@ public final class Consensus implements AutoCloseable {
     }
 
     /// Why the disk cannot store entries now, in a sentence for a user; empty if it can.
-    public Optional<String> shortage() {
-        return room.shortage();
+    public Optional<String> findDiskShortage() {
+        return room.findShortage();
     }
 
     /// Like [#submit], but waits for the result.
@@ -340,20 +340,20 @@ public final class Consensus implements AutoCloseable {
     ///
     /// Sends an empty entry through the log, because Ratis's own read index may return old data.
     public boolean readBarrier(Duration limit) throws InterruptedException {
-        return proofs.isGiven(limit);
+        return proofs.awaitProof(limit);
     }
 
     /// Tells the followers at once what is committed, because one of them waits for it. Otherwise they learn it
     /// with the next entry, or after 10 ms.
     public void announceCommits() {
-        division().ifPresent(division -> notes.hurry(division.getRaftLog().getLastCommittedIndex()));
+        division().ifPresent(division -> notes.flushUpTo(division.getRaftLog().getLastCommittedIndex()));
     }
 
     /// Adds a node; it votes once it has received the log. Blocks for up to a minute; may be repeated.
     ///
     /// @param newestKey the node's [#newestKey]; if it lacks a key, this fails at once
     public ChangeResult addMember(Member joiner, int newestKey) throws InterruptedException {
-        learnAddress(joiner.nodeId(), joiner.address());
+        updateAddress(joiner.nodeId(), joiner.address());
         return changes.add(joiner, newestKey);
     }
 
@@ -363,20 +363,20 @@ public final class Consensus implements AutoCloseable {
     }
 
     /// Transfers the leadership to a node. After [ChangeResult.Failed] read [#leader]: it may have changed anyway.
-    public ChangeResult transfer(String nodeId) throws InterruptedException {
-        return changes.transfer(Optional.of(nodeId));
+    public ChangeResult transferLeadership(String nodeId) throws InterruptedException {
+        return changes.transferLeadership(Optional.of(nodeId));
     }
 
     /// Sets whether this member refuses transfers of the leadership, and leaves elections to the others.
     ///
     /// It still votes. After Ratis's own timeout it also stands, because it may have the only complete log.
     public void declineLeadership(boolean declines) {
-        elections.decline(declines);
+        elections.declineLeadership(declines);
     }
 
     /// Gives up the leadership; another member is elected.
     public ChangeResult stepDown() throws InterruptedException {
-        return changes.transfer(Optional.empty());
+        return changes.transferLeadership(Optional.empty());
     }
 
     /// The present members with their last known addresses, by id; empty until the leader has added this member.
@@ -397,7 +397,7 @@ public final class Consensus implements AutoCloseable {
     /// Writes empty entries until a majority of these members has committed one, or the time is over.
     ///
     /// @return the members that have
-    public Set<Id<Node>> callRoll(List<Id<Node>> members, Duration limit) throws InterruptedException {
+    public Set<Id<Node>> probeQuorum(List<Id<Node>> members, Duration limit) throws InterruptedException {
         Optional<RaftServer.Division> division = division();
         Set<Id<Node>> present = Set.of();
         if (division.isEmpty() || !isLeader()) {
@@ -406,11 +406,11 @@ public final class Consensus implements AutoCloseable {
         long index = division.get().getRaftLog().getNextIndex();
         Deadline end = Deadline.after(limit);
         for (long millis = 20;
-                !Voters.isMajority(present, members) && !end.isOver() && readBarrier(end.left());
+                !Voters.isMajority(present, members) && !end.isOver() && readBarrier(end.remaining());
                 millis = Math.min(2 * millis, 300)) {
             announceCommits();
             Thread.sleep(millis);
-            present = MemberList.committing(division.get(), index);
+            present = MemberList.nodesCommittedUpTo(division.get(), index);
         }
         return present;
     }
@@ -431,15 +431,15 @@ public final class Consensus implements AutoCloseable {
     }
 
     /// Stores a node's new address, from the node itself or from the cluster's state.
-    public void learnAddress(String nodeId, String address) {
+    public void updateAddress(String nodeId, String address) {
         if (addressBook.put(nodeId, address)) {
             MemberNames.refreshAll();
         }
     }
 
     /// Stores an address from another manager's book, unless the node itself has named one.
-    public void hearAddress(String nodeId, String address) {
-        if (!nodeId.equals(settings.nodeId()) && addressBook.putHearsay(nodeId, address)) {
+    public void updateAddressFromPeer(String nodeId, String address) {
+        if (!nodeId.equals(settings.nodeId()) && addressBook.putReportedByPeer(nodeId, address)) {
             MemberNames.refreshAll();
         }
     }
@@ -447,8 +447,8 @@ public final class Consensus implements AutoCloseable {
     /// Follows a member, or a node that is being added, to the address that it has named itself. May block.
     ///
     /// @return whether the address is new
-    public boolean follow(String nodeId, String address) {
-        boolean hasMoved = addressBook.putFirsthand(nodeId, address);
+    public boolean updateSelfReportedAddress(String nodeId, String address) {
+        boolean hasMoved = addressBook.putSelfReported(nodeId, address);
         if (hasMoved) {
             MemberNames.refreshAll();
             dial(nodeId, true);
@@ -458,15 +458,15 @@ public final class Consensus implements AutoCloseable {
 
     /// Handles a member that reports its address after a restart: reconnects at once instead of waiting for gRPC's
     /// next attempt.
-    public void greet(String nodeId, String address) {
-        if (!follow(nodeId, address)) {
+    public void onMemberAnnounced(String nodeId, String address) {
+        if (!updateSelfReportedAddress(nodeId, address)) {
             dial(nodeId, leader().isPresent());
         }
-        elections.greeted(nodeId);
+        elections.onMemberAnnounced(nodeId);
     }
 
     /// The information for a manager that joins.
-    public JoiningInformation introduction() {
+    public JoiningInformation joiningInformation() {
         var members = new TreeSet<String>();
         members().forEach(member -> members.add(member.nodeId()));
         return new JoiningInformation(generation.number(), keys.keys(), addressBook.all(), members);
@@ -483,11 +483,11 @@ public final class Consensus implements AutoCloseable {
         } catch (IOException e) {
             throw new IllegalStateException("the log cannot be closed", e);
         } finally {
-            MemberNames.forget(addressBook);
+            MemberNames.removeAddressBook(addressBook);
         }
     }
 
-    /// Whether [ConsensusListener#removed] was called.
+    /// Whether [ConsensusListener#onRemoved] was called.
     public boolean isRemoved() {
         return watch.isRemoved();
     }
@@ -526,14 +526,14 @@ public final class Consensus implements AutoCloseable {
     }
 
     /// The leader's senders to the nodes that it is adding.
-    Stream<? extends LogAppender> joiners() {
+    Stream<? extends LogAppender> joinerSenders() {
         return notes.senders().filter(sender -> sender.getLeaderState().isFollowerBootstrapping(sender.getFollower()));
     }
 
     /// Has Ratis 3.3.0 examine a silent node that it is adding. By itself it may never apply its time limit, and
     /// refuses all other changes of members meanwhile.
-    void checkJoiners() {
-        joiners()
+    void expireSilentJoiners() {
+        joinerSenders()
                 .filter(sender -> sender.getFollower().getLastRpcResponseTime().elapsedTimeMs()
                         > RatisSettings.STAGING_SECONDS * 1000L)
                 .forEach(sender -> sender.getLeaderState().onFollowerSuccessAppendEntries(sender.getFollower()));
@@ -555,40 +555,40 @@ public final class Consensus implements AutoCloseable {
     }
 
     /// Applies new rules for snapshots.
-    public void retain(Retention desired) {
+    public void setRetention(Retention desired) {
         retention = desired;
     }
 
     private Retention retention() {
         Retention now = retention;
-        return snapshots.isOnly() ? new Retention(now.snapshotEntries(), 0, 0) : now;
+        return snapshots.isFullPurgePending() ? new Retention(now.snapshotEntries(), 0, 0) : now;
     }
 
     /// Replaces the disk key; called once, between two writes of the data keys.
     public interface DiskKeyChange {
-        void make() throws IOException;
+        void apply() throws IOException;
     }
 
     /// Encrypts the data keys on this disk with another disk key. After a crash at any moment, the disk key in use
     /// can read them.
-    public void moveTo(EncryptionKey next, DiskKeyChange change) throws IOException {
-        keys.move(next, change);
+    public void rotateDiskKey(EncryptionKey next, DiskKeyChange change) throws IOException {
+        keys.rotateDiskKey(next, change);
     }
 
     /// The number of the newest data key that this member has received.
     public int newestKey() {
-        return keys.keys().newest();
+        return keys.keys().newestId();
     }
 
     /// Learns the data keys and members that are new since this log was created, before it has a vote.
-    public void introduceAgain(JoiningInformation again) throws IOException {
-        keys.change(known -> known.and(again.keys()));
+    public void refreshJoiningInformation(JoiningInformation again) throws IOException {
+        keys.update(known -> known.merge(again.keys()));
         access.introduce(again.members());
     }
 
     /// Whether its own log lists this member.
     public boolean isListed() {
-        return known().isIn();
+        return localMembership().includesSelf();
     }
 
     /// Replaces the data key by one for this purpose, and deletes everything that was encrypted with the former
@@ -596,17 +596,17 @@ public final class Consensus implements AutoCloseable {
     /// that are down now.
     ///
     /// @param purpose 0 requests nothing
-    public void sealFor(long purpose) {
-        rotation.want(purpose);
+    public void requestKeyRotation(long purpose) {
+        rotation.requestRotation(purpose);
     }
 
-    void keyKnown(long index) {
-        rotation.knownAt(index);
+    void onKeyReceived(long index) {
+        rotation.onKeyReceived(index);
     }
 
-    void lookAtKeys() {
+    void advanceKeyRotation() {
         if (isLeader()) {
-            division().ifPresent(rotation::look);
+            division().ifPresent(rotation::proposeNextStep);
         }
     }
 
@@ -618,7 +618,7 @@ public final class Consensus implements AutoCloseable {
         return threads;
     }
 
-    void snapshotDue() {
+    void onSnapshotDue() {
         snapshots.take(retention);
     }
 
@@ -628,29 +628,29 @@ public final class Consensus implements AutoCloseable {
     }
 
     /// Handles another manager's list of members; believed if that manager is a member as far as this one knows.
-    public void hear(String nodeId, MemberSet said) {
-        LogAdmission.LocalMembers known = known();
+    public void onPeerMembership(String nodeId, MemberSet said) {
+        LogAdmission.LocalMembers known = localMembership();
         if (known.nodes().contains(new Id<Node>(nodeId))) {
-            access.hear(said);
-            if (known.isIn() && said.index() > known.index() && !said.members().contains(self.toString())) {
-                watch.leftOut();
+            access.onPeerMembership(said);
+            if (known.includesSelf() && said.index() > known.index() && !said.members().contains(self.toString())) {
+                watch.onRemoved();
             }
         }
     }
 
     /// Whether a node is a member as far as this one knows: a removed node may still have its certificate.
-    public boolean holds(String nodeId) {
-        return known().nodes().contains(new Id<Node>(nodeId));
+    public boolean isMember(String nodeId) {
+        return localMembership().nodes().contains(new Id<Node>(nodeId));
     }
 
-    private LogAdmission.LocalMembers known() {
-        return division().map(division -> MemberList.known(division, leader())).orElse(MemberList.NOBODY);
+    private LogAdmission.LocalMembers localMembership() {
+        return division().map(division -> MemberList.localMembership(division, leader())).orElse(MemberList.NOBODY);
     }
 
     private final class Callers implements SharedPort.RaftCallHooks {
         @Override
         public boolean admits(String nodeId) {
-            return access.admits(nodeId, known());
+            return access.admits(nodeId, localMembership());
         }
 
         @Override
@@ -659,46 +659,46 @@ public final class Consensus implements AutoCloseable {
         }
 
         @Override
-        public String member() {
+        public String localMemberId() {
             return self.toString();
         }
 
         @Override
-        public void voteAsked(String nodeId) {
-            elections.voteAsked(nodeId);
+        public void onVoteRequested(String nodeId) {
+            elections.onVoteRequested(nodeId);
         }
 
         @Override
-        public void preVoteAsked(String nodeId) {
-            elections.preVoteAsked(nodeId);
+        public void onPreVoteRequested(String nodeId) {
+            elections.onPreVoteRequested(nodeId);
         }
 
         @Override
-        public void streamBegan(String nodeId) {
-            elections.streamBegan(nodeId);
+        public void onStreamStarted(String nodeId) {
+            elections.onStreamStarted(nodeId);
         }
 
         @Override
-        public void snapshotBegan() {
+        public void onSnapshotStarted() {
             machine.deletePartialSnapshots();
         }
 
         @Override
-        public void streamEnded(String nodeId) {
-            elections.streamEnded(nodeId);
+        public void onStreamEnded(String nodeId) {
+            elections.onStreamEnded(nodeId);
         }
     }
 
-    private boolean leads(long term) {
+    private boolean isLeaderOfTerm(long term) {
         return info().filter(info -> info.isLeaderReady() && info.getCurrentTerm() == term)
                 .isPresent();
     }
 
-    void forEachAddress(List<RaftPeer> peers) {
+    void storeMissingAddresses(List<RaftPeer> peers) {
         for (RaftPeer peer : peers) {
             String nodeId = Member.nodeOf(peer.getId().toString());
             if (addressBook.address(nodeId).isEmpty() && peer.getAdminAddress() != null) {
-                learnAddress(nodeId, peer.getAdminAddress());
+                updateAddress(nodeId, peer.getAdminAddress());
             }
         }
     }

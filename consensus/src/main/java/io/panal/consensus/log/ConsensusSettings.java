@@ -12,7 +12,7 @@ import java.nio.file.Path;
 /// @param advertised `host:port` that the other managers dial
 /// @param directory the directory for the log, snapshots, addresses and data keys
 /// @param diskKey encrypts the data keys in the directory
-/// @param retention until [Consensus#retain] changes it
+/// @param retention until [Consensus#setRetention] changes it
 public record ConsensusSettings(
         String nodeId,
         String clusterId,
@@ -21,35 +21,35 @@ public record ConsensusSettings(
         Path directory,
         EncryptionKey diskKey,
         Retention retention) {
-    Path log() {
+    Path logDirectory() {
         return directory.resolve("log");
     }
 
-    Path removed() {
+    Path removedGroupsDirectory() {
         return directory.resolve("removed");
     }
 
-    Path keys() {
+    Path dataKeysFile() {
         return directory.resolve("data-keys");
     }
 
-    Path nextKeys() {
+    Path nextDataKeysFile() {
         return directory.resolve("data-keys.next");
     }
 
-    Path addresses() {
+    Path addressesFile() {
         return directory.resolve("addresses");
     }
 
-    Path memberName() {
+    Path memberIdFile() {
         return directory.resolve("member");
     }
 
-    Path extent() {
+    Path lastEntryFile() {
         return directory.resolve("last-entry");
     }
 
-    Path generation() {
+    Path generationFile() {
         return directory.resolve("generation");
     }
 }

@@ -39,42 +39,42 @@ public final class DataKeys {
 
     /// Creates the first key.
     public static DataKeys create() {
-        return new DataKeys(Map.of(1, new DataKey(EncryptionKey.fresh(), 0)), 1, 1);
+        return new DataKeys(Map.of(1, new DataKey(EncryptionKey.generate(), 0)), 1, 1);
     }
 
     /// Adds a key that is not used yet; changes nothing if it is already there.
-    DataKeys knowing(int id, EncryptionKey key, long purpose) {
+    DataKeys withKey(int id, EncryptionKey key, long purpose) {
         var more = new TreeMap<>(keys);
         more.putIfAbsent(id, new DataKey(key, purpose));
         return new DataKeys(more, used, settled);
     }
 
     /// Encrypts with this key from now on.
-    DataKeys using(int id) {
+    DataKeys withActiveKey(int id) {
         return keys.containsKey(id) ? new DataKeys(keys, Math.max(used, id), settled) : this;
     }
 
     /// Records that nothing on disk is encrypted with a key before this one.
-    DataKeys settledOn(int id) {
+    DataKeys withSettledKey(int id) {
         return new DataKeys(keys, used, Math.max(settled, id));
     }
 
     /// Combines the keys of both and takes the more advanced progress.
-    DataKeys and(DataKeys others) {
+    DataKeys merge(DataKeys others) {
         var all = new TreeMap<>(keys);
         all.putAll(others.keys);
         return new DataKeys(all, Math.max(used, others.used), Math.max(settled, others.settled));
     }
 
-    int newest() {
+    int newestId() {
         return keys.lastKey();
     }
 
-    int used() {
+    int activeId() {
         return used;
     }
 
-    int settled() {
+    int settledId() {
         return settled;
     }
 
@@ -83,7 +83,7 @@ public final class DataKeys {
         return keys.lastEntry().getValue().purpose();
     }
 
-    /// Reads the result of [#encoded].
+    /// Reads the result of [#encode].
     ///
     /// @throws IOException if the bytes have another format
     public static DataKeys decode(byte[] encoded) throws IOException {
@@ -105,7 +105,7 @@ public final class DataKeys {
     }
 
     /// The unencrypted keys: encrypt them for this disk, or send them to another manager over mutual TLS.
-    public byte[] encoded() {
+    public byte[] encode() {
         var bytes = new ByteArrayOutputStream();
         try (var out = new DataOutputStream(bytes)) {
             out.writeInt(used);
@@ -114,7 +114,7 @@ public final class DataKeys {
             for (var held : keys.entrySet()) {
                 out.writeInt(held.getKey());
                 out.writeLong(held.getValue().purpose());
-                out.write(held.getValue().key().encoded());
+                out.write(held.getValue().key().toBytes());
             }
         } catch (IOException e) {
             throw new IllegalStateException("memory cannot be written", e);
@@ -124,7 +124,7 @@ public final class DataKeys {
 
     /// @param bound data that must be equal when the content is decrypted; not part of the result
     byte[] seal(byte[] content, byte[] bound) {
-        byte[] sealed = held(used).seal(content, bound);
+        byte[] sealed = requireKey(used).seal(content, bound);
         return ByteBuffer.allocate(Integer.BYTES + sealed.length)
                 .putInt(used)
                 .put(sealed)
@@ -146,10 +146,10 @@ public final class DataKeys {
         if (!keys.containsKey(id)) {
             throw new IOException("a record is sealed with data key " + id + ", which this node does not hold");
         }
-        return held(id).open(Arrays.copyOfRange(sealed, Integer.BYTES, sealed.length), bound);
+        return requireKey(id).open(Arrays.copyOfRange(sealed, Integer.BYTES, sealed.length), bound);
     }
 
-    private EncryptionKey held(int id) {
+    private EncryptionKey requireKey(int id) {
         DataKey held = keys.get(id);
         if (held == null) {
             throw new IllegalStateException("data key %d is not held".formatted(id));

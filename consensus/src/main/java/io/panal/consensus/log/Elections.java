@@ -57,22 +57,22 @@ final class Elections implements AutoCloseable {
                 "elections", candidacy, Candidacy.Woken::new, effect -> steps.execute(() -> perform(effect)), broken);
     }
 
-    void begin() {
+    void start() {
         var _ = loop.start();
-        look();
+        pollState();
     }
 
     /// Checks Ratis's state; the leader may be silent or gone.
-    void look() {
-        loop.tell(seen());
+    void pollState() {
+        loop.post(readState());
     }
 
     /// Called on Ratis's threads, in the middle of its change.
-    void leaderChanged() {
-        Thread _ = Thread.ofVirtual().name("look").start(this::look);
+    void onLeaderChanged() {
+        Thread _ = Thread.ofVirtual().name("look").start(this::pollState);
     }
 
-    void decline(boolean declines) {
+    void declineLeadership(boolean declines) {
         isDeclining = declines;
     }
 
@@ -80,34 +80,34 @@ final class Elections implements AutoCloseable {
         return isDeclining;
     }
 
-    void streamBegan(String nodeId) {
-        loop.tell(new Candidacy.StreamBegan(new Id<>(nodeId)));
+    void onStreamStarted(String nodeId) {
+        loop.post(new Candidacy.StreamBegan(new Id<>(nodeId)));
     }
 
-    void streamEnded(String nodeId) {
-        loop.tell(new Candidacy.StreamEnded(new Id<>(nodeId)));
+    void onStreamEnded(String nodeId) {
+        loop.post(new Candidacy.StreamEnded(new Id<>(nodeId)));
     }
 
-    void voteAsked(String nodeId) {
-        loop.tell(new Candidacy.VoteRequested(new Id<>(nodeId)));
+    void onVoteRequested(String nodeId) {
+        loop.post(new Candidacy.VoteRequested(new Id<>(nodeId)));
     }
 
     /// Returns when this member has probed its leader, so that Ratis answers the pre-vote with that knowledge.
-    void preVoteAsked(String nodeId) {
+    void onPreVoteRequested(String nodeId) {
         CountDownLatch decided = preVotes.get();
-        loop.tell(new Candidacy.PreVoteRequested(new Id<>(nodeId)));
+        loop.post(new Candidacy.PreVoteRequested(new Id<>(nodeId)));
         Interrupts.runOrReturn(() -> decided.await(PRE_VOTE_MILLIS, TimeUnit.MILLISECONDS));
     }
 
-    void greeted(String nodeId) {
-        loop.tell(new Candidacy.PeerStarted(new Id<>(nodeId)));
+    void onMemberAnnounced(String nodeId) {
+        loop.post(new Candidacy.PeerStarted(new Id<>(nodeId)));
     }
 
     private void perform(Candidacy.Effect effect) {
         switch (effect) {
-            case Candidacy.QueryRaftStatus _ -> look();
+            case Candidacy.QueryRaftStatus _ -> pollState();
             case Candidacy.ProbeLeader(Id<Node> node) ->
-                Thread.ofVirtual().name("probe").start(() -> loop.tell(new Candidacy.LeaderProbed(node, probe(node))));
+                Thread.ofVirtual().name("probe").start(() -> loop.post(new Candidacy.LeaderProbed(node, probe(node))));
             case Candidacy.ForgetLeader(Id<Node> leader) ->
                 division.get().ifPresent(server -> RatisInternals.forgetLeader(server, leader.value()));
             case Candidacy.RespondToPreVotes _ ->
@@ -120,18 +120,18 @@ final class Elections implements AutoCloseable {
         }
     }
 
-    private Candidacy.RaftStatus seen() {
-        return division.get().map(Elections::seen).orElseGet(Elections::nothing);
+    private Candidacy.RaftStatus readState() {
+        return division.get().map(Elections::readState).orElseGet(Elections::emptyState);
     }
 
-    private static Candidacy.RaftStatus nothing() {
+    private static Candidacy.RaftStatus emptyState() {
         return new Candidacy.RaftStatus(Candidacy.Role.FOLLOWER, Optional.empty(), Duration.ZERO, List.of());
     }
 
-    private static Candidacy.RaftStatus seen(RaftServer.Division division) {
+    private static Candidacy.RaftStatus readState(RaftServer.Division division) {
         DivisionInfo info = division.getInfo();
         if (!info.getLifeCycleState().isRunning()) {
-            return nothing();
+            return emptyState();
         }
         Optional<Id<Node>> leader = Optional.ofNullable(info.getLeaderId()).map(Elections::node);
         long silence = info.getRoleInfoProto().getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs();

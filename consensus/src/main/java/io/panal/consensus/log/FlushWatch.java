@@ -28,23 +28,23 @@ final class FlushWatch {
         this.consensus = consensus;
     }
 
-    void begin() {
+    void start() {
         thread.start();
     }
 
-    void end() {
+    void stop() {
         hasEnded = true;
         LockSupport.unpark(thread);
     }
 
     private void run() throws InterruptedException {
         Optional<Long> awaited = Optional.empty();
-        Stopwatch waiting = Stopwatch.started();
+        Stopwatch waiting = Stopwatch.start();
         while (!hasEnded) {
             Optional<Long> unflushed = findFirstUnflushed();
             if (unflushed.isEmpty() || !unflushed.equals(awaited)) {
                 awaited = unflushed;
-                waiting = Stopwatch.started();
+                waiting = Stopwatch.start();
             } else if (waiting.hasReached(STALL_TIMEOUT) && consensus.members().size() > 2) {
                 LOG.log(System.Logger.Level.WARNING, "stepping down, because the log's disk completes no write");
                 ChangeResult _ = consensus.stepDown();

@@ -22,11 +22,11 @@ import org.apache.ratis.server.raftlog.LogProtoUtils;
 ///
 /// @param number the generation's number, from 1
 record Generation(long number) {
-    static Generation of(ConsensusSettings settings) throws IOException {
-        Optional<byte[]> saved = new DurableFile(settings.generation()).load();
+    static Generation load(ConsensusSettings settings) throws IOException {
+        Optional<byte[]> saved = new DurableFile(settings.generationFile()).load();
         var generation = new Generation(saved.map(bytes -> Long.parseLong(new String(bytes, StandardCharsets.UTF_8)))
                 .orElse(1L));
-        generation.takeOver(settings);
+        generation.renameLogDirectory(settings);
         return generation;
     }
 
@@ -36,33 +36,33 @@ record Generation(long number) {
     }
 
     void save(ConsensusSettings settings) throws IOException {
-        new DurableFile(settings.generation()).save(Long.toString(number).getBytes(StandardCharsets.UTF_8));
+        new DurableFile(settings.generationFile()).save(Long.toString(number).getBytes(StandardCharsets.UTF_8));
     }
 
     /// Records beside a log that the swarm was recreated without it.
-    static void overtaken(Path directory, long by) throws IOException {
-        overtaken(directory).save(Long.toString(by).getBytes(StandardCharsets.UTF_8));
+    static void markSuperseded(Path directory, long by) throws IOException {
+        supersededMarker(directory).save(Long.toString(by).getBytes(StandardCharsets.UTF_8));
     }
 
     /// Raises a closed log's generation above the one that replaced it, so that nobody stops because of the former
     /// generation, and none of its members is asked. Safe to repeat until the swarm is recreated.
     ///
     /// @return false if the log was not replaced
-    static boolean regain(ConsensusSettings settings) throws IOException {
-        Optional<byte[]> by = overtaken(settings.directory()).load();
+    static boolean raiseAboveSuccessor(ConsensusSettings settings) throws IOException {
+        Optional<byte[]> by = supersededMarker(settings.directory()).load();
         if (by.isEmpty()) {
             return false;
         }
         long above = Long.parseLong(new String(by.get(), StandardCharsets.UTF_8)) + 1;
-        if (above > of(settings).number()) {
+        if (above > load(settings).number()) {
             var regained = new Generation(above);
             regained.save(settings);
-            regained.takeOver(settings);
+            regained.renameLogDirectory(settings);
         }
         return true;
     }
 
-    private static DurableFile overtaken(Path directory) {
+    private static DurableFile supersededMarker(Path directory) {
         return new DurableFile(directory.resolve("overtaken"));
     }
 
@@ -70,22 +70,22 @@ record Generation(long number) {
     /// generation without a leader, from which the swarm can be recreated again.
     ///
     /// @param index index of the change of members, higher than all others in the log
-    void next(ConsensusSettings settings, RaftPeer self, long term, long index) throws IOException {
+    void advanceAsSoleMember(ConsensusSettings settings, RaftPeer self, long term, long index) throws IOException {
         var next = new Generation(number + 1);
         next.save(settings);
-        next.takeOver(settings);
+        next.renameLogDirectory(settings);
         var alone = ServerImplUtils.newRaftConfiguration(List.of(self), List.of(), index, List.of(), List.of());
         new DurableFile(next.directory(settings).resolve("current").resolve("raft-meta.conf"))
                 .write(LogProtoUtils.toLogEntryProto(alone, term, index).toByteArray());
-        overtaken(settings.directory()).remove();
+        supersededMarker(settings.directory()).remove();
     }
 
     /// Renames the log's directory from its former generation.
-    private void takeOver(ConsensusSettings settings) throws IOException {
-        if (Files.exists(directory(settings)) || !Files.exists(settings.log())) {
+    private void renameLogDirectory(ConsensusSettings settings) throws IOException {
+        if (Files.exists(directory(settings)) || !Files.exists(settings.logDirectory())) {
             return;
         }
-        List<Path> previous = Directories.list(settings.log()).stream()
+        List<Path> previous = Directories.list(settings.logDirectory()).stream()
                 .filter(Files::isDirectory)
                 .toList();
         if (previous.size() == 1) {
@@ -94,6 +94,6 @@ record Generation(long number) {
     }
 
     Path directory(ConsensusSettings settings) {
-        return settings.log().resolve(group(settings.clusterId()).getUuid().toString());
+        return settings.logDirectory().resolve(group(settings.clusterId()).getUuid().toString());
     }
 }

@@ -24,10 +24,10 @@ public record JoiningInformation(long generation, DataKeys keys, Map<String, Str
     }
 
     /// Contains unencrypted data keys: send it only over mutual TLS.
-    public byte[] encoded() {
+    public byte[] encode() {
         var bytes = new ByteArrayOutputStream();
         try (var out = new DataOutputStream(bytes)) {
-            byte[] encoded = keys.encoded();
+            byte[] encoded = keys.encode();
             out.writeLong(generation);
             out.writeShort(encoded.length);
             out.write(encoded);
@@ -46,19 +46,19 @@ public record JoiningInformation(long generation, DataKeys keys, Map<String, Str
         return bytes.toByteArray();
     }
 
-    /// Reads the result of [#encoded].
+    /// Reads the result of [#encode].
     ///
     /// @throws IOException if the bytes have another format
     public static JoiningInformation decode(byte[] encoded) throws IOException {
         try (var in = new DataInputStream(new ByteArrayInputStream(encoded))) {
             long generation = in.readLong();
             DataKeys keys = DataKeys.decode(in.readNBytes(in.readUnsignedShort()));
-            int count = count(in);
+            int count = readMemberCount(in);
             var addresses = new TreeMap<String, String>();
             for (int i = 0; i < count; i++) {
                 addresses.put(in.readUTF(), in.readUTF());
             }
-            count = count(in);
+            count = readMemberCount(in);
             var members = new TreeSet<String>();
             for (int i = 0; i < count; i++) {
                 members.add(in.readUTF());
@@ -67,7 +67,7 @@ public record JoiningInformation(long generation, DataKeys keys, Map<String, Str
         }
     }
 
-    private static int count(DataInputStream in) throws IOException {
+    private static int readMemberCount(DataInputStream in) throws IOException {
         int count = in.readUnsignedShort();
         if (count > MEMBERS_MAX) {
             throw new IOException("an introduction with " + count + " members");

@@ -37,12 +37,12 @@ final class KeyProposals {
     }
 
     /// @param purpose 0 requests nothing
-    void want(long purpose) {
+    void requestRotation(long purpose) {
         desired = purpose;
     }
 
     /// Members with the log up to this index have received the newest key.
-    void knownAt(long index) {
+    void onKeyReceived(long index) {
         knownAt = index;
     }
 
@@ -50,10 +50,10 @@ final class KeyProposals {
     ///
     /// @param known the newest key that the node has
     /// @return false if the node lacks a key; then nothing is delayed
-    boolean hold(int known) {
+    boolean holdForJoiner(int known) {
         // Registered before the check, so that a new key is either seen here or waits.
         joining.add(known);
-        boolean mayJoin = KeyRotation.mayJoin(known, ring.keys().newest());
+        boolean mayJoin = KeyRotation.mayJoin(known, ring.keys().newestId());
         if (!mayJoin) {
             release(known);
         }
@@ -65,18 +65,18 @@ final class KeyProposals {
     }
 
     /// Checks for the next step; call this repeatedly on the leader.
-    void look(RaftServer.Division division) {
+    void proposeNextStep(RaftServer.Division division) {
         if (inProgress.get()) {
             return;
         }
         DataKeys keys = ring.keys();
         boolean isKnown =
-                isKnownToAll(division) && joining.stream().allMatch(known -> KeyRotation.mayJoin(known, keys.newest()));
-        var present = new KeyRotation.Keys(keys.newest(), keys.used(), keys.settled(), keys.purpose(), isKnown);
+                allMembersHaveNewestKey(division) && joining.stream().allMatch(known -> KeyRotation.mayJoin(known, keys.newestId()));
+        var present = new KeyRotation.Keys(keys.newestId(), keys.activeId(), keys.settledId(), keys.purpose(), isKnown);
         KeyRotation.next(present, desired).ifPresent(step -> {
             switch (step) {
                 case KeyRotation.Step.Know(int id, long purpose) ->
-                    propose(new KeyStep.Know(id, EncryptionKey.fresh(), purpose));
+                    propose(new KeyStep.Know(id, EncryptionKey.generate(), purpose));
                 case KeyRotation.Step.Use(int id) -> propose(new KeyStep.Use(id));
                 case KeyRotation.Step.Settle(int id) -> {
                     for (int i = 0; i < PADDINGS; i++) {
@@ -88,7 +88,7 @@ final class KeyProposals {
         });
     }
 
-    private boolean isKnownToAll(RaftServer.Division division) {
+    private boolean allMembersHaveNewestKey(RaftServer.Division division) {
         long index = knownAt;
         Set<String> knowing = division.getCommitInfos().stream()
                 .filter(info -> info.getCommitIndex() >= index)

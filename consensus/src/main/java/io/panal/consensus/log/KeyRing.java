@@ -21,33 +21,33 @@ final class KeyRing {
     }
 
     /// Stores a new member's keys.
-    static KeyRing begin(ConsensusSettings settings, DataKeys keys) throws IOException {
+    static KeyRing create(ConsensusSettings settings, DataKeys keys) throws IOException {
         KeyRing ring = new KeyRing(settings, keys);
-        ring.file().save(ring.sealed(ring.diskKey));
+        ring.file().save(ring.encryptKeys(ring.diskKey));
         return ring;
     }
 
     /// @throws IOException also if the directory contains no keys, or the disk key cannot decrypt them
     static KeyRing load(ConsensusSettings settings) throws IOException {
-        Optional<byte[]> saved = new DurableFile(settings.keys()).load();
+        Optional<byte[]> saved = new DurableFile(settings.dataKeysFile()).load();
         if (saved.isEmpty()) {
             throw new IOException(settings.directory() + " holds no log");
         }
         // After a crash during a change, either the former or the next disk key is in use.
-        DurableFile next = new DurableFile(settings.nextKeys());
-        Optional<byte[]> opened = opened(settings, saved.get());
+        DurableFile next = new DurableFile(settings.nextDataKeysFile());
+        Optional<byte[]> opened = tryDecrypt(settings, saved.get());
         if (opened.isEmpty() && next.load().isPresent()) {
-            opened = opened(settings, next.load().get());
+            opened = tryDecrypt(settings, next.load().get());
         }
-        KeyRing ring = begin(
+        KeyRing ring = create(
                 settings,
                 DataKeys.decode(opened.orElseThrow(
-                        () -> new DamagedLogException(settings.keys(), "this node's key does not open it"))));
+                        () -> new DamagedLogException(settings.dataKeysFile(), "this node's key does not open it"))));
         next.remove();
         return ring;
     }
 
-    private static Optional<byte[]> opened(ConsensusSettings settings, byte[] sealed) {
+    private static Optional<byte[]> tryDecrypt(ConsensusSettings settings, byte[] sealed) {
         try {
             return Optional.of(settings.diskKey().open(sealed, BOUND));
         } catch (IOException _) {
@@ -60,11 +60,11 @@ final class KeyRing {
     }
 
     /// Changes the keys; they are on disk when this returns.
-    synchronized void change(UnaryOperator<DataKeys> step) throws IOException {
+    synchronized void update(UnaryOperator<DataKeys> step) throws IOException {
         DataKeys before = keys;
         keys = step.apply(before);
         try {
-            file().save(sealed(diskKey));
+            file().save(encryptKeys(diskKey));
         } catch (IOException e) {
             keys = before;
             throw e;
@@ -73,20 +73,20 @@ final class KeyRing {
 
     /// Encrypts the keys with another disk key, which is put into use in between; one of the two can read them at
     /// every moment.
-    synchronized void move(EncryptionKey next, Consensus.DiskKeyChange use) throws IOException {
-        DurableFile after = new DurableFile(settings.nextKeys());
-        after.save(sealed(next));
-        use.make();
+    synchronized void rotateDiskKey(EncryptionKey next, Consensus.DiskKeyChange use) throws IOException {
+        DurableFile after = new DurableFile(settings.nextDataKeysFile());
+        after.save(encryptKeys(next));
+        use.apply();
         diskKey = next;
-        file().save(sealed(next));
+        file().save(encryptKeys(next));
         after.remove();
     }
 
     private DurableFile file() {
-        return new DurableFile(settings.keys());
+        return new DurableFile(settings.dataKeysFile());
     }
 
-    private byte[] sealed(EncryptionKey with) {
-        return with.seal(keys.encoded(), BOUND);
+    private byte[] encryptKeys(EncryptionKey with) {
+        return with.seal(keys.encode(), BOUND);
     }
 }

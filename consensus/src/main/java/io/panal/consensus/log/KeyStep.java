@@ -24,21 +24,21 @@ sealed interface KeyStep {
 
     int id();
 
-    default byte[] encoded() {
+    default byte[] encode() {
         return switch (this) {
             case Know(int id, EncryptionKey key, long purpose) ->
                 ByteBuffer.allocate(1 + Integer.BYTES + Long.BYTES + EncryptionKey.BYTES)
                         .put((byte) 'k')
                         .putInt(id)
                         .putLong(purpose)
-                        .put(key.encoded())
+                        .put(key.toBytes())
                         .array();
-            case Use(int id) -> encoded('u', id);
-            case Settle(int id) -> encoded('s', id);
+            case Use(int id) -> encode('u', id);
+            case Settle(int id) -> encode('s', id);
         };
     }
 
-    private static byte[] encoded(char kind, int id) {
+    private static byte[] encode(char kind, int id) {
         return ByteBuffer.allocate(1 + Integer.BYTES)
                 .put((byte) kind)
                 .putInt(id)
@@ -64,7 +64,7 @@ sealed interface KeyStep {
 
     /// Returns the known keys and those in the log from an index on. Uncommitted entries may be replaced, so use the
     /// result only to try keys, and do not store it.
-    static DataKeys toldIn(RaftLog log, long from, DataKeys known) throws IOException {
+    static DataKeys collectKeys(RaftLog log, long from, DataKeys known) throws IOException {
         DataKeys keys = known;
         for (long index = Math.max(from, log.getStartIndex()); index < log.getNextIndex(); index++) {
             LogEntryProto entry = log.get(index);
@@ -73,19 +73,19 @@ sealed interface KeyStep {
                     : entry.getStateMachineLogEntry().getLogData().toByteArray();
             if (keys.canOpen(sealed)) {
                 ByteBuffer content = ByteBuffer.wrap(keys.open(sealed, RatisStateMachine.ENTRY));
-                if (Proposal.isKeys(content) && Proposal.step(content) instanceof Know told) {
-                    keys = told.applied(keys);
+                if (Proposal.isKeyStep(content) && Proposal.step(content) instanceof Know told) {
+                    keys = told.applyTo(keys);
                 }
             }
         }
         return keys;
     }
 
-    default DataKeys applied(DataKeys keys) {
+    default DataKeys applyTo(DataKeys keys) {
         return switch (this) {
-            case Know(int id, EncryptionKey key, long purpose) -> keys.knowing(id, key, purpose);
-            case Use(int id) -> keys.using(id);
-            case Settle(int id) -> keys.settledOn(id);
+            case Know(int id, EncryptionKey key, long purpose) -> keys.withKey(id, key, purpose);
+            case Use(int id) -> keys.withActiveKey(id);
+            case Settle(int id) -> keys.withSettledKey(id);
         };
     }
 }

@@ -11,14 +11,14 @@ import org.apache.ratis.server.raftlog.RaftLog;
 /// A new leader has every committed entry, so all commits of its predecessors were proposed before that time.
 final class LastAppend {
     private Optional<TermIndex> last = Optional.empty();
-    private Stopwatch age = Stopwatch.started();
+    private Stopwatch age = Stopwatch.start();
 
     /// Looks at the end of the log. Call it regularly while this member does not lead.
     synchronized void observe(RaftLog log) {
         Optional<TermIndex> end = Optional.ofNullable(log.getLastEntryTermIndex());
         if (!end.equals(last)) {
             last = end;
-            age = Stopwatch.started();
+            age = Stopwatch.start();
         }
     }
 

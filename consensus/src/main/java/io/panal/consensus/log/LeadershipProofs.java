@@ -20,9 +20,9 @@ final class LeadershipProofs {
     }
 
     /// @return whether this member led after the call and has applied everything acknowledged before it
-    boolean isGiven(Duration limit) throws InterruptedException {
+    boolean awaitProof(Duration limit) throws InterruptedException {
         try {
-            return asked().get(limit.toNanos(), TimeUnit.NANOSECONDS);
+            return requestProof().get(limit.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException _) {
             return false;
         } catch (ExecutionException e) {
@@ -30,7 +30,7 @@ final class LeadershipProofs {
         }
     }
 
-    private synchronized CompletableFuture<Boolean> asked() {
+    private synchronized CompletableFuture<Boolean> requestProof() {
         CompletableFuture<Boolean> present = current;
         if (present == null) {
             return send(new CompletableFuture<>());
@@ -46,11 +46,11 @@ final class LeadershipProofs {
 
     private synchronized CompletableFuture<Boolean> send(CompletableFuture<Boolean> proof) {
         current = proof;
-        submitting.send(Proposal.barrier(), outcome -> answered(proof, outcome instanceof Submission.Committed));
+        submitting.send(Proposal.barrier(), outcome -> onBarrierResult(proof, outcome instanceof Submission.Committed));
         return proof;
     }
 
-    private void answered(CompletableFuture<Boolean> proof, boolean isCommitted) {
+    private void onBarrierResult(CompletableFuture<Boolean> proof, boolean isCommitted) {
         synchronized (this) {
             CompletableFuture<Boolean> following = next;
             current = null;

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 
 /// Calls the [LogAdmission], which is not thread-safe, from many threads.
 final class LogAccess {
-    private final Stopwatch since = Stopwatch.started();
+    private final Stopwatch since = Stopwatch.start();
     private final LogAdmission admission;
     private final Predicate<String> wasEverMember;
     private final Runnable ask;
@@ -33,23 +33,23 @@ final class LogAccess {
     boolean admits(String nodeId, LogAdmission.LocalMembers known) {
         LogAdmission.Verdict verdict;
         synchronized (this) {
-            verdict = admission.called(new Id<>(nodeId), known, wasEverMember.test(nodeId), now());
+            verdict = admission.checkCaller(new Id<>(nodeId), known, wasEverMember.test(nodeId), now());
         }
-        if (verdict.isAsking()) {
+        if (verdict.shouldQueryMembers()) {
             ask.run();
         }
         return verdict.isAdmitted();
     }
 
     synchronized void introduce(Set<String> members) {
-        admission.introduce(ids(members));
+        admission.setMembersAtJoin(ids(members));
     }
 
     /// Handles a known member's list of members.
-    synchronized void hear(MemberSet said) {
+    synchronized void onPeerMembership(MemberSet said) {
         Set<Id<Node>> nodes = new TreeSet<>();
         said.members().forEach(member -> nodes.add(new Id<>(Member.nodeOf(member))));
-        admission.hear(new LogAdmission.PeerMembers(said.index(), nodes), now());
+        admission.onPeerMembers(new LogAdmission.PeerMembers(said.index(), nodes), now());
     }
 
     private Instant now() {

@@ -31,23 +31,23 @@ final class LogCheck {
 
     /// @throws DamagedLogException for the first file that is damaged or missing
     static void verify(ConsensusSettings settings) throws IOException {
-        for (Path path : List.of(settings.keys(), settings.memberName(), settings.generation())) {
-            if (load(path).isEmpty() && (path.equals(settings.keys()) || path.equals(settings.memberName()))) {
+        for (Path path : List.of(settings.dataKeysFile(), settings.memberIdFile(), settings.generationFile())) {
+            if (load(path).isEmpty() && (path.equals(settings.dataKeysFile()) || path.equals(settings.memberIdFile()))) {
                 throw new DamagedLogException(path, "it is missing");
             }
         }
-        dropIfUnreadable(settings.addresses());
-        if (Directories.listIfPresent(settings.log()).stream()
+        dropIfUnreadable(settings.addressesFile());
+        if (Directories.listIfPresent(settings.logDirectory()).stream()
                         .filter(Files::isDirectory)
                         .count()
                 > 1) {
             throw new DamagedLogException(
-                    settings.log(), "it contains two logs, as when a backup is unpacked over the directory swarm");
+                    settings.logDirectory(), "it contains two logs, as when a backup is unpacked over the directory swarm");
         }
-        Path group = Generation.of(settings).directory(settings);
+        Path group = Generation.load(settings).directory(settings);
         Path current = group.resolve("current");
-        long snapshot = newestSnapshot(group.resolve("sm"));
-        long term = verifySegments(current, snapshot, settings.extent());
+        long snapshot = newestSnapshotIndex(group.resolve("sm"));
+        long term = verifySegments(current, snapshot, settings.lastEntryFile());
         verifyVote(current.resolve("raft-meta"), term);
         Path members = current.resolve("raft-meta.conf");
         verifyMembers(members, snapshot >= 0);
@@ -76,13 +76,13 @@ final class LogCheck {
     }
 
     /// @return its index; -1 if there is none
-    private static long newestSnapshot(Path directory) throws IOException {
+    private static long newestSnapshotIndex(Path directory) throws IOException {
         long newest = -1;
         for (Path file : Directories.listIfPresent(directory)) {
             if (SimpleStateMachineStorage.SNAPSHOT_REGEX
                     .matcher(file.getFileName().toString())
                     .matches()) {
-                restoreDigest(file);
+                repairChecksumFile(file);
                 newest = Math.max(
                         newest,
                         SimpleStateMachineStorage.getTermIndexFromSnapshotFile(file.toFile())
@@ -93,7 +93,7 @@ final class LogCheck {
     }
 
     /// Ratis finds no snapshot at all if it cannot read one digest. The snapshot's encryption proves its content.
-    private static void restoreDigest(Path snapshot) throws IOException {
+    private static void repairChecksumFile(Path snapshot) throws IOException {
         boolean isReadable;
         try {
             isReadable = MD5FileUtil.readStoredMd5ForFile(snapshot.toFile()) != null;
@@ -168,7 +168,7 @@ final class LogCheck {
             if (members.getPeersCount() == 0
                     || !members.getUnknownFields().asMap().isEmpty()
                     || !Stream.concat(members.getPeersList().stream(), members.getOldPeersList().stream())
-                            .allMatch(LogCheck::isWhole)) {
+                            .allMatch(LogCheck::addressMatchesId)) {
                 throw new DamagedLogException(file, "its list of members is wrong");
             }
         } catch (InvalidProtocolBufferException _) {
@@ -176,7 +176,7 @@ final class LogCheck {
         }
     }
 
-    private static boolean isWhole(RaftPeerProto member) {
+    private static boolean addressMatchesId(RaftPeerProto member) {
         return member.getAddress().equals(MemberNames.target(member.getId().toStringUtf8()));
     }
 }

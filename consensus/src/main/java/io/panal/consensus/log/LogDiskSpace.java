@@ -18,13 +18,13 @@ public record LogDiskSpace(Path directory) {
     private static final int RESERVE_BYTES = 8 << 20;
 
     /// Returns the problem in a sentence for a user; empty if there is enough space.
-    public Optional<String> shortage() {
-        return lessThan(FREE_BYTES_MIN);
+    public Optional<String> findShortage() {
+        return findShortageBelow(FREE_BYTES_MIN);
     }
 
-    /// Like [#shortage], for a member that stopped because of it.
-    public Optional<String> shortageAfterOne() {
-        return lessThan(FREE_BYTES_AGAIN);
+    /// Like [#findShortage], for a member that stopped because of it.
+    public Optional<String> findShortageForRestart() {
+        return findShortageBelow(FREE_BYTES_AGAIN);
     }
 
     /// Returns a sentence for a user if the disk refuses writes although it has room. Blocks on a frozen disk.
@@ -33,14 +33,14 @@ public record LogDiskSpace(Path directory) {
                 .map(reason -> "the disk of %s takes no writes: %s".formatted(directory, reason));
     }
 
-    void refuseShortage() throws DiskFullException {
-        Optional<String> full = findWriteFailure().or(this::shortage);
+    void requireWritableSpace() throws DiskFullException {
+        Optional<String> full = findWriteFailure().or(this::findShortage);
         if (full.isPresent()) {
             throw new DiskFullException(full.get());
         }
     }
 
-    private Optional<String> lessThan(long bytes) {
+    private Optional<String> findShortageBelow(long bytes) {
         long free = freeBytes();
         return free >= bytes
                 ? Optional.empty()
@@ -50,13 +50,13 @@ public record LogDiskSpace(Path directory) {
 
     /// Reserves space with a file, which is deleted when the disk is full.
     void reserveSpace() throws IOException {
-        if (!Files.exists(reserve()) && freeBytes() > FREE_BYTES_MIN + RESERVE_BYTES) {
-            Files.write(reserve(), new byte[RESERVE_BYTES]);
+        if (!Files.exists(reserveFile()) && freeBytes() > FREE_BYTES_MIN + RESERVE_BYTES) {
+            Files.write(reserveFile(), new byte[RESERVE_BYTES]);
         }
     }
 
     void releaseReserve() throws IOException {
-        Files.deleteIfExists(reserve());
+        Files.deleteIfExists(reserveFile());
     }
 
     /// A directory that does not exist yet will be on its parent's file system.
@@ -68,7 +68,7 @@ public record LogDiskSpace(Path directory) {
         return there.toFile().getUsableSpace();
     }
 
-    private Path reserve() {
+    private Path reserveFile() {
         return directory.resolve("ballast");
     }
 }

@@ -33,7 +33,7 @@ final class LogExtent {
     }
 
     /// Notes the last entry that is both committed and on this disk; no leader removes that one.
-    synchronized void note(RaftLog log) {
+    synchronized void recordLastIndex(RaftLog log) {
         long index = Math.min(log.getLastCommittedIndex(), log.getFlushIndex());
         if (index <= noted) {
             return;

@@ -53,7 +53,7 @@ final class MemberChanges {
     private record Joiner(RaftPeer peer, int newestKey) {}
 
     /// Stores the address in the field for the admin address: Ratis's own address field contains the member's name.
-    static RaftPeer peer(Member member) {
+    static RaftPeer toRaftPeer(Member member) {
         return RaftPeer.newBuilder()
                 .setId(member.id())
                 .setAddress(MemberNames.target(member.id()))
@@ -71,34 +71,34 @@ final class MemberChanges {
     // Adds the node as a voter, not first as a listener: in Ratis 3.3.0, a promoted listener has no vote until the
     // leader changes. A new voter counts only once it has received the log.
     ChangeResult add(Member joiner, int newestKey) throws InterruptedException {
-        return made(
-                MembershipChange.adding(MemberId.parse(joiner.id())), Optional.of(new Joiner(peer(joiner), newestKey)));
+        return execute(
+                MembershipChange.forAddition(MemberId.parse(joiner.id())), Optional.of(new Joiner(toRaftPeer(joiner), newestKey)));
     }
 
     ChangeResult remove(String nodeId) throws InterruptedException {
-        return made(MembershipChange.removing(new Id<>(nodeId)), Optional.empty());
+        return execute(MembershipChange.forRemoval(new Id<>(nodeId)), Optional.empty());
     }
 
     /// @param joining the node to add to the present members
-    private ChangeResult made(MembershipChange change, Optional<Joiner> joining) throws InterruptedException {
-        Stopwatch since = Stopwatch.started();
-        MembershipChange.Event event = seen();
+    private ChangeResult execute(MembershipChange change, Optional<Joiner> joining) throws InterruptedException {
+        Stopwatch since = Stopwatch.start();
+        MembershipChange.Event event = readMembership();
         while (true) {
             switch (change.on(event, Instant.EPOCH.plus(since.elapsed())).getFirst()) {
-                case MembershipChange.ListMembers _ -> event = seen();
-                case MembershipChange.Replace(var present, var desired) -> event = replaced(present, desired, joining);
+                case MembershipChange.ListMembers _ -> event = readMembership();
+                case MembershipChange.Replace(var present, var desired) -> event = compareAndSetMembers(present, desired, joining);
                 case MembershipChange.Pause(Duration pause) -> {
                     Thread.sleep(pause);
                     event = new MembershipChange.PauseEnded();
                 }
                 case MembershipChange.End(MembershipChange.Event outcome) -> {
-                    return change(outcome);
+                    return toResult(outcome);
                 }
             }
         }
     }
 
-    private MembershipChange.Event seen() {
+    private MembershipChange.Event readMembership() {
         RaftServer.Division division = division();
         Optional<MemberSet> settled = MemberList.membership(division);
         if (settled.isPresent()) {
@@ -112,15 +112,15 @@ final class MemberChanges {
                         Optional.ofNullable(info.getLeaderId()).map(id -> new Id<>(Member.nodeOf(id.toString()))));
     }
 
-    private MembershipChange.Event replaced(List<MemberId> present, List<MemberId> desired, Optional<Joiner> joining)
+    private MembershipChange.Event compareAndSetMembers(List<MemberId> present, List<MemberId> desired, Optional<Joiner> joining)
             throws InterruptedException {
         var known = new ArrayList<>(configuration().getCurrentPeers(RaftPeerRole.FOLLOWER));
-        List<RaftPeer> replaced = named(present, known);
+        List<RaftPeer> replaced = selectPeers(present, known);
         joining.map(Joiner::peer).ifPresent(known::add);
         var arguments = SetConfigurationRequest.Arguments.newBuilder()
                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
                 .setServersInCurrentConf(replaced)
-                .setServersInNewConf(named(desired, known))
+                .setServersInNewConf(selectPeers(desired, known))
                 .build();
         var request = new SetConfigurationRequest(client, self, group, CallId.getAndIncrement(), arguments);
         DivisionInfo info = division().getInfo();
@@ -129,27 +129,27 @@ final class MemberChanges {
             return new MembershipChange.Failed("the leader is not ready yet");
         }
         int newestKey = joining.map(Joiner::newestKey).orElse(Integer.MAX_VALUE);
-        if (!rotation.hold(newestKey)) {
+        if (!rotation.holdForJoiner(newestKey)) {
             return new MembershipChange.KeyMissing();
         }
         try {
             CompletableFuture<RaftClientReply> reply = server.setConfigurationAsync(request);
             // Ratis may continue after the caller has stopped waiting.
             var _ = reply.whenComplete((_, _) -> rotation.release(newestKey));
-            return event(outcome(reply));
+            return toEvent(awaitResult(reply));
         } catch (IOException e) {
             rotation.release(newestKey);
             return new MembershipChange.Failed(String.valueOf(e.getMessage()));
         }
     }
 
-    private static List<RaftPeer> named(List<MemberId> members, List<RaftPeer> known) {
+    private static List<RaftPeer> selectPeers(List<MemberId> members, List<RaftPeer> known) {
         return known.stream()
                 .filter(peer -> members.contains(MemberId.parse(peer.getId().toString())))
                 .toList();
     }
 
-    private static MembershipChange.Event event(ChangeResult change) {
+    private static MembershipChange.Event toEvent(ChangeResult change) {
         return switch (change) {
             case ChangeResult.Done _ -> new MembershipChange.Done();
             case ChangeResult.NotLeader(Optional<String> leader) -> new MembershipChange.NotLeader(leader.map(Id::new));
@@ -157,7 +157,7 @@ final class MemberChanges {
         };
     }
 
-    private static ChangeResult change(MembershipChange.Event outcome) {
+    private static ChangeResult toResult(MembershipChange.Event outcome) {
         return switch (outcome) {
             case MembershipChange.Done _ -> new ChangeResult.Done();
             case MembershipChange.NotLeader(Optional<Id<Node>> leader) ->
@@ -170,7 +170,7 @@ final class MemberChanges {
         };
     }
 
-    ChangeResult transfer(Optional<String> nodeId) throws InterruptedException {
+    ChangeResult transferLeadership(Optional<String> nodeId) throws InterruptedException {
         Optional<RaftPeerId> target = Optional.empty();
         if (nodeId.isPresent()) {
             target = members(configuration()).stream()
@@ -182,14 +182,14 @@ final class MemberChanges {
             }
         }
         try {
-            return outcome(server.transferLeadershipAsync(new TransferLeadershipRequest(
+            return awaitResult(server.transferLeadershipAsync(new TransferLeadershipRequest(
                     client, self, group, CallId.getAndIncrement(), target.orElse(null), TRANSFER_MILLIS)));
         } catch (IOException e) {
             return new ChangeResult.Failed(String.valueOf(e.getMessage()));
         }
     }
 
-    private static ChangeResult outcome(CompletableFuture<RaftClientReply> future) throws InterruptedException {
+    private static ChangeResult awaitResult(CompletableFuture<RaftClientReply> future) throws InterruptedException {
         try {
             RaftClientReply reply = future.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
             if (reply.isSuccess()) {

@@ -4,27 +4,27 @@ import java.util.Optional;
 
 /// Events from the state machine and the watch.
 interface MemberEvents {
-    void leads();
+    void onLeaderReady();
 
-    void leadsNoMore();
+    void onNotLeader();
 
-    void leaderSeen(Optional<String> nodeId);
+    void onLeaderChanged(Optional<String> nodeId);
 
-    void membersSeen();
+    void onConfigurationChanged();
 
-    void snapshotDue();
+    void onSnapshotDue();
 
     /// Another part of a snapshot was loaded. A large one takes minutes, in which no entry is applied.
-    void loading();
+    void onSnapshotChunkLoaded();
 
     /// Members with the log up to this index have received the newest data key.
-    void keyKnown(long index);
+    void onKeyReceived(long index);
 
     /// Everything encrypted with former data keys must be deleted from this disk.
-    void keysSettled();
+    void onKeysSettled();
 
     /// A file that a follower needs is damaged; the state in memory is still right.
-    void damaged(String what);
+    void onFileDamaged(String what);
 
-    void broken(String reason);
+    void onFatalFailure(String reason);
 }

@@ -21,7 +21,7 @@ final class MemberFiles {
 
     /// Returns the member's name; creates it on the first call. An emptied log never returns under its former name.
     static String memberId(ConsensusSettings settings) throws IOException {
-        var file = new DurableFile(settings.memberName());
+        var file = new DurableFile(settings.memberIdFile());
         Optional<byte[]> saved = file.load();
         if (saved.isPresent()) {
             return new String(saved.get(), StandardCharsets.UTF_8);
@@ -31,17 +31,17 @@ final class MemberFiles {
         return id;
     }
 
-    static Optional<Membership.LogId> nameOf(Path directory) {
+    static Optional<Membership.LogId> readLogId(Path directory) {
         try {
             long generation =
-                    text(directory.resolve("generation")).map(Long::parseLong).orElse(1L);
-            return text(directory.resolve("member")).map(member -> new Membership.LogId(member, generation));
+                    readString(directory.resolve("generation")).map(Long::parseLong).orElse(1L);
+            return readString(directory.resolve("member")).map(member -> new Membership.LogId(member, generation));
         } catch (IOException reportedWhenOpened) {
             return Optional.empty();
         }
     }
 
-    private static Optional<String> text(Path file) throws IOException {
+    private static Optional<String> readString(Path file) throws IOException {
         return new DurableFile(file).load().map(bytes -> new String(bytes, StandardCharsets.UTF_8));
     }
 }

@@ -35,7 +35,7 @@ final class MemberList {
     /// Includes members that are being added or removed.
     ///
     /// @param leader the node that this member follows now
-    static LogAdmission.LocalMembers known(RaftServer.Division division, Optional<String> leader) {
+    static LogAdmission.LocalMembers localMembership(RaftServer.Division division, Optional<String> leader) {
         RaftConfiguration now = division.getRaftConf();
         Set<Id<Node>> nodes = new TreeSet<>();
         for (RaftPeerRole role : List.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)) {
@@ -74,7 +74,7 @@ final class MemberList {
     }
 
     /// The members that have told the leader that they have committed an entry.
-    static Set<Id<Node>> committing(RaftServer.Division division, long index) {
+    static Set<Id<Node>> nodesCommittedUpTo(RaftServer.Division division, long index) {
         return division.getCommitInfos().stream()
                 .filter(info -> info.getCommitIndex() >= index)
                 .map(info -> node(info.getServer().getId().toStringUtf8()))

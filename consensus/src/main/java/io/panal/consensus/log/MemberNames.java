@@ -23,12 +23,12 @@ final class MemberNames extends NameResolverProvider {
     static final String SCHEME = "swarm";
     // Lower than the priority of DNS (5); otherwise this would be the default scheme of plain addresses.
     private static final int PRIORITY = 4;
-    private static final MemberNames INSTANCE = registered();
+    private static final MemberNames INSTANCE = createAndRegister();
 
     private final List<AddressBook> books = new CopyOnWriteArrayList<>();
     private final List<Resolver> resolvers = new CopyOnWriteArrayList<>();
 
-    private static MemberNames registered() {
+    private static MemberNames createAndRegister() {
         var names = new MemberNames();
         NameResolverRegistry.getDefaultRegistry().register(names);
         return names;
@@ -38,11 +38,11 @@ final class MemberNames extends NameResolverProvider {
         return SCHEME + ":///" + memberId;
     }
 
-    static void use(AddressBook book) {
+    static void addAddressBook(AddressBook book) {
         INSTANCE.books.addFirst(book);
     }
 
-    static void forget(AddressBook book) {
+    static void removeAddressBook(AddressBook book) {
         INSTANCE.books.remove(book);
     }
 

@@ -11,7 +11,7 @@ public record MemberSet(long index, List<String> members) {
         members = List.copyOf(members);
     }
 
-    public boolean holdsNode(String nodeId) {
+    public boolean containsNode(String nodeId) {
         return members.stream().map(Member::nodeOf).anyMatch(nodeId::equals);
     }
 }

@@ -48,68 +48,68 @@ final class MemberWatch implements MemberEvents {
     private long applied = Long.MIN_VALUE;
     private Duration timeout = REPLACE_AFTER;
     private Deadline replace = Deadline.after(REPLACE_AFTER);
-    private volatile Stopwatch sinceProgress = Stopwatch.started();
+    private volatile Stopwatch sinceProgress = Stopwatch.start();
 
     MemberWatch(Consensus consensus, ConsensusSettings settings, ConsensusListener listener) {
         this.consensus = consensus;
         this.settings = settings;
         this.listener = listener;
         this.room = new LogDiskSpace(settings.directory());
-        extent = new LogExtent(settings.extent());
+        extent = new LogExtent(settings.lastEntryFile());
         flushes = new FlushWatch(consensus);
-        watch = LastingThreads.platform("consensus-watch").unstarted(this::check);
+        watch = LastingThreads.platform("consensus-watch").unstarted(this::runChecks);
     }
 
     void begin() throws IOException {
         room.reserveSpace();
         watch.start();
-        flushes.begin();
+        flushes.start();
     }
 
     void end() {
-        flushes.end();
+        flushes.stop();
         if (!ended) {
             consensus
                     .division()
                     .filter(division -> division.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING)
-                    .ifPresent(division -> extent.note(division.getRaftLog()));
+                    .ifPresent(division -> extent.recordLastIndex(division.getRaftLog()));
         }
         ended = true;
         LockSupport.unpark(watch);
     }
 
     @Override
-    public synchronized void leads() {
+    public synchronized void onLeaderReady() {
         long term = consensus.info().orElseThrow().getCurrentTerm();
         if (leadingTerm != term && !ended && !broken) {
-            leadsNoMore();
+            onNotLeader();
             leadingTerm = term;
-            leaderIs(Optional.of(settings.nodeId()));
-            listener.leadershipGained(term);
+            updateLeader(Optional.of(settings.nodeId()));
+            listener.onLeadershipGained(term);
         }
     }
 
     @Override
-    public synchronized void leadsNoMore() {
+    public synchronized void onNotLeader() {
         if (leadingTerm != NOT_LEADING) {
             leadingTerm = NOT_LEADING;
-            listener.leadershipLost();
+            listener.onLeadershipLost();
         }
     }
 
     @Override
-    public synchronized void leaderSeen(Optional<String> nodeId) {
+    public synchronized void onLeaderChanged(Optional<String> nodeId) {
         if (!nodeId.equals(Optional.of(settings.nodeId()))) {
-            leadsNoMore();
+            onNotLeader();
         }
-        leaderIs(nodeId);
-        consensus.elections().leaderChanged();
+        updateLeader(nodeId);
+        consensus.elections().onLeaderChanged();
     }
 
-    private void leaderIs(Optional<String> nodeId) {
+    private void updateLeader(Optional<String> nodeId) {
         if (!leader.equals(nodeId) && !ended) {
             leader = nodeId;
-            listener.leaderChanged(nodeId);
+            listener.onLeaderChanged(nodeId);
         }
     }
 
@@ -117,56 +117,56 @@ final class MemberWatch implements MemberEvents {
     // ready a moment before its state says so.
     private synchronized void checkLeader() {
         if (consensus.isLeader()) {
-            leads();
-            listener.stillLeading();
+            onLeaderReady();
+            listener.onLeaderTick();
         } else if (consensus
                 .info()
                 .filter(info -> info.isLeader() && info.getCurrentTerm() == leadingTerm)
                 .isEmpty()) {
-            leadsNoMore();
-            leaderIs(consensus.leader());
+            onNotLeader();
+            updateLeader(consensus.leader());
         }
     }
 
     @Override
-    public synchronized void membersSeen() {
+    public synchronized void onConfigurationChanged() {
         RaftConfiguration now = consensus.division().orElseThrow().getRaftConf();
         boolean joint = !now.getPreviousPeers(RaftPeerRole.FOLLOWER).isEmpty();
         if (joint || ended) {
             return;
         }
-        consensus.forEachAddress(List.copyOf(now.getCurrentPeers(RaftPeerRole.FOLLOWER)));
+        consensus.storeMissingAddresses(List.copyOf(now.getCurrentPeers(RaftPeerRole.FOLLOWER)));
         List<Member> current = consensus.members();
-        wasMember |= holdsSelf(current);
+        wasMember |= containsSelf(current);
         if (!current.equals(members)) {
             members = current;
-            listener.membersChanged(current);
+            listener.onMembersChanged(current);
         }
     }
 
     @Override
-    public void loading() {
-        sinceProgress = Stopwatch.started();
+    public void onSnapshotChunkLoaded() {
+        sinceProgress = Stopwatch.start();
     }
 
     @Override
-    public void snapshotDue() {
-        consensus.snapshotDue();
+    public void onSnapshotDue() {
+        consensus.onSnapshotDue();
     }
 
     @Override
-    public void damaged(String what) {
+    public void onFileDamaged(String what) {
         consensus.snapshots().replaceDamaged(what);
     }
 
     @Override
-    public void keyKnown(long index) {
-        consensus.keyKnown(index);
+    public void onKeyReceived(long index) {
+        consensus.onKeyReceived(index);
     }
 
     @Override
-    public void keysSettled() {
-        consensus.snapshots().takeOnly();
+    public void onKeysSettled() {
+        consensus.snapshots().takeAndPurgeAll();
     }
 
     Duration idleTimeBefore(long term) {
@@ -182,37 +182,37 @@ final class MemberWatch implements MemberEvents {
     }
 
     /// Handles the other members' report that this one was removed.
-    synchronized void leftOut() {
+    synchronized void onRemoved() {
         if (!gone && !ended) {
             gone = true;
-            leadsNoMore();
-            listener.removed();
+            onNotLeader();
+            listener.onRemoved();
         }
     }
 
     @Override
-    public void broken(String reason) {
-        if (!stop()) {
+    public void onFatalFailure(String reason) {
+        if (!markFailed()) {
             return;
         }
         // No daemon can start on such a disk. This one stays, to report the disk and to hand its volumes over.
         Optional<String> diskFailure = room.findWriteFailure();
-        diskFailure.ifPresentOrElse(listener::halted, () -> listener.failed(reason));
+        diskFailure.ifPresentOrElse(listener::onHalted, () -> listener.onFailed(reason));
         hasFailedDisk = diskFailure.isPresent();
         LockSupport.unpark(watch);
     }
 
     /// @return false if it had already stopped
-    private synchronized boolean stop() {
+    private synchronized boolean markFailed() {
         if (broken || ended) {
             return false;
         }
         broken = true;
-        leadsNoMore();
+        onNotLeader();
         return true;
     }
 
-    private void check() {
+    private void runChecks() {
         while (!ended) {
             LockSupport.parkNanos(PERIOD.toNanos());
             if (!ended) {
@@ -220,7 +220,7 @@ final class MemberWatch implements MemberEvents {
                     checkOnce();
                 } catch (RuntimeException e) {
                     // Without checks, a failure of this member could stay unnoticed.
-                    broken("cannot watch the log: " + e);
+                    onFatalFailure("cannot watch the log: " + e);
                     return;
                 }
             }
@@ -228,12 +228,12 @@ final class MemberWatch implements MemberEvents {
     }
 
     private void checkOnce() {
-        consensus.threads().failure().ifPresent(this::broken);
+        consensus.threads().failure().ifPresent(this::onFatalFailure);
         if (hasFailedDisk) {
             consensus.close();
             return;
         }
-        Optional<String> full = ++checks % CHECKS_PER_DISK_CHECK == 0 ? room.shortage() : Optional.empty();
+        Optional<String> full = ++checks % CHECKS_PER_DISK_CHECK == 0 ? room.findShortage() : Optional.empty();
         if (full.isPresent()) {
             halt(full.get());
             return;
@@ -245,33 +245,33 @@ final class MemberWatch implements MemberEvents {
             LifeCycle.State state = division.getInfo().getLifeCycleState();
             boolean closed = state.isClosingOrClosed() || state == LifeCycle.State.EXCEPTION;
             if (checkRemoval(division, closed)) {
-                leftOut();
+                onRemoved();
             } else if (closed) {
-                broken("the log is closed (" + state + ")");
+                onFatalFailure("the log is closed (" + state + ")");
             } else {
                 if (consensus.isLeader()) {
-                    RatisInternals.matchSenders(division);
+                    RatisInternals.reconcileSenders(division);
                 }
                 checkLeader();
-                consensus.elections().look();
+                consensus.elections().pollState();
                 checkConnections();
-                consensus.checkJoiners();
-                consensus.lookAtKeys();
+                consensus.expireSilentJoiners();
+                consensus.advanceKeyRotation();
                 // Before that, there is no applied index.
                 if (state == LifeCycle.State.RUNNING) {
                     checkProgress(division);
                     if (!division.getInfo().isLeader()) {
                         lastAppend.observe(division.getRaftLog());
                     }
-                    extent.note(division.getRaftLog());
+                    extent.recordLastIndex(division.getRaftLog());
                 }
             }
         });
     }
 
     private void halt(String reason) {
-        if (stop()) {
-            listener.halted(reason);
+        if (markFailed()) {
+            listener.onHalted(reason);
         }
         consensus.close();
         try {
@@ -284,18 +284,18 @@ final class MemberWatch implements MemberEvents {
     // Detects the removal of this member: Ratis does not inform a removed follower, so the list of members stays
     // without it. A removed leader closes itself.
     private boolean checkRemoval(RaftServer.Division division, boolean closed) {
-        boolean member = holdsSelf(MemberChanges.members(division.getRaftConf()));
+        boolean member = containsSelf(MemberChanges.members(division.getRaftConf()));
         if (member || !wasMember) {
             wasMember = member;
             missing = null;
             return false;
         }
-        Stopwatch since = missing == null ? Stopwatch.started() : missing;
+        Stopwatch since = missing == null ? Stopwatch.start() : missing;
         missing = since;
         return closed || since.hasReached(REMOVED_AFTER);
     }
 
-    private boolean holdsSelf(List<Member> current) {
+    private boolean containsSelf(List<Member> current) {
         String self = consensus.self().id();
         return current.stream().anyMatch(member -> member.id().equals(self));
     }
@@ -320,9 +320,9 @@ final class MemberWatch implements MemberEvents {
         boolean waiting = division.getRaftLog().getLastCommittedIndex() > now;
         if (now != applied || !waiting) {
             applied = now;
-            sinceProgress = Stopwatch.started();
+            sinceProgress = Stopwatch.start();
         } else if (sinceProgress.hasReached(STUCK_AFTER)) {
-            broken("no committed entry was applied for " + STUCK_AFTER.toSeconds() + " s");
+            onFatalFailure("no committed entry was applied for " + STUCK_AFTER.toSeconds() + " s");
         }
     }
 }

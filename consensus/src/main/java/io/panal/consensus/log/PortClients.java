@@ -69,7 +69,7 @@ final class PortClients {
     }
 
     PortClients() {
-        this(steady());
+        this(monotonicClock());
     }
 
     /// @param time must increase steadily, from any beginning
@@ -77,8 +77,8 @@ final class PortClients {
         this.time = time;
     }
 
-    private static InstantSource steady() {
-        Stopwatch since = Stopwatch.started();
+    private static InstantSource monotonicClock() {
+        Stopwatch since = Stopwatch.start();
         return () -> Instant.EPOCH.plus(since.elapsed());
     }
 
@@ -112,7 +112,7 @@ final class PortClients {
         /// Registers the connection's node after it has sent its certificate.
         ///
         /// @return false if the node has too many connections
-        boolean isOf(String nodeId) {
+        boolean assignToNode(String nodeId) {
             synchronized (PortClients.this) {
                 if (!share.release()) {
                     return false;
@@ -130,7 +130,7 @@ final class PortClients {
         }
 
         /// Unregisters the connection.
-        void ended() {
+        void unregister() {
             synchronized (PortClients.this) {
                 share.close();
                 node.ifPresent(known -> nodes.computeIfPresent(known, (_, open) -> open == 1 ? null : open - 1));

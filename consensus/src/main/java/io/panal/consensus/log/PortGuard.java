@@ -149,7 +149,7 @@ final class PortGuard implements InternalProtocolNegotiator.ProtocolNegotiator {
                         : Optional.empty();
                 if (node.isPresent()) {
                     isStranger = false;
-                    if (client.filter(shown -> shown.isOf(node.get())).isEmpty()) {
+                    if (client.filter(shown -> shown.assignToNode(node.get())).isEmpty()) {
                         closeConnection(here);
                     }
                 }
@@ -158,7 +158,7 @@ final class PortGuard implements InternalProtocolNegotiator.ProtocolNegotiator {
 
         @Override
         public void channelInactive(ChannelHandlerContext here) {
-            client.ifPresent(PortClients.Client::ended);
+            client.ifPresent(PortClients.Client::unregister);
             here.fireChannelInactive();
         }
     }

@@ -37,10 +37,10 @@ final class Proposal implements Message {
     }
 
     static Proposal keys(KeyStep step) {
-        return new Proposal(ByteString.copyFrom(new byte[] {KEYS}).concat(ByteString.copyFrom(step.encoded())));
+        return new Proposal(ByteString.copyFrom(new byte[] {KEYS}).concat(ByteString.copyFrom(step.encode())));
     }
 
-    static boolean isKeys(ByteBuffer content) {
+    static boolean isKeyStep(ByteBuffer content) {
         return content.get(0) == KEYS;
     }
 
@@ -54,7 +54,7 @@ final class Proposal implements Message {
         return content.get(0) == ENTRY;
     }
 
-    static long authoredIn(ByteBuffer content) {
+    static long submissionTerm(ByteBuffer content) {
         return content.getLong(1);
     }
 
@@ -75,7 +75,7 @@ final class Proposal implements Message {
         return started;
     }
 
-    void started() {
+    void markAppendStarted() {
         started = true;
     }
 }

@@ -57,13 +57,13 @@ final class RatisInternals {
     /// A leader that was elected during a removal keeps that member's sender
     /// (`findings/ratis-goes-on-sending-to-a-removed-member.sh`). And a joining member's sender that has failed is
     /// not replaced, while Ratis goes on waiting for that member; the change then fails, and is tried again.
-    static void matchSenders(RaftServer.Division division) {
+    static void reconcileSenders(RaftServer.Division division) {
         synchronized (division) {
             try {
                 Object role = method(division, "getRole").invoke(division);
                 var leader = (Optional<?>) method(role, "getLeaderState").invoke(role);
                 if (leader.isPresent() && MemberList.membership(division).isPresent()) {
-                    matchSenders(division, leader.get());
+                    reconcileSenders(division, leader.get());
                 }
             } catch (ReflectiveOperationException changed) {
                 throw new IllegalStateException("this version of Ratis keeps its senders otherwise", changed);
@@ -71,7 +71,7 @@ final class RatisInternals {
         }
     }
 
-    private static void matchSenders(RaftServer.Division division, Object leader) throws ReflectiveOperationException {
+    private static void reconcileSenders(RaftServer.Division division, Object leader) throws ReflectiveOperationException {
         Field field = leader.getClass().getDeclaredField("stagingState");
         field.setAccessible(true);
         Object addition = field.get(leader);

@@ -12,16 +12,16 @@ final class RatisProcessDefaults {
 
     static {
         QUIET.setLevel(Level.SEVERE);
-        keepExitsToTheEngine();
+        disableProcessExit();
     }
 
     private RatisProcessDefaults() {}
 
     /// Loads this class, which applies the defaults once for the process.
-    static void use() {}
+    static void ensureInitialized() {}
 
     // Ratis would end the process after an uncaught exception in any thread, even one that is not its own.
-    private static void keepExitsToTheEngine() {
+    private static void disableProcessExit() {
         Thread.UncaughtExceptionHandler others = Thread.getDefaultUncaughtExceptionHandler();
         ExitUtils.disableSystemExit();
         Thread.setDefaultUncaughtExceptionHandler((thread, problem) -> {

@@ -26,12 +26,12 @@ final class RatisSettings {
 
     static RaftProperties properties(ConsensusSettings settings) {
         var properties = new RaftProperties();
-        SecureRpc.use(properties);
-        RaftServerConfigKeys.setStorageDir(properties, List.of(settings.log().toFile()));
-        RaftServerConfigKeys.setRemovedGroupsDir(properties, settings.removed().toFile());
+        SecureRpc.selectAsRpcType(properties);
+        RaftServerConfigKeys.setStorageDir(properties, List.of(settings.logDirectory().toFile()));
+        RaftServerConfigKeys.setRemovedGroupsDir(properties, settings.removedGroupsDirectory().toFile());
         RaftServerConfigKeys.setStagingTimeout(properties, TimeDuration.valueOf(STAGING_SECONDS, TimeUnit.SECONDS));
-        elections(properties);
-        log(properties);
+        configureElections(properties);
+        configureLog(properties);
         // Without the lease, a leader that was cut off answers reads with old data.
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, true);
@@ -44,7 +44,7 @@ final class RatisSettings {
         return properties;
     }
 
-    private static void elections(RaftProperties properties) {
+    private static void configureElections(RaftProperties properties) {
         // Ratis sends two heartbeats in the shorter time, and each wakes a dozen threads. The end of a leader's
         // process is noticed earlier by other means.
         Rpc.setTimeoutMin(properties, TimeDuration.valueOf(ELECTION_MILLIS_MIN, TimeUnit.MILLISECONDS));
@@ -62,7 +62,7 @@ final class RatisSettings {
         return SizeInBytes.valueOf(heapBytes < LARGE_HEAP_BYTES ? "1MB" : "8MB");
     }
 
-    private static void log(RaftProperties properties) {
+    private static void configureLog(RaftProperties properties) {
         // Snapshots and HostedState apply the cluster's settings, which may change at any time.
         Snapshot.setAutoTriggerEnabled(properties, false);
         Snapshot.setCreationGap(properties, 1);

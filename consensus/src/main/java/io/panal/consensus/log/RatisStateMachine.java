@@ -108,7 +108,7 @@ final class RatisStateMachine extends BaseStateMachine {
         SnapshotDraft.deleteAll(place.getStorageDir().getStateMachineDir().toPath());
         received = Optional.of(place.getStorageDir().getTmpDir().toPath());
         deletePartialSnapshots();
-        getLifeCycle().startAndTransition(this::load);
+        getLifeCycle().startAndTransition(this::loadLatestSnapshot);
     }
 
     MemberEvents events() {
@@ -134,7 +134,7 @@ final class RatisStateMachine extends BaseStateMachine {
         try {
             RaftLog log = getServer().join().getDivision(getGroupId()).getRaftLog();
             TermIndex last = getLastAppliedTermIndex();
-            ahead = Optional.of(KeyStep.toldIn(log, last == null ? 0 : last.getIndex() + 1, keys.keys()));
+            ahead = Optional.of(KeyStep.collectKeys(log, last == null ? 0 : last.getIndex() + 1, keys.keys()));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read entries that a snapshot replaces", e);
         }
@@ -146,10 +146,10 @@ final class RatisStateMachine extends BaseStateMachine {
     public void reinitialize() throws IOException {
         try {
             synchronized (applying) {
-                getLifeCycle().startAndTransition(this::load);
+                getLifeCycle().startAndTransition(this::loadLatestSnapshot);
             }
         } catch (IOException | RuntimeException e) {
-            events.broken("cannot load the leader's snapshot: " + e.getMessage());
+            events.onFatalFailure("cannot load the leader's snapshot: " + e.getMessage());
             throw e;
         }
     }
@@ -159,7 +159,7 @@ final class RatisStateMachine extends BaseStateMachine {
         return storage;
     }
 
-    private void load() throws IOException {
+    private void loadLatestSnapshot() throws IOException {
         SingleFileSnapshotInfo snapshot = storage.loadLatestSnapshot();
         storage.isEmpty = snapshot == null;
         snapshotIndex = snapshot == null ? 0 : snapshot.getIndex();
@@ -167,8 +167,8 @@ final class RatisStateMachine extends BaseStateMachine {
             return;
         }
         Path file = snapshot.getFile().getPath();
-        try (var in = decrypted(file)) {
-            learnKeys(in, snapshot.getIndex());
+        try (var in = openDecryptingStream(file)) {
+            mergeSnapshotKeys(in, snapshot.getIndex());
             state.restore(in, snapshot.getIndex());
         } catch (IOException | RuntimeException e) {
             // An intact snapshot can fail too, as when a later release has written it.
@@ -179,15 +179,15 @@ final class RatisStateMachine extends BaseStateMachine {
         setLastAppliedTermIndex(snapshot.getTermIndex());
     }
 
-    private InputStream decrypted(Path file) throws IOException {
+    private InputStream openDecryptingStream(Path file) throws IOException {
         return new BufferedInputStream(new SealedInput(
                 ahead.orElseGet(keys::keys),
                 new BufferedInputStream(new FileInputStream(file.toFile())),
-                events::loading));
+                events::onSnapshotChunkLoaded));
     }
 
     private void verify(Path snapshot) throws DamagedLogException {
-        try (var in = decrypted(snapshot)) {
+        try (var in = openDecryptingStream(snapshot)) {
             in.transferTo(OutputStream.nullOutputStream());
         } catch (IOException | RuntimeException unreadable) {
             var damaged = new DamagedLogException(snapshot, "it is incomplete, or its checksum is wrong");
@@ -197,11 +197,11 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     // A member that receives a snapshot misses the entries with keys.
-    private void learnKeys(InputStream in, long index) throws IOException {
+    private void mergeSnapshotKeys(InputStream in, long index) throws IOException {
         var data = new DataInputStream(in);
         DataKeys told = DataKeys.decode(data.readNBytes(data.readInt()));
-        keys.change(known -> known.and(told));
-        events.keyKnown(index);
+        keys.update(known -> known.merge(told));
+        events.onKeyReceived(index);
     }
 
     @Override
@@ -215,7 +215,7 @@ final class RatisStateMachine extends BaseStateMachine {
                 Math.max(snapshotIndex, last.getIndex() - retention.get().snapshotEntries());
         Optional<SnapshotDraft> written =
                 draft.getAndSet(Optional.empty()).filter(snapshot -> snapshot.isUsable(outdated, keys.keys()));
-        try (SnapshotDraft next = written.isPresent() ? written.get() : drafted(last)) {
+        try (SnapshotDraft next = written.isPresent() ? written.get() : createDraft(last)) {
             if (written.isEmpty()) {
                 next.write();
             }
@@ -230,7 +230,7 @@ final class RatisStateMachine extends BaseStateMachine {
     /// Begins the snapshot that [#takeSnapshot] publishes next.
     SnapshotDraft beginSnapshot() throws IOException {
         synchronized (applying) {
-            SnapshotDraft next = drafted(getLastAppliedTermIndex());
+            SnapshotDraft next = createDraft(getLastAppliedTermIndex());
             draft.set(Optional.of(next));
             return next;
         }
@@ -246,10 +246,10 @@ final class RatisStateMachine extends BaseStateMachine {
         }
     }
 
-    private SnapshotDraft drafted(TermIndex last) throws IOException {
+    private SnapshotDraft createDraft(TermIndex last) throws IOException {
         return new SnapshotDraft(
                 last,
-                state.frozen(),
+                state.freeze(),
                 keys.keys(),
                 storage.getSnapshotFile(last.getTerm(), last.getIndex()).toPath());
     }
@@ -266,7 +266,7 @@ final class RatisStateMachine extends BaseStateMachine {
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) {
         if (request.getMessage() instanceof Proposal proposal) {
-            proposal.started();
+            proposal.markAppendStarted();
         }
         byte[] content = request.getMessage().getContent().toByteArray();
         return TransactionContext.newBuilder()
@@ -291,31 +291,31 @@ final class RatisStateMachine extends BaseStateMachine {
                 response = apply(entry.getTerm(), entry.getIndex(), ByteBuffer.wrap(content));
                 updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
             }
-            askForSnapshot(entry.getIndex());
+            requestSnapshotIfDue(entry.getIndex());
             return CompletableFuture.completedFuture(response);
         } catch (IOException | RuntimeException | Error e) {
             // Ratis would treat a failed future as applied; only an exception here stops the member.
-            events.broken("entry " + entry.getIndex() + " cannot be applied: " + e);
+            events.onFatalFailure("entry " + entry.getIndex() + " cannot be applied: " + e);
             throw new IllegalStateException("entry " + entry.getIndex() + " cannot be applied", e);
         }
     }
 
-    private void askForSnapshot(long index) {
+    private void requestSnapshotIfDue(long index) {
         if (index - snapshotIndex >= retention.get().snapshotEntries()) {
-            events.snapshotDue();
+            events.onSnapshotDue();
         }
     }
 
     // An entry that was submitted in an earlier term changes nothing, on any member.
     private Message apply(long term, long index, ByteBuffer content) throws IOException {
-        if (Proposal.isKeys(content)) {
+        if (Proposal.isKeyStep(content)) {
             apply(index, Proposal.step(content));
             return Proposal.APPLIED;
         }
         if (!Proposal.isEntry(content)) {
             return Proposal.APPLIED;
         }
-        if (Proposal.authoredIn(content) != term) {
+        if (Proposal.submissionTerm(content) != term) {
             return Proposal.STALE;
         }
         state.apply(term, index, Proposal.payload(content));
@@ -323,36 +323,36 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     private void apply(long index, KeyStep step) throws IOException {
-        keys.change(step::applied);
+        keys.update(step::applyTo);
         switch (step) {
-            case KeyStep.Know _ -> events.keyKnown(index);
+            case KeyStep.Know _ -> events.onKeyReceived(index);
             case KeyStep.Use _ -> {}
-            case KeyStep.Settle _ -> events.keysSettled();
+            case KeyStep.Settle _ -> events.onKeysSettled();
         }
     }
 
     @Override
     public void notifyLeaderReady() {
-        events.leads();
+        events.onLeaderReady();
     }
 
     @Override
     public void notifyNotLeader(Collection<TransactionContext> pending) {
-        events.leadsNoMore();
+        events.onNotLeader();
     }
 
     @Override
     public void notifyLeaderChanged(RaftGroupMemberId self, @Nullable RaftPeerId leader) {
-        events.leaderSeen(Optional.ofNullable(leader).map(id -> Member.nodeOf(id.toString())));
+        events.onLeaderChanged(Optional.ofNullable(leader).map(id -> Member.nodeOf(id.toString())));
     }
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
-        events.membersSeen();
+        events.onConfigurationChanged();
     }
 
     @Override
     public void notifyLogFailed(Throwable cause, @Nullable LogEntryProto entry) {
-        events.broken("cannot write the log: " + cause);
+        events.onFatalFailure("cannot write the log: " + cause);
     }
 }

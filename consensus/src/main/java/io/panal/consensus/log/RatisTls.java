@@ -25,17 +25,17 @@ final class RatisTls {
 
     /// For a client: accepts only managers of this swarm.
     static SslContext client(Identity identity) {
-        return context(identity, identity.managersOnly(), true);
+        return context(identity, identity.trustManagersOnly(), true);
     }
 
     /// For a server: accepts any node of this swarm, and callers without a certificate.
     static SslContext server(Identity identity) {
-        return context(identity, identity.anyNode(), false);
+        return context(identity, identity.trustAnyNode(), false);
     }
 
     private static SslContext context(Identity identity, TrustManager trust, boolean isClient) {
         return new JdkSslContext(
-                TlsContexts.of(Optional.of(identity.keys()), trust),
+                TlsContexts.of(Optional.of(identity.keyManager()), trust),
                 isClient,
                 Http2SecurityUtil.CIPHERS,
                 SupportedCipherSuiteFilter.INSTANCE,

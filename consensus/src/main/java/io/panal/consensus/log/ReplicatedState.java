@@ -15,7 +15,7 @@ public interface ReplicatedState {
     void apply(long term, long index, byte[] entry);
 
     /// The whole state after the last applied entry. Must return quickly, because no entry is applied meanwhile.
-    Frozen frozen();
+    Frozen freeze();
 
     /// A state that later entries do not change.
     @FunctionalInterface

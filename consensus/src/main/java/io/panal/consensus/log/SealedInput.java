@@ -50,7 +50,7 @@ final class SealedInput extends BlockInput {
         if (length < 0 || length > SEALED_BYTES_MAX) {
             throw new IOException("a snapshot's chunk has the impossible length " + length);
         }
-        chunk = keys.open(in.readNBytes(length), SealedOutput.bound(number++, last));
+        chunk = keys.open(in.readNBytes(length), SealedOutput.associatedData(number++, last));
         position = 0;
         progress.run();
     }

@@ -21,7 +21,7 @@ final class SealedOutput extends BlockOutput {
         this.out = new DataOutputStream(out);
     }
 
-    static byte[] bound(long number, boolean last) {
+    static byte[] associatedData(long number, boolean last) {
         return ByteBuffer.allocate(Long.BYTES + 1)
                 .putLong(number)
                 .put((byte) (last ? 1 : 0))
@@ -33,7 +33,7 @@ final class SealedOutput extends BlockOutput {
         int from = offset;
         while (from < offset + length) {
             if (!chunk.hasRemaining()) {
-                emit(false);
+                writeChunk(false);
             }
             int part = Math.min(chunk.remaining(), offset + length - from);
             chunk.put(bytes, from, part);
@@ -43,16 +43,16 @@ final class SealedOutput extends BlockOutput {
 
     /// Writes the last chunk; without it, reading the stream fails.
     void finish() throws IOException {
-        emit(true);
+        writeChunk(true);
         out.flush();
     }
 
-    private void emit(boolean last) throws IOException {
+    private void writeChunk(boolean last) throws IOException {
         chunk.flip();
         var content = new byte[chunk.remaining()];
         chunk.get(content);
         chunk.clear();
-        byte[] sealed = keys.seal(content, bound(number++, last));
+        byte[] sealed = keys.seal(content, associatedData(number++, last));
         out.writeBoolean(last);
         out.writeInt(sealed.length);
         out.write(sealed);

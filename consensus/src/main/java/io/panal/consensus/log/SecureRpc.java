@@ -25,7 +25,7 @@ final class SecureRpc implements RpcType {
     /// Ratis creates the object by the name of its class.
     SecureRpc() {}
 
-    static void use(RaftProperties properties) {
+    static void selectAsRpcType(RaftProperties properties) {
         properties.set("raft.rpc.type", SecureRpc.class.getName());
     }
 
@@ -58,7 +58,7 @@ final class SecureRpc implements RpcType {
 
         @Override
         public LogAppender newLogAppender(RaftServer.Division leader, LeaderState state, FollowerInfo follower) {
-            return parameters.getNonNull(NOTES, CommitPiggybacking.class).sender(leader, state, follower);
+            return parameters.getNonNull(NOTES, CommitPiggybacking.class).createSender(leader, state, follower);
         }
 
         @Override

@@ -47,7 +47,7 @@ record SegmentFile(Path path, long first, Optional<Long> last) {
 
     /// An entry's place in the file, which may reach beyond its end.
     private record Frame(int start, int content, long end) {
-        static Optional<Frame> at(byte[] bytes, int start) {
+        static Optional<Frame> parseAt(byte[] bytes, int start) {
             try {
                 var in = CodedInputStream.newInstance(bytes, start, bytes.length - start);
                 int length = in.readRawVarint32();
@@ -60,7 +60,7 @@ record SegmentFile(Path path, long first, Optional<Long> last) {
             }
         }
 
-        int checksum() {
+        int checksumOffset() {
             return (int) end - Integer.BYTES;
         }
 
@@ -69,8 +69,8 @@ record SegmentFile(Path path, long first, Optional<Long> last) {
                 return false;
             }
             var sum = new CRC32C();
-            sum.update(bytes, start, checksum() - start);
-            return (int) sum.getValue() == ByteBuffer.wrap(bytes).getInt(checksum());
+            sum.update(bytes, start, checksumOffset() - start);
+            return (int) sum.getValue() == ByteBuffer.wrap(bytes).getInt(checksumOffset());
         }
     }
 
@@ -91,14 +91,14 @@ record SegmentFile(Path path, long first, Optional<Long> last) {
         long next = first;
         int at = HEADER.length;
         for (; at < used && next <= last.orElse(Long.MAX_VALUE); next++) {
-            Optional<Frame> frame = Frame.at(bytes, at).filter(found -> found.isIntact(bytes));
+            Optional<Frame> frame = Frame.parseAt(bytes, at).filter(found -> found.isIntact(bytes));
             if (frame.isEmpty()) {
                 if (last.isPresent() || !isInterruptedWrite(bytes, at, used)) {
                     throw new DamagedLogException(path, "entry %d has a wrong checksum".formatted(next));
                 }
                 break;
             }
-            newest = Optional.of(entry(bytes, frame.get(), next));
+            newest = Optional.of(parseEntry(bytes, frame.get(), next));
             at = (int) frame.get().end();
         }
         if (next <= last.orElse(-1L)) {
@@ -111,9 +111,9 @@ record SegmentFile(Path path, long first, Optional<Long> last) {
         return newest;
     }
 
-    private TermIndex entry(byte[] bytes, Frame frame, long expected) throws IOException {
+    private TermIndex parseEntry(byte[] bytes, Frame frame, long expected) throws IOException {
         var entry =
-                LogEntryProto.parseFrom(ByteBuffer.wrap(bytes, frame.content(), frame.checksum() - frame.content()));
+                LogEntryProto.parseFrom(ByteBuffer.wrap(bytes, frame.content(), frame.checksumOffset() - frame.content()));
         if (entry.getIndex() != expected) {
             throw new DamagedLogException(path, "it has entry %d in place of %d".formatted(entry.getIndex(), expected));
         }
@@ -125,12 +125,12 @@ record SegmentFile(Path path, long first, Optional<Long> last) {
     /// @param used the offset from which only zeros follow
     private static boolean isInterruptedWrite(byte[] bytes, int start, int used) {
         long unwritten = Math.min(bytes.length, Math.ceilDiv(used, SECTOR_BYTES) * (long) SECTOR_BYTES);
-        long end = Frame.at(bytes, start).map(Frame::end).orElse(used - start < 4 ? Long.MAX_VALUE : 0L);
+        long end = Frame.parseAt(bytes, start).map(Frame::end).orElse(used - start < 4 ? Long.MAX_VALUE : 0L);
         if (end <= unwritten) {
             return false;
         }
         for (int at = start + 1; at < used; at++) {
-            if (Frame.at(bytes, at)
+            if (Frame.parseAt(bytes, at)
                     .filter(later -> later.content() < used && bytes[later.content()] == TERM_TAG)
                     .filter(later -> later.isIntact(bytes))
                     .isPresent()) {

@@ -34,32 +34,32 @@ record SharedPort(Identity identity, PortServices services, RaftCallHooks caller
     private static final String ENTRIES = "appendEntries";
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(10);
 
-    /// Receives other managers' calls to the log. Called on Ratis's threads; only [#preVoteAsked] may block.
+    /// Receives other managers' calls to the log. Called on Ratis's threads; only [#onPreVoteRequested] may block.
     interface RaftCallHooks {
         /// Whether the node may use the log now; called for each message of a stream too.
         boolean admits(String nodeId);
 
         /// This member's name in the log.
-        String member();
+        String localMemberId();
 
         /// Returns whether this member refuses a transfer of the leadership.
         boolean declinesLeadership();
 
         /// The node has asked this member for its vote.
-        void voteAsked(String nodeId);
+        void onVoteRequested(String nodeId);
 
         /// The node has asked whether this member would vote for it. Ratis gets the question when this returns,
         /// which may take a second.
-        void preVoteAsked(String nodeId);
+        void onPreVoteRequested(String nodeId);
 
         /// The node's stream of entries to this member has begun.
-        void streamBegan(String nodeId);
+        void onStreamStarted(String nodeId);
 
         /// A leader begins to send a snapshot, so it has given up any earlier one.
-        void snapshotBegan();
+        void onSnapshotStarted();
 
         /// The node's stream of entries to this member has ended.
-        void streamEnded(String nodeId);
+        void onStreamEnded(String nodeId);
     }
 
     @Override
@@ -78,17 +78,17 @@ record SharedPort(Identity identity, PortServices services, RaftCallHooks caller
         if (!service.startsWith("ratis.")) {
             return next.startCall(call, headers);
         }
-        Optional<String> manager = manager(call);
+        Optional<String> manager = callingManagerId(call);
         if (!service.equals(MEMBERS_ONLY) || manager.isEmpty()) {
-            return refused(call, "for the swarm's managers only");
+            return rejectCall(call, "for the swarm's managers only");
         }
         if (!callers.admits(manager.get())) {
-            return refused(call, notMember(manager.get()));
+            return rejectCall(call, notMemberMessage(manager.get()));
         }
         String method = String.valueOf(call.getMethodDescriptor().getBareMethodName());
         boolean isEntries = method.equals(ENTRIES);
         if (isEntries) {
-            callers.streamBegan(manager.get());
+            callers.onStreamStarted(manager.get());
         }
         return new MessageFilter<>(next.startCall(call, headers), call, new Caller(manager.get(), isEntries, callers));
     }
@@ -109,41 +109,41 @@ record SharedPort(Identity identity, PortServices services, RaftCallHooks caller
         }
     }
 
-    private static <Q, A> ServerCall.Listener<Q> refused(ServerCall<Q, A> call, String reason) {
+    private static <Q, A> ServerCall.Listener<Q> rejectCall(ServerCall<Q, A> call, String reason) {
         call.close(Status.PERMISSION_DENIED.withDescription(reason), new Metadata());
         return new ServerCall.Listener<>() {};
     }
 
-    private static String notMember(String nodeId) {
+    private static String notMemberMessage(String nodeId) {
         return "node %s is not a member of this swarm's log".formatted(nodeId);
     }
 
-    private static Optional<String> manager(ServerCall<?, ?> call) {
+    private static Optional<String> callingManagerId(ServerCall<?, ?> call) {
         return NodeName.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION))
                 .filter(peer -> peer.role() == NodeRole.MANAGER)
                 .map(NodeName::nodeId);
     }
 
-    /// @param isLeading whether the call is the stream of entries and heartbeats, which ends at once when the
+    /// @param isEntryStream whether the call is the stream of entries and heartbeats, which ends at once when the
     ///   leader's process dies
-    private record Caller(String nodeId, boolean isLeading, RaftCallHooks callers) {
+    private record Caller(String nodeId, boolean isEntryStream, RaftCallHooks callers) {
         /// Why the message must not reach Ratis; empty if it may.
-        Optional<String> refusal(Object message) {
+        Optional<String> findRejection(Object message) {
             if (!callers.admits(nodeId)) {
-                return Optional.of(notMember(nodeId));
+                return Optional.of(notMemberMessage(nodeId));
             }
             if (message instanceof StartLeaderElectionRequestProto && callers.declinesLeadership()) {
                 return Optional.of("this manager cannot lead at the moment");
             }
             // Ratis 3.3.0 does not compare the names, so a node that joined again would answer for its former
             // membership, whose votes it has forgotten.
-            return receiver(message)
+            return requestHeader(message)
                     .map(to -> to.getReplyId().toStringUtf8())
-                    .filter(to -> !to.equals(callers.member()))
+                    .filter(to -> !to.equals(callers.localMemberId()))
                     .map("the member %s is no longer at this address"::formatted);
         }
 
-        private static Optional<RaftRpcRequestProto> receiver(Object message) {
+        private static Optional<RaftRpcRequestProto> requestHeader(Object message) {
             return switch (message) {
                 case AppendEntriesRequestProto entries -> Optional.of(entries.getServerRequest());
                 case InstallSnapshotRequestProto snapshot -> Optional.of(snapshot.getServerRequest());
@@ -153,19 +153,19 @@ record SharedPort(Identity identity, PortServices services, RaftCallHooks caller
             };
         }
 
-        void announce(Object message) {
+        void notifyHooks(Object message) {
             switch (message) {
-                case RequestVoteRequestProto vote when vote.getPreVote() -> callers.preVoteAsked(nodeId);
-                case RequestVoteRequestProto _ -> callers.voteAsked(nodeId);
+                case RequestVoteRequestProto vote when vote.getPreVote() -> callers.onPreVoteRequested(nodeId);
+                case RequestVoteRequestProto _ -> callers.onVoteRequested(nodeId);
                 case InstallSnapshotRequestProto snapshot
-                when snapshot.getSnapshotChunk().getRequestIndex() == 0 -> callers.snapshotBegan();
+                when snapshot.getSnapshotChunk().getRequestIndex() == 0 -> callers.onSnapshotStarted();
                 default -> {}
             }
         }
 
-        void ended() {
-            if (isLeading) {
-                callers.streamEnded(nodeId);
+        void onCallEnded() {
+            if (isEntryStream) {
+                callers.onStreamEnded(nodeId);
             }
         }
     }
@@ -187,9 +187,9 @@ record SharedPort(Identity identity, PortServices services, RaftCallHooks caller
             if (refused) {
                 return;
             }
-            Optional<String> refusal = caller.refusal(message);
+            Optional<String> refusal = caller.findRejection(message);
             if (refusal.isEmpty()) {
-                caller.announce(message);
+                caller.notifyHooks(message);
                 super.onMessage(message);
                 return;
             }
@@ -197,14 +197,14 @@ record SharedPort(Identity identity, PortServices services, RaftCallHooks caller
             // Ratis sees a caller that has disconnected.
             super.onCancel();
             call.close(Status.PERMISSION_DENIED.withDescription(refusal.get()), new Metadata());
-            caller.ended();
+            caller.onCallEnded();
         }
 
         @Override
         public void onHalfClose() {
             if (!refused) {
                 super.onHalfClose();
-                caller.ended();
+                caller.onCallEnded();
             }
         }
 
@@ -212,7 +212,7 @@ record SharedPort(Identity identity, PortServices services, RaftCallHooks caller
         public void onCancel() {
             if (!refused) {
                 super.onCancel();
-                caller.ended();
+                caller.onCallEnded();
             }
         }
     }

@@ -54,7 +54,7 @@ final class SnapshotDraft implements AutoCloseable {
     /// @throws IOException also if another thread closes the draft
     void write() throws IOException {
         var sealed = new SealedOutput(keys, new BufferedOutputStream(Channels.newOutputStream(file)));
-        byte[] encoded = keys.encoded();
+        byte[] encoded = keys.encode();
         sealed.write(ByteBuffer.allocate(Integer.BYTES).putInt(encoded.length).array());
         sealed.write(encoded);
         state.write(sealed);

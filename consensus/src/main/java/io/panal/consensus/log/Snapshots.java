@@ -35,18 +35,18 @@ final class Snapshots {
     }
 
     /// Whether to delete all older snapshots and all entries that the newest one contains.
-    boolean isOnly() {
+    boolean isFullPurgePending() {
         return only;
     }
 
     /// Takes one snapshot that replaces everything written before.
-    void takeOnly() {
+    void takeAndPurgeAll() {
         only = true;
         Thread _ = Thread.ofVirtual().name("snapshot-only").start(() -> {
             // A snapshot that is being written may contain an earlier state.
             turn.acquireUninterruptibly();
             try {
-                takeNow(0);
+                snapshotAndPurge(0);
                 only = false;
             } catch (IOException | RuntimeException failed) {
                 LOG.log(
@@ -67,7 +67,7 @@ final class Snapshots {
         try {
             SnapshotDraft draft = state.beginSnapshot();
             // Seconds of computing would occupy one of the few threads that carry all virtual ones.
-            Thread _ = Thread.ofPlatform().name("snapshot").daemon().start(() -> finish(draft, retention));
+            Thread _ = Thread.ofPlatform().name("snapshot").daemon().start(() -> writeAndPublish(draft, retention));
         } catch (IOException failed) {
             turn.release();
             LOG.log(WARNING, () -> "could not begin a snapshot reason=" + failed);
@@ -89,7 +89,7 @@ final class Snapshots {
             try (SnapshotDraft draft = state.beginSnapshot()) {
                 draft.write();
                 state.rewriteIfUnchanged(draft);
-                takeNow(0);
+                snapshotAndPurge(0);
             } catch (IOException | RuntimeException failed) {
                 LOG.log(WARNING, () -> "could not take a snapshot reason=" + failed);
             } finally {
@@ -98,11 +98,11 @@ final class Snapshots {
         });
     }
 
-    private void finish(SnapshotDraft draft, Retention retention) {
+    private void writeAndPublish(SnapshotDraft draft, Retention retention) {
         try (draft) {
             boolean purgesAll = only;
             draft.write();
-            takeNow(purgesAll ? 0 : retention.entriesForSlowFollowers());
+            snapshotAndPurge(purgesAll ? 0 : retention.entriesForSlowFollowers());
             if (purgesAll) {
                 only = false;
             }
@@ -113,7 +113,7 @@ final class Snapshots {
         }
     }
 
-    private void takeNow(long kept) throws IOException {
+    private void snapshotAndPurge(long kept) throws IOException {
         RaftClientReply reply = server.snapshotManagement(
                 SnapshotManagementRequest.newCreate(client, self, group, CallId.getAndIncrement(), LIMIT_MILLIS, 1));
         if (!reply.isSuccess()) {

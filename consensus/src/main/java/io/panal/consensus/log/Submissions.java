@@ -48,13 +48,13 @@ final class Submissions {
                 .build();
         try {
             var _ = server.submitClientRequestAsync(request)
-                    .whenComplete((reply, problem) -> outcome.accept(outcome(proposal, reply, problem)));
+                    .whenComplete((reply, problem) -> outcome.accept(toSubmission(proposal, reply, problem)));
         } catch (IOException e) {
-            outcome.accept(outcome(proposal, null, e));
+            outcome.accept(toSubmission(proposal, null, e));
         }
     }
 
-    private Submission outcome(Proposal proposal, @Nullable RaftClientReply reply, @Nullable Throwable problem) {
+    private Submission toSubmission(Proposal proposal, @Nullable RaftClientReply reply, @Nullable Throwable problem) {
         if (reply != null && reply.isSuccess()) {
             return reply.getMessage().getContent().equals(Proposal.STALE.getContent())
                     ? new Submission.NotLeader(leader.get())

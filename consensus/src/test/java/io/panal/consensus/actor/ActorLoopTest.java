@@ -42,13 +42,13 @@ class ActorLoopTest {
     }
 
     @Test
-    void aSenderWaitsWhileTheMailboxIsFullAndNothingIsLostOrSwapped() throws Exception {
+    void aFullMailboxBlocksTheSenderWithoutLosingOrReorderingEvents() throws Exception {
         try (var loop = loop(handled::add)) {
             for (int event = 0; event < FITTING; event++) {
                 assertThat(loop.offer(event, 0, Duration.ZERO)).isTrue();
             }
             assertThat(loop.offer(-2, 0, Duration.ZERO)).isFalse();
-            loop.tell(FITTING);
+            loop.post(FITTING);
             var larger = new FutureTask<>(() -> loop.offer(FITTING + 1, Integer.MAX_VALUE, LONG));
             Thread.startVirtualThread(larger);
 
@@ -63,11 +63,11 @@ class ActorLoopTest {
     }
 
     @Test
-    void actorsWithFullMailboxesStillTellEachOther() throws Exception {
+    void actorsWithFullMailboxesDoNotDeadlock() throws Exception {
         var loops = new CopyOnWriteArrayList<ActorLoop<Integer, Integer>>();
         Consumer<Integer> passing = event -> {
             if (event == 0) {
-                loops.forEach(loop -> loop.tell(1));
+                loops.forEach(loop -> loop.post(1));
             } else {
                 handled.add(event);
             }
@@ -93,12 +93,12 @@ class ActorLoopTest {
     void anActorThatHangsStopsTheNodeBeforeItsMailboxFillsTheMemory() {
         try (var loop = loop(handled::add)) {
             for (int event = 0; event < ActorLoop.EVENTS_MAX; event++) {
-                loop.tell(event);
+                loop.post(event);
             }
             assertThat(broken).isEmpty();
 
-            loop.tell(-2);
-            loop.tell(-3);
+            loop.post(-2);
+            loop.post(-3);
 
             assertThat(broken).containsExactly("echo: 200000 events wait for this actor, which does not keep up");
         }

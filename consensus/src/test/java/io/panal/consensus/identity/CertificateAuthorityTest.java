@@ -37,7 +37,7 @@ class CertificateAuthorityTest {
 
     private Credentials credentials(CertificateAuthority signer, String node, NodeRole role, String cluster) throws IOException {
         KeyPair key = SigningRequest.newKey();
-        SigningRequest request = SigningRequest.read(SigningRequest.text(key)).orElseThrow();
+        SigningRequest request = SigningRequest.parse(SigningRequest.createPem(key)).orElseThrow();
         X509Certificate certificate =
                 signer.issue(request, new NodeName(node, role, cluster), now, CertificateAuthority.NODE_VALIDITY);
         return Credentials.of(key.getPrivate(), Pem.text(List.of(certificate)), signer.certificateText());
@@ -52,22 +52,22 @@ class CertificateAuthorityTest {
     }
 
     @Test
-    void anAuthorityCanBeReadFromItsText() throws Exception {
+    void aCaCanBeRestoredFromPem() throws Exception {
         CertificateAuthority again = CertificateAuthority.read(authority.certificateText(), authority.keyText());
         Credentials credentials =
-                credentials(again, "n", NodeRole.MANAGER, "c").trusting(List.of(authority.certificate()));
+                credentials(again, "n", NodeRole.MANAGER, "c").withRoots(List.of(authority.certificate()));
         var chain = credentials.chain().toArray(X509Certificate[]::new);
-        new Identity(credentials).managersOnly().checkServerTrusted(chain, "UNKNOWN");
+        new Identity(credentials).trustManagersOnly().checkServerTrusted(chain, "UNKNOWN");
     }
 
     @Test
-    void aChangedRequestIsRefused() {
-        String text = SigningRequest.text(SigningRequest.newKey());
+    void aTamperedSigningRequestIsRejected() {
+        String text = SigningRequest.createPem(SigningRequest.newKey());
         char last = text.charAt(120);
         String changed = text.substring(0, 120) + (last == 'A' ? 'B' : 'A') + text.substring(121);
-        assertThat(SigningRequest.read(text)).isPresent();
-        assertThat(SigningRequest.read(changed)).isEmpty();
-        assertThat(SigningRequest.read("nothing")).isEmpty();
+        assertThat(SigningRequest.parse(text)).isPresent();
+        assertThat(SigningRequest.parse(changed)).isEmpty();
+        assertThat(SigningRequest.parse("nothing")).isEmpty();
     }
 
     @ParameterizedTest(name = "{0} {1}: {3}")
@@ -80,7 +80,7 @@ class CertificateAuthorityTest {
         "RSA, 1024, SHA256withRSA, false",
         "RSA, 4104, SHA256withRSA, false"
     })
-    void keysThatTakeLongToCheckAreNotTaken(String kind, String size, String signature, boolean isTaken)
+    void keysThatAreExpensiveToVerifyAreRejected(String kind, String size, String signature, boolean isTaken)
             throws Exception {
         KeyPair key = kind.equals("EC") ? ecKey(size) : rsaKey(Integer.parseInt(size));
         var signer = new JcaContentSignerBuilder(signature).build(key.getPrivate());
@@ -88,7 +88,7 @@ class CertificateAuthorityTest {
                 .build(signer)
                 .getEncoded();
 
-        assertThat(SigningRequest.read(Pem.text("CERTIFICATE REQUEST", request)).isPresent())
+        assertThat(SigningRequest.parse(Pem.text("CERTIFICATE REQUEST", request)).isPresent())
                 .isEqualTo(isTaken);
     }
 
@@ -136,35 +136,35 @@ class CertificateAuthorityTest {
                 .toArray(X509Certificate[]::new);
         var other = credentials(authority, "o", NodeRole.MANAGER, "d").chain().toArray(X509Certificate[]::new);
 
-        identity.anyNode().checkClientTrusted(worker, "UNKNOWN");
-        assertThatThrownBy(() -> identity.managersOnly().checkServerTrusted(worker, "UNKNOWN"))
+        identity.trustAnyNode().checkClientTrusted(worker, "UNKNOWN");
+        assertThatThrownBy(() -> identity.trustManagersOnly().checkServerTrusted(worker, "UNKNOWN"))
                 .isInstanceOf(CertificateException.class)
                 .hasMessageContaining("not a manager");
-        assertThatThrownBy(() -> identity.anyNode().checkClientTrusted(foreign, "UNKNOWN"))
+        assertThatThrownBy(() -> identity.trustAnyNode().checkClientTrusted(foreign, "UNKNOWN"))
                 .isInstanceOf(CertificateException.class);
-        assertThatThrownBy(() -> identity.anyNode().checkClientTrusted(other, "UNKNOWN"))
+        assertThatThrownBy(() -> identity.trustAnyNode().checkClientTrusted(other, "UNKNOWN"))
                 .hasMessageContaining("another swarm");
     }
 
     @Test
-    void duringARotationBothAuthoritiesAreTrusted() throws Exception {
+    void bothCasAreTrustedDuringARotation() throws Exception {
         CertificateAuthority next = CertificateAuthority.create(now);
         Credentials old = credentials(authority, "a", NodeRole.MANAGER, "c");
         var identity = new Identity(old);
         var renewed = credentials(next, "b", NodeRole.MANAGER, "c").chain().toArray(X509Certificate[]::new);
-        assertThatThrownBy(() -> identity.anyNode().checkClientTrusted(renewed, "UNKNOWN"))
+        assertThatThrownBy(() -> identity.trustAnyNode().checkClientTrusted(renewed, "UNKNOWN"))
                 .isInstanceOf(CertificateException.class);
 
-        identity.replace(old.trusting(List.of(authority.certificate(), next.certificate())));
+        identity.replace(old.withRoots(List.of(authority.certificate(), next.certificate())));
 
-        identity.anyNode().checkClientTrusted(renewed, "UNKNOWN");
-        identity.anyNode().checkClientTrusted(old.chain().toArray(X509Certificate[]::new), "UNKNOWN");
+        identity.trustAnyNode().checkClientTrusted(renewed, "UNKNOWN");
+        identity.trustAnyNode().checkClientTrusted(old.chain().toArray(X509Certificate[]::new), "UNKNOWN");
     }
 
     @Test
     void certificatesOfTheNextRootAreAcceptedWithEitherRoot() throws Exception {
         CertificateAuthority next = CertificateAuthority.create(now);
-        CertificateAuthority signer = next.endorsedBy(List.of(authority.endorse(next.certificate(), now)));
+        CertificateAuthority signer = next.withIntermediates(List.of(authority.crossSign(next.certificate(), now)));
         KeyPair key = SigningRequest.newKey();
         var name = new NodeName("b", NodeRole.MANAGER, "c");
         var leaf = signer.issue(new SigningRequest(key.getPublic()), name, now, CertificateAuthority.NODE_VALIDITY);
@@ -172,13 +172,13 @@ class CertificateAuthorityTest {
         assertThat(renewed).hasSize(2);
 
         var present = new Identity(credentials(authority, "a", NodeRole.MANAGER, "c"));
-        present.anyNode().checkClientTrusted(renewed, "UNKNOWN");
-        present.managersOnly().checkServerTrusted(renewed, "UNKNOWN");
+        present.trustAnyNode().checkClientTrusted(renewed, "UNKNOWN");
+        present.trustManagersOnly().checkServerTrusted(renewed, "UNKNOWN");
 
         var rotated =
                 new Identity(Credentials.of(key.getPrivate(), Pem.text(List.of(renewed)), next.certificateText()));
-        rotated.managersOnly().checkServerTrusted(renewed, "UNKNOWN");
-        assertThatThrownBy(() -> rotated.anyNode()
+        rotated.trustManagersOnly().checkServerTrusted(renewed, "UNKNOWN");
+        assertThatThrownBy(() -> rotated.trustAnyNode()
                         .checkClientTrusted(
                                 credentials(authority, "a", NodeRole.MANAGER, "c")
                                         .chain()
@@ -188,12 +188,12 @@ class CertificateAuthorityTest {
     }
 
     @Test
-    void lockedKeysNeedTheUnlockKeyAndAreNotOnDisk(@TempDir Path directory) throws IOException {
+    void lockedKeysAreEncryptedOnDiskAndNeedTheUnlockKey(@TempDir Path directory) throws IOException {
         var files = new CertificateFiles(directory);
         Credentials credentials = credentials(authority, "n", NodeRole.MANAGER, "c");
         files.save(credentials);
         EncryptionKey diskKey = files.diskKey();
-        EncryptionKey unlockKey = EncryptionKey.fresh();
+        EncryptionKey unlockKey = EncryptionKey.generate();
         String secret = credentials.keyText().lines().skip(1).findFirst().orElseThrow();
         assertThat(Files.readString(directory.resolve("swarm-node.key"))).contains(secret);
 
@@ -206,7 +206,7 @@ class CertificateAuthorityTest {
         var restarted = new CertificateFiles(directory);
         assertThat(restarted.isLocked()).isTrue();
         assertThatThrownBy(restarted::load).isInstanceOf(IOException.class);
-        assertThat(restarted.unlock(EncryptionKey.fresh())).isFalse();
+        assertThat(restarted.unlock(EncryptionKey.generate())).isFalse();
         assertThat(restarted.isLocked()).isTrue();
         String shown = unlockKey.unlockKey();
         assertThat(shown).matches("SWMKEY-1-[A-Za-z0-9+/]{43}");
@@ -220,7 +220,7 @@ class CertificateAuthorityTest {
     }
 
     @Test
-    void textThatIsNoUnlockKeyIsRefused() {
+    void aMalformedUnlockKeyIsRejected() {
         for (String text : List.of("", "foo", "SWMKEY-1-", "SWMKEY-1-AAAA", "SWMKEY-2-" + "A".repeat(43))) {
             assertThat(EncryptionKey.ofUnlockKey(text)).isEmpty();
         }
@@ -234,7 +234,7 @@ class CertificateAuthorityTest {
     }
 
     @Test
-    void credentialsAreSavedForTheOwnerAlone(@TempDir Path directory) throws IOException {
+    void credentialsAreSavedWithOwnerOnlyPermissions(@TempDir Path directory) throws IOException {
         var files = new CertificateFiles(directory.resolve("swarm/certificates"));
         assertThat(files.load()).isEmpty();
         Credentials credentials = credentials(authority, "n", NodeRole.WORKER, "c");

@@ -17,7 +17,7 @@ class CertificateFilesTest {
     private Path directory;
 
     /// Of a trusted root, TLS uses only the name and the key.
-    private static List<Object> used(Credentials credentials) {
+    private static List<Object> partsUsedByTls(Credentials credentials) {
         var root = credentials.roots().getFirst();
         return List.of(
                 credentials.keyText(), credentials.chainText(), root.getSubjectX500Principal(), root.getPublicKey());
@@ -25,7 +25,7 @@ class CertificateFilesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"swarm-node.key", "swarm-root-ca.crt"})
-    void fourWrongBytesAreFoundOrChangeNothing(String name) throws IOException {
+    void fourCorruptBytesAreDetectedOrHarmless(String name) throws IOException {
         CertificateAuthority authority = CertificateAuthority.create(Instant.now());
         KeyPair key = SigningRequest.newKey();
         var certificate = authority.issue(
@@ -42,7 +42,7 @@ class CertificateFilesTest {
             Files.writeString(file, intact.substring(0, at) + "XXXX" + intact.substring(at + 4));
             try {
                 Credentials loaded = new CertificateFiles(directory).load().orElseThrow();
-                assertThat(used(loaded)).as("damage at %d", at).isEqualTo(used(saved));
+                assertThat(partsUsedByTls(loaded)).as("damage at %d", at).isEqualTo(partsUsedByTls(saved));
             } catch (IOException found) {
                 assertThat(found).hasMessageContaining(file + " is damaged");
             }

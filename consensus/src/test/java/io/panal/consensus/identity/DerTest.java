@@ -15,7 +15,7 @@ class DerTest {
     @ValueSource(ints = {0, 1, 127, 128, 255, 256, 65_535, 65_536, 1_000_000})
     void aLengthIsWrittenInAsManyBytesAsItNeeds(int length) throws Exception {
         String text = "x".repeat(length);
-        byte[] written = Der.text(text);
+        byte[] written = Der.utf8String(text);
         assertThat(ASN1UTF8String.getInstance(ASN1Primitive.fromByteArray(written))
                         .getString())
                 .isEqualTo(text);
@@ -24,7 +24,7 @@ class DerTest {
 
     @Test
     void aSequenceHoldsItsPartsInOrder() throws Exception {
-        var sequence = ASN1Sequence.getInstance(Der.sequence(Der.text("a"), Der.bits(new byte[] {1, 2, 3})));
+        var sequence = ASN1Sequence.getInstance(Der.sequence(Der.utf8String("a"), Der.bitString(new byte[] {1, 2, 3})));
         assertThat(sequence.size()).isEqualTo(2);
         assertThat(ASN1UTF8String.getInstance(sequence.getObjectAt(0)).getString())
                 .isEqualTo("a");

@@ -39,14 +39,14 @@ class ExternalCaSignerTest {
     private HttpsServer server;
 
     @BeforeEach
-    void serve() throws Exception {
+    void startServer() throws Exception {
         KeyPair keyPair = SigningRequest.newKey();
         var certificate = root.issue(
                 new SigningRequest(keyPair.getPublic()), new NodeName("localhost", NodeRole.WORKER, "ca"), now, DAY);
         var identity =
                 new Identity(new Credentials(keyPair.getPrivate(), List.of(certificate), List.of(root.certificate())));
         var tls = SSLContext.getInstance("TLS");
-        tls.init(new KeyManager[] {identity.keys()}, null, null);
+        tls.init(new KeyManager[] {identity.keyManager()}, null, null);
         server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(tls));
         server.createContext("/", this::respond);
@@ -78,12 +78,12 @@ class ExternalCaSignerTest {
                                             "success",
                                             true,
                                             "result",
-                                            Map.of("certificate", Pem.text(List.of(certificate(lie))))));
+                                            Map.of("certificate", Pem.text(List.of(issueWithFault(lie))))));
                             });
         }
     }
 
-    private X509Certificate certificate(String lie) {
+    private X509Certificate issueWithFault(String lie) {
         var request = new SigningRequest(key.getPublic());
         return switch (lie) {
             case "key" -> root.issue(new SigningRequest(SigningRequest.newKey().getPublic()), NODE, now, DAY);
@@ -101,7 +101,7 @@ class ExternalCaSignerTest {
 
     private List<X509Certificate> issue(List<String> urls) throws IOException {
         return new ExternalCaSigner(root.certificate(), List.of(), urls, Optional.empty())
-                .issue(SigningRequest.text(key), key.getPublic(), NODE);
+                .issue(SigningRequest.createPem(key), key.getPublic(), NODE);
     }
 
     @ParameterizedTest(name = "{0}/{1}: {2}")
@@ -116,12 +116,12 @@ class ExternalCaSignerTest {
             localhost | empty   | contains no certificate
             127.0.0.1 | honest  | its TLS certificate must name its host
             """)
-    void aWrongAnswerIsRefusedWithItsReason(String host, String lie, String reason) {
+    void anInvalidResponseIsRejectedWithAReason(String host, String lie, String reason) {
         assertThatThrownBy(() -> issue(List.of(url(host, lie)))).hasMessageContainingAll(url(host, lie), reason);
     }
 
     @Test
-    void aServerThatStallsOrLiesLeavesTimeForTheNext() throws IOException {
+    void theNextServerIsTriedAfterAStallOrAnInvalidResponse() throws IOException {
         var urls = new ArrayList<>(List.of(url("localhost", "stalls"), url("localhost", "role")));
         urls.addAll(Collections.nCopies(3, url("localhost", "honest")));
 

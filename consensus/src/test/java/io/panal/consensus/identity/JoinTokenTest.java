@@ -12,7 +12,7 @@ class JoinTokenTest {
     private final CertificateAuthority authority = CertificateAuthority.create(Instant.now());
 
     @Test
-    void aTokenHasSwarmkitsFormAndPinsItsAuthority() {
+    void aTokenHasSwarmkitsFormatAndPinsItsCa() {
         JoinToken token = JoinToken.create(authority.certificate(), new SecureRandom());
         assertThat(token.toString()).matches("SWMTKN-1-[0-9a-z]{50}-[0-9a-z]{25}");
         assertThat(JoinToken.parse(" " + token + "\n")).contains(token);
@@ -39,7 +39,7 @@ class JoinTokenTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "SWMTKN", "SWMTKN-1-abc-def", "SWMTKN-2-1-0-0"})
-    void textInAnotherFormIsNoToken(String text) {
+    void aMalformedTokenIsRejected(String text) {
         assertThat(JoinToken.parse(text)).isEmpty();
     }
 }

@@ -12,19 +12,19 @@ class BackoffTest {
     @Test
     void delaysGrowWhileAttemptsFail() {
         assertThat(IntStream.range(0, 7)
-                        .mapToObj(_ -> timeout.after(Duration.ZERO).toMillis()))
+                        .mapToObj(_ -> timeout.nextDelay(Duration.ZERO).toMillis()))
                 .containsExactly(200L, 400L, 800L, 1600L, 3000L, 3000L, 3000L);
     }
 
     @Test
     void aSessionThatEndsAtOnceCountsAsAFailure() {
-        Duration _ = timeout.after(Duration.ZERO);
-        assertThat(timeout.after(Duration.ofMillis(20))).hasMillis(400);
+        Duration _ = timeout.nextDelay(Duration.ZERO);
+        assertThat(timeout.nextDelay(Duration.ofMillis(20))).hasMillis(400);
     }
 
     @Test
     void theDelayIsResetAfterALongSession() {
-        Duration _ = timeout.after(Duration.ZERO);
-        assertThat(timeout.after(Duration.ofMinutes(1))).hasMillis(100);
+        Duration _ = timeout.nextDelay(Duration.ZERO);
+        assertThat(timeout.nextDelay(Duration.ofMinutes(1))).hasMillis(100);
     }
 }

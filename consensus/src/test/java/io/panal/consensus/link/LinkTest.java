@@ -78,7 +78,7 @@ class LinkTest {
     @BeforeEach
     void startManager() throws Exception {
         first = new ManagerFixture("m1");
-        first.consensus = Consensus.bootstrap(first.settings(), first.hosted(), first.port());
+        first.consensus = Consensus.bootstrap(first.settings(), first.stateAndListener(), first.port());
         first.links.serve(first.consensus);
         await("the first leader", first.consensus::isLeader);
     }
@@ -97,16 +97,16 @@ class LinkTest {
     }
 
     /// The identity of a node in the swarm.
-    private Identity identity(String id, NodeRole role) throws IOException {
+    private Identity registerNode(String id, NodeRole role) throws IOException {
         nodes.put(id, role);
-        return certified(id, role);
+        return issueIdentity(id, role);
     }
 
     /// The identity of a node that the swarm's state does not contain, or no longer.
-    private Identity certified(String id, NodeRole role) throws IOException {
+    private Identity issueIdentity(String id, NodeRole role) throws IOException {
         KeyPair key = SigningRequest.newKey();
         var certificate = authority.issue(
-                SigningRequest.read(SigningRequest.text(key)).orElseThrow(),
+                SigningRequest.parse(SigningRequest.createPem(key)).orElseThrow(),
                 new NodeName(id, role, CLUSTER),
                 Instant.now(),
                 CertificateAuthority.NODE_VALIDITY);
@@ -118,7 +118,7 @@ class LinkTest {
     private final class ManagerFixture implements Enrollment, ManagerServices, ReplicatedState, ConsensusListener {
         final String id;
         final Identity identity;
-        final EncryptionKey diskKey = EncryptionKey.fresh();
+        final EncryptionKey diskKey = EncryptionKey.generate();
         final Generations generations;
         final LinkServer links;
         final List<String> heard = new CopyOnWriteArrayList<>();
@@ -130,7 +130,7 @@ class LinkTest {
 
         ManagerFixture(String id) throws IOException {
             this.id = id;
-            identity = identity(id, NodeRole.MANAGER);
+            identity = registerNode(id, NodeRole.MANAGER);
             generations = new Generations(
                     identity,
                     () -> Optional.of(authority),
@@ -158,7 +158,7 @@ class LinkTest {
                     Retention.DEFAULT);
         }
 
-        StateAndListener hosted() {
+        StateAndListener stateAndListener() {
             return new StateAndListener(this, this);
         }
 
@@ -172,7 +172,7 @@ class LinkTest {
         }
 
         @Override
-        public Optional<Verdict> refusal(String token) {
+        public Optional<Verdict> validateToken(String token) {
             return JoinToken.parse(token).filter(workerToken::sameAs).isPresent()
                     ? Optional.empty()
                     : Optional.of(new Verdict.Refused("A valid join token is necessary to join this cluster"));
@@ -195,7 +195,7 @@ class LinkTest {
         }
 
         @Override
-        public SessionDecision sessionOpened(NodeSession session) {
+        public SessionDecision onSessionOpened(NodeSession session) {
             if (!consensus.isLeader()) {
                 return consensus
                         .leaderAddress()
@@ -208,19 +208,19 @@ class LinkTest {
         }
 
         @Override
-        public void sessionMessage(NodeSession session, byte[] message) {
+        public void onSessionMessage(NodeSession session, byte[] message) {
             heard.add(text(message));
             session.send(bytes("you said " + text(message)));
         }
 
         @Override
-        public void sessionClosed(NodeSession session, String reason) {
+        public void onSessionClosed(NodeSession session, String reason) {
             sessions.remove(session);
             heard.add("closed " + session.peer().nodeId());
         }
 
         @Override
-        public Optional<byte[]> forwarded(NodeName peer, byte[] request, Duration left) {
+        public Optional<byte[]> onForwardedRequest(NodeName peer, byte[] request, Duration left) {
             return consensus.isLeader()
                     ? Optional.of(bytes(id + " answers " + text(request) + " of " + peer.nodeId() + " within "
                             + (left.toSeconds() + 1)))
@@ -233,7 +233,7 @@ class LinkTest {
         }
 
         @Override
-        public ChangeResult voteRequested(Member joiner, int newestKey) throws InterruptedException {
+        public ChangeResult onVoteRequested(Member joiner, int newestKey) throws InterruptedException {
             return consensus.addMember(joiner, newestKey);
         }
 
@@ -248,7 +248,7 @@ class LinkTest {
         }
 
         @Override
-        public Frozen frozen() {
+        public Frozen freeze() {
             return _ -> {};
         }
 
@@ -256,54 +256,54 @@ class LinkTest {
         public void restore(InputStream from, long index) {}
 
         @Override
-        public void leadershipGained(long gained) {
+        public void onLeadershipGained(long gained) {
             term = gained;
         }
 
         @Override
-        public void leadershipLost() {}
+        public void onLeadershipLost() {}
 
         @Override
-        public void leaderChanged(Optional<String> nodeId) {}
+        public void onLeaderChanged(Optional<String> nodeId) {}
 
         @Override
-        public void membersChanged(List<Member> members) {}
+        public void onMembersChanged(List<Member> members) {}
 
         @Override
-        public void removed() {}
+        public void onRemoved() {}
 
         @Override
-        public void unknownManagerCalled() {}
+        public void onUnknownManagerCall() {}
 
         @Override
-        public void halted(String reason) {
-            failed(reason);
+        public void onHalted(String reason) {
+            onFailed(reason);
         }
 
         @Override
-        public void failed(String reason) {}
+        public void onFailed(String reason) {}
     }
 
     private static final class RecordingAgent implements NodeServices {
         final List<String> heard = new CopyOnWriteArrayList<>();
 
         @Override
-        public void connected(String manager) {
+        public void onConnected(String manager) {
             heard.add("connected " + manager);
         }
 
         @Override
-        public void message(byte[] message) {
+        public void onMessage(byte[] message) {
             heard.add(text(message));
         }
 
         @Override
-        public void disconnected(String reason) {
+        public void onDisconnected(String reason) {
             heard.add("disconnected");
         }
 
         @Override
-        public void streamOpened(String kind, byte[] request, ByteStream stream) {
+        public void onStreamOpened(String kind, byte[] request, ByteStream stream) {
             // Sends the requested number of lines and ends, or counts the lines until the manager ends its side and
             // then reports the number.
             try {
@@ -354,7 +354,7 @@ class LinkTest {
         }
     }
 
-    private Identity worker() throws InterruptedException {
+    private Identity joinWorker() throws InterruptedException {
         return switch (CertificateRequests.join(first.address(), SigningRequest.newKey(), workerToken, "", LIMIT)) {
             case CertificateRequests.CertificateResult.Admitted(Credentials credentials) -> new Identity(credentials);
             case CertificateRequests.CertificateResult.Refused(String reason) -> throw new AssertionError(reason);
@@ -363,7 +363,7 @@ class LinkTest {
     }
 
     /// Repeats requests that were not processed, as a caller must.
-    private static Optional<byte[]> forwarded(ManagerLinks calls, String leader) throws Exception {
+    private static Optional<byte[]> forwardWithRetry(ManagerLinks calls, String leader) throws Exception {
         Instant deadline = Instant.now().plus(LIMIT);
         Optional<byte[]> response = Optional.empty();
         while (response.isEmpty() && Instant.now().isBefore(deadline)) {
@@ -396,8 +396,8 @@ class LinkTest {
         var manager = new ManagerFixture(id);
         var calls = new ManagerLinks(manager.identity);
         open.add(calls);
-        JoiningInformation introduction = calls.introduce(first.address(), LIMIT);
-        manager.consensus = Consensus.join(manager.settings(), introduction, manager.hosted(), manager.port());
+        JoiningInformation introduction = calls.fetchJoiningInformation(first.address(), LIMIT);
+        manager.consensus = Consensus.join(manager.settings(), introduction, manager.stateAndListener(), manager.port());
         manager.links.serve(manager.consensus);
         meanwhile.run();
         calls.join(first.address(), manager.consensus, Duration.ofSeconds(30));
@@ -405,8 +405,8 @@ class LinkTest {
     }
 
     @Test
-    void aJoiningDockerdIsToldWhyItCannot() {
-        ManagedChannel channel = LinkClient.channel(first.address(), PinnedTrust.anyone());
+    void aJoiningDockerdIsRejectedWithAnExplanation() {
+        ManagedChannel channel = LinkClient.channel(first.address(), PinnedTrust.trustAnyServer());
         open.add(channel::shutdownNow);
         var asked = LinkClient.method(LinkProtocol.ROOTS, MethodDescriptor.MethodType.UNARY).toBuilder()
                 .setFullMethodName("docker.swarmkit.v1.CA/GetRootCACertificate")
@@ -417,8 +417,8 @@ class LinkTest {
     }
 
     @Test
-    void aTokenGivesACertificateAndAWrongOneARefusal() throws Exception {
-        assertThat(worker().name()).isEqualTo(new NodeName("worker1", NodeRole.WORKER, CLUSTER));
+    void onlyAValidJoinTokenObtainsACertificate() throws Exception {
+        assertThat(joinWorker().name()).isEqualTo(new NodeName("worker1", NodeRole.WORKER, CLUSTER));
 
         var otherSecret = JoinToken.create(authority.certificate(), new SecureRandom());
         assertThat(CertificateRequests.join(first.address(), SigningRequest.newKey(), otherSecret, "", LIMIT))
@@ -438,8 +438,8 @@ class LinkTest {
 
     @Test
     @RequiresRoot
-    void aSilentNodesKernelStillAnswers() throws Exception {
-        RecordingAgent agent = connect(worker(), List.of(first.address()));
+    void anIdleNodesKernelStillRespondsOverTcp() throws Exception {
+        RecordingAgent agent = connect(joinWorker(), List.of(first.address()));
         await("the session", () -> agent.heard.contains("connected " + first.address()));
         List<Duration> heard = new ArrayList<>(List.of(Duration.ZERO));
 
@@ -448,7 +448,7 @@ class LinkTest {
                     .extracting(NodeConnections.Peer::nodeId)
                     .contains("worker1");
             await("an answer after a second", () -> {
-                heard.add(longest(first, sockets));
+                heard.add(longestPeerSilence(first, sockets));
                 return heard.get(heard.size() - 2).toMillis() > 700
                         && heard.getLast().toMillis() < 300;
             });
@@ -457,10 +457,10 @@ class LinkTest {
         assertThat(heard).allMatch(each -> each.toMillis() < 2_500);
     }
 
-    private static Duration longest(ManagerFixture manager, TcpSockets sockets) {
+    private static Duration longestPeerSilence(ManagerFixture manager, TcpSockets sockets) {
         try {
             return manager.links.connections().peers(sockets).stream()
-                    .map(NodeConnections.Peer::heard)
+                    .map(NodeConnections.Peer::sinceLastSegment)
                     .max(Duration::compareTo)
                     .orElseThrow();
         } catch (IOException failed) {
@@ -470,7 +470,7 @@ class LinkTest {
 
     @Test
     void aRenewedCertificateMayHaveAnotherRole() throws Exception {
-        Identity worker = worker();
+        Identity worker = joinWorker();
         CertificateRequests.CertificateResult renewed = CertificateRequests.renew(first.address(), worker, LIMIT);
         assertThat(renewed)
                 .isInstanceOfSatisfying(
@@ -481,19 +481,19 @@ class LinkTest {
 
     /// Like a manager's own node when others reach it at an address that is not on its host.
     @Test
-    void aManagerIsDialledAtTheAddressForThisNode() throws Exception {
+    void aNodeDialsTheMappedAddressOfAManager() throws Exception {
         String advertised = "203.0.113.9:2377";
         RecordingAgent agent = connect(
-                worker(), List.of(advertised), address -> address.equals(advertised) ? first.address() : address);
+                joinWorker(), List.of(advertised), address -> address.equals(advertised) ? first.address() : address);
 
         await("the session", () -> agent.heard.contains("connected " + advertised));
     }
 
     @Test
-    void aNodeWhoseSessionEndsAsksTheSameManagerFirst() throws Exception {
+    void aNodeReconnectsToTheSameManagerFirst() throws Exception {
         List<String> known = new CopyOnWriteArrayList<>(List.of(first.address()));
         List<String> dialled = new CopyOnWriteArrayList<>();
-        RecordingAgent agent = connect(worker(), known, address -> {
+        RecordingAgent agent = connect(joinWorker(), known, address -> {
             dialled.add(address);
             return address;
         });
@@ -510,7 +510,7 @@ class LinkTest {
 
     @Test
     void aSessionCarriesMessagesInBothDirectionsAndIsReopened() throws Exception {
-        Identity worker = worker();
+        Identity worker = joinWorker();
         RecordingAgent agent = connect(worker, List.of(first.address()));
         await("the session", () -> first.heard.contains("opened worker1"));
         await("the news", () -> agent.heard.contains("connected " + first.address()));
@@ -532,17 +532,17 @@ class LinkTest {
 
     /// gRPC keeps the unread messages of a session that has ended.
     @Test
-    void moreSessionsGiveANodeThatDoesNotReadNoMoreMemory() throws Exception {
-        ManagedChannel channel = LinkClient.channel(first.address(), worker());
+    void unreadMessagesAreLimitedAcrossAllSessionsOfANode() throws Exception {
+        ManagedChannel channel = LinkClient.channel(first.address(), joinWorker());
         open.add(channel::shutdownNow);
         byte[] orders = new byte[4 << 20];
         int taken = 0;
         for (int count = 1; count <= 8; count++) {
-            assertThat(LinkClient.stream(channel, LinkProtocol.SESSION).receive())
+            assertThat(LinkClient.openStream(channel, LinkProtocol.SESSION).receive())
                     .isPresent();
         }
 
-        try (ClientStream ninth = LinkClient.stream(channel, LinkProtocol.SESSION)) {
+        try (ClientStream ninth = LinkClient.openStream(channel, LinkProtocol.SESSION)) {
             assertThatIOException().isThrownBy(ninth::receive).withMessageContaining("8 sessions already");
         }
         for (NodeSession session : first.sessions) {
@@ -555,7 +555,7 @@ class LinkTest {
 
     @Test
     void aManagerOpensStreamsToANodeOverItsSession() throws Exception {
-        connect(worker(), List.of(first.address()));
+        connect(joinWorker(), List.of(first.address()));
         await("the session", () -> !first.sessions.isEmpty());
         try (ByteStream stream = first.sessions.getFirst().open("exec", bytes("cat"))) {
             assertThat(stream.receive().map(LinkTest::text)).contains("exec cat");
@@ -570,7 +570,7 @@ class LinkTest {
 
     @Test
     void allMessagesBeforeTheEndOfAStreamArrive() throws Exception {
-        connect(worker(), List.of(first.address()));
+        connect(joinWorker(), List.of(first.address()));
         await("the session", () -> !first.sessions.isEmpty());
         try (ByteStream stream = first.sessions.getFirst().open("lines", bytes("500"))) {
             int count = 0;
@@ -583,7 +583,7 @@ class LinkTest {
 
     @Test
     void aClosedStreamEndsOnANodeThatOnlyWrites() throws Exception {
-        var agent = connect(worker(), List.of(first.address()));
+        var agent = connect(joinWorker(), List.of(first.address()));
         await("the session", () -> !first.sessions.isEmpty());
 
         try (ByteStream stream = first.sessions.getFirst().open("lines", bytes("2000000000"))) {
@@ -596,7 +596,7 @@ class LinkTest {
 
     @Test
     void aStreamWhoseSessionEndsIsBrokenForItsSlowReader() throws Exception {
-        var agent = connect(worker(), List.of(first.address()));
+        var agent = connect(joinWorker(), List.of(first.address()));
         await("the session", () -> !first.sessions.isEmpty());
         NodeSession session = first.sessions.getFirst();
 
@@ -611,7 +611,7 @@ class LinkTest {
 
     @Test
     void aStreamWhoseWriterFailsIsBroken() throws Exception {
-        connect(worker(), List.of(first.address()));
+        connect(joinWorker(), List.of(first.address()));
         await("the session", () -> !first.sessions.isEmpty());
 
         try (ByteStream stream = first.sessions.getFirst().open("lines", bytes("no number"))) {
@@ -623,7 +623,7 @@ class LinkTest {
 
     @Test
     void aStreamThatAManagerClosesWithoutEndingItIsBroken() throws Exception {
-        var agent = connect(worker(), List.of(first.address()));
+        var agent = connect(joinWorker(), List.of(first.address()));
         await("the session", () -> !first.sessions.isEmpty());
 
         try (ByteStream stream = first.sessions.getFirst().open("exec", bytes("psql"))) {
@@ -643,13 +643,13 @@ class LinkTest {
     }
 
     @Test
-    void aWorkerCannotMakeManagersCalls() throws Exception {
-        var calls = new ManagerLinks(worker());
+    void aWorkerCannotCallManagerOnlyMethods() throws Exception {
+        var calls = new ManagerLinks(joinWorker());
         open.add(calls);
-        assertThatThrownBy(() -> forwarded(calls, first.address()))
+        assertThatThrownBy(() -> forwardWithRetry(calls, first.address()))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("managers only");
-        assertThatThrownBy(() -> calls.introduce(first.address(), Duration.ofMillis(100)))
+        assertThatThrownBy(() -> calls.fetchJoiningInformation(first.address(), Duration.ofMillis(100)))
                 .hasMessageContaining("managers only");
     }
 
@@ -662,14 +662,14 @@ class LinkTest {
         var calls = new ManagerLinks(second.identity);
         open.add(calls);
         String leader = second.consensus.leaderAddress().orElseThrow();
-        assertThat(forwarded(calls, leader).map(LinkTest::text)).contains("m1 answers q of m2 within 9");
+        assertThat(forwardWithRetry(calls, leader).map(LinkTest::text)).contains("m1 answers q of m2 within 9");
         var back = new ManagerLinks(first.identity);
         open.add(back);
         assertThat(back.forward(second.address(), bytes("q"), LIMIT)).isEmpty();
-        assertThat(forwarded(back, first.consensus.leaderAddress().orElseThrow()))
+        assertThat(forwardWithRetry(back, first.consensus.leaderAddress().orElseThrow()))
                 .isPresent();
 
-        RecordingAgent agent = connect(worker(), List.of(second.address()));
+        RecordingAgent agent = connect(joinWorker(), List.of(second.address()));
         await("the session at the leader", () -> !agent.heard.isEmpty());
         assertThat(agent.heard).containsExactly("connected " + first.address());
         assertThat(second.sessions).isEmpty();
@@ -679,11 +679,11 @@ class LinkTest {
     void aNodeIsAdmittedByAFollowerWithoutReachingTheLeader() throws Exception {
         ManagerFixture second = joinManager("m2");
         await("the leader", () -> second.consensus.leaderAddress().isPresent());
-        ManagedChannel channel = LinkClient.channel(second.address(), PinnedTrust.anyone());
+        ManagedChannel channel = LinkClient.channel(second.address(), PinnedTrust.trustAnyServer());
         open.add(channel::shutdownNow);
-        byte[] request = LinkProtocol.bytes(out -> {
+        byte[] request = LinkProtocol.serialize(out -> {
             LinkProtocol.writeText(out, workerToken.toString());
-            LinkProtocol.writeText(out, SigningRequest.text(SigningRequest.newKey()));
+            LinkProtocol.writeText(out, SigningRequest.createPem(SigningRequest.newKey()));
             LinkProtocol.writeText(out, "");
         });
 
@@ -692,13 +692,13 @@ class LinkTest {
     }
 
     @Test
-    void aManagerThatWasIntroducedBeforeAKeyWasMadeIsIntroducedAgain() throws Exception {
+    void aJoiningManagerObtainsADataKeyCreatedDuringItsJoin() throws Exception {
         assertThat(first.consensus.submit(first.term, bytes("x"))).isInstanceOf(Submission.Committed.class);
         List<Integer> told = new ArrayList<>();
 
         ManagerFixture second = joinManager("m2", () -> {
             told.add(first.consensus.newestKey());
-            first.consensus.sealFor(1);
+            first.consensus.requestKeyRotation(1);
             awaitKey(first, 2);
         });
 
@@ -716,12 +716,12 @@ class LinkTest {
     }
 
     @Test
-    void requestsGoToTheNewLeaderWhenTheFormerDies() throws Exception {
+    void requestsAreForwardedToTheNewLeaderAfterAFailover() throws Exception {
         ManagerFixture second = joinManager("m2");
         ManagerFixture third = joinManager("m3");
         var calls = new ManagerLinks(second.identity);
         open.add(calls);
-        assertThat(forwarded(calls, first.address())).isPresent();
+        assertThat(forwardWithRetry(calls, first.address())).isPresent();
         first.consensus.close();
         Instant deadline = Instant.now().plus(LIMIT);
         Optional<byte[]> response = Optional.empty();
@@ -737,17 +737,17 @@ class LinkTest {
     }
 
     @Test
-    void aManagerThatComesBackIsReachedAtOnce() throws Exception {
-        var calls = new ManagerLinks(identity("m9", NodeRole.MANAGER));
+    void aRestartedManagerIsReachableImmediately() throws Exception {
+        var calls = new ManagerLinks(registerNode("m9", NodeRole.MANAGER));
         open.add(calls);
-        assertThat(forwarded(calls, first.address())).isPresent();
+        assertThat(forwardWithRetry(calls, first.address())).isPresent();
         first.consensus.close();
         for (int i = 0; i < 8; i++) {
             assertThat(calls.forward(first.address(), bytes("q"), LIMIT)).isEmpty();
         }
-        first.consensus = Consensus.restart(first.settings(), first.hosted(), first.port());
+        first.consensus = Consensus.restart(first.settings(), first.stateAndListener(), first.port());
         await("the lead", first.consensus::isLeader);
-        assertThat(forwarded(calls, first.address())).isPresent();
+        assertThat(forwardWithRetry(calls, first.address())).isPresent();
     }
 
     @Test
@@ -757,7 +757,7 @@ class LinkTest {
         second.consensus.close();
         second.portNumber = freePort();
         second.entries.clear();
-        second.consensus = Consensus.restart(second.settings(), second.hosted(), second.port());
+        second.consensus = Consensus.restart(second.settings(), second.stateAndListener(), second.port());
         second.links.serve(second.consensus);
         var calls = new ManagerLinks(second.identity);
         open.add(calls);

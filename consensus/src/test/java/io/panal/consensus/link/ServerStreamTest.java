@@ -55,7 +55,7 @@ class ServerStreamTest {
     }
 
     @Test
-    void closingEndsAReadersWaitAlthoughThePeerIsSilent() throws Exception {
+    void closingUnblocksAReaderAlthoughThePeerIsSilent() throws Exception {
         var stream = new ServerStream(new SilentCall());
         stream.end();
         var reading = new FutureTask<>(stream::receive);

@@ -75,7 +75,7 @@ final class Cluster implements AutoCloseable {
         }
 
         @Override
-        public synchronized Frozen frozen() {
+        public synchronized Frozen freeze() {
             List<String> now = List.copyOf(entries);
             return to -> {
                 writing.acquireUninterruptibly();
@@ -107,7 +107,7 @@ final class Cluster implements AutoCloseable {
         final String nodeId;
         final Path directory;
         final Identity identity;
-        final EncryptionKey diskKey = EncryptionKey.fresh();
+        final EncryptionKey diskKey = EncryptionKey.generate();
         volatile Runnable beforeEntry = () -> {};
         volatile EntryListState state = new EntryListState(beforeEntry);
         final List<String> events = new CopyOnWriteArrayList<>();
@@ -134,7 +134,7 @@ final class Cluster implements AutoCloseable {
                     retention);
         }
 
-        StateAndListener hosted() {
+        StateAndListener newStateAndListener() {
             state = new EntryListState(() -> beforeEntry.run());
             return new StateAndListener(state, this);
         }
@@ -144,7 +144,7 @@ final class Cluster implements AutoCloseable {
         }
 
         void restart() throws IOException {
-            consensus = Consensus.restart(settings(), hosted(), securePort());
+            consensus = Consensus.restart(settings(), newStateAndListener(), securePort());
         }
 
         void restartAfterClose() throws IOException {
@@ -153,63 +153,63 @@ final class Cluster implements AutoCloseable {
         }
 
         @Override
-        public void leadershipGained(long gained) {
+        public void onLeadershipGained(long gained) {
             term = gained;
             events.add("gained");
         }
 
         @Override
-        public void leadershipLost() {
+        public void onLeadershipLost() {
             events.add("lost");
         }
 
         @Override
-        public void leaderChanged(Optional<String> leader) {
+        public void onLeaderChanged(Optional<String> leader) {
             events.add("leader " + leader.orElse("none"));
         }
 
         @Override
-        public void membersChanged(List<Member> now) {
+        public void onMembersChanged(List<Member> now) {
             events.add("members " + now.size());
         }
 
         @Override
-        public void removed() {
+        public void onRemoved() {
             events.add("removed");
         }
 
         @Override
-        public void unknownManagerCalled() {
+        public void onUnknownManagerCall() {
             events.add("stranger");
             Thread.ofVirtual().start(asks);
         }
 
         @Override
-        public void halted(String reason) {
+        public void onHalted(String reason) {
             events.add("halted " + reason);
         }
 
         @Override
-        public void failed(String reason) {
+        public void onFailed(String reason) {
             events.add("failed " + reason);
         }
     }
 
-    MemberUnderTest node(String name, NodeRole role) throws IOException {
+    MemberUnderTest createNode(String name, NodeRole role) throws IOException {
         String id = prefix + name;
         var node = new MemberUnderTest(id, directory.resolve(name), identity(authority, id, role));
         node.port = freePort();
-        node.asks = () -> tellMembers(node);
+        node.asks = () -> sendMemberships(node);
         members.put(name, node);
         return node;
     }
 
     /// Sends the lists of all other running members to a member, as the links do.
-    void tellMembers(MemberUnderTest asker) {
+    void sendMemberships(MemberUnderTest asker) {
         for (MemberUnderTest other : members.values()) {
             Consensus asked = other.consensus;
             if (asked != null && other != asker) {
-                asked.membership().ifPresent(said -> asker.consensus.hear(other.nodeId, said));
+                asked.membership().ifPresent(said -> asker.consensus.onPeerMembership(other.nodeId, said));
             }
         }
     }
@@ -217,7 +217,7 @@ final class Cluster implements AutoCloseable {
     static Identity identity(CertificateAuthority authority, String id, NodeRole role) throws IOException {
         KeyPair key = SigningRequest.newKey();
         var certificate = authority.issue(
-                SigningRequest.read(SigningRequest.text(key)).orElseThrow(),
+                SigningRequest.parse(SigningRequest.createPem(key)).orElseThrow(),
                 new NodeName(id, role, CLUSTER),
                 Instant.now(),
                 CertificateAuthority.NODE_VALIDITY);
@@ -226,17 +226,17 @@ final class Cluster implements AutoCloseable {
     }
 
     MemberUnderTest bootstrap(String name) throws IOException {
-        MemberUnderTest node = node(name, NodeRole.MANAGER);
-        node.consensus = Consensus.bootstrap(node.settings(), node.hosted(), node.securePort());
+        MemberUnderTest node = createNode(name, NodeRole.MANAGER);
+        node.consensus = Consensus.bootstrap(node.settings(), node.newStateAndListener(), node.securePort());
         await("a first leader", node.consensus::isLeader);
         return node;
     }
 
     MemberUnderTest join(String name) throws IOException, InterruptedException {
-        MemberUnderTest node = node(name, NodeRole.MANAGER);
-        MemberUnderTest leader = leader();
+        MemberUnderTest node = createNode(name, NodeRole.MANAGER);
+        MemberUnderTest leader = awaitLeader();
         node.consensus =
-                Consensus.join(node.settings(), leader.consensus.introduction(), node.hosted(), node.securePort());
+                Consensus.join(node.settings(), leader.consensus.joiningInformation(), node.newStateAndListener(), node.securePort());
         ChangeResult change = leader.consensus.addMember(node.consensus.self(), node.consensus.newestKey());
         if (!(change instanceof ChangeResult.Done)) {
             throw new IllegalStateException("not added: " + change);
@@ -244,12 +244,12 @@ final class Cluster implements AutoCloseable {
         return node;
     }
 
-    MemberUnderTest leader() {
-        await("a leader", () -> members.values().stream().anyMatch(Cluster::leads));
-        return members.values().stream().filter(Cluster::leads).findFirst().orElseThrow();
+    MemberUnderTest awaitLeader() {
+        await("a leader", () -> members.values().stream().anyMatch(Cluster::isLeader));
+        return members.values().stream().filter(Cluster::isLeader).findFirst().orElseThrow();
     }
 
-    private static boolean leads(MemberUnderTest node) {
+    private static boolean isLeader(MemberUnderTest node) {
         return node.consensus != null && node.consensus.isLeader();
     }
 
@@ -258,7 +258,7 @@ final class Cluster implements AutoCloseable {
         // Does not use the clock, which may jump.
         long deadline = System.nanoTime() + Duration.ofSeconds(30).toNanos();
         while (System.nanoTime() - deadline < 0) {
-            MemberUnderTest leader = leader();
+            MemberUnderTest leader = awaitLeader();
             Submission submission = leader.consensus.submit(leader.term, text.getBytes(StandardCharsets.UTF_8));
             if (submission instanceof Submission.Committed) {
                 return;

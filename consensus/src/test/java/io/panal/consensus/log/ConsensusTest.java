@@ -99,7 +99,7 @@ class ConsensusTest {
     }
 
     @Test
-    void heartbeatsComeOnceASecondAtMost() throws Exception {
+    void heartbeatsAreSentAtMostOnceASecond() throws Exception {
         var properties = RatisSettings.properties(cluster.bootstrap("one").settings());
 
         assertThat(RaftServerConfigKeys.Rpc.timeoutMin(properties).toLong(TimeUnit.MILLISECONDS) / 2)
@@ -110,7 +110,7 @@ class ConsensusTest {
     @RequiresRoot
     void aMemberStopsBeforeItsDiskIsFullAndContinuesWhenThereIsSpace() throws Exception {
         Path disk = Files.createDirectories(directory.resolve("a"));
-        host("mount", "-t", "tmpfs", "-o", "size=120m", "disk", disk.toString());
+        runCommand("mount", "-t", "tmpfs", "-o", "size=120m", "disk", disk.toString());
         try {
             MemberUnderTest one = cluster.bootstrap("a");
             cluster.write("x");
@@ -132,16 +132,16 @@ class ConsensusTest {
             cluster.write("y");
             cluster.stop(one);
         } finally {
-            host("umount", "-l", disk.toString());
+            runCommand("umount", "-l", disk.toString());
         }
     }
 
-    private static void host(String... words) throws Exception {
+    private static void runCommand(String... words) throws Exception {
         assertThat(new ProcessBuilder(words).inheritIO().start().waitFor()).isZero();
     }
 
     @Test
-    void nothingWrittenIsReadableOnDisk() throws Exception {
+    void entriesAreEncryptedOnDisk() throws Exception {
         MemberUnderTest one = cluster.bootstrap("a");
         cluster.write("very-secret-password");
         cluster.stop(one);
@@ -182,28 +182,28 @@ class ConsensusTest {
         cluster.write("3");
         System.getLogger("test")
                 .log(System.Logger.Level.INFO, "leader replaced in " + Duration.between(killed, Instant.now()));
-        assertThat(cluster.leader()).isNotSameAs(a);
+        assertThat(cluster.awaitLeader()).isNotSameAs(a);
 
         a.port = Cluster.freePort();
         a.restart();
         for (MemberUnderTest other : List.of(b, c)) {
-            other.consensus.learnAddress(a.nodeId, "127.0.0.1:" + a.port);
+            other.consensus.updateAddress(a.nodeId, "127.0.0.1:" + a.port);
         }
         Cluster.await("the moved member", () -> a.state.all().equals(List.of("1", "2", "3")));
     }
 
     @Test
-    void aMemberThatDeclinesTheLeadershipGetsItByNoTransfer() throws Exception {
+    void aLeadershipTransferToADecliningMemberFails() throws Exception {
         MemberUnderTest a = cluster.bootstrap("a");
         MemberUnderTest b = cluster.join("b");
         b.consensus.declineLeadership(true);
 
-        assertThat(a.consensus.transfer(b.nodeId)).isInstanceOf(ChangeResult.Failed.class);
+        assertThat(a.consensus.transferLeadership(b.nodeId)).isInstanceOf(ChangeResult.Failed.class);
         cluster.write("after");
         assertThat(a.consensus.isLeader()).isTrue();
 
         b.consensus.declineLeadership(false);
-        a.consensus.transfer(b.nodeId);
+        a.consensus.transferLeadership(b.nodeId);
         Cluster.await("the new leader", b.consensus::isLeader);
     }
 
@@ -213,7 +213,7 @@ class ConsensusTest {
         MemberUnderTest b = cluster.join("b");
         MemberUnderTest c = cluster.join("c");
 
-        a.consensus.transfer(b.nodeId);
+        a.consensus.transferLeadership(b.nodeId);
         Cluster.await("the new leader", b.consensus::isLeader);
         Cluster.await("the news", () -> a.events.contains("lost"));
 
@@ -221,11 +221,11 @@ class ConsensusTest {
         Cluster.await("the removal", () -> b.events.contains("removed"));
         cluster.stop(b);
         cluster.write("after");
-        assertThat(cluster.leader().consensus.members()).hasSize(2);
+        assertThat(cluster.awaitLeader().consensus.members()).hasSize(2);
 
         Consensus.erase(b.directory);
-        MemberUnderTest leader = cluster.leader();
-        b.consensus = Consensus.join(b.settings(), leader.consensus.introduction(), b.hosted(), b.securePort());
+        MemberUnderTest leader = cluster.awaitLeader();
+        b.consensus = Consensus.join(b.settings(), leader.consensus.joiningInformation(), b.newStateAndListener(), b.securePort());
         assertThat(leader.consensus.addMember(b.consensus.self(), b.consensus.newestKey()))
                 .isEqualTo(new ChangeResult.Done());
         Cluster.await("the entries", () -> b.state.all().equals(List.of("after")));
@@ -234,7 +234,7 @@ class ConsensusTest {
 
     /// A member that learns of its removal erases its log, which the others may need until the removal is committed.
     @Test
-    void aMemberLearnsOfItsRemovalOnlyAfterTheCommit() throws Exception {
+    void aMembersRemovalIsReportedOnlyAfterTheCommit() throws Exception {
         MemberUnderTest a = cluster.bootstrap("a");
         MemberUnderTest b = cluster.join("b");
         MemberUnderTest c = cluster.join("c");
@@ -248,10 +248,10 @@ class ConsensusTest {
         c.restart();
         Cluster.await(
                 "the removal",
-                () -> cluster.leader()
+                () -> cluster.awaitLeader()
                         .consensus
                         .membership()
-                        .filter(settled -> !settled.holdsNode(b.nodeId))
+                        .filter(settled -> !settled.containsNode(b.nodeId))
                         .isPresent());
         cluster.stop(b);
         cluster.write("after");
@@ -304,7 +304,7 @@ class ConsensusTest {
     }
 
     @Test
-    void aSwarmRecreatedFromOneMemberIsSafeFromTheFormerMajority() throws Exception {
+    void aSwarmRecreatedFromOneMemberIsIsolatedFromThePreviousMajority() throws Exception {
         cluster.bootstrap("a");
         cluster.join("b");
         cluster.join("c");
@@ -355,11 +355,11 @@ class ConsensusTest {
     }
 
     @Test
-    void aPortInUseDoesNotEndTheProcess() throws Exception {
-        MemberUnderTest node = cluster.node("a", NodeRole.MANAGER);
+    void aPortInUseDoesNotTerminateTheProcess() throws Exception {
+        MemberUnderTest node = cluster.createNode("a", NodeRole.MANAGER);
         try (var socket = new ServerSocket()) {
             socket.bind(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), node.port));
-            assertThatThrownBy(() -> Consensus.bootstrap(node.settings(), node.hosted(), node.securePort()))
+            assertThatThrownBy(() -> Consensus.bootstrap(node.settings(), node.newStateAndListener(), node.securePort()))
                     .isInstanceOf(IOException.class)
                     .hasMessageContaining(node.port + " cannot be opened");
         }
@@ -375,7 +375,7 @@ class ConsensusTest {
             node.port = Cluster.freePort();
             Consensus.erase(node.directory);
             node.consensus =
-                    Consensus.join(node.settings(), a.consensus.introduction(), node.hosted(), node.securePort());
+                    Consensus.join(node.settings(), a.consensus.joiningInformation(), node.newStateAndListener(), node.securePort());
             try {
                 var change = new FutureTask<>(
                         () -> a.consensus.addMember(node.consensus.self(), node.consensus.newestKey()));
@@ -390,22 +390,22 @@ class ConsensusTest {
     }
 
     @Test
-    void aJoinerWhosePortIsInUseLeavesNoHalfLog() throws Exception {
+    void aJoinerWhosePortIsInUseLeavesNoPartialLog() throws Exception {
         MemberUnderTest a = cluster.bootstrap("a");
-        MemberUnderTest b = cluster.node("b", NodeRole.MANAGER);
+        MemberUnderTest b = cluster.createNode("b", NodeRole.MANAGER);
         b.port = a.port;
 
-        assertThatThrownBy(() -> Consensus.join(b.settings(), a.consensus.introduction(), b.hosted(), b.securePort()))
+        assertThatThrownBy(() -> Consensus.join(b.settings(), a.consensus.joiningInformation(), b.newStateAndListener(), b.securePort()))
                 .hasMessageContaining("cannot be opened");
         assertThat(b.directory).doesNotExist();
     }
 
     @Test
-    void aNodesOwnWordAboutItsAddressOutweighsHearsay() throws Exception {
+    void aSelfReportedAddressOverridesAnAddressReportedByPeers() throws Exception {
         Consensus a = cluster.bootstrap("a").consensus;
 
-        a.greet("b", "127.0.0.2:2377");
-        a.hearAddress("b", "127.0.0.1:2377");
+        a.onMemberAnnounced("b", "127.0.0.2:2377");
+        a.updateAddressFromPeer("b", "127.0.0.1:2377");
 
         assertThat(a.addresses()).containsEntry("b", "127.0.0.2:2377");
     }
@@ -415,12 +415,12 @@ class ConsensusTest {
         MemberUnderTest first = cluster.bootstrap("a");
         cluster.join("b");
         cluster.join("c");
-        Stopwatch sinceProposal = Stopwatch.started();
+        Stopwatch sinceProposal = Stopwatch.start();
         cluster.write("x");
 
         cluster.stop(first);
 
-        MemberUnderTest next = cluster.leader();
+        MemberUnderTest next = cluster.awaitLeader();
         assertThat(next.consensus.idleTimeBefore(next.term)).isLessThanOrEqualTo(sinceProposal.elapsed());
         assertThat(next.consensus.idleTimeBefore(next.term + 1)).isZero();
     }

@@ -61,7 +61,7 @@ class DamageTest {
         return files(first, name).getFirst();
     }
 
-    private static byte[] overwritten(byte[] bytes, int at, byte[] garbage) {
+    private static byte[] withBytesOverwritten(byte[] bytes, int at, byte[] garbage) {
         byte[] changed = bytes.clone();
         System.arraycopy(garbage, 0, changed, at, garbage.length);
         return changed;
@@ -69,7 +69,7 @@ class DamageTest {
 
     private static void damage(Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
-        Files.write(file, overwritten(bytes, bytes.length / 2, GARBAGE.getLast()));
+        Files.write(file, withBytesOverwritten(bytes, bytes.length / 2, GARBAGE.getLast()));
     }
 
     private void write(int count, int bytes) throws InterruptedException {
@@ -80,10 +80,10 @@ class DamageTest {
 
     private void takeSnapshot() {
         long last = first.consensus.info().orElseThrow().getLastAppliedIndex();
-        first.consensus.snapshots().takeOnly();
+        first.consensus.snapshots().takeAndPurgeAll();
         Cluster.await(
                 "the snapshot",
-                () -> !first.consensus.snapshots().isOnly()
+                () -> !first.consensus.snapshots().isFullPurgePending()
                         && first.consensus
                                         .division()
                                         .orElseThrow()
@@ -94,7 +94,7 @@ class DamageTest {
     }
 
     /// A new term begins a new segment, so the snapshot replaces the former one.
-    private void keepOnlyInSnapshot() throws Exception {
+    private void writeAndCompactEntries() throws Exception {
         write(ENTRIES, 100);
         first.restartAfterClose();
         Cluster.await("the lead", first.consensus::isLeader);
@@ -105,7 +105,7 @@ class DamageTest {
     /// A change of keys writes entries of 1.25 MiB, and Ratis reserves as much ahead of them. It cuts the rest off
     /// only when it closes the file.
     @Test
-    void aMemberStartsAfterACrashWithMuchUnusedSpaceBehindLargeEntries() throws Exception {
+    void aMemberStartsAfterACrashWithALargePreallocatedSegmentTail() throws Exception {
         write(2, 5 << 18);
         first.consensus.close();
         Files.write(file(OPEN_SEGMENT), new byte[9 << 18], StandardOpenOption.APPEND);
@@ -117,7 +117,7 @@ class DamageTest {
     }
 
     @Test
-    void fourWrongBytesAreFoundAtEachPlaceOfTheLog() throws Exception {
+    void fourCorruptBytesAreDetectedAtEveryOffsetOfTheLog() throws Exception {
         write(6, 150);
         cluster.write("");
         cluster.stop(first);
@@ -129,7 +129,7 @@ class DamageTest {
         int checked = intact.length - 100;
         for (byte[] garbage : GARBAGE) {
             for (int at = 0; at < checked; at++) {
-                byte[] damaged = overwritten(intact, at, garbage);
+                byte[] damaged = withBytesOverwritten(intact, at, garbage);
                 if (!Arrays.equals(damaged, intact)) {
                     Files.write(file, damaged);
                     assertThatThrownBy(segment::verify, "%s at %d", Arrays.toString(garbage), at)
@@ -142,7 +142,7 @@ class DamageTest {
 
     @ParameterizedTest(name = "in a file that ends with {0} zeros")
     @ValueSource(ints = {0, 1 << 20})
-    void aWriteThatAPowerFailureCutShortIsNoDamage(int zeros) throws Exception {
+    void aTornWriteAfterAPowerFailureIsNotCorruption(int zeros) throws Exception {
         cluster.write("acknowledged");
         cluster.stop(first);
         byte[] noted = Files.readAllBytes(file("last-entry"));
@@ -194,7 +194,7 @@ class DamageTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"term=0\nvotedFor=", "term=X\nvotedFor=", "tXXX=1\nvotedFor=", "term=1", ""})
-    void aMemberThatMayHaveForgottenItsVoteDoesNotStart(String content) throws Exception {
+    void aMemberWithCorruptVoteMetadataDoesNotStart(String content) throws Exception {
         write(1, 1);
         cluster.stop(first);
         Files.writeString(file("raft-meta"), content);
@@ -205,7 +205,7 @@ class DamageTest {
     }
 
     @Test
-    void aLogThatHasLostItsEndIsDamaged() throws Exception {
+    void aTruncatedLogCountsAsCorrupt() throws Exception {
         write(10, 1000);
         cluster.stop(first);
         Path file = file(OPEN_SEGMENT);
@@ -221,7 +221,7 @@ class DamageTest {
     }
 
     @Test
-    void twoLogsInOneDirectoryAreDamage() throws Exception {
+    void twoLogsInOneDirectoryCountAsCorruption() throws Exception {
         cluster.stop(first);
         Files.createDirectory(first.directory.resolve("log").resolve("727dfd99-0000-3b9a-9b49-e23e74148c3c"));
 
@@ -231,7 +231,7 @@ class DamageTest {
     }
 
     @Test
-    void damagedAddressesAreLearnedAgain() throws Exception {
+    void peerAddressesAreRecoveredIfTheirFileIsCorrupt() throws Exception {
         MemberUnderTest second = cluster.join("b");
         cluster.write("before");
         cluster.stop(first);
@@ -243,8 +243,8 @@ class DamageTest {
     }
 
     @Test
-    void aDamagedDigestDoesNotHideItsSnapshot() throws Exception {
-        keepOnlyInSnapshot();
+    void aSnapshotIsLoadedDespiteACorruptChecksumFile() throws Exception {
+        writeAndCompactEntries();
         cluster.stop(first);
         Files.writeString(file(SNAPSHOT + "\\.md5"), "XXXX");
 
@@ -256,7 +256,7 @@ class DamageTest {
     @ParameterizedTest(name = "after {0} more entries")
     @ValueSource(ints = {0, 1})
     void aLeaderReplacesItsDamagedSnapshotBeforeItSendsIt(int more) throws Exception {
-        keepOnlyInSnapshot();
+        writeAndCompactEntries();
         write(more, 1);
         damage(file(SNAPSHOT));
 
@@ -285,23 +285,23 @@ class DamageTest {
     }
 
     @Test
-    void aNodeThatLostItsLogDoesNotAcknowledgeForItsFormerMembership() throws Exception {
+    void aNodeThatLostItsLogDoesNotAcknowledgeForItsPreviousMembership() throws Exception {
         MemberUnderTest second = cluster.join("b");
         cluster.write("before");
         cluster.stop(second);
         second.consensus =
-                Consensus.join(second.settings(), first.consensus.introduction(), second.hosted(), second.securePort());
+                Consensus.join(second.settings(), first.consensus.joiningInformation(), second.newStateAndListener(), second.securePort());
 
         assertThat(first.consensus.submit(first.term, new byte[1])).isNotInstanceOf(Submission.Committed.class);
         assertThat(second.state.all()).isEmpty();
     }
 
     @Test
-    void aFollowerKeepsNothingOfSnapshotsThatFailed() throws Exception {
-        keepOnlyInSnapshot();
-        MemberUnderTest joining = cluster.node("b", NodeRole.MANAGER);
+    void aFollowerDeletesTheFilesOfFailedSnapshotTransfers() throws Exception {
+        writeAndCompactEntries();
+        MemberUnderTest joining = cluster.createNode("b", NodeRole.MANAGER);
         joining.consensus = Consensus.join(
-                joining.settings(), first.consensus.introduction(), joining.hosted(), joining.securePort());
+                joining.settings(), first.consensus.joiningInformation(), joining.newStateAndListener(), joining.securePort());
         var storage = joining.consensus.division().orElseThrow().getRaftStorage();
         Path failed = storage.getStorageDir().getTmpDir().toPath().resolve("snapshot-earlier");
         Files.writeString(Files.createDirectories(failed).resolve("snapshot.1_7.corrupt"), "x");

@@ -46,7 +46,7 @@ class KeyRotationTest {
     }
 
     private static DataKeys keys(MemberUnderTest member) {
-        return member.consensus.introduction().keys();
+        return member.consensus.joiningInformation().keys();
     }
 
     private static List<Path> files(MemberUnderTest member, String pattern) {
@@ -65,7 +65,7 @@ class KeyRotationTest {
     }
 
     /// A file that is deleted while it is read counts as containing the text; the test then checks again.
-    private static boolean holds(MemberUnderTest member, String piece) {
+    private static boolean logFilesContain(MemberUnderTest member, String piece) {
         try {
             for (Path file : files(member, "(log_|snapshot).*")) {
                 if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(piece)) {
@@ -79,13 +79,13 @@ class KeyRotationTest {
     }
 
     /// A part of the first entries as stored on this member's disk.
-    private static String piece(MemberUnderTest member) throws IOException {
+    private static String ciphertextSample(MemberUnderTest member) throws IOException {
         byte[] content = Files.readAllBytes(files(member, "log_inprogress.*").getFirst());
         return new String(Arrays.copyOfRange(content, 1500, 1564), StandardCharsets.ISO_8859_1);
     }
 
     @Test
-    void dataOfFormerKeysIsDeletedFromEveryDiskWithoutLoss() throws Exception {
+    void dataEncryptedWithPreviousKeysIsPurgedFromEveryDiskWithoutLoss() throws Exception {
         MemberUnderTest a = cluster.bootstrap("a");
         cluster.write("secret " + "x".repeat(8000));
         List<MemberUnderTest> all = List.of(a, cluster.join("b"), cluster.join("c"));
@@ -93,18 +93,18 @@ class KeyRotationTest {
                 member -> Cluster.await("the entry", () -> member.state.all().size() == 1));
         List<String> pieces = new ArrayList<>();
         for (MemberUnderTest member : all) {
-            pieces.add(piece(member));
-            assertThat(holds(member, pieces.getLast())).isTrue();
+            pieces.add(ciphertextSample(member));
+            assertThat(logFilesContain(member, pieces.getLast())).isTrue();
         }
-        DataKeys previous = DataKeys.decode(keys(a).encoded());
+        DataKeys previous = DataKeys.decode(keys(a).encode());
 
-        all.forEach(member -> member.consensus.sealFor(PURPOSE));
+        all.forEach(member -> member.consensus.requestKeyRotation(PURPOSE));
 
         for (int i = 0; i < all.size(); i++) {
             MemberUnderTest member = all.get(i);
             String piece = pieces.get(i);
-            Cluster.await("settled keys", () -> keys(member).settled() == 2);
-            Cluster.await("the purge", () -> !holds(member, piece));
+            Cluster.await("settled keys", () -> keys(member).settledId() == 2);
+            Cluster.await("the purge", () -> !logFilesContain(member, piece));
             byte[] content =
                     Files.readAllBytes(files(member, "snapshot\\.\\d+_\\d+").getFirst());
             assertThatThrownBy(
@@ -115,12 +115,12 @@ class KeyRotationTest {
         for (MemberUnderTest member : all) {
             Cluster.await("the later entry", () -> member.state.all().size() == 2);
             member.restartAfterClose();
-            member.consensus.sealFor(PURPOSE);
+            member.consensus.requestKeyRotation(PURPOSE);
         }
         cluster.write("last");
         MemberUnderTest fresh = cluster.join("d");
         Cluster.await("the entries", () -> fresh.state.all().size() == 3);
-        assertThat(keys(fresh).newest()).isEqualTo(2);
+        assertThat(keys(fresh).newestId()).isEqualTo(2);
     }
 
     @Test
@@ -132,14 +132,14 @@ class KeyRotationTest {
         Cluster.await("the entry", () -> away.state.all().size() == 1);
         cluster.stop(away);
 
-        a.consensus.sealFor(PURPOSE);
-        Cluster.await("the news", () -> keys(b).newest() == 2);
+        a.consensus.requestKeyRotation(PURPOSE);
+        Cluster.await("the news", () -> keys(b).newestId() == 2);
         cluster.write("meanwhile");
-        assertThat(keys(a).used()).isOne();
+        assertThat(keys(a).activeId()).isOne();
 
         away.restart();
         for (MemberUnderTest member : List.of(a, b, away)) {
-            Cluster.await("settled keys", () -> keys(member).settled() == 2);
+            Cluster.await("settled keys", () -> keys(member).settledId() == 2);
             assertThat(member.state.all()).containsExactly("first", "meanwhile");
         }
     }
@@ -150,16 +150,16 @@ class KeyRotationTest {
         cluster.join("b");
         cluster.join("c");
         List<MemberUnderTest> all = List.copyOf(cluster.members.values());
-        all.forEach(member -> member.consensus.sealFor(PURPOSE));
-        MemberUnderTest leader = cluster.leader();
-        Cluster.await("the first step", () -> keys(leader).newest() == 2);
+        all.forEach(member -> member.consensus.requestKeyRotation(PURPOSE));
+        MemberUnderTest leader = cluster.awaitLeader();
+        Cluster.await("the first step", () -> keys(leader).newestId() == 2);
         cluster.stop(leader);
         cluster.write("by another");
 
         leader.restart();
-        leader.consensus.sealFor(PURPOSE);
+        leader.consensus.requestKeyRotation(PURPOSE);
         for (MemberUnderTest member : all) {
-            Cluster.await("settled keys", () -> keys(member).settled() == 2);
+            Cluster.await("settled keys", () -> keys(member).settledId() == 2);
             Cluster.await("the entry", () -> member.state.all().contains("by another"));
         }
     }
@@ -169,17 +169,17 @@ class KeyRotationTest {
     void aJoiningManagerReceivesNewKeysFirst() throws Exception {
         MemberUnderTest a = cluster.bootstrap("a");
         cluster.write("first");
-        JoiningInformation previous = a.consensus.introduction();
-        a.consensus.sealFor(PURPOSE);
+        JoiningInformation previous = a.consensus.joiningInformation();
+        a.consensus.requestKeyRotation(PURPOSE);
         Cluster.await(
                 "the purge",
-                () -> keys(a).settled() == 2 && files(a, "log_0-.*").isEmpty());
-        MemberUnderTest late = cluster.node("b", NodeRole.MANAGER);
-        late.consensus = Consensus.join(late.settings(), previous, late.hosted(), late.securePort());
+                () -> keys(a).settledId() == 2 && files(a, "log_0-.*").isEmpty());
+        MemberUnderTest late = cluster.createNode("b", NodeRole.MANAGER);
+        late.consensus = Consensus.join(late.settings(), previous, late.newStateAndListener(), late.securePort());
 
         assertThat(a.consensus.addMember(late.consensus.self(), late.consensus.newestKey()))
                 .isInstanceOf(ChangeResult.Failed.class);
-        late.consensus.introduceAgain(a.consensus.introduction());
+        late.consensus.refreshJoiningInformation(a.consensus.joiningInformation());
         assertThat(a.consensus.addMember(late.consensus.self(), late.consensus.newestKey()))
                 .isEqualTo(new ChangeResult.Done());
 
@@ -189,8 +189,8 @@ class KeyRotationTest {
     @Test
     void aKeyIsNotUsedWhileANodeWithoutItJoins() throws Exception {
         MemberUnderTest a = cluster.bootstrap("a");
-        MemberUnderTest late = cluster.node("b", NodeRole.MANAGER);
-        late.consensus = Consensus.join(late.settings(), a.consensus.introduction(), late.hosted(), late.securePort());
+        MemberUnderTest late = cluster.createNode("b", NodeRole.MANAGER);
+        late.consensus = Consensus.join(late.settings(), a.consensus.joiningInformation(), late.newStateAndListener(), late.securePort());
         var unreachable = new Member(late.consensus.self().id(), "127.0.0.1:" + Cluster.freePort());
         var change = new FutureTask<>(() -> a.consensus.addMember(unreachable, late.consensus.newestKey()));
         Thread.ofVirtual().start(change);
@@ -198,14 +198,14 @@ class KeyRotationTest {
                 "a node that is taken in",
                 () -> a.consensus.division().orElseThrow().getCommitInfos().size() == 2);
 
-        a.consensus.sealFor(PURPOSE);
-        Cluster.await("the news", () -> keys(a).newest() == 2);
+        a.consensus.requestKeyRotation(PURPOSE);
+        Cluster.await("the news", () -> keys(a).newestId() == 2);
         cluster.write("meanwhile");
-        assertThat(keys(a).used()).isOne();
+        assertThat(keys(a).activeId()).isOne();
 
-        a.consensus.learnAddress(late.nodeId, late.settings().advertised());
+        a.consensus.updateAddress(late.nodeId, late.settings().advertised());
         assertThat(change.get(60, TimeUnit.SECONDS)).isEqualTo(new ChangeResult.Done());
-        Cluster.await("settled keys", () -> keys(late).settled() == 2);
+        Cluster.await("settled keys", () -> keys(late).settledId() == 2);
     }
 
     /// The member has the entry with the key and has acknowledged it.
@@ -220,8 +220,8 @@ class KeyRotationTest {
             throw new IllegalStateException("the power is lost");
         };
         cluster.write("first");
-        a.consensus.sealFor(PURPOSE);
-        Cluster.await("a key that all have", () -> keys(a).used() == 2);
+        a.consensus.requestKeyRotation(PURPOSE);
+        Cluster.await("a key that all have", () -> keys(a).activeId() == 2);
         end.countDown();
         // Ratis 3.3.0 would never end if it were closed while its state fails.
         Cluster.await(
@@ -233,7 +233,7 @@ class KeyRotationTest {
         cluster.stop(slow);
         Cluster.await(
                 "the purge",
-                () -> keys(a).settled() == 2 && files(a, "log_0-.*").isEmpty());
+                () -> keys(a).settledId() == 2 && files(a, "log_0-.*").isEmpty());
 
         var given = new CountDownLatch(1);
         slow.beforeEntry = () -> await(given);
@@ -244,7 +244,7 @@ class KeyRotationTest {
         given.countDown();
 
         Cluster.await("the entry", () -> slow.state.all().equals(List.of("first")));
-        Cluster.await("the key in the snapshot", () -> keys(slow).used() == 2);
+        Cluster.await("the key in the snapshot", () -> keys(slow).activeId() == 2);
     }
 
     private static void await(CountDownLatch latch) {
@@ -262,26 +262,26 @@ class KeyRotationTest {
 
     @Test
     void aCrashWhileTheDiskKeyChangesLeavesTheDataKeysReadable() throws Exception {
-        EncryptionKey first = EncryptionKey.fresh();
-        EncryptionKey second = EncryptionKey.fresh();
-        KeyRing ring = KeyRing.begin(settings(first), DataKeys.create());
+        EncryptionKey first = EncryptionKey.generate();
+        EncryptionKey second = EncryptionKey.generate();
+        KeyRing ring = KeyRing.create(settings(first), DataKeys.create());
 
-        crash(ring, second);
+        crashDuringKeyChange(ring, second);
         KeyRing unchanged = KeyRing.load(settings(first));
-        assertThat(unchanged.keys().encoded()).isEqualTo(ring.keys().encoded());
+        assertThat(unchanged.keys().encode()).isEqualTo(ring.keys().encode());
 
         // The files as after a crash directly after the change.
-        crash(unchanged, second);
+        crashDuringKeyChange(unchanged, second);
         KeyRing changed = KeyRing.load(settings(second));
-        assertThat(changed.keys().encoded()).isEqualTo(ring.keys().encoded());
+        assertThat(changed.keys().encode()).isEqualTo(ring.keys().encode());
         assertThatThrownBy(() -> KeyRing.load(settings(first))).isInstanceOf(IOException.class);
 
-        changed.change(keys -> keys.knowing(2, EncryptionKey.fresh(), PURPOSE));
-        assertThat(KeyRing.load(settings(second)).keys().newest()).isEqualTo(2);
+        changed.update(keys -> keys.withKey(2, EncryptionKey.generate(), PURPOSE));
+        assertThat(KeyRing.load(settings(second)).keys().newestId()).isEqualTo(2);
     }
 
-    private static void crash(KeyRing ring, EncryptionKey next) {
-        assertThatThrownBy(() -> ring.move(next, () -> {
+    private static void crashDuringKeyChange(KeyRing ring, EncryptionKey next) {
+        assertThatThrownBy(() -> ring.rotateDiskKey(next, () -> {
                     throw new IOException("crash");
                 }))
                 .hasMessage("crash");

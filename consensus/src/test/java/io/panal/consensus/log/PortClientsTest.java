@@ -19,49 +19,49 @@ class PortClientsTest {
     private final PortClients visitors = new PortClients(() -> now);
     private final List<String> closed = new ArrayList<>();
 
-    private Optional<PortClients.Client> arrives(InetAddress from, String name) {
+    private Optional<PortClients.Client> connect(InetAddress from, String name) {
         return visitors.register(from, () -> closed.add(name));
     }
 
     /// Opens as many connections as the limit, as fast as allowed.
-    private void crowd() {
+    private void flood() {
         for (int i = 0; i < PortClients.STRANGERS_MAX; i++) {
             now = now.plus(PortClients.ANOTHER_AFTER);
-            assertThat(arrives(CROWD, "crowd " + i)).isPresent();
+            assertThat(connect(CROWD, "crowd " + i)).isPresent();
         }
     }
 
     @Test
-    void aNewConnectionReplacesOneOfTheAddressWithTheMost() {
-        PortClients.Client early = arrives(NODE, "early").orElseThrow();
-        crowd();
+    void aNewConnectionEvictsAConnectionOfTheBusiestAddress() {
+        PortClients.Client early = connect(NODE, "early").orElseThrow();
+        flood();
         assertThat(closed).containsExactly("crowd 0");
 
-        PortClients.Client late = arrives(NODE, "late").orElseThrow();
+        PortClients.Client late = connect(NODE, "late").orElseThrow();
 
         assertThat(closed).containsExactly("crowd 0", "crowd 1");
-        assertThat(early.isOf("node1")).isTrue();
-        assertThat(late.isOf("node1")).isTrue();
+        assertThat(early.assignToNode("node1")).isTrue();
+        assertThat(late.assignToNode("node1")).isTrue();
     }
 
     @Test
     void handshakesOfEachAddressAreLimited() {
         for (int i = 0; i < PortClients.HANDSHAKES_AT_ONCE; i++) {
-            arrives(CROWD, "x").orElseThrow().ended();
+            connect(CROWD, "x").orElseThrow().unregister();
         }
-        assertThat(arrives(CROWD, "x")).isEmpty();
-        assertThat(arrives(NODE, "other")).isPresent();
+        assertThat(connect(CROWD, "x")).isEmpty();
+        assertThat(connect(NODE, "other")).isPresent();
 
         now = now.plus(PortClients.ANOTHER_AFTER);
 
-        assertThat(arrives(CROWD, "x")).isPresent();
-        assertThat(arrives(CROWD, "x")).isEmpty();
+        assertThat(connect(CROWD, "x")).isPresent();
+        assertThat(connect(CROWD, "x")).isEmpty();
     }
 
     @Test
     void connectionsOfNodesDoNotCountForTheirAddress() {
         for (int i = 0; i < 10 * PortClients.HANDSHAKES_AT_ONCE; i++) {
-            assertThat(arrives(NODE, "x").orElseThrow().isOf("node" + i)).isTrue();
+            assertThat(connect(NODE, "x").orElseThrow().assignToNode("node" + i)).isTrue();
         }
         assertThat(closed).isEmpty();
     }
@@ -70,27 +70,27 @@ class PortClientsTest {
     void connectionsOfEachNodeAreLimited() {
         List<PortClients.Client> open = new ArrayList<>();
         for (int i = 0; i < PortClients.CONNECTIONS_PER_NODE; i++) {
-            PortClients.Client client = arrives(NODE, "x").orElseThrow();
-            assertThat(client.isOf("node1")).isTrue();
+            PortClients.Client client = connect(NODE, "x").orElseThrow();
+            assertThat(client.assignToNode("node1")).isTrue();
             open.add(client);
         }
-        assertThat(arrives(NODE, "x").orElseThrow().isOf("node1")).isFalse();
-        assertThat(arrives(NODE, "x").orElseThrow().isOf("node2")).isTrue();
+        assertThat(connect(NODE, "x").orElseThrow().assignToNode("node1")).isFalse();
+        assertThat(connect(NODE, "x").orElseThrow().assignToNode("node2")).isTrue();
 
-        open.getFirst().ended();
+        open.getFirst().unregister();
 
-        assertThat(arrives(NODE, "x").orElseThrow().isOf("node1")).isTrue();
+        assertThat(connect(NODE, "x").orElseThrow().assignToNode("node1")).isTrue();
     }
 
     @Test
     void anIpv6NetworkCountsAsOneAddress() {
         for (int i = 0; i < PortClients.HANDSHAKES_AT_ONCE; i++) {
-            assertThat(arrives(InetAddress.ofLiteral("2001:db8::" + Integer.toHexString(i + 1)), "x"))
+            assertThat(connect(InetAddress.ofLiteral("2001:db8::" + Integer.toHexString(i + 1)), "x"))
                     .isPresent();
         }
-        assertThat(arrives(InetAddress.ofLiteral("2001:db8::ffff"), "x")).isEmpty();
-        assertThat(arrives(InetAddress.ofLiteral("2001:db8:0:1::1"), "x")).isPresent();
+        assertThat(connect(InetAddress.ofLiteral("2001:db8::ffff"), "x")).isEmpty();
+        assertThat(connect(InetAddress.ofLiteral("2001:db8:0:1::1"), "x")).isPresent();
         now = now.plus(Duration.ofHours(1));
-        assertThat(arrives(InetAddress.ofLiteral("2001:db8::ffff"), "x")).isPresent();
+        assertThat(connect(InetAddress.ofLiteral("2001:db8::ffff"), "x")).isPresent();
     }
 }

@@ -52,7 +52,7 @@ class PortGuardTest {
     }
 
     /// Strangers connect from their own addresses.
-    private Socket connected(String from) throws IOException {
+    private Socket connectFrom(String from) throws IOException {
         var socket = new Socket();
         sockets.add(socket);
         socket.bind(new InetSocketAddress(InetAddress.ofLiteral(from), 0));
@@ -61,11 +61,11 @@ class PortGuardTest {
         return socket;
     }
 
-    private SSLSocket secured(String group) throws Exception {
+    private SSLSocket openTlsSocket(String group) throws Exception {
         SSLContext context = SSLContext.getInstance("TLSv1.3");
-        context.init(null, new TrustManager[] {PinnedTrust.anyone()}, null);
+        context.init(null, new TrustManager[] {PinnedTrust.trustAnyServer()}, null);
         var socket = (SSLSocket)
-                context.getSocketFactory().createSocket(connected("127.0.0.2"), "swarm-manager", first.port, true);
+                context.getSocketFactory().createSocket(connectFrom("127.0.0.2"), "swarm-manager", first.port, true);
         sockets.add(socket);
         SSLParameters parameters = socket.getSSLParameters();
         parameters.setApplicationProtocols(new String[] {"h2"});
@@ -75,7 +75,7 @@ class PortGuardTest {
     }
 
     /// Whether the server closes the connection while this side sends nothing.
-    private static boolean isGivenUp(Socket socket) {
+    private static boolean isClosedByServer(Socket socket) {
         try {
             int said = socket.getInputStream().read();
             while (said >= 0) {
@@ -90,23 +90,23 @@ class PortGuardTest {
     }
 
     @Test
-    void idleConnectionsKeepNoMemberOutAndAreClosedWithinSeconds() throws Exception {
+    void idleConnectionsDoNotBlockMembersAndAreClosedWithinSeconds() throws Exception {
         for (int i = 0; i < CROWD; i++) {
-            connected("127.0.0." + (2 + i % 8));
+            connectFrom("127.0.0." + (2 + i % 8));
         }
 
-        secured("x25519").startHandshake();
+        openTlsSocket("x25519").startHandshake();
 
         cluster.join("b");
         cluster.write("x");
 
-        assertThat(sockets).allMatch(PortGuardTest::isGivenUp);
+        assertThat(sockets).allMatch(PortGuardTest::isClosedByServer);
     }
 
     @Test
     void onlyFastKeyExchangesAreAccepted() throws Exception {
-        secured("secp384r1").startHandshake();
-        SSLSocket slow = secured("secp521r1");
+        openTlsSocket("secp384r1").startHandshake();
+        SSLSocket slow = openTlsSocket("secp521r1");
         assertThatThrownBy(slow::startHandshake).isInstanceOf(SSLException.class);
     }
 }

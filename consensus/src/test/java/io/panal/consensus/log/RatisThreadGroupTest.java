@@ -13,7 +13,7 @@ class RatisThreadGroupTest {
     @TempDir
     private Path directory;
 
-    private static void loseThread(RaftServer.Division of) throws InterruptedException {
+    private static void crashRatisThread(RaftServer.Division of) throws InterruptedException {
         Thread thread = Daemon.newBuilder()
                 .setName(of.getMemberId() + "-LeaderStateImpl")
                 .setThreadGroup(of.getThreadGroup())
@@ -26,17 +26,17 @@ class RatisThreadGroupTest {
     }
 
     @Test
-    void aThreadOfTheLogBeforeAForcedNewSwarmDoesNotStopTheNewOne() throws Exception {
+    void aThreadCrashOfThePreviousLogDoesNotStopAForcedNewSwarm() throws Exception {
         try (var cluster = new Cluster(directory)) {
             MemberUnderTest one = cluster.bootstrap("a");
             RaftServer.Division previous = one.consensus.division().orElseThrow();
             one.consensus.removeOthers();
             one.restart();
 
-            loseThread(previous);
+            crashRatisThread(previous);
             assertThat(one.consensus.threads().failure()).isEmpty();
 
-            loseThread(one.consensus.division().orElseThrow());
+            crashRatisThread(one.consensus.division().orElseThrow());
             Cluster.await(
                     "the failure",
                     () -> one.events.stream().anyMatch(event -> event.matches("failed .*closed meanwhile")));

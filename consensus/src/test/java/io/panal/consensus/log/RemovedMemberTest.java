@@ -87,7 +87,7 @@ class RemovedMemberTest {
     }
 
     @Test
-    void itsRunningProcessDoesNotDisturbTheOthers() throws Exception {
+    void aRemovedMemberThatKeepsRunningDoesNotDisruptTheGroup() throws Exception {
         long term = term(a);
         assertThat(a.consensus.removeMember(removed.nodeId)).isEqualTo(new ChangeResult.Done());
         Cluster.await("its candidacy", () -> removed.consensus.leader().isEmpty());
@@ -104,7 +104,7 @@ class RemovedMemberTest {
     }
 
     @Test
-    void aLeaderThatIsElectedDuringItsRemovalEndsTheChangeAndSendsItNothingMore() throws Exception {
+    void aLeaderElectedDuringARemovalCompletesItAndStopsReplicatingToTheMember() throws Exception {
         cluster.stop(c);
         cluster.stop(removed);
         assertThat(a.consensus.removeMember(removed.nodeId)).isNotEqualTo(new ChangeResult.Done());
@@ -121,19 +121,19 @@ class RemovedMemberTest {
     }
 
     @Test
-    void anAdditionWhoseSenderIsLostFailsAndCanBeRepeated() throws Exception {
-        MemberUnderTest late = cluster.node("y", NodeRole.MANAGER);
-        late.consensus = Consensus.join(late.settings(), a.consensus.introduction(), late.hosted(), late.securePort());
+    void addingAMemberCanBeRetriedAfterItsLogAppenderFails() throws Exception {
+        MemberUnderTest late = cluster.createNode("y", NodeRole.MANAGER);
+        late.consensus = Consensus.join(late.settings(), a.consensus.joiningInformation(), late.newStateAndListener(), late.securePort());
         Member member = late.consensus.self();
         int key = late.consensus.newestKey();
         cluster.stop(late);
         var addition = new FutureTask<>(() -> a.consensus.addMember(member, key));
         Thread.startVirtualThread(addition);
-        Cluster.await("its sender", () -> a.consensus.joiners().findAny().isPresent());
+        Cluster.await("its sender", () -> a.consensus.joinerSenders().findAny().isPresent());
         cluster.write("meanwhile");
 
         // Ratis does this when a sender has thrown.
-        a.consensus.joiners().toList().forEach(sender -> sender.getLeaderState().restart(sender));
+        a.consensus.joinerSenders().toList().forEach(sender -> sender.getLeaderState().restart(sender));
         late.restart();
         var _ = addition.get();
         assertThat(a.consensus.addMember(member, key)).isEqualTo(new ChangeResult.Done());
@@ -141,7 +141,7 @@ class RemovedMemberTest {
     }
 
     @Test
-    void itLearnsOfItsRemovalFromKnownMembersAfterARestart() throws Exception {
+    void aRestartedMemberDiscoversItsRemovalFromItsPeers() throws Exception {
         cluster.stop(removed);
         long term = term(a);
         assertThat(a.consensus.removeMember(removed.nodeId)).isEqualTo(new ChangeResult.Done());
@@ -149,7 +149,7 @@ class RemovedMemberTest {
         removed.restart();
         Cluster.await(
                 "its candidacy", () -> removed.consensus.info().orElseThrow().isCandidate());
-        cluster.tellMembers(removed);
+        cluster.sendMemberships(removed);
 
         Cluster.await("the word of it", () -> removed.events.contains("removed"));
         cluster.write("after");
@@ -160,7 +160,7 @@ class RemovedMemberTest {
     }
 
     @Test
-    void itsDirectCallsToTheLogAreRefused() throws Exception {
+    void directRaftCallsOfARemovedMemberAreRejected() throws Exception {
         long term = term(a);
         assertThat(a.consensus.removeMember(removed.nodeId)).isEqualTo(new ChangeResult.Done());
 
@@ -168,7 +168,7 @@ class RemovedMemberTest {
             awaitRemoval(member);
             var calls = new RawRaftClient(removed, member);
             try {
-                calls.attack();
+                calls.assertAllCallsRejected();
             } finally {
                 calls.channel.shutdownNow();
             }
@@ -176,22 +176,22 @@ class RemovedMemberTest {
             assertThat(member.state.all()).containsExactly("before");
         }
         cluster.write("after");
-        assertThat(cluster.leader()).isSameAs(a);
+        assertThat(cluster.awaitLeader()).isSameAs(a);
     }
 
     @Test
-    void itsOpenStreamEndsAtTheNextMessage() throws Exception {
+    void aRemovedMembersOpenStreamEndsAtTheNextMessage() throws Exception {
         var calls = new RawRaftClient(removed, b);
         try {
             var responses = new Responses<AppendEntriesReplyProto>();
-            StreamObserver<AppendEntriesRequestProto> stream = calls.log().appendEntries(responses);
-            stream.onNext(calls.entries(0));
+            StreamObserver<AppendEntriesRequestProto> stream = calls.stub().appendEntries(responses);
+            stream.onNext(calls.appendEntriesRequest(0));
             assertThat(responses.next()).isInstanceOf(AppendEntriesReplyProto.class);
 
             assertThat(a.consensus.removeMember(removed.nodeId)).isEqualTo(new ChangeResult.Done());
             awaitRemoval(b);
             long term = term(b);
-            stream.onNext(calls.entries(FAR_TERM));
+            stream.onNext(calls.appendEntriesRequest(FAR_TERM));
 
             assertThat(responses.next()).isEqualTo(Status.Code.PERMISSION_DENIED);
             assertThat(term(b)).isEqualTo(term);
@@ -206,7 +206,7 @@ class RemovedMemberTest {
         MemberUnderTest fresh = cluster.join("d");
         assertThat(a.consensus.removeMember(removed.nodeId)).isEqualTo(new ChangeResult.Done());
         cluster.stop(removed);
-        assertThat(a.consensus.transfer(fresh.nodeId)).isEqualTo(new ChangeResult.Done());
+        assertThat(a.consensus.transferLeadership(fresh.nodeId)).isEqualTo(new ChangeResult.Done());
         Cluster.await("the lead", fresh.consensus::isLeader);
         cluster.write("of a stranger");
 
@@ -255,8 +255,8 @@ class RemovedMemberTest {
                     .setRaftGroupId(RaftGroupIdProto.newBuilder().setId(group.toByteString()))
                     .build();
             var tls = SslContextBuilder.forClient()
-                    .keyManager(from.identity.keys())
-                    .trustManager(from.identity.managersOnly())
+                    .keyManager(from.identity.keyManager())
+                    .trustManager(from.identity.trustManagersOnly())
                     .protocols("TLSv1.3");
             channel = NettyChannelBuilder.forAddress(new InetSocketAddress("127.0.0.1", to.port))
                     .sslContext(GrpcSslContexts.configure(tls, SslProvider.JDK).build())
@@ -267,11 +267,11 @@ class RemovedMemberTest {
             return RaftPeerId.valueOf(member.consensus.self().id()).toByteString();
         }
 
-        RaftServerProtocolServiceGrpc.RaftServerProtocolServiceStub log() {
+        RaftServerProtocolServiceGrpc.RaftServerProtocolServiceStub stub() {
             return RaftServerProtocolServiceGrpc.newStub(channel);
         }
 
-        AppendEntriesRequestProto entries(long term) {
+        AppendEntriesRequestProto appendEntriesRequest(long term) {
             return AppendEntriesRequestProto.newBuilder()
                     .setServerRequest(head)
                     .setLeaderTerm(term)
@@ -279,29 +279,29 @@ class RemovedMemberTest {
                     .build();
         }
 
-        void attack() throws InterruptedException {
+        void assertAllCallsRejected() throws InterruptedException {
             var asking = RaftServerProtocolServiceGrpc.newBlockingStub(channel);
             TermIndexProto last = TermIndexProto.newBuilder()
                     .setTerm(FAR_TERM)
                     .setIndex(1_000_000)
                     .build();
-            refused(() -> asking.requestVote(RequestVoteRequestProto.newBuilder()
+            assertPermissionDenied(() -> asking.requestVote(RequestVoteRequestProto.newBuilder()
                     .setServerRequest(head)
                     .setCandidateTerm(FAR_TERM)
                     .setCandidateLastEntry(last)
                     .build()));
-            refused(() -> asking.startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
+            assertPermissionDenied(() -> asking.startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
                     .setServerRequest(head)
                     .setLeaderLastEntry(last)
                     .build()));
-            refused(() -> asking.readIndex(
+            assertPermissionDenied(() -> asking.readIndex(
                     ReadIndexRequestProto.newBuilder().setServerRequest(head).build()));
 
             var entries = new Responses<AppendEntriesReplyProto>();
-            log().appendEntries(entries).onNext(entries(FAR_TERM));
+            stub().appendEntries(entries).onNext(appendEntriesRequest(FAR_TERM));
             assertThat(entries.next()).isEqualTo(Status.Code.PERMISSION_DENIED);
             var snapshot = new Responses<InstallSnapshotReplyProto>();
-            log().installSnapshot(snapshot)
+            stub().installSnapshot(snapshot)
                     .onNext(InstallSnapshotRequestProto.newBuilder()
                             .setServerRequest(head)
                             .setLeaderTerm(FAR_TERM)
@@ -316,7 +316,7 @@ class RemovedMemberTest {
             assertThat(clients.next()).isEqualTo(Status.Code.PERMISSION_DENIED);
         }
 
-        private static void refused(ThrowingCallable call) {
+        private static void assertPermissionDenied(ThrowingCallable call) {
             assertThatThrownBy(call)
                     .satisfies(
                             problem -> assertThat(Status.fromThrowable(problem).getCode())

@@ -45,7 +45,7 @@ class RetentionTest {
         return files(member, "snapshot\\.\\d+_\\d+");
     }
 
-    private static boolean holdsFirstSegment(MemberUnderTest member) {
+    private static boolean hasFirstSegment(MemberUnderTest member) {
         return !files(member, "log_0-\\d+").isEmpty()
                 || files(member, "log_inprogress_0").size() == 1;
     }
@@ -62,7 +62,7 @@ class RetentionTest {
         write(40, 10);
         assertThat(snapshots(one)).isEmpty();
 
-        one.consensus.retain(new Retention(20, 2, 0));
+        one.consensus.setRetention(new Retention(20, 2, 0));
         for (int round = 0; round < 5; round++) {
             List<String> previous = snapshots(one);
             write(20, 10);
@@ -70,12 +70,12 @@ class RetentionTest {
         }
         Cluster.await("three snapshots", () -> snapshots(one).size() == 3);
 
-        one.consensus.retain(new Retention(20, 0, 0));
+        one.consensus.setRetention(new Retention(20, 0, 0));
         write(25, 10);
         Cluster.await("one snapshot", () -> snapshots(one).size() == 1);
         // One more snapshot may be in progress until its member ends.
         one.restartAfterClose();
-        one.consensus.retain(new Retention(10_000, 0, 0));
+        one.consensus.setRetention(new Retention(10_000, 0, 0));
         List<String> before = snapshots(one);
         write(50, 10);
         assertThat(snapshots(one)).isEqualTo(before);
@@ -93,11 +93,11 @@ class RetentionTest {
         Cluster.await("the first", () -> slow.state.all().equals(List.of("first")));
         cluster.stop(slow);
         for (MemberUnderTest member : List.of(a, cluster.members.get("b"))) {
-            member.consensus.retain(new Retention(40, 0, 2));
+            member.consensus.setRetention(new Retention(40, 0, 2));
         }
 
         write(170, 60_000);
-        Cluster.await("the purge", () -> !holdsFirstSegment(a));
+        Cluster.await("the purge", () -> !hasFirstSegment(a));
         assertThat(snapshots(a)).hasSize(1);
 
         slow.restart();
@@ -108,16 +108,16 @@ class RetentionTest {
     }
 
     @Test
-    void entriesForSlowMembersStay() throws Exception {
+    void entriesAreRetainedForSlowMembers() throws Exception {
         MemberUnderTest a = cluster.bootstrap("a");
-        a.consensus.retain(new Retention(40, 0, 1000));
+        a.consensus.setRetention(new Retention(40, 0, 1000));
         MemberUnderTest slow = cluster.join("b");
         cluster.join("c");
         cluster.stop(slow);
 
         write(170, 60_000);
         Cluster.await("a snapshot", () -> !snapshots(a).isEmpty());
-        assertThat(holdsFirstSegment(a)).isTrue();
+        assertThat(hasFirstSegment(a)).isTrue();
 
         slow.restart();
         Cluster.await("the state", () -> slow.state.all().size() == 170);
@@ -126,7 +126,7 @@ class RetentionTest {
     @Test
     void entriesAreAppliedWhileASnapshotIsWrittenAndAreKeptBesideIt() throws Exception {
         MemberUnderTest one = cluster.bootstrap("a");
-        beginSnapshot(one);
+        beginBlockedSnapshot(one);
 
         write(5, 10);
         List<String> acknowledged = one.state.all();
@@ -142,7 +142,7 @@ class RetentionTest {
     void anUnfinishedSnapshotLeavesNoFileAndLosesNoEntry() throws Exception {
         MemberUnderTest one = cluster.bootstrap("a");
         Cluster.EntryListState previous = one.state;
-        beginSnapshot(one);
+        beginBlockedSnapshot(one);
         assertThat(files(one, ".*draft")).hasSize(1);
 
         one.restartAfterClose();
@@ -152,12 +152,12 @@ class RetentionTest {
         Cluster.await("the state", () -> one.state.all().equals(previous.all()));
     }
 
-    private void beginSnapshot(MemberUnderTest member) throws InterruptedException {
+    private void beginBlockedSnapshot(MemberUnderTest member) throws InterruptedException {
         write(10, 10);
         member.state.writing.acquire();
-        member.consensus.retain(new Retention(5, 0, 0));
+        member.consensus.setRetention(new Retention(5, 0, 0));
         write(1, 10);
         Cluster.await("the writer", member.state.writing::hasQueuedThreads);
-        member.consensus.retain(new Retention(10_000, 0, 0));
+        member.consensus.setRetention(new Retention(10_000, 0, 0));
     }
 }

@@ -43,8 +43,8 @@ public final class CdiDevices {
     }
 
     /// @param devices the devices, by their full names
-    /// @param wrong messages about invalid files
-    private record Catalog(Map<String, DeviceDefinition> devices, List<String> wrong) {}
+    /// @param errors messages about invalid files
+    private record Catalog(Map<String, DeviceDefinition> devices, List<String> errors) {}
 
     private record DeviceDefinition(CdiFile file, ContainerEdits edits) {}
 
@@ -65,9 +65,9 @@ public final class CdiDevices {
     ///
     /// @param specification is changed
     /// @throws IOException if a device is not available; the message names it and the reason
-    public void give(List<CdiRequest> wishes, ObjectNode specification) throws IOException {
+    public void inject(List<CdiRequest> wishes, ObjectNode specification) throws IOException {
         Catalog known = read();
-        Set<String> requested = resolve(wishes, known);
+        Set<String> requested = resolveDeviceNames(wishes, known);
         Set<Path> used = new HashSet<>();
         for (String name : requested) {
             DeviceDefinition device = known.devices().get(name);
@@ -84,13 +84,13 @@ public final class CdiDevices {
     ///
     /// @throws IOException if one is not
     public void require(CdiRequest request) throws IOException {
-        Set<String> _ = resolve(List.of(request), read());
+        Set<String> _ = resolveDeviceNames(List.of(request), read());
     }
 
-    private Set<String> resolve(List<CdiRequest> wishes, Catalog known) throws IOException {
+    private Set<String> resolveDeviceNames(List<CdiRequest> wishes, Catalog known) throws IOException {
         Set<String> requested = new LinkedHashSet<>();
         for (CdiRequest wish : wishes) {
-            requested.addAll(wish.driver().equals(BY_NAME) ? named(wish) : gpus(wish, known));
+            requested.addAll(wish.driver().equals(BY_NAME) ? explicitDeviceNames(wish) : resolveGpuNames(wish, known));
         }
         List<String> missing = requested.stream()
                 .filter(name -> !known.devices().containsKey(name))
@@ -100,9 +100,9 @@ public final class CdiDevices {
                     "CDI device injection failed: unresolvable CDI devices %s: no file in %s describes %s%s"
                             .formatted(
                                     String.join(", ", missing),
-                                    places(),
+                                    formatDirectories(),
                                     missing.size() == 1 ? "it" : "them",
-                                    known.wrong().stream().map("; "::concat).collect(Collectors.joining())));
+                                    known.errors().stream().map("; "::concat).collect(Collectors.joining())));
         }
         return requested;
     }
@@ -115,11 +115,11 @@ public final class CdiDevices {
         }
     }
 
-    private String places() {
+    private String formatDirectories() {
         return directories.stream().map(Path::toString).collect(Collectors.joining(" or "));
     }
 
-    private static List<String> named(CdiRequest wish) throws IOException {
+    private static List<String> explicitDeviceNames(CdiRequest wish) throws IOException {
         if (wish.count() != 0) {
             throw new IOException("unexpected count in CDI device request");
         }
@@ -129,7 +129,7 @@ public final class CdiDevices {
         return wish.ids();
     }
 
-    private List<String> gpus(CdiRequest wish, Catalog known) throws IOException {
+    private List<String> resolveGpuNames(CdiRequest wish, Catalog known) throws IOException {
         String refusal = "could not select device driver \"%s\" with capabilities: [%s]"
                 .formatted(
                         wish.driver(),
@@ -154,7 +154,7 @@ public final class CdiDevices {
             throw new IOException("%s: no file in %s describes %s: %s"
                     .formatted(
                             refusal,
-                            places(),
+                            formatDirectories(),
                             fitting.getFirst().kind(),
                             fitting.getFirst().remedy()));
         }
@@ -191,13 +191,13 @@ public final class CdiDevices {
                     String whole = file.kind() + "=" + name;
                     DeviceDefinition other = found.put(whole, new DeviceDefinition(file, edits));
                     if (other != null && twice.add(whole)) {
-                        known.wrong()
+                        known.errors()
                                 .add("both %s and %s describe %s"
                                         .formatted(other.file().path(), path, whole));
                     }
                 });
             } catch (IOException wrong) {
-                known.wrong().add("%s cannot be read: %s".formatted(path, wrong.getMessage()));
+                known.errors().add("%s cannot be read: %s".formatted(path, wrong.getMessage()));
             }
         }
         known.devices().putAll(found);

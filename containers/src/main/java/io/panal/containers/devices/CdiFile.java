@@ -33,15 +33,15 @@ record CdiFile(Path path, String kind, Map<String, ContainerEdits> devices, Cont
 
     /// @throws IOException if the file is invalid; the message says why
     static CdiFile read(Path path) throws IOException {
-        JsonNode tree = tree(Files.readString(path));
-        refuseUnknown(tree, FIELDS);
+        JsonNode tree = parseYaml(Files.readString(path));
+        rejectUnknownFields(tree, FIELDS);
         String kind = tree.path("kind").asString("");
         if (!kind.matches(KIND)) {
             throw new IOException("invalid kind \"%s\": expected VENDOR/CLASS, such as acme.com/tool".formatted(kind));
         }
         Map<String, ContainerEdits> devices = new LinkedHashMap<>();
         for (JsonNode device : tree.path("devices")) {
-            refuseUnknown(device, DEVICE_FIELDS);
+            rejectUnknownFields(device, DEVICE_FIELDS);
             String name = device.path("name").asString("");
             ContainerEdits edits = ContainerEdits.of(device.path("containerEdits"));
             if (!name.matches(NAME) || edits.isEmpty()) {
@@ -56,11 +56,11 @@ record CdiFile(Path path, String kind, Map<String, ContainerEdits> devices, Cont
             throw new IOException("the file describes no devices");
         }
         CdiFile file = new CdiFile(path, kind, devices, ContainerEdits.of(tree.path("containerEdits")));
-        file.refuseVersion(tree);
+        file.validateVersion(tree);
         return file;
     }
 
-    private static JsonNode tree(String text) throws IOException {
+    private static JsonNode parseYaml(String text) throws IOException {
         try {
             Object read = new Load(LoadSettings.builder().build()).loadFromString(text);
             JsonNode tree = JsonMapper.shared().valueToTree(read);
@@ -73,7 +73,7 @@ record CdiFile(Path path, String kind, Map<String, ContainerEdits> devices, Cont
         }
     }
 
-    static void refuseUnknown(JsonNode tree, Set<String> known) throws IOException {
+    static void rejectUnknownFields(JsonNode tree, Set<String> known) throws IOException {
         for (String field : tree.propertyNames()) {
             if (!known.contains(field)) {
                 throw new IOException("unknown field \"%s\"".formatted(field));
@@ -81,18 +81,18 @@ record CdiFile(Path path, String kind, Map<String, ContainerEdits> devices, Cont
         }
     }
 
-    private void refuseVersion(JsonNode tree) throws IOException {
+    private void validateVersion(JsonNode tree) throws IOException {
         String version = tree.path("cdiVersion").asString("").replaceFirst("^v", "");
         if (!VERSIONS.contains(version)) {
             throw new IOException("invalid version \"%s\": supported are 0.1.0 to 1.0.0".formatted(version));
         }
-        String least = leastVersion(tree);
+        String least = minimumVersion(tree);
         if (VERSIONS.indexOf(version) < VERSIONS.indexOf(least)) {
             throw new IOException("the spec version must be at least v" + least);
         }
     }
 
-    private String leastVersion(JsonNode tree) {
+    private String minimumVersion(JsonNode tree) {
         List<ContainerEdits> all =
                 Stream.concat(devices.values().stream(), Stream.of(common)).toList();
         boolean isAnnotated = !tree.path("annotations").isEmpty()

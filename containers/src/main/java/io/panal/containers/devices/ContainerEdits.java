@@ -28,47 +28,47 @@ record ContainerEdits(JsonNode tree) {
 
     /// @throws IOException if they are invalid; the message says why
     static ContainerEdits of(JsonNode tree) throws IOException {
-        CdiFile.refuseUnknown(tree, FIELDS);
-        refuseVariables(tree);
+        CdiFile.rejectUnknownFields(tree, FIELDS);
+        validateEnvironment(tree);
         for (JsonNode node : tree.path("deviceNodes")) {
-            CdiFile.refuseUnknown(node, NODE_FIELDS);
-            refuse(text(node, "path").isEmpty(), "invalid (empty) device path");
-            refuse(
+            CdiFile.rejectUnknownFields(node, NODE_FIELDS);
+            rejectIf(text(node, "path").isEmpty(), "invalid (empty) device path");
+            rejectIf(
                     !text(node, "type").matches("[bcup]?"),
                     "device \"%s\": invalid type \"%s\"".formatted(text(node, "path"), text(node, "type")));
-            refuse(
+            rejectIf(
                     !text(node, "permissions").matches("[rwm]*"),
                     "device \"%s\": invalid permissions \"%s\""
                             .formatted(text(node, "path"), text(node, "permissions")));
         }
         for (JsonNode hook : tree.path("hooks")) {
-            CdiFile.refuseUnknown(hook, HOOK_FIELDS);
-            refuse(
+            CdiFile.rejectUnknownFields(hook, HOOK_FIELDS);
+            rejectIf(
                     !HOOKS.contains(text(hook, "hookName")),
                     "invalid hook name \"%s\"".formatted(text(hook, "hookName")));
-            refuse(text(hook, "path").isEmpty(), "a hook has no path");
-            refuseVariables(hook);
+            rejectIf(text(hook, "path").isEmpty(), "a hook has no path");
+            validateEnvironment(hook);
         }
         for (JsonNode mount : tree.path("mounts")) {
-            CdiFile.refuseUnknown(mount, MOUNT_FIELDS);
-            refuse(
+            CdiFile.rejectUnknownFields(mount, MOUNT_FIELDS);
+            rejectIf(
                     text(mount, "hostPath").isEmpty()
                             || text(mount, "containerPath").isEmpty(),
                     "a mount has no hostPath or no containerPath");
         }
-        CdiFile.refuseUnknown(tree.path("intelRdt"), CACHE_FIELDS);
+        CdiFile.rejectUnknownFields(tree.path("intelRdt"), CACHE_FIELDS);
         return new ContainerEdits(tree);
     }
 
-    private static void refuse(boolean wrong, String reason) throws IOException {
+    private static void rejectIf(boolean wrong, String reason) throws IOException {
         if (wrong) {
             throw new IOException(reason);
         }
     }
 
-    private static void refuseVariables(JsonNode tree) throws IOException {
+    private static void validateEnvironment(JsonNode tree) throws IOException {
         for (JsonNode variable : tree.path("env")) {
-            refuse(
+            rejectIf(
                     variable.asString("").indexOf('=') <= 0,
                     "invalid environment variable \"%s\"".formatted(variable.asString("")));
         }
@@ -103,7 +103,7 @@ record ContainerEdits(JsonNode tree) {
             addDevice(specification, node);
         }
         if (has("mounts")) {
-            mount(specification.withArrayProperty("mounts"));
+            addMounts(specification.withArrayProperty("mounts"));
         }
         for (JsonNode hook : tree.path("hooks")) {
             ObjectNode copy = (ObjectNode) hook.deepCopy();
@@ -138,19 +138,19 @@ record ContainerEdits(JsonNode tree) {
 
     @FunctionalInterface
     private interface DuplicateMatcher {
-        boolean of(JsonNode other);
+        boolean matches(JsonNode other);
     }
 
     /// Appends an element, and removes those that it replaces.
     private static void replace(ArrayNode list, DuplicateMatcher likeness, JsonNode one) {
-        list.removeIf(likeness::of);
+        list.removeIf(likeness::matches);
         list.add(one);
     }
 
     private static void addDevice(ObjectNode specification, JsonNode requested) throws IOException {
         ObjectNode device = JsonNodeFactory.instance.objectNode();
         device.put("path", text(requested, "path"));
-        number(requested, device);
+        fillTypeAndNumbers(requested, device);
         String mode = text(requested, "fileMode");
         if (!mode.isEmpty()) {
             // YAML 1.2 reads 0660 as a text, but it is an octal number.
@@ -179,7 +179,7 @@ record ContainerEdits(JsonNode tree) {
     }
 
     /// Type and numbers of the device: from the file, otherwise from the host's device node.
-    private static void number(JsonNode requested, ObjectNode device) throws IOException {
+    private static void fillTypeAndNumbers(JsonNode requested, ObjectNode device) throws IOException {
         String type = text(requested, "type");
         if (type.equals("p") || (!type.isEmpty() && requested.path("major").asLong(0) != 0)) {
             device.put("type", type);
@@ -200,7 +200,7 @@ record ContainerEdits(JsonNode tree) {
     }
 
     /// A mount must follow those above it.
-    private void mount(ArrayNode mounts) {
+    private void addMounts(ArrayNode mounts) {
         for (JsonNode requested : tree.path("mounts")) {
             ObjectNode mount = JsonNodeFactory.instance.objectNode();
             mount.put("destination", text(requested, "containerPath"));

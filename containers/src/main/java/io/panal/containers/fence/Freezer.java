@@ -15,16 +15,16 @@ public record Freezer(Path directory) {
     }
 
     public void freeze() throws IOException {
-        write("freezer.state", "FROZEN");
-        write("cgroup.freeze", "1");
+        writeIfExists("freezer.state", "FROZEN");
+        writeIfExists("cgroup.freeze", "1");
     }
 
     public void thaw() throws IOException {
-        write("freezer.state", "THAWED");
-        write("cgroup.freeze", "0");
+        writeIfExists("freezer.state", "THAWED");
+        writeIfExists("cgroup.freeze", "0");
     }
 
-    private void write(String file, String state) throws IOException {
+    private void writeIfExists(String file, String state) throws IOException {
         if (Files.exists(directory.resolve(file))) {
             Files.writeString(directory.resolve(file), state, StandardOpenOption.WRITE);
         }

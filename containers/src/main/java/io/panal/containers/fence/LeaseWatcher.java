@@ -60,7 +60,7 @@ final class LeaseWatcher {
     private final Path directory;
     private final Path script;
     private final Path pidFile;
-    private final Stopwatch age = Stopwatch.started();
+    private final Stopwatch age = Stopwatch.start();
     private Duration uptimeAtStart;
     private Optional<ProcessHandle> process = Optional.empty();
 
@@ -118,7 +118,7 @@ final class LeaseWatcher {
         String text = lease.end().toMillis() / MILLIS_PER_UNIT + " " + lease.fence() + "\n" + lines;
         Path file = directory.resolve(task + LEASE);
         if (!Files.exists(file)) {
-            replace(file, text);
+            writeAtomically(file, text);
             return;
         }
         Path spare = directory.resolve(task + SPARE);
@@ -138,12 +138,12 @@ final class LeaseWatcher {
         try (var files = Files.newDirectoryStream(directory, "*" + LEASE)) {
             for (Path file : files) {
                 String end = Long.toString(now().toMillis() / MILLIS_PER_UNIT);
-                replace(file, Files.readString(file).replaceFirst("^[0-9]+", end));
+                writeAtomically(file, Files.readString(file).replaceFirst("^[0-9]+", end));
             }
         }
     }
 
-    private void replace(Path file, String text) throws IOException {
+    private void writeAtomically(Path file, String text) throws IOException {
         Path draft = Files.writeString(Files.createDirectories(directory).resolve("draft"), text);
         Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
     }
@@ -153,15 +153,15 @@ final class LeaseWatcher {
         Files.deleteIfExists(directory.resolve(task + LEASE));
     }
 
-    void noteLapse(Id<Task> task) throws IOException {
-        replace(directory.resolve(task + LAPSED), "");
+    void markLapsed(Id<Task> task) throws IOException {
+        writeAtomically(directory.resolve(task + LAPSED), "");
     }
 
     boolean hasLapsed(Id<Task> task) {
         return Files.exists(directory.resolve(task + LAPSED));
     }
 
-    void forgetLapse(Id<Task> task) throws IOException {
+    void clearLapseMarker(Id<Task> task) throws IOException {
         Files.deleteIfExists(directory.resolve(task + LAPSED));
     }
 
@@ -172,12 +172,12 @@ final class LeaseWatcher {
                 .filter(status -> !status.isHeld() && !status.hasEnded())
                 .isPresent();
         if (!isWell) {
-            replace(script, WATCH);
+            writeAtomically(script, WATCH);
             ProcessHandle next = launch("setsid", "sh", script.toString(), directory.toString())
                     .toHandle();
             stop();
             process = Optional.of(next);
-            replace(pidFile, next.pid() + "\n");
+            writeAtomically(pidFile, next.pid() + "\n");
         }
     }
 

@@ -27,33 +27,33 @@ final class NetworkLease implements Closeable {
 
     void renew(Duration left) throws IOException {
         try {
-            change().refill(SET, FAMILIES, left).commit(netlink);
+            newTransaction().refill(SET, FAMILIES, left).commit(netlink);
         } catch (KernelException missing) {
-            missing.unless(KernelException.ENOENT);
-            Nftables table = change().recreateTable().expiringSet(SET, Nftables.Type.FAMILY);
-            guard(table, Nftables.Hook.INPUT, Expression.incoming(true, "lo"));
-            guard(table, Nftables.Hook.POSTROUTING, Expression.outgoing(true, "lo"));
+            missing.rethrowUnless(KernelException.ENOENT);
+            Nftables table = newTransaction().recreateTable().expiringSet(SET, Nftables.Type.FAMILY);
+            addFilterChain(table, Nftables.Hook.INPUT, Expression.incoming(true, "lo"));
+            addFilterChain(table, Nftables.Hook.POSTROUTING, Expression.outgoing(true, "lo"));
             table.refill(SET, FAMILIES, left).commit(netlink);
         }
     }
 
-    private static void guard(Nftables table, Nftables.Hook hook, Expression[] isLocal) {
+    private static void addFilterChain(Nftables table, Nftables.Hook hook, Expression[] isLocal) {
         String chain = "at_" + hook.name().toLowerCase(Locale.ROOT);
         table.chain(chain, "filter", hook, 0)
                 .rule(
                         chain,
                         Expression.load(Expression.Meta.FAMILY, Expression.FIRST),
-                        Expression.contained(SET, Expression.FIRST),
+                        Expression.isInSet(SET, Expression.FIRST),
                         Expression.accept())
-                .rule(chain, Expression.all(isLocal, Expression.one(Expression.accept())))
+                .rule(chain, Expression.all(isLocal, Expression.group(Expression.accept())))
                 .rule(chain, Expression.drop());
     }
 
     void lift() throws IOException {
-        change().removeTable().commit(netlink);
+        newTransaction().removeTable().commit(netlink);
     }
 
-    private static Nftables change() {
+    private static Nftables newTransaction() {
         return new Nftables(Nftables.Family.INET, TABLE);
     }
 

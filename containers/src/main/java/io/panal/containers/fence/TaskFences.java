@@ -86,7 +86,7 @@ public final class TaskFences implements AutoCloseable {
     public synchronized void resume() throws IOException {
         watcher.restore(leases);
         leases.all().keySet().forEach(this::guardOf);
-        wake();
+        wakeReconciler();
     }
 
     /// @param next must not block
@@ -95,20 +95,20 @@ public final class TaskFences implements AutoCloseable {
     }
 
     /// Call it before the agent gets these orders.
-    public synchronized void ordered(List<Assignment> orders) {
+    public synchronized void onOrders(List<Assignment> orders) {
         hasUntoldLapse = false;
         if (leases.all().isEmpty() && orders.stream().allMatch(order -> order.fence() == 0)) {
             return;
         }
-        if (leases.ordered(orders, watcher.now())) {
+        if (leases.onOrders(orders, watcher.now())) {
             requestAt = Duration.ZERO;
         }
-        wake();
+        wakeReconciler();
     }
 
-    public synchronized void granted(LeaseGrant grant) {
-        leases.granted(grant);
-        wake();
+    public synchronized void onLeaseGranted(LeaseGrant grant) {
+        leases.onGrant(grant);
+        wakeReconciler();
     }
 
     public synchronized boolean hasLeases() {
@@ -129,7 +129,7 @@ public final class TaskFences implements AutoCloseable {
         return leases.isReadyToStop();
     }
 
-    private void wake() {
+    private void wakeReconciler() {
         if (!isRunning && !leases.all().isEmpty()) {
             isRunning = true;
             LastingThreads.platform("fences").start(() -> Interrupts.runOrReturn(this::run));
@@ -149,10 +149,10 @@ public final class TaskFences implements AutoCloseable {
     }
 
     private void reconcile() {
-        leases.abandoned(watcher.now()).forEach(this::ended);
+        leases.findAbandonedTasks(watcher.now()).forEach(this::onTaskEnded);
         for (Id<Task> task : List.copyOf(guards.keySet())) {
             if (!leases.all().containsKey(task)) {
-                attempt(() -> lift(task));
+                attempt(() -> liftFence(task));
             }
         }
         leases.all().forEach((task, lease) -> attempt(() -> apply(task, lease)));
@@ -188,7 +188,7 @@ public final class TaskFences implements AutoCloseable {
     /// Returns whether the watcher ends a task no later than its lease, which gets shorter after a planned stop.
     private boolean isGuarded(Id<Task> task) {
         Duration end = Objects.requireNonNull(leases.all().get(task)).end();
-        return guardOf(task).applied.filter(applied -> applied.isOver(end)).isPresent();
+        return guardOf(task).applied.filter(applied -> applied.isExpired(end)).isPresent();
     }
 
     /// The next round repeats a step that fails, and a lease that is not passed on only ends earlier.
@@ -209,7 +209,7 @@ public final class TaskFences implements AutoCloseable {
             for (Container container : containers.get()) {
                 if (!(container.state() instanceof ContainerState.Exited)
                         && taskOf(container.plan()).equals(Optional.of(task))) {
-                    include(container.plan(), guard);
+                    addToGuard(container.plan(), guard);
                 }
             }
             return guard;
@@ -226,7 +226,7 @@ public final class TaskFences implements AutoCloseable {
         return plan.origin().task().map(Owner.OfTask::task);
     }
 
-    private void include(ContainerPlan plan, Guard guard) {
+    private void addToGuard(ContainerPlan plan, Guard guard) {
         guard.groups.add(Freezer.of(settings.cgroup(plan)).directory());
         if (plan.host().network() instanceof NetworkPlan.Joined(String path)) {
             guard.namespace = Optional.of(new NetworkNamespace(Path.of(path)));
@@ -247,7 +247,7 @@ public final class TaskFences implements AutoCloseable {
         }
     }
 
-    private void lift(Id<Task> task) throws IOException {
+    private void liftFence(Id<Task> task) throws IOException {
         watcher.unwatch(task);
         Guard guard = guardOf(task);
         guard.applied = Optional.empty();
@@ -260,11 +260,11 @@ public final class TaskFences implements AutoCloseable {
     }
 
     /// Waits until a task may start; one without a fence may at once.
-    public synchronized void await(Id<Task> task) throws IOException, InterruptedException {
-        while (leases.toStart(task, watcher.now()) == NodeLeases.Permission.AWAITED) {
+    public synchronized void awaitLease(Id<Task> task) throws IOException, InterruptedException {
+        while (leases.startPermission(task, watcher.now()) == NodeLeases.Permission.AWAITED) {
             wait(POLL_INTERVAL.toMillis());
         }
-        if (leases.toStart(task, watcher.now()) == NodeLeases.Permission.REFUSED) {
+        if (leases.startPermission(task, watcher.now()) == NodeLeases.Permission.REFUSED) {
             throw refusal(task);
         }
     }
@@ -279,25 +279,25 @@ public final class TaskFences implements AutoCloseable {
         NodeLeases.Lease lease = leases.all().get(task.get());
         if (lease != null) {
             if (!Files.isDirectory(Freezer.of(settings.cgroup(plan)).directory())) {
-                throw ContainersException.failed(
+                throw ContainersException.failure(
                         "a fence needs cgroup v2, or the freezer of version 1");
             }
-            include(plan, guardOf(task.get()));
+            addToGuard(plan, guardOf(task.get()));
             apply(task.get(), lease);
             watcher.ensureRunning();
         }
-        if (!leases.mayAct(task.get(), watcher.now())) {
+        if (!leases.mayContinueStart(task.get(), watcher.now())) {
             throw refusal(task.get());
         }
     }
 
     private IOException refusal(Id<Task> task) throws IOException {
-        watcher.noteLapse(task);
-        return ContainersException.failed("the task has no lease");
+        watcher.markLapsed(task);
+        return ContainersException.failure("the task has no lease");
     }
 
     /// Kills what is left of a fenced task. Call it before its end is reported, because its successor then starts.
-    public synchronized void ended(Id<Task> task) {
+    public synchronized void onTaskEnded(Id<Task> task) {
         NodeLeases.Lease lease = leases.all().get(task);
         if (lease == null) {
             return;
@@ -306,16 +306,16 @@ public final class TaskFences implements AutoCloseable {
             for (Path group : guardOf(task).groups) {
                 LeaseWatcher.kill(group);
             }
-            boolean isOrdered = !leases.abandoned(watcher.now()).contains(task);
-            leases.ended(task);
+            boolean isOrdered = !leases.findAbandonedTasks(watcher.now()).contains(task);
+            leases.onTaskExited(task);
             watcher.unwatch(task);
             // The table stays, because the kernel would still send what the task has queued.
             guardOf(task).network.ifPresent(network -> attempt(network::close));
             guards.remove(task);
             // Its program may have given up without a network, before the watcher came.
-            if (lease.isOver(watcher.now()) && isOrdered) {
+            if (lease.isExpired(watcher.now()) && isOrdered) {
                 hasUntoldLapse = true;
-                watcher.noteLapse(task);
+                watcher.markLapsed(task);
             }
         });
     }
@@ -326,7 +326,7 @@ public final class TaskFences implements AutoCloseable {
     }
 
     /// The event for a task's end: the usual one, unless its fence is the cause.
-    public AgentEvent explained(Id<Task> task, AgentEvent usual) {
+    public AgentEvent toEndEvent(Id<Task> task, AgentEvent usual) {
         boolean hasSucceeded = usual instanceof AgentEvent.Exited exited && exited.exitCode() == 0;
         if (hasSucceeded || !hasLapsed(task)) {
             return usual;
@@ -348,10 +348,10 @@ public final class TaskFences implements AutoCloseable {
     }
 
     /// The task's containers are gone.
-    public synchronized void removed(Id<Task> task) {
-        ended(task);
-        leases.removed(task);
-        attempt(() -> watcher.forgetLapse(task));
+    public synchronized void onTaskRemoved(Id<Task> task) {
+        onTaskEnded(task);
+        leases.onTaskRemoved(task);
+        attempt(() -> watcher.clearLapseMarker(task));
     }
 
     /// The leases run on for the next daemon.

@@ -26,7 +26,7 @@ final class Fluentd implements Receiver {
     }
 
     @Override
-    public void take(Line line) throws IOException {
+    public void send(Line line) throws IOException {
         Map<String, String> record = new LinkedHashMap<>(sender.attributes());
         record.put("container_id", sender.id());
         record.put("container_name", "/" + sender.name());
@@ -35,19 +35,19 @@ final class Fluentd implements Receiver {
         var bytes = new ByteArrayOutputStream();
         var out = new DataOutputStream(bytes);
         out.writeByte(ARRAY_OF_3);
-        text(out, sender.tag());
+        writeString(out, sender.tag());
         out.writeByte(UNSIGNED_32);
         out.writeInt((int) line.time().getEpochSecond());
         out.writeByte(MAP_16);
         out.writeShort(record.size());
         for (Map.Entry<String, String> field : record.entrySet()) {
-            text(out, field.getKey());
-            text(out, field.getValue());
+            writeString(out, field.getKey());
+            writeString(out, field.getValue());
         }
         wire.send(bytes.toByteArray());
     }
 
-    private static void text(DataOutputStream out, String text) throws IOException {
+    private static void writeString(DataOutputStream out, String text) throws IOException {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
         out.writeByte(TEXT_32);
         out.writeInt(bytes.length);

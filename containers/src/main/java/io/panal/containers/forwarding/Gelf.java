@@ -25,7 +25,7 @@ final class Gelf implements Receiver {
 
     Gelf(LogSource sender, ReceiverConnection.Address address) throws IOException {
         this.isStream = address.protocol().equals("tcp");
-        this.wire = ReceiverConnection.to(address);
+        this.wire = ReceiverConnection.create(address);
         sender.attributes().forEach((name, value) -> fields.put("_" + name, value));
         fields.put("version", "1.1");
         fields.put("host", HostName.read());
@@ -37,7 +37,7 @@ final class Gelf implements Receiver {
     }
 
     @Override
-    public void take(Line line) throws IOException {
+    public void send(Line line) throws IOException {
         Map<String, Object> message = new TreeMap<>(fields);
         message.put("short_message", line.text());
         message.put("timestamp", BigDecimal.valueOf(line.time().toEpochMilli(), 3));
@@ -52,10 +52,10 @@ final class Gelf implements Receiver {
         try (var out = new GZIPOutputStream(packed)) {
             out.write(json);
         }
-        sendInPieces(packed.toByteArray());
+        sendChunked(packed.toByteArray());
     }
 
-    private void sendInPieces(byte[] bytes) throws IOException {
+    private void sendChunked(byte[] bytes) throws IOException {
         int count = (bytes.length + PIECE_BYTES - 1) / PIECE_BYTES;
         if (count == 1 || count > MOST_PIECES) {
             wire.send(bytes);

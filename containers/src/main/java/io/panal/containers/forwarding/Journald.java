@@ -30,7 +30,7 @@ final class Journald implements Receiver {
     }
 
     @Override
-    public void take(Line line) throws IOException {
+    public void send(Line line) throws IOException {
         var message = new StringBuilder();
         fields.forEach((name, value) -> message.append(name)
                 .append('=')

@@ -13,7 +13,7 @@ public interface Receiver extends Closeable {
     record Line(boolean isError, Instant time, String text) {}
 
     /// @throws IOException if the receiver is not reachable; the caller may then send the line again
-    void take(Line line) throws IOException;
+    void send(Line line) throws IOException;
 
     /// This host's port of the TCP connection; 0 without one.
     int localPort();

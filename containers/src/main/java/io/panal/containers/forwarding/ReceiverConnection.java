@@ -31,8 +31,8 @@ interface ReceiverConnection extends Closeable {
         /// Reads `tcp://host:port`, `udp://host` or `unixgram:///path`.
         ///
         /// @throws IllegalArgumentException if the text has another form
-        static Address of(String text, int usualPort) {
-            URI said = Receivers.address(text);
+        static Address parse(String text, int usualPort) {
+            URI said = Receivers.parseUri(text);
             String scheme = said.getScheme() == null ? "" : said.getScheme().toLowerCase(Locale.ROOT);
             // Syslog's socket only accepts datagrams, but Docker's users write both schemes for it.
             String protocol = scheme.equals("unix") ? "unixgram" : scheme;
@@ -47,7 +47,7 @@ interface ReceiverConnection extends Closeable {
                     said.getPath() == null ? "" : said.getPath());
         }
 
-        InetSocketAddress socket() throws IOException {
+        InetSocketAddress resolve() throws IOException {
             var address = new InetSocketAddress(host, port);
             if (address.isUnresolved()) {
                 throw new IOException("no such host: " + host);
@@ -62,7 +62,7 @@ interface ReceiverConnection extends Closeable {
         return 0;
     }
 
-    static ReceiverConnection to(Address address) throws IOException {
+    static ReceiverConnection create(Address address) throws IOException {
         return switch (address.protocol()) {
             case "tcp" -> new Tcp(address);
             case "udp" -> new Udp(address);
@@ -77,7 +77,7 @@ interface ReceiverConnection extends Closeable {
         private static final Duration REPEATED = Duration.ofSeconds(1);
         private static final int REPEATED_BYTES_MAX = 256 << 10;
 
-        private record SentMessage(ByteBuffer message, Deadline forget) {}
+        private record SentMessage(ByteBuffer message, Deadline expiry) {}
 
         private final Address address;
         private final Deque<SentMessage> recent = new ArrayDeque<>();
@@ -92,7 +92,7 @@ interface ReceiverConnection extends Closeable {
         @Override
         public void send(byte[] message) throws IOException {
             try {
-                if (channel.isConnected() && isEnded()) {
+                if (channel.isConnected() && isClosedByPeer()) {
                     recent.clear();
                     recentBytes = 0;
                     channel.close();
@@ -107,7 +107,7 @@ interface ReceiverConnection extends Closeable {
             }
             while (!recent.isEmpty()
                     && (recentBytes > REPEATED_BYTES_MAX
-                            || recent.getFirst().forget().isOver())) {
+                            || recent.getFirst().expiry().isOver())) {
                 recentBytes -= recent.removeFirst().message().capacity();
             }
             recent.add(new SentMessage(ByteBuffer.wrap(message), Deadline.after(REPEATED)));
@@ -115,7 +115,7 @@ interface ReceiverConnection extends Closeable {
         }
 
         /// The first write after the receiver's end would succeed, and be lost.
-        private boolean isEnded() throws IOException {
+        private boolean isClosedByPeer() throws IOException {
             channel.configureBlocking(false);
             boolean isEnded = channel.read(ignored.clear()) < 0;
             channel.configureBlocking(true);
@@ -125,10 +125,10 @@ interface ReceiverConnection extends Closeable {
         private void connect() throws IOException {
             channel.close();
             channel = SocketChannel.open();
-            channel.socket().connect(address.socket(), TIMEOUT_MILLIS);
+            channel.socket().connect(address.resolve(), TIMEOUT_MILLIS);
             // A proxy without a server accepts, and closes at once.
             Interrupts.runOrReturn(() -> Thread.sleep(REFUSAL_DELAY));
-            if (isEnded()) {
+            if (isClosedByPeer()) {
                 throw new IOException("it closes each connection");
             }
             for (SentMessage sent : recent) {
@@ -164,7 +164,7 @@ interface ReceiverConnection extends Closeable {
 
         @Override
         public void send(byte[] message) throws IOException {
-            InetSocketAddress target = address.socket();
+            InetSocketAddress target = address.resolve();
             boolean isFirst = !channel.isOpen() || !target.equals(channel.getRemoteAddress());
             try {
                 if (isFirst) {

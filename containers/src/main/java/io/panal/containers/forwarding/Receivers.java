@@ -32,7 +32,7 @@ public final class Receivers {
     /// The first error in a driver's options; empty if there is none.
     ///
     /// @param common options that all drivers accept
-    public static Optional<String> mistake(String driver, Map<String, String> options, List<String> common) {
+    public static Optional<String> findOptionError(String driver, Map<String, String> options, List<String> common) {
         List<String> supported = OPTIONS.getOrDefault(driver, List.of());
         for (String option : new TreeSet<>(options.keySet())) {
             if (!supported.contains(option) && !common.contains(option)) {
@@ -41,12 +41,12 @@ public final class Receivers {
         }
         try {
             return switch (driver) {
-                case "syslog" -> SyslogFormat.mistake(options);
+                case "syslog" -> SyslogFormat.findOptionError(options);
                 case "gelf" ->
                     options.getOrDefault("gelf-address", "").isEmpty()
                             ? Optional.of("gelf-address is a required parameter")
-                            : mistake(ReceiverConnection.Address.of(options.getOrDefault("gelf-address", ""), 12201));
-                case "fluentd" -> mistake(fluentd(options));
+                            : findAddressError(ReceiverConnection.Address.parse(options.getOrDefault("gelf-address", ""), 12201));
+                case "fluentd" -> findAddressError(fluentdAddress(options));
                 default -> Optional.empty();
             };
         } catch (IllegalArgumentException wrong) {
@@ -54,31 +54,31 @@ public final class Receivers {
         }
     }
 
-    private static Optional<String> mistake(ReceiverConnection.Address address) {
+    private static Optional<String> findAddressError(ReceiverConnection.Address address) {
         return address.host().isEmpty() ? Optional.of("%s has no host".formatted(address)) : Optional.empty();
     }
 
-    private static ReceiverConnection.Address fluentd(Map<String, String> options) {
+    private static ReceiverConnection.Address fluentdAddress(Map<String, String> options) {
         String said = options.getOrDefault("fluentd-address", "127.0.0.1:24224");
-        return ReceiverConnection.Address.of(said.contains("://") ? said : "tcp://" + said, 24224);
+        return ReceiverConnection.Address.parse(said.contains("://") ? said : "tcp://" + said, 24224);
     }
 
     /// @param options must be valid
     public static Receiver of(String driver, Map<String, String> options, LogSource sender) throws IOException {
         return switch (driver) {
             case "syslog" ->
-                new Syslog(SyslogFormat.of(options, sender), ReceiverConnection.to(SyslogFormat.address(options)));
-            case "journald" -> new Journald(sender, ReceiverConnection.to(Journald.ADDRESS));
+                new Syslog(SyslogFormat.of(options, sender), ReceiverConnection.create(SyslogFormat.address(options)));
+            case "journald" -> new Journald(sender, ReceiverConnection.create(Journald.ADDRESS));
             case "gelf" ->
-                new Gelf(sender, ReceiverConnection.Address.of(options.getOrDefault("gelf-address", ""), 12201));
-            case "fluentd" -> new Fluentd(sender, ReceiverConnection.to(fluentd(options)));
+                new Gelf(sender, ReceiverConnection.Address.parse(options.getOrDefault("gelf-address", ""), 12201));
+            case "fluentd" -> new Fluentd(sender, ReceiverConnection.create(fluentdAddress(options)));
             default -> throw new IllegalArgumentException("not a driver that forwards lines: " + driver);
         };
     }
 
     /// The local ports of the TCP connections that have repeated a packet six times, which takes 13 s or more.
     /// Writing to a host without power succeeds for minutes. Source: Linux, `networking/proc_net_tcp.rst`.
-    public static Set<Integer> unansweredPorts() throws IOException {
+    public static Set<Integer> findStalledPorts() throws IOException {
         Set<Integer> ports = new HashSet<>();
         Path both = Path.of("/proc/net/tcp6");
         try (Stream<String> lines = Files.lines(Files.exists(both) ? both : Path.of("/proc/net/tcp"))) {
@@ -92,7 +92,7 @@ public final class Receivers {
     }
 
     /// Reads an address as [URI] does, but with an error message for users.
-    static URI address(String text) {
+    static URI parseUri(String text) {
         try {
             return URI.create(text);
         } catch (IllegalArgumentException _) {

@@ -14,8 +14,8 @@ final class Syslog implements Receiver {
     }
 
     @Override
-    public void take(Line line) throws IOException {
-        wire.send(form.write(line).getBytes(StandardCharsets.UTF_8));
+    public void send(Line line) throws IOException {
+        wire.send(form.formatLine(line).getBytes(StandardCharsets.UTF_8));
     }
 
     @Override

@@ -30,20 +30,20 @@ record SyslogFormat(String format, int facility, String host, String tag) {
     static SyslogFormat of(Map<String, String> options, LogSource sender) {
         return new SyslogFormat(
                 options.getOrDefault("syslog-format", ""),
-                facility(options.getOrDefault("syslog-facility", "daemon")),
+                parseFacility(options.getOrDefault("syslog-facility", "daemon")),
                 HostName.read(),
                 sender.tag());
     }
 
     static ReceiverConnection.Address address(Map<String, String> options) {
-        return ReceiverConnection.Address.of(options.getOrDefault("syslog-address", USUAL_ADDRESS), 514);
+        return ReceiverConnection.Address.parse(options.getOrDefault("syslog-address", USUAL_ADDRESS), 514);
     }
 
-    static Optional<String> mistake(Map<String, String> options) {
+    static Optional<String> findOptionError(Map<String, String> options) {
         if (!FORMATS.contains(options.getOrDefault("syslog-format", ""))) {
             return Optional.of("Invalid syslog format");
         }
-        if (facility(options.getOrDefault("syslog-facility", "daemon")) < 0) {
+        if (parseFacility(options.getOrDefault("syslog-facility", "daemon")) < 0) {
             return Optional.of("invalid syslog facility");
         }
         var _ = address(options);
@@ -51,14 +51,14 @@ record SyslogFormat(String format, int facility, String host, String tag) {
     }
 
     /// @return -1 if the name is unknown
-    private static int facility(String name) {
+    private static int parseFacility(String name) {
         if (name.matches("local[0-7]")) {
             return FIRST_LOCAL + name.charAt(5) - '0';
         }
         return name.matches("[0-9]|1[0-9]|2[0-3]") ? Integer.parseInt(name) : FACILITIES.indexOf(name);
     }
 
-    String write(Receiver.Line line) {
+    String formatLine(Receiver.Line line) {
         int priority = 8 * facility + (line.isError() ? ERROR : INFORMATIONAL);
         long pid = ProcessHandle.current().pid();
         return switch (format) {

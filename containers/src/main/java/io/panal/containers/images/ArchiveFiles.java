@@ -55,12 +55,12 @@ record ArchiveFiles(ImageStore store, Path smallFiles, Map<String, Location> pla
                 switch (entry.kind()) {
                     case FILE -> {
                         Optional<ImageLayer> stored = size > Manifest.LARGEST_BYTES
-                                ? Optional.of(holder.layer(reader.content(), size, Optional.empty()))
+                                ? Optional.of(holder.addLayer(reader.content(), size, Optional.empty()))
                                 : Optional.empty();
                         places.put(FileNames.clean(entry.name()), new Location(smallBytes, size, "", stored));
                         smallBytes += reader.content().transferTo(small);
                     }
-                    case SYMBOLIC_LINK -> places.put(FileNames.clean(entry.name()), Location.linkTo(beside(entry)));
+                    case SYMBOLIC_LINK -> places.put(FileNames.clean(entry.name()), Location.linkTo(resolveSymlinkTarget(entry)));
                     case HARD_LINK ->
                         places.put(FileNames.clean(entry.name()), Location.linkTo(FileNames.clean(entry.link())));
                     case DIRECTORY, CHARACTER_DEVICE, BLOCK_DEVICE, PIPE -> {
@@ -72,7 +72,7 @@ record ArchiveFiles(ImageStore store, Path smallFiles, Map<String, Location> pla
         return new ArchiveFiles(store, smallFiles, Map.copyOf(places));
     }
 
-    private static String beside(TarEntry link) throws IOException {
+    private static String resolveSymlinkTarget(TarEntry link) throws IOException {
         Path folder = FileNames.path("/" + link.name()).getParent();
         return folder == null
                 ? ""
@@ -109,7 +109,7 @@ record ArchiveFiles(ImageStore store, Path smallFiles, Map<String, Location> pla
     }
 
     /// Reads a whole JSON document.
-    byte[] document(String name) throws IOException {
+    byte[] readDocument(String name) throws IOException {
         Location place = require(name);
         if (place.sizeBytes() > Manifest.LARGEST_BYTES) {
             throw new IOException("invalid archive: %s is larger than 4 MiB".formatted(name));

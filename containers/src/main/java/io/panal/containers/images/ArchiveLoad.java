@@ -62,7 +62,7 @@ public final class ArchiveLoad {
     /// @throws IOException if the archive contains no images, with a message for the user
     public static List<LoadedImage> load(ImageStore store, InputStream archive, Path scratch, Platform platform)
             throws IOException {
-        try (ImageImport holder = store.begin();
+        try (ImageImport holder = store.beginImport();
                 var budget = new ListBudget()) {
             ArchiveFiles files = ArchiveFiles.receive(archive, store, holder, scratch, budget);
             // A compressed archive's checksum comes after its last file.
@@ -74,16 +74,16 @@ public final class ArchiveLoad {
     private static List<LoadedImage> load(ImageStore store, ArchiveFiles files, Platform platform) throws IOException {
         ArchiveLoad load = new ArchiveLoad(store, files, platform);
         try {
-            boolean isForHere = platform.equals(Platform.here());
+            boolean isForHere = platform.equals(Platform.ofHost());
             if (files.find("manifest.json").isPresent()
                     && (isForHere || files.find("index.json").isEmpty())) {
-                return load.ofDocker(json(files.document("manifest.json")));
+                return load.loadDockerManifest(json(files.readDocument("manifest.json")));
             }
             if (files.find("index.json").isPresent()) {
-                return load.ofLayout();
+                return load.loadOciLayout();
             }
             if (files.find("repositories").isPresent()) {
-                return load.ofLayerChains(json(files.document("repositories")));
+                return load.loadLegacyArchive(json(files.readDocument("repositories")));
             }
         } catch (JacksonException wrong) {
             throw new IOException("invalid archive: " + wrong.getOriginalMessage(), wrong);
@@ -95,49 +95,49 @@ public final class ArchiveLoad {
         return LimitedJson.read("manifest.json", bytes, Manifest.LARGEST_BYTES);
     }
 
-    private List<LoadedImage> ofDocker(JsonNode list) throws IOException {
+    private List<LoadedImage> loadDockerManifest(JsonNode list) throws IOException {
         List<LoadedImage> all = new ArrayList<>();
         // Docker's classic store writes `LayerSources`, and new manifests whose digests no registry knows.
         List<LayoutImage> layout = list.path(0).has("LayerSources") ? List.of() : LayoutImage.all(files, platform);
         for (JsonNode one : list) {
             String configuration = one.path("Config").asString("");
-            List<Reference> tags = tags(texts(one.path("RepoTags")));
-            List<String> paths = texts(one.path("Layers"));
+            List<Reference> tags = parseTags(toStrings(one.path("RepoTags")));
+            List<String> paths = toStrings(one.path("Layers"));
             List<LayoutImage> originals = layout.stream()
                     .filter(image -> image.consistsOf(configuration, paths))
                     .toList();
             if (originals.isEmpty()) {
-                all.add(composed(files.document(configuration), paths, tags));
+                all.add(importWithNewManifest(files.readDocument(configuration), paths, tags));
             } else {
-                all.addAll(ofOriginals(originals, tags));
+                all.addAll(importOriginals(originals, tags));
             }
         }
         return all;
     }
 
-    private static List<String> texts(JsonNode array) {
+    private static List<String> toStrings(JsonNode array) {
         return array.valueStream().map(text -> text.asString("")).toList();
     }
 
-    private LoadedImage composed(byte[] configuration, List<String> paths, List<Reference> tags) throws IOException {
+    private LoadedImage importWithNewManifest(byte[] configuration, List<String> paths, List<Reference> tags) throws IOException {
         JsonNode unpacked =
                 ConfigurationDocument.read(configuration).path("rootfs").path("diff_ids");
         if (unpacked.size() != paths.size()) {
             throw new IOException("invalid manifest, layers length mismatch: expected %d, got %d"
                     .formatted(paths.size(), unpacked.size()));
         }
-        try (ImageImport making = store.begin()) {
+        try (ImageImport making = store.beginImport()) {
             List<ImageLayer> layers = new ArrayList<>();
             for (int i = 0; i < paths.size(); i++) {
                 layers.add(
-                        layer(making, paths.get(i), Optional.of(unpacked.path(i).asString(""))));
+                        importLayer(making, paths.get(i), Optional.of(unpacked.path(i).asString(""))));
             }
-            return new LoadedImage(making.compose(layers, configuration, names(configuration, tags)), tags);
+            return new LoadedImage(making.createImage(layers, configuration, namesToAdd(configuration, tags)), tags);
         }
     }
 
     /// Several indexes can list one image, and `manifest.json` then has one entry with the tags of all.
-    private List<LoadedImage> ofOriginals(List<LayoutImage> originals, List<Reference> tags) throws IOException {
+    private List<LoadedImage> importOriginals(List<LayoutImage> originals, List<Reference> tags) throws IOException {
         Map<Digest, List<Reference>> tagsByDigest = new HashMap<>();
         for (Reference tag : tags) {
             LayoutImage owner = originals.stream()
@@ -149,38 +149,38 @@ public final class ArchiveLoad {
         Map<Digest, LoadedImage> all = new LinkedHashMap<>();
         for (LayoutImage image : originals) {
             if (!all.containsKey(image.digest())) {
-                all.put(image.digest(), unchanged(image, tagsByDigest.getOrDefault(image.digest(), List.of())));
+                all.put(image.digest(), importUnchanged(image, tagsByDigest.getOrDefault(image.digest(), List.of())));
             }
         }
         return List.copyOf(all.values());
     }
 
     /// @param repositories the id of each image's top layer, by name and tag
-    private List<LoadedImage> ofLayerChains(JsonNode repositories) throws IOException {
+    private List<LoadedImage> loadLegacyArchive(JsonNode repositories) throws IOException {
         List<LoadedImage> all = new ArrayList<>();
         for (Map.Entry<String, JsonNode> repository : repositories.properties()) {
             for (Map.Entry<String, JsonNode> tag : repository.getValue().properties()) {
-                List<Reference> tags = tags(List.of(repository.getKey() + ":" + tag.getKey()));
+                List<Reference> tags = parseTags(List.of(repository.getKey() + ":" + tag.getKey()));
                 LayerChain chain = LayerChain.read(files, tag.getValue().asString(""));
-                try (ImageImport making = store.begin()) {
+                try (ImageImport making = store.beginImport()) {
                     List<ImageLayer> layers = new ArrayList<>();
                     for (String path : chain.paths()) {
-                        layers.add(layer(making, path, Optional.empty()));
+                        layers.add(importLayer(making, path, Optional.empty()));
                     }
                     byte[] configuration = chain.configuration(layers);
-                    List<String> names = names(configuration, tags);
-                    all.add(new LoadedImage(making.compose(layers, configuration, names), tags));
+                    List<String> names = namesToAdd(configuration, tags);
+                    all.add(new LoadedImage(making.createImage(layers, configuration, names), tags));
                 }
             }
         }
         return all;
     }
 
-    private static List<Reference> tags(List<String> texts) throws IOException {
+    private static List<Reference> parseTags(List<String> texts) throws IOException {
         List<Reference> tags = new ArrayList<>();
         for (String text : texts) {
             try {
-                tags.add(Reference.parse(text).taggedByDefault());
+                tags.add(Reference.parse(text).withDefaultTag());
             } catch (InvalidReferenceException wrong) {
                 throw new IOException("invalid tag %s: %s".formatted(text, wrong.getMessage()), wrong);
             }
@@ -189,15 +189,15 @@ public final class ArchiveLoad {
     }
 
     /// The names to add for an image that gets a new manifest, and so has no digest that anybody could know.
-    private List<String> names(byte[] configuration, List<Reference> tags) throws IOException {
+    private List<String> namesToAdd(byte[] configuration, List<Reference> tags) throws IOException {
         String id = Digest.of(configuration).toString();
-        return names(tags, Optional.empty(), image -> image.configuration().id().equals(id));
+        return namesToAdd(tags, Optional.empty(), image -> image.configuration().id().equals(id));
     }
 
     /// Returns the names to add: the tags that the image does not have yet, or a generated one for a new image.
     ///
     /// @param digest the only digest that a name may contain, because containers trust the names in the store
-    private List<String> names(List<Reference> tags, Optional<Digest> digest, Predicate<StoredImage> isSame)
+    private List<String> namesToAdd(List<Reference> tags, Optional<Digest> digest, Predicate<StoredImage> isSame)
             throws IOException {
         List<String> names = new ArrayList<>();
         for (Reference tag : tags) {
@@ -216,7 +216,7 @@ public final class ArchiveLoad {
         return names;
     }
 
-    private ImageLayer layer(ImageImport making, String path, Optional<String> unpacked) throws IOException {
+    private ImageLayer importLayer(ImageImport making, String path, Optional<String> unpacked) throws IOException {
         ArchiveFiles.Location place = files.require(path);
         if (place.stored().isPresent()) {
             ImageLayer stored = place.stored().get();
@@ -224,11 +224,11 @@ public final class ArchiveLoad {
                     stored.mediaType(), stored.digest(), unpacked.orElse(stored.digest()), stored.sizeBytes());
         }
         try (InputStream in = files.open(place)) {
-            return making.layer(in, place.sizeBytes(), unpacked);
+            return making.addLayer(in, place.sizeBytes(), unpacked);
         }
     }
 
-    private static int read(InputStream in, byte[] piece, long left) throws IOException {
+    private static int readChunk(InputStream in, byte[] piece, long left) throws IOException {
         int count = in.readNBytes(piece, 0, (int) Math.min(piece.length, left));
         if (count == 0) {
             throw new EOFException("unexpected EOF");
@@ -236,14 +236,14 @@ public final class ArchiveLoad {
         return count;
     }
 
-    private void blob(ImageImport making, ArchiveFiles.Location place, String digest) throws IOException {
+    private void importBlob(ImageImport making, ArchiveFiles.Location place, String digest) throws IOException {
         byte[] piece = new byte[PIECE_BYTES];
         try (ContentWriter writer = making.write(digest, place.sizeBytes());
                 InputStream in = files.open(place)) {
             if (!writer.isFinished()) {
                 in.skipNBytes(writer.offset());
                 for (long left = place.sizeBytes() - writer.offset(); left > 0; ) {
-                    int count = read(in, piece, left);
+                    int count = readChunk(in, piece, left);
                     writer.write(piece, 0, count);
                     left -= count;
                 }
@@ -252,12 +252,12 @@ public final class ArchiveLoad {
         }
     }
 
-    private List<LoadedImage> ofLayout() throws IOException {
+    private List<LoadedImage> loadOciLayout() throws IOException {
         List<LoadedImage> all = new ArrayList<>();
         for (Descriptor entry : LayoutImage.entries(files)) {
             LayoutImage image = LayoutImage.find(files, entry, platform)
                     .orElseThrow(() -> new IOException("no image for %s in %s".formatted(platform, entry.digest())));
-            all.add(unchanged(image, tags(image.name().stream().toList())));
+            all.add(importUnchanged(image, parseTags(image.name().stream().toList())));
         }
         if (all.isEmpty()) {
             throw new IOException("invalid archive: its index.json lists no image");
@@ -267,20 +267,20 @@ public final class ArchiveLoad {
 
     /// Stores the image's own documents, so that it keeps its digest. The store checks each blob against its
     /// digest.
-    private LoadedImage unchanged(LayoutImage image, List<Reference> tags) throws IOException {
+    private LoadedImage importUnchanged(LayoutImage image, List<Reference> tags) throws IOException {
         String root = image.digest().toString();
         String manifest = image.manifest().descriptor().digest().toString();
-        List<String> names = names(
+        List<String> names = namesToAdd(
                 tags, Optional.of(image.digest()), stored -> stored.digest().equals(root));
-        try (ImageImport making = store.begin()) {
+        try (ImageImport making = store.beginImport()) {
             for (Descriptor layer : image.manifest().layers()) {
-                blob(
+                importBlob(
                         making,
-                        files.require(LayoutImage.path(layer.digest())),
+                        files.require(LayoutImage.blobPath(layer.digest())),
                         layer.digest().toString());
             }
             Digest configuration = image.manifest().config().digest();
-            making.write(configuration.toString(), files.document(LayoutImage.path(configuration)));
+            making.write(configuration.toString(), files.readDocument(LayoutImage.blobPath(configuration)));
             making.write(manifest, image.manifest().bytes().toArray());
             making.write(root, image.root().bytes().toArray());
             return new LoadedImage(

@@ -58,10 +58,10 @@ public final class ArchiveSave {
     /// Writes all images; shared layers only once.
     public static void save(ImageStore store, List<TaggedImage> images, OutputStream out) throws IOException {
         ArchiveSave save = new ArchiveSave(store, new TarWriter(out));
-        save.folder("blobs");
-        save.folder("blobs/sha256");
+        save.writeDirectory("blobs");
+        save.writeDirectory("blobs/sha256");
         for (TaggedImage image : images) {
-            save.image(image);
+            save.writeImage(image);
         }
         save.finish();
     }
@@ -69,14 +69,14 @@ public final class ArchiveSave {
     /// As [#save], for an image without an index whose manifest and layers must stay as they are stored.
     ///
     /// @param annotations the annotations of the reference to its manifest
-    public static void saveFormed(
+    public static void saveWithStoredLayers(
             ImageStore store, TaggedImage tagged, Map<String, String> annotations, OutputStream out)
             throws IOException {
         ArchiveSave save = new ArchiveSave(store, new TarWriter(out));
-        save.folder("blobs");
-        save.folder("blobs/sha256");
-        save.storedBlobs(tagged.image());
-        save.name(tagged, store.manifest(tagged.image()), store.layers(tagged.image()));
+        save.writeDirectory("blobs");
+        save.writeDirectory("blobs/sha256");
+        save.writeStoredBlobs(tagged.image());
+        save.addToIndexes(tagged, store.manifest(tagged.image()), store.layers(tagged.image()));
         for (JsonNode descriptor : save.manifests) {
             annotations.forEach((name, value) ->
                     ((ObjectNode) descriptor).withObjectProperty("annotations").put(name, value));
@@ -90,14 +90,14 @@ public final class ArchiveSave {
     public static void saveUnchanged(ImageStore store, StoredImage image, String mediaType, OutputStream out)
             throws IOException {
         ArchiveSave save = new ArchiveSave(store, new TarWriter(out));
-        save.storedBlobs(image);
+        save.writeStoredBlobs(image);
         long sizeBytes = store.size(image.digest()).orElseThrow();
-        describe(save.manifests.addObject(), mediaType, image.digest(), sizeBytes);
-        save.index();
+        fillDescriptor(save.manifests.addObject(), mediaType, image.digest(), sizeBytes);
+        save.writeIndex();
         save.tar.finish();
     }
 
-    private void storedBlobs(StoredImage image) throws IOException {
+    private void writeStoredBlobs(StoredImage image) throws IOException {
         Set<String> blobs = new TreeSet<>(List.of(
                 image.digest(),
                 store.manifest(image).digest(),
@@ -105,49 +105,49 @@ public final class ArchiveSave {
         store.layers(image).forEach(layer -> blobs.add(layer.digest()));
         for (String digest : blobs) {
             try (InputStream in = store.open(digest, 0)) {
-                file(path(digest), store.size(digest).orElseThrow(), in);
+                writeFile(blobPath(digest), store.size(digest).orElseThrow(), in);
             }
         }
     }
 
-    private void folder(String name) throws IOException {
+    private void writeDirectory(String name) throws IOException {
         tar.add(TarEntry.directory(name, 0755, TarEntry.Owner.ROOT, Instant.EPOCH));
     }
 
-    private void file(String name, byte[] content) throws IOException {
-        file(name, content.length, new ByteArrayInputStream(content));
+    private void writeFile(String name, byte[] content) throws IOException {
+        writeFile(name, content.length, new ByteArrayInputStream(content));
     }
 
-    private void file(String name, long sizeBytes, InputStream content) throws IOException {
+    private void writeFile(String name, long sizeBytes, InputStream content) throws IOException {
         tar.add(TarEntry.file(name, 0644, TarEntry.Owner.ROOT, Instant.EPOCH, sizeBytes), content);
     }
 
-    private static String path(String digest) {
+    private static String blobPath(String digest) {
         return "blobs/" + digest.replace(':', '/');
     }
 
-    private void image(TaggedImage tagged) throws IOException {
+    private void writeImage(TaggedImage tagged) throws IOException {
         StoredImage image = tagged.image();
-        byte[] configuration = store.source(image);
+        byte[] configuration = store.readConfigurationJson(image);
         List<ImageLayer> layers = new ArrayList<>();
         for (ImageLayer layer : store.layers(image)) {
-            layers.add(layer(layer));
+            layers.add(writeLayer(layer));
         }
-        blob(image.configuration().id(), configuration, image.createdAt());
-        byte[] manifest = manifest(image.configuration().id(), configuration.length, layers);
+        writeBlobOnce(image.configuration().id(), configuration, image.createdAt());
+        byte[] manifest = createManifest(image.configuration().id(), configuration.length, layers);
         String digest = Digest.of(manifest).toString();
-        blob(digest, manifest, Instant.EPOCH);
-        name(tagged, new ImageManifest(MediaType.OCI_MANIFEST, digest, manifest.length), layers);
+        writeBlobOnce(digest, manifest, Instant.EPOCH);
+        addToIndexes(tagged, new ImageManifest(MediaType.OCI_MANIFEST, digest, manifest.length), layers);
     }
 
     /// Adds the image to the archive's lists.
-    private void name(TaggedImage tagged, ImageManifest manifest, List<ImageLayer> layers) {
+    private void addToIndexes(TaggedImage tagged, ImageManifest manifest, List<ImageLayer> layers) {
         if (tagged.tags().isEmpty()) {
-            describe(manifests.addObject(), manifest.mediaType(), manifest.digest(), manifest.sizeBytes());
+            fillDescriptor(manifests.addObject(), manifest.mediaType(), manifest.digest(), manifest.sizeBytes());
         }
         for (Reference tag : tagged.tags()) {
             ObjectNode one = manifests.addObject();
-            describe(one, manifest.mediaType(), manifest.digest(), manifest.sizeBytes());
+            fillDescriptor(one, manifest.mediaType(), manifest.digest(), manifest.sizeBytes());
             String name = tag.tag().orElse("latest");
             one.putObject("annotations")
                     .put("io.containerd.image.name", tag.toString())
@@ -155,13 +155,13 @@ public final class ArchiveSave {
             String top = layers.isEmpty() ? "" : layers.getLast().digest();
             repositories.withObjectProperty(tag.familiarName()).put(name, top.replaceFirst("^sha256:", ""));
         }
-        list(tagged, layers);
+        addToDockerManifest(tagged, layers);
     }
 
     /// Adds the image to `manifest.json`, which older programs read.
-    private void list(TaggedImage tagged, List<ImageLayer> layers) {
+    private void addToDockerManifest(TaggedImage tagged, List<ImageLayer> layers) {
         ObjectNode one = list.addObject();
-        one.put("Config", path(tagged.image().configuration().id()));
+        one.put("Config", blobPath(tagged.image().configuration().id()));
         if (tagged.tags().isEmpty()) {
             one.putNull("RepoTags");
         } else {
@@ -171,16 +171,16 @@ public final class ArchiveSave {
         ArrayNode paths = one.putArray("Layers");
         ObjectNode sources = JsonMapper.shared().createObjectNode();
         for (ImageLayer layer : layers) {
-            paths.add(path(layer.digest()));
-            describe(sources.putObject(layer.unpacked()), layer.mediaType(), layer.digest(), layer.sizeBytes());
+            paths.add(blobPath(layer.digest()));
+            fillDescriptor(sources.putObject(layer.unpacked()), layer.mediaType(), layer.digest(), layer.sizeBytes());
         }
         one.set("LayerSources", sources);
     }
 
-    private void blob(String digest, byte[] content, Instant modified) throws IOException {
+    private void writeBlobOnce(String digest, byte[] content, Instant modified) throws IOException {
         if (written.add(digest)) {
             tar.add(
-                    TarEntry.file(path(digest), 0644, TarEntry.Owner.ROOT, modified, content.length),
+                    TarEntry.file(blobPath(digest), 0644, TarEntry.Owner.ROOT, modified, content.length),
                     new ByteArrayInputStream(content));
         }
     }
@@ -188,16 +188,16 @@ public final class ArchiveSave {
     /// Writes a layer, unless it was written before.
     ///
     /// @return the layer as written
-    private ImageLayer layer(ImageLayer layer) throws IOException {
+    private ImageLayer writeLayer(ImageLayer layer) throws IOException {
         Compression compression = store.compression(layer.digest());
         boolean zipped = compression == Compression.GZIP;
-        long size = zipped ? plainSize(layer) : layer.sizeBytes();
+        long size = zipped ? measureUncompressedSize(layer) : layer.sizeBytes();
         ImageLayer plain = zipped
                 ? new ImageLayer(MediaType.OCI_LAYER, layer.unpacked(), layer.unpacked(), size)
                 : new ImageLayer(compression.mediaType(), layer.digest(), layer.unpacked(), size);
         if (written.add(plain.digest())) {
             try (InputStream in = open(layer, zipped)) {
-                file(path(plain.digest()), size, in);
+                writeFile(blobPath(plain.digest()), size, in);
             }
         }
         return plain;
@@ -209,42 +209,42 @@ public final class ArchiveSave {
     }
 
     /// An archive contains a file's size before its content.
-    private long plainSize(ImageLayer layer) throws IOException {
+    private long measureUncompressedSize(ImageLayer layer) throws IOException {
         try (InputStream in = open(layer, true)) {
             return in.transferTo(OutputStream.nullOutputStream());
         }
     }
 
-    private static byte[] manifest(String configuration, long sizeBytes, List<ImageLayer> layers) {
+    private static byte[] createManifest(String configuration, long sizeBytes, List<ImageLayer> layers) {
         ObjectNode manifest = JsonMapper.shared().createObjectNode();
         manifest.put("schemaVersion", 2);
         manifest.put("mediaType", MediaType.OCI_MANIFEST);
-        describe(manifest.putObject("config"), MediaType.OCI_CONFIG, configuration, sizeBytes);
+        fillDescriptor(manifest.putObject("config"), MediaType.OCI_CONFIG, configuration, sizeBytes);
         ArrayNode all = manifest.putArray("layers");
-        layers.forEach(layer -> describe(all.addObject(), layer.mediaType(), layer.digest(), layer.sizeBytes()));
+        layers.forEach(layer -> fillDescriptor(all.addObject(), layer.mediaType(), layer.digest(), layer.sizeBytes()));
         return JsonMapper.shared().writeValueAsBytes(manifest);
     }
 
-    private static void describe(ObjectNode node, String mediaType, String digest, long sizeBytes) {
+    private static void fillDescriptor(ObjectNode node, String mediaType, String digest, long sizeBytes) {
         node.put("mediaType", mediaType);
         node.put("digest", digest);
         node.put("size", sizeBytes);
     }
 
-    private void index() throws IOException {
+    private void writeIndex() throws IOException {
         ObjectNode index = JsonMapper.shared().createObjectNode();
         index.put("schemaVersion", 2);
         index.put("mediaType", MediaType.OCI_INDEX);
         index.set("manifests", manifests);
-        file("index.json", JsonMapper.shared().writeValueAsBytes(index));
+        writeFile("index.json", JsonMapper.shared().writeValueAsBytes(index));
     }
 
     private void finish() throws IOException {
-        index();
-        file("manifest.json", JsonMapper.shared().writeValueAsBytes(list));
-        file("oci-layout", "{\"imageLayoutVersion\": \"1.0.0\"}".getBytes(StandardCharsets.UTF_8));
+        writeIndex();
+        writeFile("manifest.json", JsonMapper.shared().writeValueAsBytes(list));
+        writeFile("oci-layout", "{\"imageLayoutVersion\": \"1.0.0\"}".getBytes(StandardCharsets.UTF_8));
         if (!repositories.isEmpty()) {
-            file("repositories", JsonMapper.shared().writeValueAsBytes(repositories));
+            writeFile("repositories", JsonMapper.shared().writeValueAsBytes(repositories));
         }
         tar.finish();
     }

@@ -28,11 +28,11 @@ public final class EarlyPulls implements ImageSource {
     /// Reports a result also after a bug, because the update would wait for ever.
     public void pull(AgentEffect.Pull pull, Consumer<AgentEvent> agent) {
         pulled.values().removeIf(old -> old.age().hasReached(VALIDITY));
-        source.forgetRefusals();
+        source.clearCachedFailures();
         String error = "internal error, see the node's log";
         try {
             for (TaskImage image : pull.request().images()) {
-                pulled.put(image, new PrePulledImage(source.ensure(image), Stopwatch.started()));
+                pulled.put(image, new PrePulledImage(source.ensure(image), Stopwatch.start()));
             }
             error = "";
         } catch (IOException | IllegalArgumentException refused) {

@@ -57,22 +57,22 @@ public record ImageForm(LayerCompression packing, List<Annotation> annotations, 
     /// @param isIndexed whether an index lists them; otherwise there must be only one
     public StoredImage store(ImageStore store, Map<Platform, StoredImage> images, boolean isIndexed, String name)
             throws IOException {
-        try (ImageImport making = store.begin()) {
+        try (ImageImport making = store.beginImport()) {
             List<StoredImage> members = new ArrayList<>();
             for (var image : images.entrySet()) {
-                members.add(making.compose(
-                        packing.layers(store, making, image.getValue()),
-                        store.source(image.getValue()),
+                members.add(making.createImage(
+                        packing.convertLayers(store, making, image.getValue()),
+                        store.readConfigurationJson(image.getValue()),
                         isIndexed ? List.of() : List.of(name),
-                        manifest -> describeManifest(manifest, image.getKey())));
+                        manifest -> applyToManifest(manifest, image.getKey())));
             }
             return isIndexed
-                    ? making.index(members, List.of(name), index -> describeIndex(index, List.copyOf(images.keySet())))
+                    ? making.createIndex(members, List.of(name), index -> applyToIndex(index, List.copyOf(images.keySet())))
                     : members.getFirst();
         }
     }
 
-    private void describeManifest(ObjectNode manifest, Platform platform) {
+    private void applyToManifest(ObjectNode manifest, Platform platform) {
         annotate(manifest, AnnotationTarget.MANIFEST, Optional.of(platform));
         if (hasDockerTypes) {
             manifest.put("mediaType", MediaType.DOCKER_MANIFEST);
@@ -86,7 +86,7 @@ public record ImageForm(LayerCompression packing, List<Annotation> annotations, 
         }
     }
 
-    private void describeIndex(ObjectNode index, List<Platform> platforms) {
+    private void applyToIndex(ObjectNode index, List<Platform> platforms) {
         annotate(index, AnnotationTarget.INDEX, Optional.empty());
         for (int i = 0; i < platforms.size(); i++) {
             annotate(

@@ -11,5 +11,5 @@ public interface ImageSource {
     String ensure(TaskImage image) throws IOException, InterruptedException;
 
     /// The next call asks a registry again, also one that has just refused.
-    default void forgetRefusals() {}
+    default void clearCachedFailures() {}
 }

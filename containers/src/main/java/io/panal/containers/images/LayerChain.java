@@ -33,7 +33,7 @@ record LayerChain(List<String> paths, ObjectNode top) {
     }
 
     private static ObjectNode document(ArchiveFiles files, String id) throws IOException {
-        JsonNode document = ConfigurationDocument.read(files.document(id + "/json"));
+        JsonNode document = ConfigurationDocument.read(files.readDocument(id + "/json"));
         if (document instanceof ObjectNode object) {
             return object;
         }
@@ -43,10 +43,10 @@ record LayerChain(List<String> paths, ObjectNode top) {
     /// The image's configuration in today's format.
     byte[] configuration(List<ImageLayer> layers) {
         ObjectNode document = top.deepCopy().retain("created", "author", "architecture", "os", "config");
-        document.put("os", top.path("os").asString(Platform.here().os()));
+        document.put("os", top.path("os").asString(Platform.ofHost().os()));
         document.put(
                 "architecture",
-                top.path("architecture").asString(Platform.here().architecture()));
+                top.path("architecture").asString(Platform.ofHost().architecture()));
         ArrayNode digests = document.putObject("rootfs").put("type", "layers").putArray("diff_ids");
         layers.forEach(layer -> digests.add(layer.unpacked()));
         return Codec.JSON.write(document);

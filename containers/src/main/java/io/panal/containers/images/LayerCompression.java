@@ -35,21 +35,21 @@ public record LayerCompression(Compression compression, Optional<Integer> level,
     /// Adds the layers that need another compression.
     ///
     /// @return all layers, lowest first
-    List<ImageLayer> layers(ImageStore store, ImageImport making, StoredImage image) throws IOException {
+    List<ImageLayer> convertLayers(ImageStore store, ImageImport making, StoredImage image) throws IOException {
         List<ImageLayer> packed = new ArrayList<>();
         for (ImageLayer layer : store.layers(image)) {
             Compression stored = store.compression(layer.digest());
             boolean stays = stored == compression || (stored != Compression.NONE && !isForced);
-            packed.add(stays ? layer : converted(store, making, layer, stored));
+            packed.add(stays ? layer : recompress(store, making, layer, stored));
         }
         return packed;
     }
 
-    private ImageLayer converted(ImageStore store, ImageImport making, ImageLayer layer, Compression stored)
+    private ImageLayer recompress(ImageStore store, ImageImport making, ImageLayer layer, Compression stored)
             throws IOException {
         try (InputStream blob = store.open(layer.digest(), 0);
                 InputStream archive = stored == Compression.NONE ? blob : PlainArchive.of(blob)) {
-            ImageLayer packed = making.layer(out -> {
+            ImageLayer packed = making.addLayer(out -> {
                 switch (compression) {
                     case NONE -> archive.transferTo(out);
                     case GZIP -> gzip(archive, out);
@@ -58,11 +58,11 @@ public record LayerCompression(Compression compression, Optional<Integer> level,
             });
             return new ImageLayer(compression.mediaType(), packed.digest(), layer.unpacked(), packed.sizeBytes());
         } catch (InterruptedException _) {
-            throw interrupted();
+            throw restoreInterrupt();
         }
     }
 
-    private static InterruptedIOException interrupted() {
+    private static InterruptedIOException restoreInterrupt() {
         Thread.currentThread().interrupt();
         return new InterruptedIOException("interrupted while a layer was compressed");
     }
@@ -100,7 +100,7 @@ public record LayerCompression(Compression compression, Optional<Integer> level,
         } catch (ExecutionException failed) {
             throw new IOException("cannot read a layer to compress it: " + failed.getMessage(), failed);
         } catch (InterruptedException _) {
-            throw interrupted();
+            throw restoreInterrupt();
         }
     }
 

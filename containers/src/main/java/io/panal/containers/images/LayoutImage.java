@@ -36,7 +36,7 @@ record LayoutImage(Optional<String> name, Manifest root, Manifest.Image manifest
         if (entry.annotations().containsKey("io.containerd.manifest.subject")) {
             return true;
         }
-        if (!isIn(files, entry)) {
+        if (!containsBlob(files, entry)) {
             return false;
         }
         return switch (read(files, entry)) {
@@ -55,7 +55,7 @@ record LayoutImage(Optional<String> name, Manifest root, Manifest.Image manifest
 
     private static List<Descriptor> allEntries(ArchiveFiles files) throws IOException {
         return files.find("index.json").isPresent()
-                        && Manifest.parse(files.document("index.json"), MediaType.OCI_INDEX)
+                        && Manifest.parse(files.readDocument("index.json"), MediaType.OCI_INDEX)
                                 instanceof Manifest.Index index
                 ? index.manifests()
                 : List.of();
@@ -73,18 +73,18 @@ record LayoutImage(Optional<String> name, Manifest root, Manifest.Image manifest
     /// @return empty if the archive lacks the platform's manifest; Docker saves only the platforms that it has
     static Optional<LayoutImage> find(ArchiveFiles files, Descriptor entry, Platform platform) throws IOException {
         Optional<Manifest> parent = Optional.empty();
-        Optional<Descriptor> next = Optional.of(entry).filter(one -> isIn(files, one));
+        Optional<Descriptor> next = Optional.of(entry).filter(one -> containsBlob(files, one));
         while (next.isPresent()) {
             switch (read(files, next.get())) {
                 case Manifest.Image image -> {
                     // As after a pull, an index stands only for its image for this host.
-                    Manifest root = platform.equals(Platform.here()) ? parent.orElse(image) : image;
+                    Manifest root = platform.equals(Platform.ofHost()) ? parent.orElse(image) : image;
                     return Optional.of(new LayoutImage(name(entry), root, image));
                 }
                 case Manifest.Index index -> {
                     parent = Optional.of(index);
                     List<Descriptor> present = index.manifests().stream()
-                            .filter(one -> isIn(files, one))
+                            .filter(one -> containsBlob(files, one))
                             .toList();
                     next = platform.best(present, Descriptor::platform);
                 }
@@ -93,15 +93,15 @@ record LayoutImage(Optional<String> name, Manifest root, Manifest.Image manifest
         return Optional.empty();
     }
 
-    private static boolean isIn(ArchiveFiles files, Descriptor blob) {
-        return files.find(path(blob.digest())).isPresent();
+    private static boolean containsBlob(ArchiveFiles files, Descriptor blob) {
+        return files.find(blobPath(blob.digest())).isPresent();
     }
 
     private static Manifest read(ArchiveFiles files, Descriptor one) throws IOException {
-        byte[] bytes = files.document(path(one.digest()));
+        byte[] bytes = files.readDocument(blobPath(one.digest()));
         if (!one.digest().matches(one.digest().hasher().digest(bytes))) {
             throw new IOException("invalid archive: %s does not match its digest; save the image again"
-                    .formatted(path(one.digest())));
+                    .formatted(blobPath(one.digest())));
         }
         return Manifest.parse(bytes, one.mediaType());
     }
@@ -113,7 +113,7 @@ record LayoutImage(Optional<String> name, Manifest root, Manifest.Image manifest
                 .filter(name -> !name.isEmpty());
     }
 
-    static String path(Digest digest) {
+    static String blobPath(Digest digest) {
         return "blobs/%s/%s".formatted(digest.algorithm(), digest.hex());
     }
 
@@ -123,9 +123,9 @@ record LayoutImage(Optional<String> name, Manifest root, Manifest.Image manifest
 
     /// Whether an entry of `manifest.json` with these files means this image.
     boolean consistsOf(String configuration, List<String> layers) {
-        return configuration.equals(path(manifest.config().digest()))
+        return configuration.equals(blobPath(manifest.config().digest()))
                 && layers.equals(manifest.layers().stream()
-                        .map(layer -> path(layer.digest()))
+                        .map(layer -> blobPath(layer.digest()))
                         .toList());
     }
 }

@@ -70,7 +70,7 @@ public final class LocalImages {
     public PulledImage pull(Puller.Order order, Consumer<PullProgress> progress) throws IOException {
         PulledImage pulled = pull(order, puller.registry(order, progress), progress);
         // What a user has asked for stays until a user removes it.
-        store.cached().release(pulled.target().digest().toString());
+        store.cached().untrack(pulled.target().digest().toString());
         return pulled;
     }
 
@@ -81,7 +81,7 @@ public final class LocalImages {
 
     /// Pulls from any origin, such as other nodes. The image may be removed again once nothing uses it.
     public PulledImage pull(Puller.Order order, Origin origin, Consumer<PullProgress> progress) throws IOException {
-        Stopwatch begin = Stopwatch.started();
+        Stopwatch begin = Stopwatch.start();
         Reference name = order.name();
         PulledImage pulled;
         try (StoreSink.Hold _ = sink.hold()) {
@@ -122,15 +122,15 @@ public final class LocalImages {
     public Descriptor push(
             Reference name, StoredImage image, RegistryCredentials credentials, Consumer<PullProgress> progress)
             throws IOException {
-        return pushUnchanged(name, isFinal(name, image) ? image : packed(name, image), credentials, progress);
+        return pushUnchanged(name, mustPushUnchanged(name, image) ? image : compressForPush(name, image), credentials, progress);
     }
 
     /// Whether compressing the layers would lose something: annotations, other platforms, or a digest that the
     /// registry already has. buildx pushes an image once more after the builder has pushed it.
-    private boolean isFinal(Reference name, StoredImage image) throws IOException {
+    private boolean mustPushUnchanged(Reference name, StoredImage image) throws IOException {
         return image.names().contains(name.name() + "@" + image.digest())
                 || Codec.JSON.parse(store.readAll(image.digest())).has("annotations")
-                || store.members(image).size() > 1;
+                || store.platformImages(image).size() > 1;
     }
 
     /// Pushes an image that has the form in which it shall be published.
@@ -147,29 +147,29 @@ public final class LocalImages {
 
     /// Returns the image in the form that registries expect. It takes over the name, because services are pinned
     /// to the digest in the registry. The former image stays available by its digest.
-    private StoredImage packed(Reference name, StoredImage image) throws IOException {
-        try (ImageImport making = store.begin()) {
-            List<ImageLayer> packed = LayerCompression.USUAL.layers(store, making, image);
+    private StoredImage compressForPush(Reference name, StoredImage image) throws IOException {
+        try (ImageImport making = store.beginImport()) {
+            List<ImageLayer> packed = LayerCompression.USUAL.convertLayers(store, making, image);
             if (packed.equals(store.layers(image))) {
                 return image;
             }
             String previous = image.digest().substring(image.digest().indexOf(':') + 1);
             store.tag(image.names().getFirst(), ImageStore.UNNAMED + previous);
-            byte[] configuration = store.source(image);
-            return making.compose(packed, configuration, List.of(name.storeName()));
+            byte[] configuration = store.readConfigurationJson(image);
+            return making.createImage(packed, configuration, List.of(name.storeName()));
         }
     }
 
     /// Joins the images of several platforms under one name. An [ImageForm] compresses their layers.
     ///
     /// @param images the first is the one that runs here
-    public StoredImage joined(List<StoredImage> images, String name) throws IOException {
-        try (ImageImport making = store.begin()) {
+    public StoredImage createMultiPlatformImage(List<StoredImage> images, String name) throws IOException {
+        try (ImageImport making = store.beginImport()) {
             List<StoredImage> members = new ArrayList<>();
             for (StoredImage image : images) {
-                members.add(making.compose(store.layers(image), store.source(image), List.of()));
+                members.add(making.createImage(store.layers(image), store.readConfigurationJson(image), List.of()));
             }
-            return making.index(members, List.of(name), _ -> {});
+            return making.createIndex(members, List.of(name), _ -> {});
         }
     }
 
@@ -178,7 +178,7 @@ public final class LocalImages {
             throws IOException, InterruptedException {
         Reference exact;
         try {
-            exact = Reference.parse(order.name().name() + "@" + puller.choose(order));
+            exact = Reference.parse(order.name().name() + "@" + puller.resolvePlatformDigest(order));
         } catch (InvalidReferenceException invalid) {
             throw new IOException(invalid.getMessage(), invalid);
         }

@@ -34,8 +34,8 @@ final class StoreSink implements ContentSink {
 
     /// Protects everything written until it is closed; hold it during each pull.
     Hold hold() throws ContainersException {
-        ImageImport _ = enter();
-        return this::leave;
+        ImageImport _ = acquireLease();
+        return this::releaseLease;
     }
 
     /// A pull in progress.
@@ -44,17 +44,17 @@ final class StoreSink implements ContentSink {
         void close() throws ContainersException;
     }
 
-    private synchronized ImageImport enter() throws ContainersException {
+    private synchronized ImageImport acquireLease() throws ContainersException {
         ImageImport lease = shared;
         if (lease == null) {
-            lease = store.begin();
+            lease = store.beginImport();
             shared = lease;
         }
         users++;
         return lease;
     }
 
-    private synchronized void leave() throws ContainersException {
+    private synchronized void releaseLease() throws ContainersException {
         users--;
         if (users == 0 && shared != null) {
             shared.close();
@@ -69,11 +69,11 @@ final class StoreSink implements ContentSink {
 
     @Override
     public boolean retain(Digest digest) throws IOException {
-        ImageImport lease = enter();
+        ImageImport lease = acquireLease();
         try {
             return lease.retain(digest.toString());
         } finally {
-            leave();
+            releaseLease();
         }
     }
 
@@ -95,29 +95,29 @@ final class StoreSink implements ContentSink {
 
     @Override
     public Writer open(Descriptor blob) throws IOException {
-        ImageImport lease = enter();
+        ImageImport lease = acquireLease();
         try {
             String digest = blob.digest().toString();
-            return new BlobWriter(lease.take(digest), digest);
+            return new BlobWriter(lease.openBlobFile(digest), digest);
         } catch (IOException | RuntimeException failed) {
-            leave();
+            releaseLease();
             throw failed;
         }
     }
 
     @Override
     public void unpack(Digest manifest, Downloads downloads) throws IOException {
-        ImageImport lease = enter();
+        ImageImport lease = acquireLease();
         try {
-            lease.unpackArriving(manifest.toString(), downloads);
+            lease.unpackWhileDownloading(manifest.toString(), downloads);
         } finally {
-            leave();
+            releaseLease();
         }
     }
 
     @Override
     public void complete(PulledImage image, Consumer<PullProgress> progress) throws IOException {
-        ImageImport lease = enter();
+        ImageImport lease = acquireLease();
         try {
             Reference name = image.name();
             List<String> names = new ArrayList<>();
@@ -132,7 +132,7 @@ final class StoreSink implements ContentSink {
                     image.target().mediaType(),
                     image.manifest().descriptor().digest().toString());
         } finally {
-            leave();
+            releaseLease();
         }
     }
 
@@ -177,7 +177,7 @@ final class StoreSink implements ContentSink {
             try {
                 file.close();
             } finally {
-                leave();
+                releaseLease();
             }
         }
     }

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 public final class Cgroups {
     private static final Path ROOT = Path.of("/sys/fs/cgroup");
 
-    /// The group for the processes that [#makeRoom] moves.
+    /// The group for the processes that [#prepareParent] moves.
     private static final String OURS = "panal.daemon";
 
     private static final List<String> CONTROLLERS = List.of("cpu", "cpuset", "memory", "pids", "io");
@@ -25,7 +25,7 @@ public final class Cgroups {
     /// daemon's processes must first move to a group of their own.
     ///
     /// Source: the kernel's `cgroup-v2.rst`, "No Internal Process Constraint".
-    static void makeRoom(HostFeatures host, String parent) throws IOException {
+    static void prepareParent(HostFeatures host, String parent) throws IOException {
         if (!host.unified() || !Files.exists(ROOT.resolve("cgroup.type"))) {
             return;
         }
@@ -34,10 +34,10 @@ public final class Cgroups {
         for (var pid : Files.readAllLines(ROOT.resolve("cgroup.procs"))) {
             move(pid, ours);
         }
-        enable(ROOT);
+        enableControllers(ROOT);
         var group = ROOT.resolve(parent.substring(1));
         Files.createDirectories(group);
-        enable(group);
+        enableControllers(group);
     }
 
     /// Which weights for disk access the kernel supports. Few kernels have any.
@@ -56,7 +56,7 @@ public final class Cgroups {
         }
         var group = Files.createDirectories(hierarchy.resolve(parent.substring(1)));
         if (host.unified()) {
-            enable(ROOT);
+            enableControllers(ROOT);
             boolean byDevice = Files.exists(group.resolve("io.bfq.weight"));
             return new DiskWeights(byDevice || Files.exists(group.resolve("io.weight")), byDevice);
         }
@@ -89,7 +89,7 @@ public final class Cgroups {
         }
     }
 
-    private static void enable(Path group) throws IOException {
+    private static void enableControllers(Path group) throws IOException {
         var available = List.of(
                 Files.readString(group.resolve("cgroup.controllers")).strip().split(" "));
         for (var controller : CONTROLLERS) {
@@ -103,7 +103,7 @@ public final class Cgroups {
     /// exist.
     ///
     /// @param group absolute path below the root, for both versions
-    static Map<String, Long> memory(String group) throws IOException {
+    static Map<String, Long> readMemoryStat(String group) throws IOException {
         var relative = group.substring(1);
         var unified = ROOT.resolve(relative).resolve("memory.stat");
         var file = Files.exists(unified)

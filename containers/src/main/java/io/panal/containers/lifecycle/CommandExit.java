@@ -14,7 +14,7 @@ public final class CommandExit {
     private CommandExit() {}
 
     /// Whether a start failed because the command is missing or cannot be run.
-    public static boolean isCommandsFault(ContainersException failed) {
+    public static boolean isCausedByCommand(ContainersException failed) {
         return of(failed, NOT_STARTED) != NOT_STARTED;
     }
 

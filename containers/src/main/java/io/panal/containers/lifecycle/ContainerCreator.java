@@ -63,14 +63,14 @@ final class ContainerCreator {
         var labels = new TreeMap<String, String>(image.configuration().labels());
         labels.putAll(requested.labels());
         var plan = requested
-                .on(requested.host().watched(health(requested, image.configuration())))
-                .labelled(labels);
-        VolumeMounts.requireResponses(plan);
-        var mistake = onUserPaths(plan, () -> RuntimeSpecification.mistake(plan));
+                .withHost(requested.host().withHealthCheck(effectiveHealthCheck(requested, image.configuration())))
+                .withLabels(labels);
+        VolumeMounts.requireResponsiveMounts(plan);
+        var mistake = runOffCarrierThread(plan, () -> RuntimeSpecification.findMountError(plan));
         if (mistake.isPresent()) {
             throw ContainersException.invalid(mistake.get());
         }
-        var chain = ImageDocuments.chain(image.configuration().layers());
+        var chain = ImageDocuments.chainIds(image.configuration().layers());
         var top = chain.isEmpty() ? "" : chain.getLast();
         var directory = settings.directory(plan.id());
         var process = process(plan, image.configuration().process(), layers.accounts(top));
@@ -82,12 +82,12 @@ final class ContainerCreator {
             var specification = new RuntimeSpecification(plan, process, host, directory, settings.cgroup(plan)).json();
             var kept = new ContainerRecords.StoredPlan(plan, image.digest());
             var createdAt = records.create(kept, specification);
-            var mounts = tasks.prepare(plan.id(), top);
+            var mounts = tasks.prepareLayer(plan.id(), top);
             WritableLayer writable = RootFiles.writable(mounts.getFirst());
-            writable.coverDevices();
+            writable.ensureDevDirectory();
             VolumeCopy.Layers files = () -> top.isEmpty() ? List.of() : layers.layers(top);
-            boolean _ = onUserPaths(plan, () -> {
-                VolumeCopy.fill(plan, files, volumes, directory);
+            boolean _ = runOffCarrierThread(plan, () -> {
+                VolumeCopy.populate(plan, files, volumes, directory);
                 for (MountPlan.Volume part :
                         VolumeCopy.partsFor(image.configuration().volumes(), plan)) {
                     VolumeCopy.createPart(part, files, volumes, directory);
@@ -98,7 +98,7 @@ final class ContainerCreator {
             writable.flushDirectories();
             leftovers.finishCreation(plan.id());
             var container = track(new ContainerRecords.LoadedRecord(kept, createdAt));
-            container.mountedBy(mounts);
+            container.cacheMounts(mounts);
             return container;
         } catch (IOException failed) {
             records.delete(plan.id());
@@ -124,16 +124,16 @@ final class ContainerCreator {
     }
 
     /// A mount whose server stops answering would hold one of the few carriers of virtual threads.
-    private static <T> T onUserPaths(ContainerPlan plan, NetworkNamespace.NamespaceAction<T> work) throws IOException {
+    private static <T> T runOffCarrierThread(ContainerPlan plan, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         return plan.mounts().isEmpty() ? work.run() : SingleUseThread.run(work);
     }
 
-    private static Optional<HealthPlan> health(ContainerPlan plan, ImageConfiguration image) {
+    private static Optional<HealthPlan> effectiveHealthCheck(ContainerPlan plan, ImageConfiguration image) {
         return plan.host()
                 .health()
-                .map(check -> check.over(image.health().orElse(HealthPlan.OF_IMAGE)))
+                .map(check -> check.withFallback(image.health().orElse(HealthPlan.OF_IMAGE)))
                 .or(image::health)
-                .filter(HealthPlan::isOn);
+                .filter(HealthPlan::isEnabled);
     }
 
     /// Creates this daemon's object for a container that exists.
@@ -154,7 +154,7 @@ final class ContainerCreator {
                 RuntimeProcess.environment(
                         plan.host().names().hostname(),
                         requested.terminal(),
-                        RuntimeProcess.layers(requested.environment(), image.environment())),
+                        RuntimeProcess.environmentLayers(requested.environment(), image.environment())),
                 requested.directory().orElse(image.directory().isEmpty() ? "/" : image.directory()),
                 accounts.resolve(requested.user().orElse(image.user()), security.groups()),
                 Capabilities.of(security, host.capabilities()),

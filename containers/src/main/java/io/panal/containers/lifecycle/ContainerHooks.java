@@ -29,24 +29,24 @@ public final class ContainerHooks {
         return task.plan().origin().task().map(Owner.OfTask::hooks).orElse(Hooks.NONE);
     }
 
-    public static ContainersException failed(String turn, Hook hook, int code, String said) {
-        return ContainersException.failed("%s command \"%s\" ended with exit code %d%s"
+    public static ContainersException hookFailure(String turn, Hook hook, int code, String said) {
+        return ContainersException.failure("%s command \"%s\" ended with exit code %d%s"
                 .formatted(turn, String.join(" ", hook.command()), code, said.isEmpty() ? "" : ": " + said));
     }
 
     /// Runs each `post_start` hook to its end in the task's container, as long as that runs.
     ///
     /// @throws ContainersException if one fails
-    public void afterStart(String id) throws IOException, InterruptedException {
+    public void runPostStart(String id) throws IOException, InterruptedException {
         Optional<Container> task = containers.find(id);
         if (task.isPresent()) {
             for (Hook hook : of(task.get()).postStart()) {
-                runInTask("post_start", id, hook);
+                runHook("post_start", id, hook);
             }
         }
     }
 
-    private void runInTask(String turn, String id, Hook hook) throws IOException, InterruptedException {
+    private void runHook(String turn, String id, Hook hook) throws IOException, InterruptedException {
         Execution execution;
         try {
             execution = containers.exec(id, plan(hook));
@@ -63,7 +63,7 @@ public final class ContainerHooks {
         });
         int code = execution.await();
         if (code != 0 && isRunning(id)) {
-            throw failed(turn, hook, code, said.toString().strip().replaceFirst("(?s)^.*\n", ""));
+            throw hookFailure(turn, hook, code, said.toString().strip().replaceFirst("(?s)^.*\n", ""));
         }
     }
 
@@ -87,24 +87,24 @@ public final class ContainerHooks {
     /// stopped even if one fails.
     ///
     /// @return what is left of the grace period
-    public Duration beforeStop(String id, Duration grace) throws InterruptedException {
+    public Duration runPreStop(String id, Duration grace) throws InterruptedException {
         Optional<Container> task = containers.find(id).filter(now -> now.state().isRunning());
         if (task.isEmpty() || of(task.get()).preStop().isEmpty()) {
             return grace;
         }
         Deadline end = Deadline.after(grace);
-        Thread commands = Thread.ofVirtual().name("pre-stop-" + id).start(() -> prepareStop(id, of(task.get())));
+        Thread commands = Thread.ofVirtual().name("pre-stop-" + id).start(() -> runPreStopCommands(id, of(task.get())));
         if (!commands.join(grace)) {
             LOG.log(WARNING, "pre_stop still runs after the task's stop grace period container=" + id);
             commands.interrupt();
         }
-        return end.left().compareTo(GRACE_MIN) < 0 ? GRACE_MIN : end.left();
+        return end.remaining().compareTo(GRACE_MIN) < 0 ? GRACE_MIN : end.remaining();
     }
 
-    private void prepareStop(String id, Hooks hooks) {
+    private void runPreStopCommands(String id, Hooks hooks) {
         for (Hook hook : hooks.preStop()) {
             try {
-                runInTask("pre_stop", id, hook);
+                runHook("pre_stop", id, hook);
             } catch (IOException failed) {
                 LOG.log(WARNING, () -> "pre_stop failed container=%s reason=%s".formatted(id, failed.getMessage()));
             } catch (InterruptedException _) {

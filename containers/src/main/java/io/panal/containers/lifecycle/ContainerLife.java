@@ -79,28 +79,28 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     @Override
     public List<LifeEffect> on(LifeEvent event, Instant now) {
         switch (event) {
-            case LifeEvent.RequestReceived asked -> asked(asked, now);
+            case LifeEvent.RequestReceived asked -> onRequest(asked, now);
             case LifeEvent.Withdrawn(long ticket) -> open.remove(ticket);
             case LifeEvent.ProcessEnded(int pid, LifeEvent.ProcessExit end) -> {
                 if (record.state() instanceof Running running && running.pid() == pid) {
-                    ended(running, end, now);
+                    onProcessExited(running, end, now);
                 }
             }
-            case LifeEvent.Supervised(LifePolicy known) -> supervised(known, now);
+            case LifeEvent.Supervised(LifePolicy known) -> startSupervision(known, now);
             case LifeEvent.Created(LifePolicy first) -> {
                 policy = first;
                 isSupervised = true;
             }
             case LifeEvent.PolicySet(LifePolicy next) -> policy = next;
-            case LifeEvent.Unsupervised _ -> unsupervised();
-            case LifeEvent.Due _ -> due(now);
-            case LifeEvent.Succeeded(LifeEffect.Action action, Instant at) -> succeeded(action, at);
-            case LifeEvent.Failed(LifeEffect.Action action, IOException reason) -> failed(action, reason, now);
+            case LifeEvent.Unsupervised _ -> stopSupervision();
+            case LifeEvent.Due _ -> onTimer(now);
+            case LifeEvent.Succeeded(LifeEffect.Action action, Instant at) -> onActionSucceeded(action, at);
+            case LifeEvent.Failed(LifeEffect.Action action, IOException reason) -> onActionFailed(action, reason, now);
             case LifeEvent.TaskCreated(int pid, Instant at) ->
-                effects.add(new LifeEffect.StartTask(record.begun(new Running(at, pid, false))));
-            case LifeEvent.FoundRunning found -> foundRunning(found);
-            case LifeEvent.FoundEnded(LifeEvent.ProcessExit end) -> foundEnded(end, now);
-            case LifeEvent.FoundUnstarted(Instant at) -> foundUnstarted(at, now);
+                effects.add(new LifeEffect.StartTask(record.withNewProcess(new Running(at, pid, false))));
+            case LifeEvent.FoundRunning found -> onFoundRunning(found);
+            case LifeEvent.FoundEnded(LifeEvent.ProcessExit end) -> onFoundEnded(end, now);
+            case LifeEvent.FoundUnstarted(Instant at) -> onFoundUnstarted(at, now);
         }
         List<LifeEffect> desired = List.copyOf(effects);
         effects.clear();
@@ -112,21 +112,21 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         return Stream.of(restartAt, killAt, giveUpAt).flatMap(Optional::stream).min(Comparator.naturalOrder());
     }
 
-    private void asked(LifeEvent.RequestReceived asked, Instant now) {
+    private void onRequest(LifeEvent.RequestReceived asked, Instant now) {
         long ticket = asked.ticket();
-        Optional<Outcome> atOnce = respondAtOnce(asked.request());
+        Optional<Outcome> atOnce = immediateOutcome(asked.request());
         if (atOnce.isPresent()) {
             effects.add(new LifeEffect.Respond(ticket, atOnce.get()));
             return;
         }
         open.put(ticket, asked.request());
         switch (asked.request()) {
-            case Start _ -> startAnew();
+            case Start _ -> startManually();
             case Stop(int signal, Duration grace) -> stop(signal, grace, asked.at(), now);
-            case Restart(int signal, Duration grace) -> end(signal, grace, now);
+            case Restart(int signal, Duration grace) -> terminate(signal, grace, now);
             case EndWithHost(int signal, Duration grace) -> {
-                unsupervised();
-                end(signal, grace, now);
+                stopSupervision();
+                terminate(signal, grace, now);
             }
             case Kill(int signal, boolean stops) when !stops -> effects.add(new LifeEffect.Signal(signal, false));
             case Kill(int signal, boolean _) -> stop(signal, Duration.ofSeconds(-1), asked.at(), now);
@@ -139,16 +139,16 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     }
 
     /// The answer to a request that the present state refuses or already meets.
-    private Optional<Outcome> respondAtOnce(LifeRequest request) {
+    private Optional<Outcome> immediateOutcome(LifeRequest request) {
         if (isRemoved) {
-            return Optional.of(afterRemoval(request, new Refused(TrackedContainers.missing(id))));
+            return Optional.of(outcomeAfterRemoval(request, new Refused(TrackedContainers.missing(id))));
         }
         boolean isRunning = record.state().isRunning();
         boolean isRestarting = record.restarts().pending();
         boolean isLive = isRunning || isRestarting;
         return switch (request) {
             case Start _, Restart _
-            when has(Remove.class) -> conflict("container is marked for removal and cannot be started");
+            when hasPendingRequest(Remove.class) -> conflict("container is marked for removal and cannot be started");
             case Start _ when isPaused() -> conflict("cannot start a paused container, try unpause instead");
             case Start _ when isLive -> Optional.of(UNCHANGED);
             case Kill _, Pause _ when !isLive -> conflict("container %s is not running".formatted(id));
@@ -158,7 +158,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
                 conflict("Container %s is restarting, wait until the container is running".formatted(id));
             case Pause _ when isPaused() -> conflict("Container %s is already paused".formatted(id));
             case Unpause _
-            when !isPaused() -> Optional.of(refused(Reason.FAILED, "Container %s is not paused".formatted(id)));
+            when !isPaused() -> Optional.of(rejection(Reason.FAILED, "Container %s is not paused".formatted(id)));
             case Remove(boolean force, boolean _)
             when !force && isPaused() -> conflict("container is paused and must be unpaused first");
             case Remove(boolean force, boolean _)
@@ -172,7 +172,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     }
 
     /// @param otherwise the answer to a request that the removal does not meet
-    private Outcome afterRemoval(LifeRequest request, Outcome otherwise) {
+    private Outcome outcomeAfterRemoval(LifeRequest request, Outcome otherwise) {
         return switch (request) {
             case Wait _ -> exitCode();
             case Remove _, Check _ -> DONE;
@@ -184,23 +184,23 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     private void stop(int signal, Duration grace, Instant at, Instant now) {
         respond(
                 Restart.class::isInstance,
-                refused(Reason.CONFLICT, "another request stopped container %s while it restarted".formatted(id)));
+                rejection(Reason.CONFLICT, "another request stopped container %s while it restarted".formatted(id)));
         boolean wasRestarting = record.restarts().pending();
-        store(record.askedToStop());
+        store(record.withStopRequested());
         if (wasRestarting) {
-            tellStopped(at);
+            publishStoppedIfRequested(at);
             respond(ContainerLife::waitsForExit, exitCode());
         } else if (!record.state().isRunning()) {
             respond(Stop.class::isInstance, UNCHANGED);
         }
-        end(signal, grace, now);
+        terminate(signal, grace, now);
     }
 
-    /// Signals the process if there is one. [#proceed] follows its end.
-    private void end(int signal, Duration grace, Instant now) {
+    /// Signals the process if there is one. [#proceedAfterExit] follows its end.
+    private void terminate(int signal, Duration grace, Instant now) {
         restartAt = Optional.empty();
         if (!record.state().isRunning()) {
-            proceed();
+            proceedAfterExit();
             return;
         }
         if (signal == Signals.KILL) {
@@ -211,27 +211,27 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         effects.add(new LifeEffect.Signal(signal, true));
     }
 
-    private void due(Instant now) {
-        if (hasCome(restartAt, now)) {
+    private void onTimer(Instant now) {
+        if (isDue(restartAt, now)) {
             restartAt = Optional.empty();
             effects.add(new LifeEffect.CreateTask(true));
-        } else if (hasCome(giveUpAt, now)) {
-            giveUp(ContainersException.failed(
+        } else if (isDue(giveUpAt, now)) {
+            failStopRequests(ContainersException.failure(
                     "container %s did not end within %d s of being killed".formatted(id, KILL_TIMEOUT.toSeconds())));
-        } else if (hasCome(killAt, now)) {
+        } else if (isDue(killAt, now)) {
             killAt = Optional.empty();
-            end(Signals.KILL, Duration.ZERO, now);
+            terminate(Signals.KILL, Duration.ZERO, now);
         }
     }
 
     /// Refuses the requests that wait for the end of the process.
-    private void giveUp(IOException reason) {
+    private void failStopRequests(IOException reason) {
         killAt = Optional.empty();
         giveUpAt = Optional.empty();
         respond(request -> !(request instanceof Wait), new Refused(reason));
     }
 
-    private void ended(Running running, LifeEvent.ProcessExit end, Instant now) {
+    private void onProcessExited(Running running, LifeEvent.ProcessExit end, Instant now) {
         if (Duration.between(running.startedAt(), end.at()).compareTo(STABLE_RUN) >= 0) {
             delay = Duration.ZERO;
         }
@@ -242,10 +242,10 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
                 end.outOfMemory(),
                 record.stopAsked(),
                 Optional.empty(),
-                end.isUnseen() || has(EndWithHost.class));
+                end.isUnseen() || hasPendingRequest(EndWithHost.class));
         leaveRunning(exited, now);
         effects.add(new LifeEffect.Tell(new ContainerEvent.Exited(id, end.code(), end.at(), end.outOfMemory())));
-        tellStopped(end.at());
+        publishStoppedIfRequested(end.at());
         cleanUp(false);
     }
 
@@ -253,35 +253,35 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         killAt = Optional.empty();
         giveUpAt = Optional.empty();
         effects.add(new LifeEffect.Release());
-        store(has(Restart.class) ? record.in(next) : restartingIfDesired(record.in(next), now));
+        store(hasPendingRequest(Restart.class) ? record.withState(next) : scheduleRestartIfDesired(record.withState(next), now));
     }
 
     /// @param kills see [LifeEffect.DeleteTask]
     private void cleanUp(boolean kills) {
         // `docker restart` keeps the container's addresses.
-        if (!has(Restart.class)) {
+        if (!hasPendingRequest(Restart.class)) {
             effects.add(new LifeEffect.Disconnect());
         }
         respond(ContainerLife::waitsForExit, exitCode());
         effects.add(new LifeEffect.DeleteTask(kills));
     }
 
-    private void tellStopped(Instant at) {
-        if (has(Stop.class) || has(Restart.class)) {
+    private void publishStoppedIfRequested(Instant at) {
+        if (hasPendingRequest(Stop.class) || hasPendingRequest(Restart.class)) {
             effects.add(new LifeEffect.Tell(new ContainerEvent.Stopped(id, at)));
         }
     }
 
     /// Plans the next restart, if the policy wants one.
-    private LifeRecord restartingIfDesired(LifeRecord ended, Instant now) {
+    private LifeRecord scheduleRestartIfDesired(LifeRecord ended, Instant now) {
         int count = ended.restarts().count();
         if (!isSupervised || !isRestartDesired(ended)) {
-            return ended.noRestartPending();
+            return ended.withoutPendingRestart();
         }
         Duration doubled = delay.isZero() ? FIRST_DELAY : delay.multipliedBy(2);
         delay = doubled.compareTo(LONGEST_DELAY) > 0 ? LONGEST_DELAY : doubled;
         restartAt = Optional.of(now.plus(delay));
-        return ended.counting(new RestartCount(count + 1, true));
+        return ended.withRestarts(new RestartCount(count + 1, true));
     }
 
     private boolean isRestartDesired(LifeRecord ended) {
@@ -291,11 +291,11 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     }
 
     /// Does what the open requests and the policy want of a container without a process.
-    private void proceed() {
-        if (has(Restart.class)) {
+    private void proceedAfterExit() {
+        if (hasPendingRequest(Restart.class)) {
             respond(request -> !(request instanceof Wait || request instanceof Restart), DONE);
-            startAnew();
-        } else if (has(Remove.class) || (isAutoRemoved() && record.state() instanceof Exited)) {
+            startManually();
+        } else if (hasPendingRequest(Remove.class) || (isAutoRemoved() && record.state() instanceof Exited)) {
             effects.add(new LifeEffect.DeleteContainer());
         } else {
             respond(request -> !(request instanceof Wait), DONE);
@@ -303,13 +303,13 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     }
 
     /// A user's start. As in Docker, it resets the count and the delay of restarts.
-    private void startAnew() {
+    private void startManually() {
         delay = Duration.ZERO;
-        store(record.counting(RestartCount.NONE));
+        store(record.withRestarts(RestartCount.NONE));
         effects.add(new LifeEffect.CreateTask(false));
     }
 
-    private void supervised(LifePolicy known, Instant now) {
+    private void startSupervision(LifePolicy known, Instant now) {
         policy = known;
         isSupervised = true;
         if (isRemoved || record.state().isRunning()) {
@@ -322,18 +322,18 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
             effects.add(new LifeEffect.Disconnect());
             if (policy.isAlways() || isRestartDesired(record)) {
                 restartAt = Optional.of(now);
-                store(record.in(exited.toReturn()).counting(new RestartCount(0, true)));
+                store(record.withState(exited.withoutUserStop()).withRestarts(new RestartCount(0, true)));
             }
         }
     }
 
-    private void unsupervised() {
+    private void stopSupervision() {
         isSupervised = false;
         restartAt = Optional.empty();
-        store(record.noRestartPending());
+        store(record.withoutPendingRestart());
     }
 
-    private void succeeded(LifeEffect.Action action, Instant at) {
+    private void onActionSucceeded(LifeEffect.Action action, Instant at) {
         switch (action) {
             case LifeEffect.StartTask(LifeRecord begun) -> {
                 record = begun;
@@ -350,20 +350,20 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
                     effects.add(new LifeEffect.Thaw());
                 }
             }
-            case LifeEffect.Freeze _ -> paused(true, new ContainerEvent.Paused(id, at));
-            case LifeEffect.Thaw _ -> paused(false, new ContainerEvent.Resumed(id, at));
-            case LifeEffect.DeleteTask _ -> proceed();
-            case LifeEffect.DeleteContainer _ -> deleted();
+            case LifeEffect.Freeze _ -> onPauseChanged(true, new ContainerEvent.Paused(id, at));
+            case LifeEffect.Thaw _ -> onPauseChanged(false, new ContainerEvent.Resumed(id, at));
+            case LifeEffect.DeleteTask _ -> proceedAfterExit();
+            case LifeEffect.DeleteContainer _ -> onContainerDeleted();
             case LifeEffect.DeleteVolumes _ -> respondAfterRemoval();
             case LifeEffect.CreateTask _, LifeEffect.InspectTask _ ->
                 throw new IllegalStateException("this action has results of its own: " + action);
         }
     }
 
-    private void failed(LifeEffect.Action action, IOException reason, Instant now) {
+    private void onActionFailed(LifeEffect.Action action, IOException reason, Instant now) {
         var refused = new Refused(reason);
         switch (action) {
-            case LifeEffect.CreateTask _, LifeEffect.StartTask _ -> startFailed(reason, now);
+            case LifeEffect.CreateTask _, LifeEffect.StartTask _ -> onStartFailed(reason, now);
             case LifeEffect.Signal _
             when reason instanceof ContainersException known && known.reason() == Reason.MISSING -> {
                 // The process has ended, and the report is on its way or lost.
@@ -371,13 +371,13 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
                 effects.add(new LifeEffect.InspectTask());
             }
             case LifeEffect.Signal(int _, boolean thaws) when !thaws -> respond(ContainerLife::waitsForSignal, refused);
-            case LifeEffect.Signal _ -> giveUp(reason);
+            case LifeEffect.Signal _ -> failStopRequests(reason);
             case LifeEffect.Freeze _ -> respond(Pause.class::isInstance, refused);
             // After a signal the container may be ending already, which is no failure.
             case LifeEffect.Thaw _ -> respond(Unpause.class::isInstance, refused);
             case LifeEffect.InspectTask _ -> respond(Check.class::isInstance, refused);
             // The next check or start deletes the task.
-            case LifeEffect.DeleteTask _ -> proceed();
+            case LifeEffect.DeleteTask _ -> proceedAfterExit();
             case LifeEffect.DeleteContainer _ -> {
                 respond(
                         request -> request instanceof Remove || request.equals(new Wait(WaitCondition.REMOVED)),
@@ -392,13 +392,13 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     }
 
     /// Unlike Docker, repeats a failed restart: the port may be free and containerd back at the next attempt.
-    private void startFailed(IOException reason, Instant now) {
+    private void onStartFailed(IOException reason, Instant now) {
         String words = String.valueOf(reason.getMessage());
-        int code = CommandExit.of(ContainersException.failed(words), CommandExit.NOT_STARTED);
-        LifeRecord next = record.in(startedInVain(code, words));
+        int code = CommandExit.of(ContainersException.failure(words), CommandExit.NOT_STARTED);
+        LifeRecord next = record.withState(stateAfterFailedStart(code, words));
         effects.add(new LifeEffect.Release());
         // StartTask may have stored its record, so this one is stored even if it is the same as before.
-        record = record.restarts().pending() ? restartingIfDesired(next, now) : next;
+        record = record.restarts().pending() ? scheduleRestartIfDesired(next, now) : next;
         effects.add(new LifeEffect.Store(record));
         effects.add(new LifeEffect.Disconnect());
         respond(ContainerLife::waitsForStart, new Refused(reason));
@@ -411,19 +411,19 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     }
 
     /// A container that has run before remains an ended one, so that a later daemon applies its policy.
-    private ContainerState startedInVain(int code, String words) {
-        return record.state() instanceof Exited exited ? exited.startedInVain(code, words) : new Created(code, words);
+    private ContainerState stateAfterFailedStart(int code, String words) {
+        return record.state() instanceof Exited exited ? exited.withFailedStart(code, words) : new Created(code, words);
     }
 
-    private void paused(boolean paused, ContainerEvent event) {
+    private void onPauseChanged(boolean paused, ContainerEvent event) {
         if (record.state() instanceof Running running) {
-            store(record.in(new Running(running.startedAt(), running.pid(), paused)));
+            store(record.withState(new Running(running.startedAt(), running.pid(), paused)));
         }
         effects.add(new LifeEffect.Tell(event));
         respond(request -> request instanceof Pause || request instanceof Unpause, DONE);
     }
 
-    private void deleted() {
+    private void onContainerDeleted() {
         isRemoved = true;
         boolean removesVolumes = policy.autoRemoved()
                 || open.values().stream()
@@ -436,16 +436,16 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     }
 
     private void respondAfterRemoval() {
-        open.forEach((ticket, request) -> effects.add(new LifeEffect.Respond(ticket, afterRemoval(request, DONE))));
+        open.forEach((ticket, request) -> effects.add(new LifeEffect.Respond(ticket, outcomeAfterRemoval(request, DONE))));
         open.clear();
     }
 
-    private void foundRunning(LifeEvent.FoundRunning found) {
+    private void onFoundRunning(LifeEvent.FoundRunning found) {
         if (record.state() instanceof Running running) {
-            store(record.in(new Running(running.startedAt(), found.pid(), found.paused())));
+            store(record.withState(new Running(running.startedAt(), found.pid(), found.paused())));
         } else if (record.equals(LifeRecord.NEW)) {
             // The file with the state was lost or damaged.
-            store(record.begun(new Running(found.at(), found.pid(), found.paused())));
+            store(record.withNewProcess(new Running(found.at(), found.pid(), found.paused())));
         } else {
             // Its start was reported as failed, because containerd ended before it answered.
             effects.add(new LifeEffect.DeleteTask(true));
@@ -455,16 +455,16 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         respond(Check.class::isInstance, DONE);
     }
 
-    private void foundEnded(LifeEvent.ProcessExit end, Instant now) {
+    private void onFoundEnded(LifeEvent.ProcessExit end, Instant now) {
         if (record.state() instanceof Running running) {
-            ended(running, end, now);
+            onProcessExited(running, end, now);
         } else {
             effects.add(new LifeEffect.DeleteTask(false));
         }
     }
 
     /// Cleans up after a start that an earlier daemon did not finish.
-    private void foundUnstarted(Instant at, Instant now) {
+    private void onFoundUnstarted(Instant at, Instant now) {
         if (!(record.state() instanceof Running running)) {
             effects.add(new LifeEffect.DeleteTask(true));
             return;
@@ -493,7 +493,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         }
     }
 
-    private boolean has(Class<? extends LifeRequest> kind) {
+    private boolean hasPendingRequest(Class<? extends LifeRequest> kind) {
         return open.values().stream().anyMatch(kind::isInstance);
     }
 
@@ -531,15 +531,15 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         return planned.filter(time -> time.isBefore(other)).or(() -> Optional.of(other));
     }
 
-    private static boolean hasCome(Optional<Instant> time, Instant now) {
+    private static boolean isDue(Optional<Instant> time, Instant now) {
         return time.isPresent() && !now.isBefore(time.get());
     }
 
     private static Optional<Outcome> conflict(String reason) {
-        return Optional.of(refused(Reason.CONFLICT, reason));
+        return Optional.of(rejection(Reason.CONFLICT, reason));
     }
 
-    private static Outcome refused(Reason reason, String message) {
+    private static Outcome rejection(Reason reason, String message) {
         return new Refused(new ContainersException(reason, message));
     }
 }

@@ -8,5 +8,5 @@ import io.panal.containers.plan.Container;
 @FunctionalInterface
 public interface ContainerListener {
     /// @param container the container as it was right after the event
-    void happened(ContainerEvent event, Container container);
+    void onEvent(ContainerEvent event, Container container);
 }

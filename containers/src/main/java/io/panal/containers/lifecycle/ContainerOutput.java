@@ -64,24 +64,24 @@ final class ContainerOutput {
             }
 
             @Override
-            public boolean take(byte[] bytes, int length) throws IOException {
+            public boolean onBytes(byte[] bytes, int length) throws IOException {
                 boolean more = true;
                 for (var tap : taps) {
                     more &= tap.offer(stream, bytes, length);
                 }
-                keep(stream, bytes, length);
+                appendToLog(stream, bytes, length);
                 return more;
             }
 
             @Override
-            public void end() {
+            public void onEnd() {
                 // Clients stay attached until the process ends: it may close its outputs and still read its input.
             }
         };
     }
 
     /// Writes to the log. If the disk is full, lines are lost, one warning is logged, and the container continues.
-    private void keep(LogStream stream, byte[] bytes, int length) {
+    private void appendToLog(LogStream stream, byte[] bytes, int length) {
         try {
             log.append(stream, bytes, length);
             losing = false;
@@ -101,12 +101,12 @@ final class ContainerOutput {
     /// clients.
     void finish() {
         taps.forEach(OutputBuffer::drain);
-        sources.forEach(Source::look);
+        sources.forEach(Source::poll);
         try {
             for (var source : sources) {
-                if (!source.ended().await(DRAIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+                if (!source.endLatch().await(DRAIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                     source.finish();
-                    source.ended().await();
+                    source.endLatch().await();
                 }
             }
         } catch (InterruptedException _) {
@@ -118,10 +118,10 @@ final class ContainerOutput {
         } catch (IOException full) {
             LOG.log(Level.WARNING, () -> "cannot write the end of a log id=%s reason=%s".formatted(id, full));
         }
-        endTaps();
+        detachAllClients();
     }
 
-    private void endTaps() {
+    private void detachAllClients() {
         // A client that attaches in this moment stays for the next run.
         var present = List.copyOf(taps);
         taps.removeAll(present);
@@ -142,7 +142,7 @@ final class ContainerOutput {
 
     /// Closes the log of a container that does not run, and detaches its clients. The log may then be deleted.
     void close() throws IOException {
-        endTaps();
+        detachAllClients();
         log.close();
         log.stopCompressing();
     }

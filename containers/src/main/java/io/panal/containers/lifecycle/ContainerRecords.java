@@ -84,7 +84,7 @@ final class ContainerRecords {
     record LoadedRecord(StoredPlan kept, Instant createdAt) {}
 
     interface RecordConsumer {
-        void found(LoadedRecord found) throws IOException;
+        void accept(LoadedRecord found) throws IOException;
     }
 
     private static final int KEPT_PROCESSES = 256;
@@ -114,12 +114,12 @@ final class ContainerRecords {
     }
 
     /// The runtime's options for a container's task. Only runc's shim has options.
-    Any options(ContainerPlan plan) throws ContainersException {
-        return options(runtime(plan));
+    Any runtimeOptions(ContainerPlan plan) throws ContainersException {
+        return runtimeOptions(runtime(plan));
     }
 
-    Any options(Runtimes.Program runtime) throws ContainersException {
-        if (!runtime.isByRuncShim()) {
+    Any runtimeOptions(Runtimes.Program runtime) throws ContainersException {
+        if (!runtime.usesRuncShim()) {
             return Any.getDefaultInstance();
         }
         return Any.newBuilder()
@@ -132,7 +132,7 @@ final class ContainerRecords {
                 .build();
     }
 
-    static Any any(String type, byte[] json) {
+    static Any toProtobufAny(String type, byte[] json) {
         return Any.newBuilder()
                 .setTypeUrl(type)
                 .setValue(ByteString.copyFrom(json))
@@ -146,11 +146,11 @@ final class ContainerRecords {
                 .setId(kept.plan().id())
                 .setImage(kept.plan().image())
                 .setRuntime(shim(runtime))
-                .setSpec(any(SPECIFICATION_TYPE, specification))
+                .setSpec(toProtobufAny(SPECIFICATION_TYPE, specification))
                 .setSnapshotter(Containerd.SNAPSHOTTER)
                 .setSnapshotKey(kept.plan().id())
-                .putExtensions(EXTENSION, any(EXTENSION, JSON.writeValueAsBytes(kept)))
-                .putAllLabels(kept(kept.plan()))
+                .putExtensions(EXTENSION, toProtobufAny(EXTENSION, JSON.writeValueAsBytes(kept)))
+                .putAllLabels(gcReferenceLabels(kept.plan()))
                 .build();
         var request = CreateContainerRequest.newBuilder().setContainer(record).build();
         var created = Containerd.call(() -> containerd.containers().create(request));
@@ -158,7 +158,7 @@ final class ContainerRecords {
     }
 
     /// Labels that protect the images mounted into a container from containerd's garbage collection.
-    private static Map<String, String> kept(ContainerPlan plan) {
+    private static Map<String, String> gcReferenceLabels(ContainerPlan plan) {
         var labels = new HashMap<String, String>();
         for (var image : ImageMounts.images(plan)) {
             if (!image.chain().isEmpty()) {
@@ -172,14 +172,14 @@ final class ContainerRecords {
 
     private Runtime.Builder shim(Runtimes.Program runtime) throws ContainersException {
         var shim = Runtime.newBuilder().setName(runtime.shim());
-        return runtime.isByRuncShim() ? shim.setOptions(options(runtime)) : shim;
+        return runtime.usesRuncShim() ? shim.setOptions(runtimeOptions(runtime)) : shim;
     }
 
     /// Replaces a container's specification. The next start uses it.
-    void specify(String id, byte[] specification) throws ContainersException {
+    void updateSpecification(String id, byte[] specification) throws ContainersException {
         var record = io.panal.containerd.containers.Container.newBuilder()
                 .setId(id)
-                .setSpec(any(SPECIFICATION_TYPE, specification))
+                .setSpec(toProtobufAny(SPECIFICATION_TYPE, specification))
                 .build();
         var request = UpdateContainerRequest.newBuilder().setContainer(record);
         request.getUpdateMaskBuilder().addPaths("spec");
@@ -190,7 +190,7 @@ final class ContainerRecords {
     void update(StoredPlan kept) throws ContainersException {
         var record = io.panal.containerd.containers.Container.newBuilder()
                 .setId(kept.plan().id())
-                .putExtensions(EXTENSION, any(EXTENSION, JSON.writeValueAsBytes(kept)))
+                .putExtensions(EXTENSION, toProtobufAny(EXTENSION, JSON.writeValueAsBytes(kept)))
                 .build();
         var request = UpdateContainerRequest.newBuilder().setContainer(record);
         request.getUpdateMaskBuilder().addPaths("extensions." + EXTENSION);
@@ -200,7 +200,7 @@ final class ContainerRecords {
     void delete(String id) throws ContainersException {
         processes.remove(id);
         var request = DeleteContainerRequest.newBuilder().setId(id).build();
-        Containerd.remove(() -> containerd.containers().delete(request));
+        Containerd.callIgnoringMissing(() -> containerd.containers().delete(request));
     }
 
     /// Hands each of Panal's containers to a receiver, one message for each. A record that cannot be read or that
@@ -245,7 +245,7 @@ final class ContainerRecords {
                     return false;
                 }
                 case UNAVAILABLE -> throw failed;
-                case CONFLICT, INVALID, FAILED -> setAside(id, failed);
+                case CONFLICT, INVALID, FAILED -> logSkippedRecord(id, failed);
             }
         }
         return true;
@@ -261,21 +261,21 @@ final class ContainerRecords {
             if (!kept.plan().id().equals(record.getId())) {
                 throw new IOException("the record describes another container");
             }
-            receiver.found(new LoadedRecord(sharingLabels(kept), instant(record.getCreatedAt())));
+            receiver.accept(new LoadedRecord(withInternedLabels(kept), instant(record.getCreatedAt())));
         } catch (IOException | RuntimeException damaged) {
             // A damaged value fails with any exception, wherever it is first used.
-            setAside(record.getId(), damaged);
+            logSkippedRecord(record.getId(), damaged);
         }
     }
 
     /// All containers of an image have its labels, which may be megabytes; the memory holds them once.
-    private static StoredPlan sharingLabels(StoredPlan kept) {
+    private static StoredPlan withInternedLabels(StoredPlan kept) {
         var labels = new HashMap<String, String>();
         kept.plan().labels().forEach((key, value) -> labels.put(key.intern(), value.intern()));
-        return new StoredPlan(kept.plan().labelled(labels), kept.image());
+        return new StoredPlan(kept.plan().withLabels(labels), kept.image());
     }
 
-    private static void setAside(String id, Exception reason) {
+    private static void logSkippedRecord(String id, Exception reason) {
         LOG.log(
                 Level.ERROR,
                 () -> "set aside a container whose record cannot be read; its files stay id=%s reason=%s"
@@ -289,7 +289,7 @@ final class ContainerRecords {
 
     /// The first process of a container's specification; callers must not change it. Health checks need it every few
     /// seconds, so the latest are remembered.
-    JsonNode process(String id) throws ContainersException {
+    JsonNode mainProcess(String id) throws ContainersException {
         JsonNode process = processes.get(id);
         if (process == null) {
             byte[] specification = get(id).getSpec().getValue().toByteArray();

@@ -69,7 +69,7 @@ final class ContainerTasks {
 
     /// Creates the writable layer. The container's record must already exist, otherwise containerd collects the
     /// layer as garbage.
-    List<Mount> prepare(String id, String parent) throws ContainersException {
+    List<Mount> prepareLayer(String id, String parent) throws ContainersException {
         var request = PrepareSnapshotRequest.newBuilder()
                 .setSnapshotter(Containerd.SNAPSHOTTER)
                 .setKey(id)
@@ -84,7 +84,7 @@ final class ContainerTasks {
                 .setSnapshotter(Containerd.SNAPSHOTTER)
                 .setKey(id)
                 .build();
-        Containerd.remove(() -> containerd.snapshots().remove(request));
+        Containerd.callIgnoringMissing(() -> containerd.snapshots().remove(request));
     }
 
     private List<Mount> mounts(TrackedContainer container) throws ContainersException {
@@ -93,7 +93,7 @@ final class ContainerTasks {
                     .setSnapshotter(Containerd.SNAPSHOTTER)
                     .setKey(container.id())
                     .build();
-            container.mountedBy(Containerd.call(() -> containerd.snapshots().mounts(request))
+            container.cacheMounts(Containerd.call(() -> containerd.snapshots().mounts(request))
                     .getMountsList());
         }
         return container.mounts();
@@ -112,27 +112,27 @@ final class ContainerTasks {
                     container.directory);
         }
         try {
-            return create(container, records.options(container.plan()));
+            return create(container, records.runtimeOptions(container.plan()));
         } catch (ContainersException failed) {
             if (failed.text().contains(container.id() + ": file exists")) {
                 removeBundle(container);
-                return create(container, records.options(container.plan()));
+                return create(container, records.runtimeOptions(container.plan()));
             }
-            if (!Crun.lacksDeepReadOnly(failed)) {
+            if (!Crun.lacksRecursiveReadOnly(failed)) {
                 throw failed;
             }
             LOG.log(
                     Level.WARNING,
                     () -> "this build of crun cannot mount a directory read-only, so runc runs the container id="
                             + container.id());
-            return create(container, records.options(Runtimes.Program.OF_RUNC));
+            return create(container, records.runtimeOptions(Runtimes.Program.OF_RUNC));
         }
     }
 
     private int create(TrackedContainer container, Any options) throws IOException {
         var streams = streams(container);
         Files.createDirectories(settings.pipes(container.id()));
-        streams.make();
+        streams.createPipes();
         openStreams(container);
 
         var create = CreateTaskRequest.newBuilder()
@@ -154,7 +154,7 @@ final class ContainerTasks {
                             () -> Containerd.call(() -> containerd.tasks().create(create.build()))
                                     .getPid());
         } catch (ContainersException failed) {
-            clear(container);
+            cleanUpFailedStart(container);
             // dockerd's words.
             throw failed.text().startsWith("failed to create shim task")
                     ? new ContainersException(failed.reason(), "failed to create task for container: " + failed.text())
@@ -187,14 +187,14 @@ final class ContainerTasks {
             container.store(running);
             var _ = Containerd.call(() -> containerd.tasks().start(request));
         } catch (IOException failed) {
-            clear(container);
+            cleanUpFailedStart(container);
             throw failed;
         }
     }
 
     /// Removes what a failed start has left. containerd may have stopped after the last step, but before its
     /// answer.
-    private void clear(TrackedContainer container) {
+    private void cleanUpFailedStart(TrackedContainer container) {
         try {
             delete(container, true);
         } catch (IOException refused) {
@@ -206,12 +206,12 @@ final class ContainerTasks {
         var streams = streams(container);
         container.output.open(streams);
         if (!streams.input().isEmpty()) {
-            container.takesInput(input(container.id(), streams));
+            container.attachInput(input(container.id(), streams));
         }
     }
 
     void closeStreams(TrackedContainer container) {
-        container.noInput();
+        container.closeInput();
         container.output.finish();
     }
 
@@ -221,7 +221,7 @@ final class ContainerTasks {
         return new InputPipe(
                 pump,
                 Path.of(streams.input()),
-                () -> Containerd.remove(() -> containerd.tasks().closeIO(request)));
+                () -> Containerd.callIgnoringMissing(() -> containerd.tasks().closeIO(request)));
     }
 
     private ProcessStreams streams(TrackedContainer container) {
@@ -235,14 +235,14 @@ final class ContainerTasks {
     /// killed process ends, and does not respond while it restarts.
     void delete(TrackedContainer container, boolean kills) throws IOException {
         if (kills) {
-            Containerd.remove(() -> containerd.tasks().kill(killRequest(container.id(), Signals.KILL)));
+            Containerd.callIgnoringMissing(() -> containerd.tasks().kill(killRequest(container.id(), Signals.KILL)));
         }
         var request =
                 DeleteTaskRequest.newBuilder().setContainerId(container.id()).build();
         for (int attempt = 1; ; attempt++) {
             try {
                 containerd.shims().leave(container.plan().origin().owner().shim(), container.id(), () -> {
-                    Containerd.remove(() -> containerd.tasks().delete(request));
+                    Containerd.callIgnoringMissing(() -> containerd.tasks().delete(request));
                     return true;
                 });
                 streams(container).remove();
@@ -268,22 +268,22 @@ final class ContainerTasks {
             }
             // The host was switched off, or the shim was killed.
             return new LifeEvent.FoundEnded(
-                    end(container, Lifecycle.UNSEEN, Instant.now()).unseen());
+                    describeExit(container, Lifecycle.UNSEEN, Instant.now()).asUnobserved());
         }
         return switch (task.getStatus()) {
             case RUNNING -> new LifeEvent.FoundRunning(task.getPid(), false, Instant.now());
             case PAUSED, PAUSING -> new LifeEvent.FoundRunning(task.getPid(), true, Instant.now());
             case STOPPED ->
                 new LifeEvent.FoundEnded(
-                        end(container, task.getExitStatus(), ContainerRecords.instant(task.getExitedAt())));
+                        describeExit(container, task.getExitStatus(), ContainerRecords.instant(task.getExitedAt())));
             case CREATED -> new LifeEvent.FoundUnstarted(Instant.now());
             case UNKNOWN, UNRECOGNIZED ->
-                throw ContainersException.failed("the task has the state " + task.getStatus());
+                throw ContainersException.failure("the task has the state " + task.getStatus());
         };
     }
 
     /// Adds whether memory ran out. containerd's event about that may come after the one about the end.
-    LifeEvent.ProcessExit end(TrackedContainer container, int code, Instant at) {
+    LifeEvent.ProcessExit describeExit(TrackedContainer container, int code, Instant at) {
         boolean isTold = container.wasOutOfMemory();
         return new LifeEvent.ProcessExit(
                 code, at, (isTold || code != 0) && wasKilledForMemory(container).orElse(isTold));
@@ -294,7 +294,7 @@ final class ContainerTasks {
     /// @return empty if its control group is gone
     Optional<Boolean> wasKilledForMemory(TrackedContainer container) {
         try {
-            return Optional.of(new CgroupShares().killed(settings.cgroup(container.plan())) > 0);
+            return Optional.of(new CgroupShares().oomKills(settings.cgroup(container.plan())) > 0);
         } catch (IOException gone) {
             return Optional.empty();
         }
@@ -312,7 +312,7 @@ final class ContainerTasks {
                 throw refused;
             }
             ProcessStatus.of(running.pid())
-                    .filter(process -> process.isInGroup(container.id()))
+                    .filter(process -> process.isInCgroup(container.id()))
                     .orElseThrow(() -> refused)
                     .signal(signal);
         }

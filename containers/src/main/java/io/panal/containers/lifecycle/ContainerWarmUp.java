@@ -46,16 +46,16 @@ final class ContainerWarmUp {
 
     void run() {
         try {
-            write();
+            warmUpSerialization();
             encodeRequests();
-            print();
+            warmUpPipes();
         } catch (IOException | UncheckedIOException | InterruptedException failed) {
             LOG.log(Level.DEBUG, "cannot finish warm-up", failed);
         }
     }
 
-    private void write() throws IOException {
-        var plan = ContainerPlan.of(NOBODY, "nobody", "none").running(ProcessPlan.ofCommand("true"));
+    private void warmUpSerialization() throws IOException {
+        var plan = ContainerPlan.of(NOBODY, "nobody", "none").withProcess(ProcessPlan.ofCommand("true"));
         var process = new RuntimeProcess(
                 List.of("true"),
                 RuntimeProcess.environment("nobody", false, List.of()),
@@ -71,7 +71,7 @@ final class ContainerWarmUp {
         var kept = ContainerRecords.JSON.writeValueAsBytes(new ContainerRecords.StoredPlan(plan, NOBODY));
         var _ = ContainerRecords.JSON.readValue(kept, ContainerRecords.StoredPlan.class);
         var state = JsonMapper.shared()
-                .writeValueAsBytes(LifeRecord.NEW.begun(new ContainerState.Running(Instant.EPOCH, 1, false)));
+                .writeValueAsBytes(LifeRecord.NEW.withNewProcess(new ContainerState.Running(Instant.EPOCH, 1, false)));
         LOG.log(Level.DEBUG, () -> "warm-up bytes=%d".formatted(specification.length + kept.length + state.length));
     }
 
@@ -91,23 +91,23 @@ final class ContainerWarmUp {
     }
 
     /// Sends a line through a pipe.
-    private void print() throws IOException, InterruptedException {
+    private void warmUpPipes() throws IOException, InterruptedException {
         var directory = settings.pipes(NOBODY);
         // A daemon may have died during its rehearsal.
         FileTrees.delete(directory);
         Files.createDirectories(directory);
         var streams = ProcessStreams.in(directory, "", true, false);
-        streams.make();
+        streams.createPipes();
         var heard = new CountDownLatch(1);
         var source = pump.read(Path.of(streams.output()), new StreamPump.Sink() {
             @Override
-            public boolean take(byte[] bytes, int length) {
+            public boolean onBytes(byte[] bytes, int length) {
                 heard.countDown();
                 return true;
             }
 
             @Override
-            public void end() {
+            public void onEnd() {
                 heard.countDown();
             }
         });
@@ -116,7 +116,7 @@ final class ContainerWarmUp {
             heard.await();
         }
         source.finish();
-        source.ended().await();
+        source.endLatch().await();
         streams.remove();
         Files.delete(directory);
     }

@@ -23,12 +23,12 @@ final class ContainerdEvents implements AutoCloseable {
 
     /// Handles the events, on the feed's thread.
     interface Listener {
-        void exited(TaskExit exit);
+        void onProcessExited(TaskExit exit);
 
-        void outOfMemory(String container, Instant at);
+        void onOutOfMemory(String container, Instant at);
 
         /// Checks the state of all containers, because events may have been lost.
-        void missed() throws ContainersException;
+        void resynchronize() throws ContainersException;
     }
 
     private final Containerd containerd;
@@ -58,12 +58,12 @@ final class ContainerdEvents implements AutoCloseable {
                     LOG.log(Level.WARNING, "cannot check containers, trying again", failed);
                 }
             }
-            awaitResponse();
+            awaitContainerd();
         }
     }
 
-    private void awaitResponse() {
-        while (!closing && !containerd.isAnswering()) {
+    private void awaitContainerd() {
+        while (!closing && !containerd.isResponding()) {
             try {
                 Thread.sleep(POLL_MILLIS);
             } catch (InterruptedException _) {
@@ -81,22 +81,22 @@ final class ContainerdEvents implements AutoCloseable {
         // containerd does not report when a subscription becomes active. It is active when the feed receives its
         // own event.
         var token = UUID.randomUUID().toString();
-        Thread.ofVirtual().start(() -> announce(token));
+        Thread.ofVirtual().start(() -> publishProbeUntilReceived(token));
         while (!closing && events.hasNext()) {
             var event = events.next();
             if (event.getTopic().equals(HERE)) {
                 // The event is published repeatedly until it arrives, so it may arrive twice.
                 if (event.getEvent().getTypeUrl().equals(token) && !reached.equals(token)) {
                     reached = token;
-                    heard.missed();
+                    heard.resynchronize();
                 }
             } else {
-                hear(event);
+                dispatch(event);
             }
         }
     }
 
-    private void announce(String token) {
+    private void publishProbeUntilReceived(String token) {
         var event = Any.newBuilder().setTypeUrl(token).build();
         var request = PublishRequest.newBuilder().setTopic(HERE).setEvent(event).build();
         try {
@@ -111,13 +111,13 @@ final class ContainerdEvents implements AutoCloseable {
         }
     }
 
-    private void hear(Envelope event) {
+    private void dispatch(Envelope event) {
         try {
             switch (event.getTopic()) {
                 case "/tasks/exit" ->
-                    heard.exited(TaskExit.parseFrom(event.getEvent().getValue()));
+                    heard.onProcessExited(TaskExit.parseFrom(event.getEvent().getValue()));
                 case "/tasks/oom" ->
-                    heard.outOfMemory(
+                    heard.onOutOfMemory(
                             TaskOOM.parseFrom(event.getEvent().getValue()).getContainerId(),
                             ContainerRecords.instant(event.getTimestamp()));
                 default -> LOG.log(Level.DEBUG, () -> "unknown event topic=" + event.getTopic());

@@ -83,18 +83,18 @@ public final class Containers implements AutoCloseable {
         this.images = new ImageStore(containerd, settings.data());
         this.records = new ContainerRecords(containerd, settings);
         this.host = HostFeatures.read(AppArmor.load());
-        Cgroups.makeRoom(host, settings.cgroup());
+        Cgroups.prepareParent(host, settings.cgroup());
         this.pump = new StreamPump();
         this.volumes = new VolumeMounts(settings, new LayerFiles(containerd));
         this.fences = new TaskFences(settings, this::list);
         var tasks = new ContainerTasks(containerd, settings, records, pump, fences);
-        this.lifecycle = new Lifecycle(settings, records, tasks, volumes, tracked, this::tell);
+        this.lifecycle = new Lifecycle(settings, records, tasks, volumes, tracked, this::publish);
         this.files = new RootFiles(containerd, settings);
         this.creation = new ContainerCreator(containerd, settings, host, records, lifecycle, pump, volumes);
         this.executions = new Executions(containerd, settings, records, pump, host);
-        this.health = new HealthChecks(tracked, executions, this::tell);
+        this.health = new HealthChecks(tracked, executions, this::publish);
         this.changes = new PlanChanges(containerd, records, tracked, host, settings.defaults());
-        var agreement = new Reconciliation(containerd, tasks, tracked, executions, this::tell);
+        var agreement = new Reconciliation(containerd, tasks, tracked, executions, this::publish);
         agreement.recover(settings, records, creation, volumes);
         lifecycle.keptLogs.start();
         health.resume();
@@ -116,7 +116,7 @@ public final class Containers implements AutoCloseable {
     /// From now on, containers are connected, restarted and removed as the supervisor says. This also applies the
     /// policies to the containers that do not run. Call it once, before the first request of a user.
     public void supervise(Supervisor supervisor) {
-        lifecycle.use(supervisor);
+        lifecycle.useSupervisor(supervisor);
         for (var container : tracked.all()) {
             container.life.post(() -> new LifeEvent.Supervised(lifecycle.policy(container)));
         }
@@ -127,32 +127,32 @@ public final class Containers implements AutoCloseable {
         tracked.all().forEach(container -> container.life.post(LifeEvent.Unsupervised::new));
     }
 
-    private void tell(ContainerEvent event) {
+    private void publish(ContainerEvent event) {
         Optional<Container> subject =
                 event instanceof ContainerEvent.Removed removed ? Optional.of(removed.container()) : find(event.id());
-        subject.ifPresent(container -> inTurn(() -> {
-            health.heard(event);
-            listener.happened(event, container);
+        subject.ifPresent(container -> runOnListenerThread(() -> {
+            health.onEvent(event);
+            listener.onEvent(event, container);
         }));
     }
 
     /// Runs a short task on the listener's thread, after all events so far. Waits while the listener is far behind.
-    public void inTurn(Runnable piece) {
+    public void runOnListenerThread(Runnable piece) {
         teller.add(piece);
     }
 
     /// Durations of actions on containers, including those of tasks.
-    public ActionTimes times() {
+    public ActionTimes actionTimes() {
         return times;
     }
 
     /// Number of health checks that have run.
-    public long probes() {
-        return health.made();
+    public long healthCheckCount() {
+        return health.probeCount();
     }
 
-    public long failedProbes() {
-        return health.failed();
+    public long failedHealthCheckCount() {
+        return health.failureCount();
     }
 
     /// For the one thread that checks this host.
@@ -174,7 +174,7 @@ public final class Containers implements AutoCloseable {
 
     /// The name of a group of tasks that share a shim, for a new one in this stack and slot.
     public String sharedShim(String stack, int slot) {
-        return containerd.shims().next(stack, slot);
+        return containerd.shims().assignGroup(stack, slot);
     }
 
     /// Where containerd listens; monitoring agents ask it directly.
@@ -193,7 +193,7 @@ public final class Containers implements AutoCloseable {
     }
 
     /// The blobs that a user of this class stores under its own name. They survive restarts.
-    public KeptBlobs kept(String name) throws ContainersException {
+    public KeptBlobs openKeptBlobs(String name) throws ContainersException {
         return new KeptBlobs(containerd, name, settings.data());
     }
 
@@ -220,7 +220,7 @@ public final class Containers implements AutoCloseable {
             @Override
             public void close() {
                 if (tracked.find(id).isEmpty()) {
-                    tracked.release(name, id);
+                    tracked.releaseName(name, id);
                 }
             }
         };
@@ -228,7 +228,7 @@ public final class Containers implements AutoCloseable {
 
     /// Creates a container without starting it. Its image must be in the store.
     public Container create(ContainerPlan plan) throws IOException {
-        Stopwatch begin = Stopwatch.started();
+        Stopwatch begin = Stopwatch.start();
         var image = images.find(plan.image())
                 .orElseThrow(() -> ContainersException.missing("No such image: " + plan.image()));
         tracked.claim(plan.name(), plan.id());
@@ -236,11 +236,11 @@ public final class Containers implements AutoCloseable {
             var container = creation.create(plan, image);
             container.life.post(() -> new LifeEvent.Created(lifecycle.policy(container)));
             tracked.add(container);
-            tell(new ContainerEvent.Created(container.view(), Instant.now()));
-            times.done("create", begin);
+            publish(new ContainerEvent.Created(container.view(), Instant.now()));
+            times.recordDuration("create", begin);
             return container.view();
         } catch (IOException failed) {
-            tracked.release(plan.name(), plan.id());
+            tracked.releaseName(plan.name(), plan.id());
             throw failed;
         }
     }
@@ -250,16 +250,16 @@ public final class Containers implements AutoCloseable {
     /// @return false if it was already running, or waits for a restart
     /// @throws IOException also that of [Supervisor#connect]
     public boolean start(String id) throws IOException {
-        Stopwatch begin = Stopwatch.started();
-        boolean started = ask(id, new LifeRequest.Start()).await();
+        Stopwatch begin = Stopwatch.start();
+        boolean started = submit(id, new LifeRequest.Start()).await();
         if (started) {
-            times.done("start", begin);
+            times.recordDuration("start", begin);
         }
         return started;
     }
 
-    private Reply ask(String id, LifeRequest request) throws ContainersException {
-        return tracked.known(id).life.ask(request);
+    private Reply submit(String id, LifeRequest request) throws ContainersException {
+        return tracked.require(id).life.submit(request);
     }
 
     /// Sends a signal to a container, and kills it if it has not ended after the grace period. No restart
@@ -270,7 +270,7 @@ public final class Containers implements AutoCloseable {
     /// @param grace negative to wait without limit
     /// @return false if it was neither running nor waiting for a restart
     public boolean stop(String id, Optional<String> signal, Duration grace) throws IOException {
-        return ask(id, new LifeRequest.Stop(stopSignal(id, signal), grace)).awaitUnlessInterrupted();
+        return submit(id, new LifeRequest.Stop(stopSignal(id, signal), grace)).awaitUnlessInterrupted();
     }
 
     /// Stops a container as [#stop] does, and starts it again. Its end in between does not remove it.
@@ -278,27 +278,27 @@ public final class Containers implements AutoCloseable {
     /// @throws ContainersException CONFLICT if a later request has stopped, killed or removed it before its start
     public void restart(String id, Optional<String> signal, Duration grace) throws IOException {
         boolean _ =
-                ask(id, new LifeRequest.Restart(stopSignal(id, signal), grace)).await();
+                submit(id, new LifeRequest.Restart(stopSignal(id, signal), grace)).await();
     }
 
     private int stopSignal(String id, Optional<String> asked) throws ContainersException {
-        return Signals.parse(asked.isPresent() ? asked.get() : ownStopSignal(id).orElse("TERM"));
+        return Signals.parse(asked.isPresent() ? asked.get() : configuredStopSignal(id).orElse("TERM"));
     }
 
-    private Optional<String> ownStopSignal(String id) throws ContainersException {
-        ContainerPlan plan = tracked.known(id).plan();
+    private Optional<String> configuredStopSignal(String id) throws ContainersException {
+        ContainerPlan plan = tracked.require(id).plan();
         if (plan.process().stopSignal().isPresent()) {
             return plan.process().stopSignal();
         }
-        return images.findWhole(plan.image())
+        return images.findIntact(plan.image())
                 .map(image -> image.configuration().process().stopSignal())
                 .filter(name -> !name.isEmpty());
     }
 
     /// Stops a container as [#stop] does, because the host shuts down. The next daemon does not regard it as
     /// stopped by a user, and starts it again if its restart policy says so.
-    public void endWithHost(String id, Duration grace) throws IOException {
-        boolean _ = ask(id, new LifeRequest.EndWithHost(stopSignal(id, Optional.empty()), grace))
+    public void stopForHostShutdown(String id, Duration grace) throws IOException {
+        boolean _ = submit(id, new LifeRequest.EndWithHost(stopSignal(id, Optional.empty()), grace))
                 .await();
     }
 
@@ -308,13 +308,13 @@ public final class Containers implements AutoCloseable {
     /// is neither that one nor KILL.
     public void kill(String id, int signal) throws IOException {
         boolean stops =
-                signal == Signals.KILL || ownStopSignal(id).isEmpty() || signal == stopSignal(id, Optional.empty());
-        boolean _ = ask(id, new LifeRequest.Kill(signal, stops)).await();
+                signal == Signals.KILL || configuredStopSignal(id).isEmpty() || signal == stopSignal(id, Optional.empty());
+        boolean _ = submit(id, new LifeRequest.Kill(signal, stops)).await();
     }
 
     /// Begins to wait. All requests that follow this call come after it, so the wait misses no end that they cause.
     public Reply watch(String id, WaitCondition condition) throws ContainersException {
-        return ask(id, new LifeRequest.Wait(condition));
+        return submit(id, new LifeRequest.Wait(condition));
     }
 
     /// Waits until the container does not run.
@@ -328,7 +328,7 @@ public final class Containers implements AutoCloseable {
 
     /// Freezes all processes of a container.
     public void pause(String id) throws IOException {
-        boolean _ = ask(id, new LifeRequest.Pause()).await();
+        boolean _ = submit(id, new LifeRequest.Pause()).await();
     }
 
     /// Announces a pause that no user has asked for: until the result is closed, [#exec] waits instead of failing.
@@ -353,7 +353,7 @@ public final class Containers implements AutoCloseable {
     }
 
     /// A container as it is outside such a pause.
-    public Container afterBriefPause(Container seen) {
+    public Container awaitBriefPauseEnd(Container seen) {
         Optional<TrackedContainer> found = tracked.find(seen.id());
         if (found.isEmpty()) {
             return seen;
@@ -365,7 +365,7 @@ public final class Containers implements AutoCloseable {
 
     /// Continues all processes of a paused container.
     public void resume(String id) throws IOException {
-        boolean _ = ask(id, new LifeRequest.Unpause()).await();
+        boolean _ = submit(id, new LifeRequest.Unpause()).await();
     }
 
     /// Removes a container with its log and its files, but not its volumes, unless its policy removes it.
@@ -382,9 +382,9 @@ public final class Containers implements AutoCloseable {
     }
 
     private void remove(String id, LifeRequest.Remove request) throws IOException {
-        Stopwatch begin = Stopwatch.started();
-        boolean _ = ask(id, request).await();
-        times.done("delete", begin);
+        Stopwatch begin = Stopwatch.start();
+        boolean _ = submit(id, request).await();
+        times.recordDuration("delete", begin);
     }
 
     /// Which weights for disk access the kernel supports.
@@ -404,7 +404,7 @@ public final class Containers implements AutoCloseable {
 
     /// Name of a container's AppArmor profile; empty if it has none.
     public String appArmorOf(ContainerPlan plan) {
-        return RuntimeSpecification.appArmor(plan.host(), host).orElse("");
+        return RuntimeSpecification.appArmorProfile(plan.host(), host).orElse("");
     }
 
     /// All containers, oldest first.
@@ -424,13 +424,13 @@ public final class Containers implements AutoCloseable {
     /// first.
     ///
     /// @param work may change the plan, but must not wait for another request about the container
-    public <T> T betweenSteps(String id, NetworkNamespace.NamespaceAction<T> work) throws IOException {
-        return tracked.known(id).betweenSteps(work);
+    public <T> T runLocked(String id, NetworkNamespace.NamespaceAction<T> work) throws IOException {
+        return tracked.require(id).runLocked(work);
     }
 
     /// @param name the name without a leading slash
-    public Optional<Container> named(String name) {
-        return tracked.named(name).map(TrackedContainer::view);
+    public Optional<Container> findByName(String name) {
+        return tracked.findByName(name).map(TrackedContainer::view);
     }
 
     /// Renames a container.
@@ -439,32 +439,32 @@ public final class Containers implements AutoCloseable {
     }
 
     /// Changes the limits of a container, immediately if it runs.
-    public void limit(String id, ContainerLimits limits) throws IOException {
-        changes.limit(id, limits);
+    public void updateLimits(String id, ContainerLimits limits) throws IOException {
+        changes.updateLimits(id, limits);
     }
 
     /// Replaces the request that is stored with a container.
-    public void describe(String id, ContainerOrigin origin) throws IOException {
-        var container = tracked.known(id);
-        changes.describe(id, origin);
+    public void updateOrigin(String id, ContainerOrigin origin) throws IOException {
+        var container = tracked.require(id);
+        changes.updateOrigin(id, origin);
         container.life.post(() -> new LifeEvent.PolicySet(lifecycle.policy(container)));
     }
 
     /// Rewrites the container's `/etc/hosts`, `/etc/resolv.conf` and `/etc/hostname`. The container sees the
     /// change at once.
-    public void name(String id, NamesPlan names) throws IOException {
-        changes.name(id, names);
+    public void updateHostFiles(String id, NamesPlan names) throws IOException {
+        changes.updateHostFiles(id, names);
     }
 
     /// Reads a container's log. Returns at its end, or with [LogQuery#follow] when the container does not
     /// run. An interrupt ends it with an exception.
     public void logs(String id, LogQuery query, LogReceiver receiver) throws IOException {
-        tracked.known(id).output.read(query, receiver);
+        tracked.require(id).output.read(query, receiver);
     }
 
     /// The path on this host where an image is mounted for a container while it runs.
-    public Path placeOf(MountPlan.Image image, String id) {
-        return ImageMounts.place(image, settings.directory(id));
+    public Path imageMountPath(MountPlan.Image image, String id) {
+        return ImageMounts.mountPoint(image, settings.directory(id));
     }
 
     /// The path of a container's log file.
@@ -483,13 +483,13 @@ public final class Containers implements AutoCloseable {
 
     /// Attaches a client to a container's streams, even before the container starts.
     public Attachment attach(String id) throws IOException {
-        return new Attachment(tracked.known(id));
+        return new Attachment(tracked.require(id));
     }
 
     /// Sets the size of a container's terminal.
     public void resize(String id, int columns, int rows) throws IOException {
         var request = ResizePtyRequest.newBuilder()
-                .setContainerId(tracked.running(id).id())
+                .setContainerId(tracked.requireRunning(id).id())
                 .setWidth(columns)
                 .setHeight(rows)
                 .build();
@@ -500,14 +500,14 @@ public final class Containers implements AutoCloseable {
     ///
     /// @throws ContainersException if it does not exist
     public void requireUser(String id, String user) throws IOException {
-        if (tracked.known(id).state() instanceof ContainerState.Running running) {
-            Accounts.Identity _ = Accounts.inside(running.pid()).resolve(user, List.of());
+        if (tracked.require(id).state() instanceof ContainerState.Running running) {
+            Accounts.Identity _ = Accounts.readFromProcess(running.pid()).resolve(user, List.of());
         }
     }
 
     /// Runs another process in a running container.
     public Execution exec(String id, ExecPlan plan) throws IOException {
-        var container = tracked.known(id);
+        var container = tracked.require(id);
         try (var _ = HeldLock.lock(container.briefPause.readLock())) {
             return exec(container, plan);
         }
@@ -519,26 +519,26 @@ public final class Containers implements AutoCloseable {
             throw TrackedContainers.notRunning(id);
         }
         if (plan.user().isEmpty()) {
-            return container.entering(() -> executions.start(id, plan, Optional.empty()));
+            return container.startExec(() -> executions.start(id, plan, Optional.empty()));
         }
         var groups = container.plan().host().security().groups();
-        var user = Accounts.inside(running.pid()).resolve(plan.user().get(), groups);
-        return container.entering(() -> executions.start(id, plan, Optional.of(user)));
+        var user = Accounts.readFromProcess(running.pid()).resolve(plan.user().get(), groups);
+        return container.startExec(() -> executions.start(id, plan, Optional.of(user)));
     }
 
     /// Reads or changes a container's files. The container's root directory is the root of the thread that runs
     /// the work, so no link leads to files of the host.
     ///
     /// @param work runs on its own thread
-    public <T> T files(String id, NetworkNamespace.NamespaceAction<T> work) throws IOException {
+    public <T> T accessFiles(String id, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         FileArchive.loadClasses();
-        var container = tracked.known(id);
-        return volumes.during(container.view(), () -> files.of(container, work));
+        var container = tracked.require(id);
+        return volumes.withVolumesMounted(container.view(), () -> files.runInContainer(container, work));
     }
 
     /// The user that a container's processes run as; empty if neither plan nor image names one, which means root.
     public Optional<TarEntry.Owner> owner(String id) throws IOException {
-        var container = tracked.known(id);
+        var container = tracked.require(id);
         var name = images.nameOf(container.image);
         var image = name.isPresent() ? images.find(name.get()) : Optional.<StoredImage>empty();
         var user = container
@@ -551,66 +551,66 @@ public final class Containers implements AutoCloseable {
             return Optional.empty();
         }
         var accounts = container.state() instanceof ContainerState.Running running
-                ? Accounts.inside(running.pid())
-                : new LayerFiles(containerd).accounts(image.map(Containers::top).orElse(""));
+                ? Accounts.readFromProcess(running.pid())
+                : new LayerFiles(containerd).accounts(image.map(Containers::topChainId).orElse(""));
         var identity = accounts.resolve(user, List.of());
         return Optional.of(new TarEntry.Owner(identity.uid(), identity.gid()));
     }
 
-    /// As [#files], but read-only and without volumes.
-    public <T> T ownFiles(String id, NetworkNamespace.NamespaceAction<T> work) throws IOException {
+    /// As [#accessFiles], but read-only and without volumes.
+    public <T> T accessLayerFiles(String id, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         FileArchive.loadClasses();
-        return files.inLayers(tracked.known(id), work);
+        return files.runInLayers(tracked.require(id), work);
     }
 
-    /// As [#files], but only with the files that a container has written over its image. The container must not
-    /// run.
-    public <T> T writtenFiles(String id, NetworkNamespace.NamespaceAction<T> work) throws IOException {
-        return PrivateRoot.in(files.writable(tracked.known(id).id()).upper(), List.of(), work);
+    /// As [#accessFiles], but only with the files that a container has written over its image. The container must
+    /// not run.
+    public <T> T accessWritableLayer(String id, NetworkNamespace.NamespaceAction<T> work) throws IOException {
+        return PrivateRoot.run(files.writable(tracked.require(id).id()).upper(), List.of(), work);
     }
 
-    /// As [#files], but read-only and for an image; without an image there are no files.
-    public <T> T filesOf(Optional<StoredImage> image, NetworkNamespace.NamespaceAction<T> work) throws IOException {
+    /// As [#accessFiles], but read-only and for an image; without an image there are no files.
+    public <T> T accessImageFiles(Optional<StoredImage> image, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         FileArchive.loadClasses();
-        return files.of(image.map(Containers::top).orElse(""), work);
+        return files.runInImage(image.map(Containers::topChainId).orElse(""), work);
     }
 
     /// The container's changes to its image, as a layer that `making` protects from garbage collection.
-    public ImageLayer changes(String id, ImageImport making) throws IOException {
-        var image = images.describe(tracked.known(id).image);
-        return files.changes(id, top(image), making);
+    public ImageLayer diffToLayer(String id, ImageImport making) throws IOException {
+        var image = images.describe(tracked.require(id).image);
+        return files.diffToLayer(id, topChainId(image), making);
     }
 
-    /// As [#changes], for a container that has ended and will be removed. The layer takes over its files.
+    /// As [#diffToLayer], for a container that has ended and will be removed. The layer takes over its files.
     public ImageLayer takeChanges(String id, ImageImport making) throws IOException {
-        var image = images.describe(tracked.known(id).image);
-        var layer = files.changes(id, top(image), making);
-        making.keep(id, images.layers(image), layer);
+        var image = images.describe(tracked.require(id).image);
+        var layer = files.diffToLayer(id, topChainId(image), making);
+        making.commitSnapshot(id, images.layers(image), layer);
         return layer;
     }
 
     /// The files that a container has changed in its image, ordered by path.
     public List<FileChange> changedFiles(String id) throws IOException {
-        Stopwatch begin = Stopwatch.started();
-        List<FileChange> changes = files.writable(tracked.known(id).id()).changes();
-        times.done("changes", begin);
+        Stopwatch begin = Stopwatch.start();
+        List<FileChange> changes = files.writable(tracked.require(id).id()).changes();
+        times.recordDuration("changes", begin);
         return changes;
     }
 
     /// The size of the files that a container has written over its image.
     public long writtenBytes(String id) throws IOException {
-        return files.writable(tracked.known(id)).sizeBytes();
+        return files.writable(tracked.require(id)).sizeBytes();
     }
 
-    private static String top(StoredImage image) {
-        var chain = ImageDocuments.chain(image.configuration().layers());
+    private static String topChainId(StoredImage image) {
+        var chain = ImageDocuments.chainIds(image.configuration().layers());
         return chain.isEmpty() ? "" : chain.getLast();
     }
 
     /// Process ids of a container's processes, as the host sees them.
     public List<Integer> pids(String id) throws IOException {
         var request = ListPidsRequest.newBuilder()
-                .setContainerId(tracked.running(id).id())
+                .setContainerId(tracked.requireRunning(id).id())
                 .build();
         var pids = new ArrayList<Integer>();
         for (var process :
@@ -622,7 +622,7 @@ public final class Containers implements AutoCloseable {
 
     /// The resources that a container uses now.
     public Statistics statistics(String id) throws IOException {
-        return Statistics.of(containerd, id, settings.cgroup(tracked.running(id).plan()));
+        return Statistics.of(containerd, id, settings.cgroup(tracked.requireRunning(id).plan()));
     }
 
     /// Its control group, as an absolute path below the root.

@@ -31,7 +31,7 @@ final class DeviceInjection {
     }
 
     /// @throws ContainersException if a device is not available; the message names it
-    void give(ContainerPlan plan) throws IOException {
+    void inject(ContainerPlan plan) throws IOException {
         var wishes = plan.host().isolation().further().flatMap(IsolationPlan.ExtraSettings::vendorDevices);
         if (wishes.isEmpty()) {
             return;
@@ -54,10 +54,10 @@ final class DeviceInjection {
                 .withObjectProperty("resources")
                 .set("devices", rules);
         try {
-            devices.give(wishes.get(), specification);
+            devices.inject(wishes.get(), specification);
         } catch (IOException missing) {
-            throw ContainersException.failed(String.valueOf(missing.getMessage()));
+            throw ContainersException.failure(String.valueOf(missing.getMessage()));
         }
-        records.specify(plan.id(), JsonMapper.shared().writeValueAsBytes(specification));
+        records.updateSpecification(plan.id(), JsonMapper.shared().writeValueAsBytes(specification));
     }
 }

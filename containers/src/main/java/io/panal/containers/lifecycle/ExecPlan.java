@@ -27,7 +27,7 @@ public record ExecPlan(
     }
 
     /// The same process in a terminal of this size.
-    public ExecPlan sized(TerminalSize size) {
+    public ExecPlan withTerminalSize(TerminalSize size) {
         return new ExecPlan(arguments, environment, user, directory, terminal, stdin, privileged, Optional.of(size));
     }
 

@@ -57,7 +57,7 @@ public final class Execution {
 
     /// @param process an OCI process in JSON
     void start(byte[] process, boolean terminal) throws IOException {
-        streams.make();
+        streams.createPipes();
         var open = new AtomicInteger(streams.error().isEmpty() ? 1 : 2);
         sources.add(pump.read(Path.of(streams.output()), sink(LogStream.STDOUT, open)));
         if (!streams.error().isEmpty()) {
@@ -66,7 +66,7 @@ public final class Execution {
         if (!streams.input().isEmpty()) {
             input = Optional.of(new InputPipe(pump, Path.of(streams.input()), this::closeInput));
         }
-        AppArmor.restore();
+        AppArmor.reloadIfMissing();
         var exec = ExecProcessRequest.newBuilder()
                 .setContainerId(container)
                 .setExecId(id)
@@ -74,7 +74,7 @@ public final class Execution {
                 .setStdout(streams.output())
                 .setStderr(streams.error())
                 .setTerminal(terminal)
-                .setSpec(ContainerRecords.any(ContainerRecords.PROCESS_TYPE, process))
+                .setSpec(ContainerRecords.toProtobufAny(ContainerRecords.PROCESS_TYPE, process))
                 .build();
         var _ = Containerd.call(() -> containerd.tasks().exec(exec));
         var start = StartRequest.newBuilder()
@@ -91,12 +91,12 @@ public final class Execution {
     private StreamPump.Sink sink(LogStream stream, AtomicInteger open) {
         return new StreamPump.Sink() {
             @Override
-            public boolean take(byte[] bytes, int length) {
+            public boolean onBytes(byte[] bytes, int length) {
                 return tap.offer(stream, bytes, length);
             }
 
             @Override
-            public void end() {
+            public void onEnd() {
                 if (open.decrementAndGet() == 0) {
                     tap.end();
                 }
@@ -110,7 +110,7 @@ public final class Execution {
                 .setExecId(id)
                 .setStdin(true)
                 .build();
-        Containerd.remove(() -> containerd.tasks().closeIO(request));
+        Containerd.callIgnoringMissing(() -> containerd.tasks().closeIO(request));
     }
 
     /// @return 64 hexadecimal digits
@@ -151,7 +151,7 @@ public final class Execution {
     }
 
     /// The exit code; empty while the process runs.
-    public OptionalInt code() {
+    public OptionalInt exitCode() {
         return code;
     }
 
@@ -163,7 +163,7 @@ public final class Execution {
                 .setWidth(columns)
                 .setHeight(rows)
                 .build();
-        Containerd.remove(() -> containerd.tasks().resizePty(request));
+        Containerd.callIgnoringMissing(() -> containerd.tasks().resizePty(request));
     }
 
     /// Sends a signal to the process, unless it has ended.
@@ -173,23 +173,23 @@ public final class Execution {
                 .setExecId(id)
                 .setSignal(signal)
                 .build();
-        Containerd.remove(() -> containerd.tasks().kill(request));
+        Containerd.callIgnoringMissing(() -> containerd.tasks().kill(request));
     }
 
     /// Call this when the process has ended. Sends the rest of its output before it removes the process.
-    void exited(int exitCode) throws IOException {
+    void onExited(int exitCode) throws IOException {
         code = OptionalInt.of(exitCode);
-        input.ifPresent(InputPipe::end);
+        input.ifPresent(InputPipe::onProcessExited);
         ended.countDown();
         // The shim drops what it cannot pass on within two seconds of the deletion, so the pump must read on.
         tap.drain();
-        awaitBeginning();
+        awaitStartResponse();
         var request = DeleteProcessRequest.newBuilder()
                 .setContainerId(container)
                 .setExecId(id)
                 .build();
         try {
-            Containerd.remove(() -> containerd.tasks().deleteProcess(request));
+            Containerd.callIgnoringMissing(() -> containerd.tasks().deleteProcess(request));
         } finally {
             release();
         }
@@ -198,7 +198,7 @@ public final class Execution {
     /// Asks containerd for the exit code, if the outputs have ended and no event has told it.
     ///
     /// @return empty if the process still runs, or containerd does not respond
-    OptionalInt unreportedCode() {
+    OptionalInt pollExitCode() {
         if (!tap.isEnded()) {
             return OptionalInt.empty();
         }
@@ -218,22 +218,22 @@ public final class Execution {
 
     /// Waits for containerd's answer to the start. A short process may end before that, and if it were deleted
     /// then, containerd could not answer the start.
-    private void awaitBeginning() {
+    private void awaitStartResponse() {
         Interrupts.runOrReturn(begun::await);
     }
 
     /// Closes the pipes of a process that has ended or was never started.
     void release() throws IOException {
-        input.ifPresent(InputPipe::end);
+        input.ifPresent(InputPipe::onProcessExited);
         ended.countDown();
         tap.drain();
-        sources.forEach(Source::look);
+        sources.forEach(Source::poll);
         try {
             for (var source : sources) {
                 // A child of the process may keep its outputs open, so this wait is limited.
-                if (!source.ended().await(DRAIN_MILLIS, TimeUnit.MILLISECONDS)) {
+                if (!source.endLatch().await(DRAIN_MILLIS, TimeUnit.MILLISECONDS)) {
                     source.finish();
-                    boolean _ = source.ended().await(DRAIN_MILLIS, TimeUnit.MILLISECONDS);
+                    boolean _ = source.endLatch().await(DRAIN_MILLIS, TimeUnit.MILLISECONDS);
                 }
             }
         } catch (InterruptedException _) {

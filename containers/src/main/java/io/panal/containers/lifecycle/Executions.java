@@ -52,7 +52,7 @@ final class Executions {
 
     /// @param user if empty, that of the container's first process
     Execution start(String container, ExecPlan plan, Optional<Accounts.Identity> user) throws IOException {
-        var process = process(records.process(container), plan, user, host.capabilities());
+        var process = buildProcess(records.mainProcess(container), plan, user, host.capabilities());
         var bytes = new byte[32];
         RANDOM.nextBytes(bytes);
         var id = HexFormat.of().formatHex(bytes);
@@ -64,7 +64,7 @@ final class Executions {
         running.put(id, execution);
         try {
             execution.start(JsonMapper.shared().writeValueAsBytes(process), plan.terminal());
-            Thread.ofVirtual().name("exec-watch " + id).start(() -> watch(execution));
+            Thread.ofVirtual().name("exec-watch " + id).start(() -> pollForExit(execution));
             return execution;
         } catch (IOException failed) {
             running.remove(id);
@@ -74,12 +74,12 @@ final class Executions {
     }
 
     /// No event tells of a process that ends while containerd restarts, or whose shim is killed.
-    private void watch(Execution execution) {
+    private void pollForExit(Execution execution) {
         try {
             while (execution.await(POLL_INTERVAL).isEmpty()) {
-                OptionalInt code = execution.unreportedCode();
+                OptionalInt code = execution.pollExitCode();
                 if (code.isPresent()) {
-                    exited(execution.id(), code.getAsInt());
+                    onExited(execution.id(), code.getAsInt());
                 }
             }
         } catch (IOException failed) {
@@ -91,13 +91,13 @@ final class Executions {
 
     /// The first process with the changes that the plan asks for. All else remains, so that no confinement can be
     /// forgotten. As in Docker, a privileged process gets more capabilities and nothing else.
-    static ObjectNode process(JsonNode first, ExecPlan plan, Optional<Accounts.Identity> user, long ofHost)
+    static ObjectNode buildProcess(JsonNode first, ExecPlan plan, Optional<Accounts.Identity> user, long ofHost)
             throws ContainersException {
         if (plan.arguments().isEmpty()) {
             throw ContainersException.invalid("No exec command specified");
         }
         var capabilities = plan.privileged()
-                ? Capabilities.of(allowingAll(), ofHost)
+                ? Capabilities.of(privilegedSecurity(), ofHost)
                 : strings(first.path("capabilities").path("bounding"));
         var execProcess = new RuntimeProcess(
                 plan.arguments(),
@@ -115,7 +115,7 @@ final class Executions {
                 execProcess.json().retain("terminal", "consoleSize", "user", "args", "env", "cwd", "capabilities"));
     }
 
-    private static SecurityPlan allowingAll() {
+    private static SecurityPlan privilegedSecurity() {
         return new SecurityPlan(true, false, false, false, List.of(), List.of(), List.of(), Map.of());
     }
 
@@ -130,10 +130,10 @@ final class Executions {
         return array.valueStream().map(JsonNode::asString).toList();
     }
 
-    void exited(String id, int code) throws IOException {
+    void onExited(String id, int code) throws IOException {
         var execution = running.remove(id);
         if (execution != null) {
-            execution.exited(code);
+            execution.onExited(code);
         }
     }
 }

@@ -68,7 +68,7 @@ public final class FileArchive {
                 new TarEntry.Owner(facts.user(), facts.group()),
                 facts.modified(),
                 facts.isRegular() ? facts.sizeBytes() : 0,
-                kind == TarEntry.Kind.SYMBOLIC_LINK ? FileNames.text(file.link()) : "",
+                kind == TarEntry.Kind.SYMBOLIC_LINK ? FileNames.text(file.readLink()) : "",
                 new TarEntry.Device(facts.major(), facts.minor()),
                 facts.isRegular() ? FileNames.text(FileCapabilities.read(FileNames.bytes(path))) : "");
     }
@@ -96,7 +96,7 @@ public final class FileArchive {
     }
 
     /// As [#write], but the further names of a file become hard links: busybox has hundreds.
-    public static void writeLinked(TarWriter tar, Path tree, String name) throws IOException {
+    public static void writeWithHardLinks(TarWriter tar, Path tree, String name) throws IOException {
         write(tar, tree, name, true);
     }
 
@@ -141,15 +141,15 @@ public final class FileArchive {
     public static void unpack(TarReader tar, Path directory, boolean replaces, Optional<TarEntry.Owner> owner)
             throws IOException {
         for (Optional<TarEntry> next = tar.next(); next.isPresent(); next = tar.next()) {
-            TarEntry entry = owner.map(next.get()::ownedBy).orElse(next.get());
-            if (!inside(directory, entry.name()).equals(directory)) {
+            TarEntry entry = owner.map(next.get()::withOwner).orElse(next.get());
+            if (!resolveInside(directory, entry.name()).equals(directory)) {
                 unpack(entry, tar.content(), directory, replaces, true);
             }
         }
     }
 
     /// The path of an entry, which is always inside the directory.
-    private static Path inside(Path directory, String name) throws IOException {
+    private static Path resolveInside(Path directory, String name) throws IOException {
         Path root = Path.of("/");
         return directory.resolve(root.relativize(FileNames.path("/" + name).normalize()));
     }
@@ -163,7 +163,7 @@ public final class FileArchive {
     private static void unpack(
             TarEntry entry, InputStream content, Path directory, boolean replaces, boolean allowsPipes)
             throws IOException {
-        Path target = inside(directory, entry.name());
+        Path target = resolveInside(directory, entry.name());
         boolean comesDirectory = entry.kind() == TarEntry.Kind.DIRECTORY;
         if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
             boolean isDirectory = Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS);
@@ -186,7 +186,7 @@ public final class FileArchive {
         switch (entry.kind()) {
             case DIRECTORY -> Files.createDirectories(target);
             case SYMBOLIC_LINK -> Files.createSymbolicLink(target, FileNames.path(entry.link()));
-            case HARD_LINK -> Files.createLink(target, inside(directory, entry.link()));
+            case HARD_LINK -> Files.createLink(target, resolveInside(directory, entry.link()));
             case FILE -> {
                 try (OutputStream out = Files.newOutputStream(
                         target, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
@@ -195,7 +195,7 @@ public final class FileArchive {
             }
             case PIPE -> {
                 if (!allowsPipes || parent == null) {
-                    throw ContainersException.invalid("pipes cannot be copied: " + FileNames.shown(entry.name()));
+                    throw ContainersException.invalid("pipes cannot be copied: " + FileNames.toDisplayName(entry.name()));
                 }
                 try (FileHandle holder = FileHandle.of(bytes(parent.toRealPath()))) {
                     holder.createNode(bytes(target), S_IFIFO, 0, 0);
@@ -203,13 +203,13 @@ public final class FileArchive {
             }
             case CHARACTER_DEVICE, BLOCK_DEVICE ->
                 throw ContainersException.invalid(
-                        "devices cannot be copied into a container: " + FileNames.shown(entry.name()));
+                        "devices cannot be copied into a container: " + FileNames.toDisplayName(entry.name()));
         }
-        setOwner(entry, target);
+        applyMetadata(entry, target);
     }
 
     /// Gives a file the owner, mode, capabilities and time of an entry.
-    static void setOwner(TarEntry entry, Path target) throws IOException {
+    static void applyMetadata(TarEntry entry, Path target) throws IOException {
         if (entry.kind() == TarEntry.Kind.HARD_LINK) {
             return;
         }

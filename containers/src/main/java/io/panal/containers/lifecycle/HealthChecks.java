@@ -45,13 +45,13 @@ final class HealthChecks implements AutoCloseable {
     }
 
     /// Starts and ends health checks by the events of containers, which arrive in order.
-    void heard(ContainerEvent event) {
+    void onEvent(ContainerEvent event) {
         switch (event) {
             case ContainerEvent.Started _, ContainerEvent.Resumed _ ->
-                tracked.find(event.id()).ifPresent(this::begin);
-            case ContainerEvent.Paused _ -> end(event.id());
+                tracked.find(event.id()).ifPresent(this::startChecks);
+            case ContainerEvent.Paused _ -> stopChecks(event.id());
             case ContainerEvent.Exited _, ContainerEvent.Removed _ -> {
-                end(event.id());
+                stopChecks(event.id());
                 turns.remove(event.id());
             }
             case ContainerEvent.Created _,
@@ -64,10 +64,10 @@ final class HealthChecks implements AutoCloseable {
 
     /// Starts the health checks of the containers that already run.
     void resume() {
-        tracked.all().forEach(this::begin);
+        tracked.all().forEach(this::startChecks);
     }
 
-    private void begin(TrackedContainer container) {
+    private void startChecks(TrackedContainer container) {
         var plan = container.plan().host().health();
         if (plan.isEmpty() || !(container.state() instanceof ContainerState.Running running) || running.paused()) {
             return;
@@ -76,35 +76,35 @@ final class HealthChecks implements AutoCloseable {
         if (asking.putIfAbsent(container.id(), over) == null) {
             Thread.ofVirtual()
                     .name("health-" + container.id())
-                    .start(() -> ask(
+                    .start(() -> runCheckLoop(
                             container, plan.get(), plan.get().startPeriod(running.startedAt(), Instant.now()), over));
         }
     }
 
     /// Number of health checks since the daemon started.
-    long made() {
+    long probeCount() {
         return made.sum();
     }
 
-    long failed() {
+    long failureCount() {
         return failed.sum();
     }
 
-    private void end(String id) {
+    private void stopChecks(String id) {
         var over = asking.remove(id);
         if (over != null) {
             over.countDown();
         }
     }
 
-    private void ask(TrackedContainer container, HealthPlan plan, Deadline startPeriod, CountDownLatch over) {
+    private void runCheckLoop(TrackedContainer container, HealthPlan plan, Deadline startPeriod, CountDownLatch over) {
         try {
-            Stopwatch age = Stopwatch.started();
-            while (awaitTurn(
+            Stopwatch age = Stopwatch.start();
+            while (awaitNextProbe(
                     container,
                     plan,
                     turns.computeIfAbsent(
-                            container.id(), _ -> Deadline.after(plan.pause(health(container), !startPeriod.isOver()))),
+                            container.id(), _ -> Deadline.after(plan.nextProbeDelay(health(container), !startPeriod.isOver()))),
                     new CheckLoop(age, over))) {
                 boolean isStartPeriod = !startPeriod.isOver();
                 var probe = probe(container, plan);
@@ -120,7 +120,7 @@ final class HealthChecks implements AutoCloseable {
                 if (probe.code() != 0 && isPaused(container)) {
                     continue;
                 }
-                if (!note(container, health(container).after(probe, plan, isStartPeriod))) {
+                if (!storeHealth(container, health(container).withProbe(probe, plan, isStartPeriod))) {
                     return;
                 }
             }
@@ -129,10 +129,10 @@ final class HealthChecks implements AutoCloseable {
         }
     }
 
-    /// @param over counted down when the checks end
-    private record CheckLoop(Stopwatch age, CountDownLatch over) {
-        boolean lasts(Duration time) throws InterruptedException {
-            return !over.await(time.toMillis(), TimeUnit.MILLISECONDS);
+    /// @param stopSignal counted down when the checks end
+    private record CheckLoop(Stopwatch age, CountDownLatch stopSignal) {
+        boolean sleepUnlessStopped(Duration time) throws InterruptedException {
+            return !stopSignal.await(time.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 
@@ -140,23 +140,23 @@ final class HealthChecks implements AutoCloseable {
     /// counts.
     ///
     /// @return false if the checks have ended
-    private boolean awaitTurn(TrackedContainer container, HealthPlan plan, Deadline turn, CheckLoop watch)
+    private boolean awaitNextProbe(TrackedContainer container, HealthPlan plan, Deadline turn, CheckLoop watch)
             throws InterruptedException {
         boolean isEarly = container.plan().origin().owner().isOfService()
                 && plan.startInterval().isZero();
         while (isEarly && health(container).status() == Health.Status.STARTING) {
-            Duration pause = HealthPlan.earlyPause(watch.age().elapsed());
-            if (pause.compareTo(turn.left()) >= 0 || !watch.lasts(pause)) {
+            Duration pause = HealthPlan.earlyProbeDelay(watch.age().elapsed());
+            if (pause.compareTo(turn.remaining()) >= 0 || !watch.sleepUnlessStopped(pause)) {
                 break;
             }
             var probe = probe(container, plan);
             made.increment();
-            if (probe.code() == 0 && watch.over().getCount() > 0) {
-                return note(container, health(container).after(probe, plan, true))
-                        && watch.lasts(plan.pause(health(container), false));
+            if (probe.code() == 0 && watch.stopSignal().getCount() > 0) {
+                return storeHealth(container, health(container).withProbe(probe, plan, true))
+                        && watch.sleepUnlessStopped(plan.nextProbeDelay(health(container), false));
             }
         }
-        return watch.lasts(turn.left());
+        return watch.sleepUnlessStopped(turn.remaining());
     }
 
     /// A container is frozen before its event says so, so this waits for a pause that is under way.
@@ -171,10 +171,10 @@ final class HealthChecks implements AutoCloseable {
     }
 
     /// @return false if the container's directory no longer exists
-    private boolean note(TrackedContainer container, Health now) {
+    private boolean storeHealth(TrackedContainer container, Health now) {
         var before = health(container).status();
         try {
-            container.become(now);
+            container.updateHealth(now);
         } catch (NoSuchFileException _) {
             return false;
         } catch (IOException full) {
@@ -190,7 +190,7 @@ final class HealthChecks implements AutoCloseable {
     private Health.Probe probe(TrackedContainer container, HealthPlan plan) throws InterruptedException {
         var start = Instant.now();
         try {
-            var execution = container.entering(() -> executions.start(
+            var execution = container.startExec(() -> executions.start(
                     container.id(), ExecPlan.of(plan.command().toArray(String[]::new)), Optional.empty()));
             var printed = new ProbeOutput();
             var reader = Thread.ofVirtual().start(() -> printed.read(execution));
@@ -203,7 +203,7 @@ final class HealthChecks implements AutoCloseable {
                         start,
                         Instant.now(),
                         -1,
-                        "Health check exceeded timeout (%s)%s".formatted(inWords(plan.effectiveTimeout()), said));
+                        "Health check exceeded timeout (%s)%s".formatted(formatGoDuration(plan.effectiveTimeout()), said));
             }
             // A child of the command may keep its output open, so this wait is limited.
             boolean _ = reader.join(DRAIN_TIMEOUT);
@@ -214,7 +214,7 @@ final class HealthChecks implements AutoCloseable {
     }
 
     /// The duration in Go's form: `1m30s`, `30s`, `1.5s`, `500ms`.
-    private static String inWords(Duration time) {
+    private static String formatGoDuration(Duration time) {
         if (time.compareTo(Duration.ofSeconds(1)) < 0) {
             return time.toMillis() + "ms";
         }
@@ -232,13 +232,13 @@ final class HealthChecks implements AutoCloseable {
 
         void read(Execution execution) {
             try {
-                execution.forward((_, piece) -> take(piece));
+                execution.forward((_, piece) -> append(piece));
             } catch (IOException failed) {
                 LOG.log(Level.DEBUG, "cannot read all output of a health check", failed);
             }
         }
 
-        private synchronized void take(byte[] piece) {
+        private synchronized void append(byte[] piece) {
             int room = Math.min(piece.length, LONGEST_OUTPUT - bytes.size());
             bytes.write(piece, 0, room);
             isCut |= room < piece.length;

@@ -90,7 +90,7 @@ final class InputPipe extends BlockOutput {
     }
 
     /// Call this when the process has ended. Waiting writers then fail.
-    void end() {
+    void onProcessExited() {
         ended = true;
         writable.release();
         try (var _ = HeldLock.lock(lock)) {

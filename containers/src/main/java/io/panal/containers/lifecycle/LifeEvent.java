@@ -36,7 +36,7 @@ sealed interface LifeEvent {
         }
 
         /// Nobody has seen the process end, so the code is not its own.
-        ProcessExit unseen() {
+        ProcessExit asUnobserved() {
             return new ProcessExit(code, at, outOfMemory, true);
         }
     }

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 /// Its virtual thread exists only while there is an event or a time to wait for. The mailbox needs no limit of
 /// its own: each request has a caller that waits, each process ends once, and checks are not queued twice.
 final class LifeLoop {
-    private static final Stopwatch STEADY_CLOCK = Stopwatch.started();
+    private static final Stopwatch STEADY_CLOCK = Stopwatch.start();
 
     private final TrackedContainer container;
     private final ContainerLife life;
@@ -40,16 +40,16 @@ final class LifeLoop {
     }
 
     /// Queues a request. It is carried out even if nobody waits for the reply.
-    Reply ask(LifeRequest request) {
-        return ask(request, () -> {});
+    Reply submit(LifeRequest request) {
+        return submit(request, () -> {});
     }
 
     /// @param begins runs when the request's turn comes
-    private synchronized Reply ask(LifeRequest request, Runnable begins) {
+    private synchronized Reply submit(LifeRequest request, Runnable begins) {
         long ticket = ++tickets;
         var reply = new Reply(container.id(), () -> withdraw(ticket));
         if (isClosed) {
-            reply.give(closed());
+            reply.complete(closedRejection());
         } else {
             replies.put(ticket, reply);
             post(() -> {
@@ -63,12 +63,12 @@ final class LifeLoop {
     /// Queues a [LifeRequest.Check], unless one waits already.
     synchronized Reply check() {
         if (queuedCheck.isEmpty()) {
-            queuedCheck = Optional.of(ask(new LifeRequest.Check(), this::forgetCheck));
+            queuedCheck = Optional.of(submit(new LifeRequest.Check(), this::clearQueuedCheck));
         }
         return queuedCheck.get();
     }
 
-    private synchronized void forgetCheck() {
+    private synchronized void clearQueuedCheck() {
         queuedCheck = Optional.empty();
     }
 
@@ -96,7 +96,7 @@ final class LifeLoop {
 
     private void run() {
         try {
-            for (var event = next(); event.isPresent(); event = next()) {
+            for (var event = awaitNextEvent(); event.isPresent(); event = awaitNextEvent()) {
                 step(event.get());
             }
         } catch (InterruptedException | RuntimeException broken) {
@@ -107,7 +107,7 @@ final class LifeLoop {
     }
 
     /// @return empty if the thread must end
-    private synchronized Optional<Supplier<LifeEvent>> next() throws InterruptedException {
+    private synchronized Optional<Supplier<LifeEvent>> awaitNextEvent() throws InterruptedException {
         while (!isClosed) {
             Optional<Duration> left = life.wakeAt().map(time -> Duration.between(now(), time));
             if (left.isPresent() && !left.get().isPositive()) {
@@ -144,7 +144,7 @@ final class LifeLoop {
     }
 
     private synchronized void respond(long ticket, Outcome outcome) {
-        Optional.ofNullable(replies.remove(ticket)).ifPresent(reply -> reply.give(outcome));
+        Optional.ofNullable(replies.remove(ticket)).ifPresent(reply -> reply.complete(outcome));
     }
 
     private static Instant now() {
@@ -160,12 +160,12 @@ final class LifeLoop {
     synchronized void close() {
         isClosed = true;
         mailbox.clear();
-        replies.values().forEach(reply -> reply.give(closed()));
+        replies.values().forEach(reply -> reply.complete(closedRejection()));
         replies.clear();
         notifyAll();
     }
 
-    private Outcome closed() {
+    private Outcome closedRejection() {
         return new LifeEffect.Refused(new ContainersException(
                 Reason.UNAVAILABLE,
                 "this daemon no longer manages container %s: try again after its restart".formatted(container.id())));

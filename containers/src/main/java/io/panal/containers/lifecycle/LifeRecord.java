@@ -17,34 +17,34 @@ record LifeRecord(ContainerState state, RestartCount restarts, boolean stopAsked
         Objects.requireNonNull(restarts, "restarts");
     }
 
-    LifeRecord in(ContainerState next) {
+    LifeRecord withState(ContainerState next) {
         return new LifeRecord(next, restarts, stopAsked, ranBefore);
     }
 
     /// The record of a new process.
-    LifeRecord begun(ContainerState.Running running) {
-        return new LifeRecord(running, noRestartPending().restarts, false, state instanceof ContainerState.Exited);
+    LifeRecord withNewProcess(ContainerState.Running running) {
+        return new LifeRecord(running, withoutPendingRestart().restarts, false, state instanceof ContainerState.Exited);
     }
 
     /// After this, only a user or the policy `always` of a new daemon starts the container.
-    LifeRecord askedToStop() {
+    LifeRecord withStopRequested() {
         return switch (state) {
             case ContainerState.Created _ -> this;
             case ContainerState.Running _ -> new LifeRecord(state, restarts, true, ranBefore);
-            case ContainerState.Exited exited -> in(exited.toStay()).noRestartPending();
+            case ContainerState.Exited exited -> withState(exited.withUserStop()).withoutPendingRestart();
         };
     }
 
     boolean differsOnlyInPause(LifeRecord other) {
         return state instanceof ContainerState.Running running
-                && other.equals(in(new ContainerState.Running(running.startedAt(), running.pid(), !running.paused())));
+                && other.equals(withState(new ContainerState.Running(running.startedAt(), running.pid(), !running.paused())));
     }
 
-    LifeRecord counting(RestartCount next) {
+    LifeRecord withRestarts(RestartCount next) {
         return new LifeRecord(state, next, stopAsked, ranBefore);
     }
 
-    LifeRecord noRestartPending() {
-        return counting(new RestartCount(restarts.count(), false));
+    LifeRecord withoutPendingRestart() {
+        return withRestarts(new RestartCount(restarts.count(), false));
     }
 }

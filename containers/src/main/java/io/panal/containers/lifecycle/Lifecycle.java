@@ -59,7 +59,7 @@ final class Lifecycle {
         this.keptLogs = new KeptLogs(settings, forwarders);
     }
 
-    void use(Supervisor next) {
+    void useSupervisor(Supervisor next) {
         supervisor = next;
     }
 
@@ -72,7 +72,7 @@ final class Lifecycle {
         try {
             switch (effect) {
                 case LifeEffect.Action action -> {
-                    return Optional.of(act(container, action));
+                    return Optional.of(performAction(container, action));
                 }
                 // If the disk is full, a container's end still counts; the next daemon reports the exit code 255.
                 case LifeEffect.Store(LifeRecord record) -> container.store(record);
@@ -87,17 +87,17 @@ final class Lifecycle {
             }
             return Optional.empty();
         } catch (IOException failed) {
-            return failed(container, effect, failed);
+            return handleFailure(container, effect, failed);
         } catch (RuntimeException bug) {
             LOG.log(Level.ERROR, "a step in a container's life is broken id=" + container.id(), bug);
-            return failed(container, effect, ContainersException.failed(bug.toString()));
+            return handleFailure(container, effect, ContainersException.failure(bug.toString()));
         }
     }
 
-    private static Optional<LifeEvent.Result> failed(
+    private static Optional<LifeEvent.Result> handleFailure(
             TrackedContainer container, LifeEffect effect, IOException reason) {
         LOG.log(
-                isHeard(effect) ? Level.DEBUG : Level.WARNING,
+                isFailureReportedOrHarmless(effect) ? Level.DEBUG : Level.WARNING,
                 () -> "a step in a container's life failed id=%s step=%s reason=%s"
                         .formatted(container.id(), effect.getClass().getSimpleName(), reason.getMessage()));
         return effect instanceof LifeEffect.Action action
@@ -106,7 +106,7 @@ final class Lifecycle {
     }
 
     /// Whether a caller learns of the effect's failure, or the failure means nothing.
-    private static boolean isHeard(LifeEffect effect) {
+    private static boolean isFailureReportedOrHarmless(LifeEffect effect) {
         return effect.equals(new LifeEffect.CreateTask(false))
                 || effect instanceof LifeEffect.StartTask
                 || effect instanceof LifeEffect.Signal
@@ -114,11 +114,11 @@ final class Lifecycle {
                 || effect instanceof LifeEffect.Thaw;
     }
 
-    private LifeEvent.Result act(TrackedContainer container, LifeEffect.Action action) throws IOException {
+    private LifeEvent.Result performAction(TrackedContainer container, LifeEffect.Action action) throws IOException {
         Instant begin = Instant.now();
         switch (action) {
             case LifeEffect.CreateTask(boolean byPolicy) -> {
-                int pid = byPolicy ? createInTurn(container) : create(container);
+                int pid = byPolicy ? createTaskThrottled(container) : createTask(container);
                 return new LifeEvent.TaskCreated(pid, Instant.now());
             }
             case LifeEffect.InspectTask _ -> {
@@ -126,7 +126,7 @@ final class Lifecycle {
             }
             case LifeEffect.StartTask(LifeRecord record) -> tasks.start(container, record);
             case LifeEffect.Signal(int signal, boolean _) -> tasks.signal(container, signal);
-            case LifeEffect.Freeze _ -> container.freezing(tasks);
+            case LifeEffect.Freeze _ -> container.freeze(tasks);
             case LifeEffect.Thaw _ -> tasks.resume(container);
             case LifeEffect.DeleteTask(boolean kills) -> tasks.delete(container, kills);
             case LifeEffect.DeleteContainer _ -> delete(container);
@@ -135,17 +135,17 @@ final class Lifecycle {
         return new LifeEvent.Succeeded(action, begin);
     }
 
-    private int createInTurn(TrackedContainer container) throws IOException {
+    private int createTaskThrottled(TrackedContainer container) throws IOException {
         restarts.acquireUninterruptibly();
         try {
-            return create(container);
+            return createTask(container);
         } finally {
             restarts.release();
         }
     }
 
     /// @return the process id
-    private int create(TrackedContainer container) throws IOException {
+    private int createTask(TrackedContainer container) throws IOException {
         supervisor.connect(container.view());
         // These files follow from the plan and are not flushed, so a power failure may have emptied them.
         HostFiles.repair(
@@ -153,14 +153,14 @@ final class Lifecycle {
                 container.plan().host(),
                 settings.defaults().resolvers());
         CollectorFile.write(container.directory, container.plan(), container.image, container.createdAt);
-        VolumeMounts.refuseFrozen(container.plan());
-        VolumeMounts.requireResponses(container.plan());
+        VolumeMounts.requireNotFrozen(container.plan());
+        VolumeMounts.requireResponsiveMounts(container.plan());
         Propagation.check(container.plan());
         mountVolumes(container);
-        SharedNamespaces.enter(container.plan(), settings, this::pid);
-        devices.give(container.plan());
-        links.give(container.id(), supervisor.links(container.view()));
-        AppArmor.restore();
+        SharedNamespaces.mount(container.plan(), settings, this::pid);
+        devices.inject(container.plan());
+        links.inject(container.id(), supervisor.links(container.view()));
+        AppArmor.reloadIfMissing();
         return tasks.create(container);
     }
 
@@ -175,7 +175,7 @@ final class Lifecycle {
         if (!container.plan().mounts().isEmpty()) {
             // A mount whose server does not answer would block one of the few carriers of virtual threads.
             boolean _ = SingleUseThread.run(() -> {
-                volumes.takeAll(container.plan());
+                volumes.acquireAll(container.plan());
                 return true;
             });
         }
@@ -201,7 +201,7 @@ final class Lifecycle {
         leftovers.mark(id);
         records.delete(id);
         tasks.removeLayer(id);
-        volumes.leave(container.plan());
+        volumes.unmountContainerDirectory(container.plan());
         leftovers.delete(id);
         // The runtime removes the control group with the task, but not if it was killed while it created the
         // container.

@@ -35,18 +35,18 @@ final class LinkVariables {
     }
 
     /// The container's own variables win over those of its links.
-    void give(String id, List<Supervisor.Link> links) throws IOException {
+    void inject(String id, List<Supervisor.Link> links) throws IOException {
         Path path = settings.directory(id).resolve(WITHOUT);
         if (links.isEmpty() && !Files.exists(path)) {
             return;
         }
-        List<String> ofLinked = environment(id);
+        List<String> ofLinked = originalEnvironment(id);
         if (!Files.exists(path)) {
             new DurableFile(path).save(JsonMapper.shared().writeValueAsBytes(ofLinked));
         }
         List<String> all = new ArrayList<>();
         for (Supervisor.Link link : links) {
-            all.addAll(of(link, environment(link.otherId())));
+            all.addAll(variablesFor(link, originalEnvironment(link.otherId())));
         }
         all.addAll(ofLinked);
         Map<String, String> byName = new LinkedHashMap<>();
@@ -54,11 +54,11 @@ final class LinkVariables {
         var specification = (ObjectNode) records.specification(id);
         ArrayNode variables = specification.withObjectProperty("process").putArray("env");
         byName.values().forEach(variables::add);
-        records.specify(id, JsonMapper.shared().writeValueAsBytes(specification));
+        records.updateSpecification(id, JsonMapper.shared().writeValueAsBytes(specification));
     }
 
     /// A container's environment without the variables of its links.
-    private List<String> environment(String id) throws IOException {
+    private List<String> originalEnvironment(String id) throws IOException {
         var kept = new DurableFile(settings.directory(id).resolve(WITHOUT)).load();
         JsonNode list = kept.isPresent()
                 ? JsonMapper.shared().readTree(kept.get())
@@ -67,7 +67,7 @@ final class LinkVariables {
     }
 
     /// @param environment the environment of the other container
-    private static List<String> of(Supervisor.Link link, List<String> environment) {
+    private static List<String> variablesFor(Supervisor.Link link, List<String> environment) {
         String alias = link.name().substring(link.name().lastIndexOf('/') + 1);
         String prefix = alias.toUpperCase(Locale.ROOT).replace('-', '_');
         List<String> variables = new ArrayList<>();

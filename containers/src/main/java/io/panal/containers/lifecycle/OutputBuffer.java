@@ -122,8 +122,8 @@ final class OutputBuffer {
     /// Sends all output to a receiver, until its end or until the thread is interrupted.
     void forward(OutputReceiver receiver) throws IOException {
         try {
-            for (var piece = next(); piece.bytes.length > 0; piece = next()) {
-                receiver.bytes(piece.stream, piece.bytes);
+            for (var piece = takeChunk(); piece.bytes.length > 0; piece = takeChunk()) {
+                receiver.onOutput(piece.stream, piece.bytes);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -144,7 +144,7 @@ final class OutputBuffer {
     }
 
     /// The next piece; an empty one marks the end.
-    private Chunk next() throws InterruptedException {
+    private Chunk takeChunk() throws InterruptedException {
         boolean hasRoomAgain = false;
         Chunk piece;
         try (var _ = HeldLock.lockInterruptibly(lock)) {

@@ -8,5 +8,5 @@ import java.io.IOException;
 public interface OutputReceiver {
     /// @param bytes a buffer that is only valid during the call
     /// @throws IOException to stop receiving
-    void bytes(LogStream stream, byte[] bytes) throws IOException;
+    void onOutput(LogStream stream, byte[] bytes) throws IOException;
 }

@@ -38,16 +38,16 @@ public final class PauseGuard implements AutoCloseable {
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
-        Thread.ofVirtual().name("pause-guard").start(() -> Interrupts.runOrReturn(this::beat));
+        Thread.ofVirtual().name("pause-guard").start(() -> Interrupts.runOrReturn(this::sendHeartbeats));
     }
 
-    private void beat() throws InterruptedException {
+    private void sendHeartbeats() throws InterruptedException {
         while (!shell.waitFor(HEARTBEAT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
-            say("alive");
+            sendLine("alive");
         }
     }
 
-    private void say(String word) {
+    private void sendLine(String word) {
         try {
             shell.outputWriter().append(word + "\n").flush();
         } catch (IOException ended) {
@@ -59,7 +59,7 @@ public final class PauseGuard implements AutoCloseable {
     ///
     /// @return whether it has left the groups alone
     public boolean dismiss() {
-        say("end");
+        sendLine("end");
         return shell.onExit().join().exitValue() == 0;
     }
 

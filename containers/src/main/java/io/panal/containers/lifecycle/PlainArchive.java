@@ -118,13 +118,13 @@ public final class PlainArchive extends FilterInputStream {
             throw new IOException(DAMAGED, damaged);
         }
         if (count < 0 && program.isPresent()) {
-            checkEnd(program.get());
+            checkExitCode(program.get());
         }
         return count;
     }
 
     /// Fails if the program has failed, so that a part of a damaged archive is not taken for all of it.
-    private static void checkEnd(Decompressor running) throws IOException {
+    private static void checkExitCode(Decompressor running) throws IOException {
         try {
             if (running.process().waitFor() != 0) {
                 byte[] complaint = running.process().getErrorStream().readNBytes(LONGEST_COMPLAINT);

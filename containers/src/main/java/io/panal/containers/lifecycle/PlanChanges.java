@@ -43,72 +43,72 @@ final class PlanChanges {
     }
 
     void rename(String id, String name) throws IOException {
-        change(id, container -> {
+        applyLocked(id, container -> {
             String previous = container.plan().name();
             tracked.claim(name, id);
             try {
-                replan(container, container.plan().renamed(name));
+                storePlan(container, container.plan().withName(name));
             } finally {
                 if (!previous.equals(name)) {
-                    tracked.release(container.plan().name().equals(name) ? previous : name, id);
+                    tracked.releaseName(container.plan().name().equals(name) ? previous : name, id);
                 }
             }
         });
     }
 
-    void limit(String id, ContainerLimits limits) throws IOException {
-        change(id, container -> {
+    void updateLimits(String id, ContainerLimits limits) throws IOException {
+        applyLocked(id, container -> {
             if (container.state().isRunning()) {
                 var json = JsonMapper.shared().writeValueAsBytes(RuntimeSpecification.limits(limits, host));
                 var request = UpdateTaskRequest.newBuilder()
                         .setContainerId(id)
-                        .setResources(ContainerRecords.any(ContainerRecords.RESOURCES_TYPE, json))
+                        .setResources(ContainerRecords.toProtobufAny(ContainerRecords.RESOURCES_TYPE, json))
                         .build();
                 var _ = Containerd.call(() -> containerd.tasks().update(request));
             }
-            keep(id, limits);
-            replan(container, container.plan().on(container.plan().host().limited(limits)));
+            storeLimits(id, limits);
+            storePlan(container, container.plan().withHost(container.plan().host().withLimits(limits)));
         });
     }
 
     /// Stores the limits in the specification, for the next start.
-    private void keep(String id, ContainerLimits limits) throws IOException {
+    private void storeLimits(String id, ContainerLimits limits) throws IOException {
         var specification = (ObjectNode) records.specification(id);
         var resources = specification.withObjectProperty("linux").withObjectProperty("resources");
         resources.remove(WHOLE);
         RuntimeSpecification.limits(limits, host)
                 .properties()
                 .forEach(part -> resources.withObjectProperty(part.getKey()).setAll((ObjectNode) part.getValue()));
-        records.specify(id, JsonMapper.shared().writeValueAsBytes(specification));
+        records.updateSpecification(id, JsonMapper.shared().writeValueAsBytes(specification));
     }
 
-    void name(String id, NamesPlan names) throws IOException {
-        change(id, container -> {
-            HostPlan named = container.plan().host().named(names);
+    void updateHostFiles(String id, NamesPlan names) throws IOException {
+        applyLocked(id, container -> {
+            HostPlan named = container.plan().host().withNames(names);
             HostFiles.write(container.directory, named, defaults.resolvers());
-            replan(container, container.plan().on(named));
+            storePlan(container, container.plan().withHost(named));
         });
     }
 
-    void describe(String id, ContainerOrigin origin) throws IOException {
-        change(id, container -> replan(container, container.plan().withOrigin(origin)));
+    void updateOrigin(String id, ContainerOrigin origin) throws IOException {
+        applyLocked(id, container -> storePlan(container, container.plan().withOrigin(origin)));
     }
 
     private interface Change {
-        void of(TrackedContainer container) throws IOException;
+        void applyTo(TrackedContainer container) throws IOException;
     }
 
-    private void change(String id, Change change) throws IOException {
-        boolean _ = tracked.known(id).betweenSteps(() -> {
+    private void applyLocked(String id, Change change) throws IOException {
+        boolean _ = tracked.require(id).runLocked(() -> {
             // The container may have been removed while this thread waited.
-            change.of(tracked.known(id));
+            change.applyTo(tracked.require(id));
             return true;
         });
     }
 
-    private void replan(TrackedContainer container, ContainerPlan plan) throws IOException {
+    private void storePlan(TrackedContainer container, ContainerPlan plan) throws IOException {
         records.update(new ContainerRecords.StoredPlan(plan, container.image));
-        container.replanned(plan);
+        container.updatePlan(plan);
         CollectorFile.write(container.directory, plan, container.image, container.createdAt);
     }
 }

@@ -20,7 +20,7 @@ record ProcessStreams(String input, String output, String error) {
                 terminal ? "" : directory.resolve(prefix + "stderr").toString());
     }
 
-    void make() throws IOException {
+    void createPipes() throws IOException {
         for (var path : new String[] {input, output, error}) {
             if (!path.isEmpty()) {
                 NamedPipes.make(Path.of(path));

@@ -56,7 +56,7 @@ final class Reconciliation implements ContainerdEvents.Listener {
         });
         leftovers.sweep(recorded);
         Set<String> withTask = listTasks();
-        for (var container : suspects(withTask)) {
+        for (var container : containersToCheck(withTask)) {
             try {
                 boolean _ = container.life.check().await();
             } catch (IOException failed) {
@@ -66,7 +66,7 @@ final class Reconciliation implements ContainerdEvents.Listener {
         tracked.all().stream()
                 .filter(container -> !container.state().isRunning())
                 .forEach(container -> container.output.resumeForwarding());
-        OrphanedShims.end(containerd.socket(), withTask);
+        OrphanedShims.killAll(containerd.socket(), withTask);
     }
 
     /// Must precede all checks: a container that has ended meanwhile would unmount a volume that others use.
@@ -90,7 +90,7 @@ final class Reconciliation implements ContainerdEvents.Listener {
     }
 
     /// The containers whose state may differ from their task's.
-    private List<TrackedContainer> suspects(Set<String> withTask) {
+    private List<TrackedContainer> containersToCheck(Set<String> withTask) {
         return tracked.all().stream()
                 .filter(container ->
                         withTask.contains(container.id()) || container.state().isRunning())
@@ -98,7 +98,7 @@ final class Reconciliation implements ContainerdEvents.Listener {
     }
 
     @Override
-    public void exited(TaskExit exit) {
+    public void onProcessExited(TaskExit exit) {
         if (!exit.getId().equals(exit.getContainerId())) {
             Thread.ofVirtual().name("exited-" + exit.getId()).start(() -> endExecution(exit));
             return;
@@ -106,30 +106,30 @@ final class Reconciliation implements ContainerdEvents.Listener {
         Instant at = ContainerRecords.instant(exit.getExitedAt());
         tracked.find(exit.getId())
                 .ifPresent(container -> container.life.post(() ->
-                        new LifeEvent.ProcessEnded(exit.getPid(), tasks.end(container, exit.getExitStatus(), at))));
+                        new LifeEvent.ProcessEnded(exit.getPid(), tasks.describeExit(container, exit.getExitStatus(), at))));
     }
 
     @Override
-    public void outOfMemory(String id, Instant at) {
+    public void onOutOfMemory(String id, Instant at) {
         tracked.find(id)
                 .filter(container -> container.plan().host().limits().memoryBytes() > 0
                         || tasks.wasKilledForMemory(container).orElse(true))
                 .ifPresent(container -> {
-                    container.ranOutOfMemory();
+                    container.markOutOfMemory();
                     tell.accept(new ContainerEvent.OutOfMemory(id, at));
                 });
     }
 
     @Override
-    public void missed() throws ContainersException {
-        for (var container : suspects(listTasks())) {
+    public void resynchronize() throws ContainersException {
+        for (var container : containersToCheck(listTasks())) {
             Reply _ = container.life.check();
         }
     }
 
     private void endExecution(TaskExit exit) {
         try {
-            executions.exited(exit.getId(), exit.getExitStatus());
+            executions.onExited(exit.getId(), exit.getExitStatus());
         } catch (IOException failed) {
             boolean isAway = failed instanceof ContainersException refused && refused.reason() == Reason.UNAVAILABLE;
             LOG.log(isAway ? Level.DEBUG : Level.ERROR, "cannot clean up after an exec id=" + exit.getId(), failed);

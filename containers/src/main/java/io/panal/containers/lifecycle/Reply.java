@@ -17,7 +17,7 @@ public final class Reply implements AutoCloseable {
         this.withdraw = withdraw;
     }
 
-    void give(Outcome response) {
+    void complete(Outcome response) {
         outcome = response;
         given.countDown();
     }
@@ -28,7 +28,7 @@ public final class Reply implements AutoCloseable {
     /// @throws IOException if the awaited removal has failed, or the daemon stops
     public int exitCode() throws IOException, InterruptedException {
         given.await();
-        if (accepted() instanceof LifeEffect.Ended(int code)) {
+        if (outcomeOrThrow() instanceof LifeEffect.Ended(int code)) {
             return code;
         }
         throw new IllegalStateException("not the response to a wait: " + outcome);
@@ -49,7 +49,7 @@ public final class Reply implements AutoCloseable {
         if (interrupted) {
             Thread.currentThread().interrupt();
         }
-        return accepted().equals(new LifeEffect.Done(true));
+        return outcomeOrThrow().equals(new LifeEffect.Done(true));
     }
 
     /// As [#await], for a request that may take any time. After an interruption the request still goes on.
@@ -64,7 +64,7 @@ public final class Reply implements AutoCloseable {
         }
     }
 
-    private Outcome accepted() throws IOException {
+    private Outcome outcomeOrThrow() throws IOException {
         if (outcome instanceof LifeEffect.Refused(IOException reason)) {
             throw reason;
         }

@@ -48,16 +48,16 @@ final class RootFiles {
     }
 
     /// All files that the container sees, including its volumes.
-    <T> T of(TrackedContainer container, NetworkNamespace.NamespaceAction<T> work) throws IOException {
-        while (container.betweenSteps(container::state) instanceof ContainerState.Running running) {
-            var ended = container.ended();
+    <T> T runInContainer(TrackedContainer container, NetworkNamespace.NamespaceAction<T> work) throws IOException {
+        while (container.runLocked(container::state) instanceof ContainerState.Running running) {
+            var ended = container.exitLatch();
             Optional<T> done = PrivateRoot.ofProcess(running.pid(), work);
             if (done.isPresent()) {
                 return done.get();
             }
-            awaitWordOf(ended, container.id());
+            awaitExitEvent(ended, container.id());
         }
-        return mounted(active(container.id()), further(container), () -> {
+        return runWithMounts(fetchRootMounts(container.id()), mountSources(container), () -> {
             createHostFiles();
             return work.run();
         });
@@ -79,13 +79,13 @@ final class RootFiles {
 
     /// The container's mounts by their paths on this host. A file system in memory is missing, because it only
     /// exists while the container runs.
-    private static Map<MountPlan, Path> further(TrackedContainer container) {
+    private static Map<MountPlan, Path> mountSources(TrackedContainer container) {
         var places = new LinkedHashMap<MountPlan, Path>();
         for (var mount : MountPlan.outerFirst(container.plan().mounts())) {
             switch (mount) {
                 case MountPlan.Bind bind -> places.put(mount, Path.of(bind.source()));
                 case MountPlan.Volume volume -> places.put(mount, Path.of(volume.source()));
-                case MountPlan.Image image -> places.put(mount, ImageMounts.place(image, container.directory));
+                case MountPlan.Image image -> places.put(mount, ImageMounts.mountPoint(image, container.directory));
                 case MountPlan.Memory _ -> {
                     // It has no files while the container does not run.
                 }
@@ -95,10 +95,10 @@ final class RootFiles {
     }
 
     /// Waits for the event of a container's end, which arrives shortly after the process has ended.
-    private static void awaitWordOf(CountDownLatch end, String id) throws ContainersException {
+    private static void awaitExitEvent(CountDownLatch end, String id) throws ContainersException {
         try {
             if (!end.await(END_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw ContainersException.failed("containerd has not reported the end of %s".formatted(id));
+                throw ContainersException.failure("containerd has not reported the end of %s".formatted(id));
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -108,15 +108,15 @@ final class RootFiles {
     }
 
     /// The files that a commit would contain: read-only and without volumes.
-    <T> T inLayers(TrackedContainer container, NetworkNamespace.NamespaceAction<T> work) throws IOException {
-        Optional<T> done = container.state().isRunning() ? ofTask(container.id(), work) : Optional.empty();
-        return done.isPresent() ? done.get() : mounted(frozen(active(container.id())), Map.of(), work);
+    <T> T runInLayers(TrackedContainer container, NetworkNamespace.NamespaceAction<T> work) throws IOException {
+        Optional<T> done = container.state().isRunning() ? runInTaskRoot(container.id(), work) : Optional.empty();
+        return done.isPresent() ? done.get() : runWithMounts(toReadOnly(fetchRootMounts(container.id())), Map.of(), work);
     }
 
     /// Uses the task's own mount: the kernel warns of a second overlay over a layer that is being written to.
     ///
     /// @return empty if the task's files are not mounted, for example because it has just ended
-    private <T> Optional<T> ofTask(String id, NetworkNamespace.NamespaceAction<T> work) throws IOException {
+    private <T> Optional<T> runInTaskRoot(String id, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         Path files = containerd.taskRoot(id);
         var root = Files.createTempDirectory(Files.createDirectories(settings.run()), "root-");
         try {
@@ -127,10 +127,10 @@ final class RootFiles {
                     HostMounts.mount("none", files.toString(), root, List.of("bind", "ro"));
                     isMounted.set(!Files.getAttribute(root, "unix:dev").equals(unmounted));
                 } catch (KernelException refused) {
-                    refused.unless(KernelException.ENOENT);
+                    refused.rethrowUnless(KernelException.ENOENT);
                 }
             };
-            return PrivateRoot.after(bind, root, () -> isMounted.get() ? Optional.of(work.run()) : Optional.empty());
+            return PrivateRoot.runAfterMounting(bind, root, () -> isMounted.get() ? Optional.of(work.run()) : Optional.empty());
         } finally {
             Files.deleteIfExists(root);
         }
@@ -139,13 +139,13 @@ final class RootFiles {
     /// The files of an image, read-only.
     ///
     /// @param snapshot the image's topmost; empty if there is no image, and so no files
-    <T> T of(String snapshot, NetworkNamespace.NamespaceAction<T> work) throws IOException {
-        return mounted(below(snapshot), Map.of(), work);
+    <T> T runInImage(String snapshot, NetworkNamespace.NamespaceAction<T> work) throws IOException {
+        return runWithMounts(imageMounts(snapshot), Map.of(), work);
     }
 
     /// Mounts for an image's layers. They use the layers' directories instead of a view in containerd, because
     /// nothing would protect a view from garbage collection.
-    private List<Mount> below(String snapshot) throws ContainersException {
+    private List<Mount> imageMounts(String snapshot) throws ContainersException {
         if (snapshot.isEmpty()) {
             return List.of();
         }
@@ -170,19 +170,19 @@ final class RootFiles {
     /// The container's changes to its image, as a layer.
     ///
     /// @param parent the image's topmost snapshot; empty if there is none
-    ImageLayer changes(String id, String parent, ImageImport making) throws ContainersException {
-        return making.difference(below(parent), active(id));
+    ImageLayer diffToLayer(String id, String parent, ImageImport making) throws ContainersException {
+        return making.createDiffLayer(imageMounts(parent), fetchRootMounts(id));
     }
 
     /// The directories with the container's own files and its image's layers.
     WritableLayer writable(String id) throws ContainersException {
-        return writable(active(id).getFirst());
+        return writable(fetchRootMounts(id).getFirst());
     }
 
     /// As [#writable(String)], but asks containerd only once: the directories never change.
     WritableLayer writable(TrackedContainer container) throws ContainersException {
         if (container.mounts().isEmpty()) {
-            container.mountedBy(active(container.id()));
+            container.cacheMounts(fetchRootMounts(container.id()));
         }
         return writable(container.mounts().getFirst());
     }
@@ -196,7 +196,7 @@ final class RootFiles {
         return new WritableLayer(Path.of(upper), Stream.of(lower).map(Path::of).toList());
     }
 
-    private List<Mount> active(String id) throws ContainersException {
+    private List<Mount> fetchRootMounts(String id) throws ContainersException {
         var request = MountsRequest.newBuilder()
                 .setSnapshotter(Containerd.SNAPSHOTTER)
                 .setKey(id)
@@ -205,7 +205,7 @@ final class RootFiles {
     }
 
     /// The same files as read-only layers, because the running container may have mounted the writable one.
-    private static List<Mount> frozen(List<Mount> mounts) {
+    private static List<Mount> toReadOnly(List<Mount> mounts) {
         return mounts.stream()
                 .map(mount -> {
                     var upper = option(mount, "upperdir=");
@@ -228,29 +228,29 @@ final class RootFiles {
                 .orElse("");
     }
 
-    private <T> T mounted(List<Mount> mounts, Map<MountPlan, Path> further, NetworkNamespace.NamespaceAction<T> work)
+    private <T> T runWithMounts(List<Mount> mounts, Map<MountPlan, Path> further, NetworkNamespace.NamespaceAction<T> work)
             throws IOException {
         var root = Files.createTempDirectory(Files.createDirectories(settings.run()), "root-");
         try {
             List<PrivateRoot.Mount> all = new ArrayList<>();
             for (var mount : mounts) {
-                all.add(mount(mount));
+                all.add(toRootMount(mount));
             }
             for (var each : further.entrySet()) {
                 // The order matters, because a volume may be mounted inside another one.
                 boolean isDirectory = Files.isDirectory(each.getValue());
                 var target = Path.of(each.getKey().target());
-                boolean _ = PrivateRoot.in(root, all, () -> Files.exists(target) || create(target, isDirectory));
+                boolean _ = PrivateRoot.run(root, all, () -> Files.exists(target) || createMountPoint(target, isDirectory));
                 boolean isReadOnly = MountPlan.isReadOnly(each.getKey());
                 all.add(new PrivateRoot.Mount("bind", each.getValue().toString(), target.toString(), isReadOnly, ""));
             }
-            return PrivateRoot.in(root, all, work);
+            return PrivateRoot.run(root, all, work);
         } finally {
             Files.deleteIfExists(root);
         }
     }
 
-    private static PrivateRoot.Mount mount(Mount mount) {
+    private static PrivateRoot.Mount toRootMount(Mount mount) {
         boolean bind = mount.getType().equals("bind");
         var data = bind
                 ? ""
@@ -262,7 +262,7 @@ final class RootFiles {
     }
 
     /// Creates the target of a mount as the runtime would create it: as a file if a file is mounted.
-    private static boolean create(Path target, boolean isDirectory) throws IOException {
+    private static boolean createMountPoint(Path target, boolean isDirectory) throws IOException {
         Files.createDirectories(target);
         if (!isDirectory) {
             Files.delete(target);

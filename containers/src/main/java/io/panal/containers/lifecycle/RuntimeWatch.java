@@ -50,8 +50,8 @@ public final class RuntimeWatch {
     }
 
     /// Takes some seconds if something hangs. Kills a silent shim whose container has ended.
-    public List<Condition> look() {
-        if (!containerd.isWorking()) {
+    public List<Condition> check() {
+        if (!containerd.isHealthy()) {
             return List.of(Condition.critical(
                     Kind.RUNTIME,
                     "containerd does not respond, so no container starts or stops",
@@ -61,22 +61,22 @@ public final class RuntimeWatch {
         List<Condition> found = new ArrayList<>(killed.keySet());
         List<Suspect> suspects = new ArrayList<>();
         for (TrackedContainer container : tracked.all()) {
-            suspect(container.view()).ifPresent(suspects::add);
+            findSuspect(container.view()).ifPresent(suspects::add);
             if (container.life.isClosed() && tracked.find(container.id()).isPresent()) {
-                found.add(about(
+                found.add(containerWarning(
                         container.view(),
                         "after an internal error, the daemon no longer manages container %s",
                         "restart the daemon, and report its log"));
             }
         }
-        Map<String, Suspect> hanging = suspects.isEmpty() ? Map.of() : hanging(suspects);
+        Map<String, Suspect> hanging = suspects.isEmpty() ? Map.of() : findUnresponsive(suspects);
         silent.keySet().retainAll(hanging.keySet());
-        hanging.values().forEach(suspect -> found.add(handle(suspect)));
+        hanging.values().forEach(suspect -> found.add(reportOrKillShim(suspect)));
         return found;
     }
 
     /// Reading `/proc` costs far less than asking each shim.
-    private Optional<Suspect> suspect(Container container) {
+    private Optional<Suspect> findSuspect(Container container) {
         if (!(container.state() instanceof ContainerState.Running running)) {
             return Optional.empty();
         }
@@ -89,12 +89,12 @@ public final class RuntimeWatch {
                 .map(process -> new Suspect(container, process));
     }
 
-    private Map<String, Suspect> hanging(List<Suspect> suspects) {
+    private Map<String, Suspect> findUnresponsive(List<Suspect> suspects) {
         Map<String, Suspect> hanging = new ConcurrentHashMap<>();
         try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
             for (Suspect suspect : suspects) {
                 scope.execute(() -> {
-                    if (!responds(suspect.container().id())) {
+                    if (!isShimResponding(suspect.container().id())) {
                         hanging.put(suspect.container().id(), suspect);
                     }
                 });
@@ -104,7 +104,7 @@ public final class RuntimeWatch {
     }
 
     /// containerd gives a shim two seconds, and then fails, or calls the task's state unknown.
-    private boolean responds(String id) {
+    private boolean isShimResponding(String id) {
         var request = GetRequest.newBuilder().setContainerId(id).build();
         try {
             return Containerd.call(() -> containerd
@@ -119,29 +119,29 @@ public final class RuntimeWatch {
         }
     }
 
-    private Condition handle(Suspect suspect) {
+    private Condition reportOrKillShim(Suspect suspect) {
         Container container = suspect.container();
         Optional<ProcessHandle> shim = ProcessHandle.of(suspect.process().parent())
                 .filter(parent ->
-                        OrphanedShims.container(parent, containerd.socket()).isPresent());
+                        OrphanedShims.containerIdOf(parent, containerd.socket()).isPresent());
         boolean isOverdue =
-                silent.computeIfAbsent(container.id(), _ -> Stopwatch.started()).hasReached(KILL_DELAY);
+                silent.computeIfAbsent(container.id(), _ -> Stopwatch.start()).hasReached(KILL_DELAY);
         if (isOverdue && suspect.process().hasEnded() && shim.isPresent()) {
             LOG.log(WARNING, () -> "killed the silent shim of a container that has ended id=" + container.id());
             shim.get().destroyForcibly();
-            Condition ended = about(
+            Condition ended = containerWarning(
                     container, "the shim of container %s hung after the container had ended", Remedy.SHIM_KILLED.text());
             killed.put(ended, Deadline.after(RETENTION));
             return ended;
         }
-        return about(
+        return containerWarning(
                 container,
                 "the shim of container %s does not respond, so its state and health are unknown",
                 shim.map(process -> Remedy.KILL_SHIM.text(process.pid())).orElse(Remedy.END_SHIM.text()));
     }
 
     /// @param cause a format for the container's name
-    private static Condition about(Container container, String cause, String cure) {
+    private static Condition containerWarning(Container container, String cause, String cure) {
         return Condition.warning(Kind.RUNTIME, cause.formatted(container.plan().name()), cure)
                 .withSubject(container.id());
     }

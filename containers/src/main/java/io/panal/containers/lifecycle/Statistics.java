@@ -17,7 +17,7 @@ import java.util.Map;
 ///
 /// @param pids current number of processes and threads
 /// @param pidsLimit zero if there is no limit
-public record Statistics(Instant at, Cpu processor, Memory memory, long pids, long pidsLimit, BlockIo blocks) {
+public record Statistics(Instant at, Cpu cpu, Memory memory, long pids, long pidsLimit, BlockIo blocks) {
     private static final long NANOS_PER_MICRO = 1000;
 
     /// @param nanos CPU time on all cores
@@ -39,10 +39,10 @@ public record Statistics(Instant at, Cpu processor, Memory memory, long pids, lo
     }
 
     /// @param bytes the memory in use, including the kernel's cache of files
-    /// @param mostBytes the maximum so far; zero if the kernel does not count it
+    /// @param peakBytes the maximum so far; zero if the kernel does not count it
     /// @param limitBytes a very large number if there is no limit
     /// @param details the counters of the group's `memory.stat`
-    public record Memory(long bytes, long mostBytes, long limitBytes, Map<String, Long> details) {
+    public record Memory(long bytes, long peakBytes, long limitBytes, Map<String, Long> details) {
         public Memory {
             details = Map.copyOf(details);
         }
@@ -70,9 +70,9 @@ public record Statistics(Instant at, Cpu processor, Memory memory, long pids, lo
             throw ContainersException.missing("containerd has no metrics of container %s now".formatted(id));
         }
         try {
-            return of(metrics.getFirst(), Cgroups.memory(group));
+            return of(metrics.getFirst(), Cgroups.readMemoryStat(group));
         } catch (InvalidProtocolBufferException broken) {
-            throw ContainersException.failed("cannot read the metrics that containerd sent: " + broken.getMessage());
+            throw ContainersException.failure("cannot read the metrics that containerd sent: " + broken.getMessage());
         }
     }
 
@@ -102,11 +102,11 @@ public record Statistics(Instant at, Cpu processor, Memory memory, long pids, lo
                 metrics.getPids().getCurrent(),
                 metrics.getPids().getLimit(),
                 new BlockIo(
-                        moved(metrics.getBlkio().getIoServiceBytesRecursiveList()),
-                        moved(metrics.getBlkio().getIoServicedRecursiveList())));
+                        toCounters(metrics.getBlkio().getIoServiceBytesRecursiveList()),
+                        toCounters(metrics.getBlkio().getIoServicedRecursiveList())));
     }
 
-    private static List<BlockIoCounter> moved(List<BlkIOEntry> entries) {
+    private static List<BlockIoCounter> toCounters(List<BlkIOEntry> entries) {
         return entries.stream()
                 .map(entry -> new BlockIoCounter(entry.getMajor(), entry.getMinor(), entry.getOp(), entry.getValue()))
                 .toList();

@@ -51,10 +51,10 @@ final class StreamPump implements AutoCloseable {
     interface Sink {
         /// @param bytes a buffer that is only valid during the call
         /// @return false to pause until [Source#resume]
-        boolean take(byte[] bytes, int length) throws IOException;
+        boolean onBytes(byte[] bytes, int length) throws IOException;
 
         /// Called when all writers have closed the pipe and all bytes were received.
-        void end();
+        void onEnd();
 
         /// Whether the next daemon goes on reading this pipe.
         default boolean outlivesDaemon() {
@@ -82,7 +82,7 @@ final class StreamPump implements AutoCloseable {
 
         /// Continues after the sink has paused.
         void resume() {
-            perform(() -> {
+            enqueue(() -> {
                 if (paused && sources.get(descriptor) == this) {
                     paused = false;
                     epoll.add(descriptor, Epoll.READABLE);
@@ -92,26 +92,26 @@ final class StreamPump implements AutoCloseable {
 
         /// Ends the source if the pipe has no writer. The kernel reports no end for a pipe that no writer has
         /// ever opened.
-        void look() {
-            perform(() -> {
+        void poll() {
+            enqueue(() -> {
                 if (sources.get(descriptor) == this) {
-                    handle(descriptor);
+                    onReady(descriptor);
                 }
             });
         }
 
         /// Reads the rest of the pipe and ends the source, even if the pipe still has writers.
         void finish() {
-            perform(() -> {
+            enqueue(() -> {
                 if (sources.get(descriptor) == this) {
-                    for (int i = 0; i < PIECES_OF_A_PIPE && move(this); i++) {}
+                    for (int i = 0; i < PIECES_OF_A_PIPE && transferChunk(this); i++) {}
                     end(this);
                 }
             });
         }
 
         /// Reaches zero when the source has ended.
-        CountDownLatch ended() {
+        CountDownLatch endLatch() {
             return ended;
         }
     }
@@ -149,7 +149,7 @@ final class StreamPump implements AutoCloseable {
     Source read(Path path, Sink sink) throws KernelException {
         int descriptor = NamedPipes.openForReading(path);
         var source = new Source(descriptor, path, sink);
-        perform(() -> {
+        enqueue(() -> {
             sources.put(descriptor, source);
             epoll.add(descriptor, Epoll.READABLE);
         });
@@ -158,7 +158,7 @@ final class StreamPump implements AutoCloseable {
 
     /// Calls `then` once, on the pump's thread, when the descriptor has room.
     void whenWritable(int descriptor, Runnable then) {
-        perform(() -> {
+        enqueue(() -> {
             boolean known = waiting.put(descriptor, then) != null;
             if (known) {
                 epoll.rearm(descriptor, Epoll.WRITABLE);
@@ -170,7 +170,7 @@ final class StreamPump implements AutoCloseable {
 
     /// Closes a descriptor that was passed to [#whenWritable], after all earlier commands.
     void closeWritable(int descriptor) {
-        perform(() -> {
+        enqueue(() -> {
             if (waiting.remove(descriptor) != null) {
                 epoll.remove(descriptor);
             }
@@ -178,7 +178,7 @@ final class StreamPump implements AutoCloseable {
         });
     }
 
-    private void perform(Command command) {
+    private void enqueue(Command command) {
         if (closing) {
             return;
         }
@@ -208,7 +208,7 @@ final class StreamPump implements AutoCloseable {
                     command.perform();
                 }
                 for (int i = 0; i < count; i++) {
-                    handle(ready[i]);
+                    onReady(ready[i]);
                 }
             } catch (IOException failed) {
                 LOG.log(Level.ERROR, "cannot read containers' output", failed);
@@ -218,7 +218,7 @@ final class StreamPump implements AutoCloseable {
         waiting.keySet().forEach(NamedPipes::close);
     }
 
-    private void handle(int descriptor) throws IOException {
+    private void onReady(int descriptor) throws IOException {
         var source = sources.get(descriptor);
         if (source == null) {
             var then = waiting.get(descriptor);
@@ -228,7 +228,7 @@ final class StreamPump implements AutoCloseable {
             return;
         }
         for (int i = 0; i < PIECES_AT_A_TIME && !source.paused; i++) {
-            if (!move(source)) {
+            if (!transferChunk(source)) {
                 return;
             }
         }
@@ -236,7 +236,7 @@ final class StreamPump implements AutoCloseable {
     }
 
     /// @return whether there may be more
-    private boolean move(Source source) throws IOException {
+    private boolean transferChunk(Source source) throws IOException {
         int count;
         try {
             count = NamedPipes.read(source.descriptor, piece);
@@ -257,7 +257,7 @@ final class StreamPump implements AutoCloseable {
             isFilling |= source.isEnlarged;
         }
         MemorySegment.copy(piece, ValueLayout.JAVA_BYTE, 0, bytes, 0, count);
-        if (!source.sink.take(bytes, count)) {
+        if (!source.sink.onBytes(bytes, count)) {
             source.paused = true;
             // The descriptor must be removed, because the kernel would otherwise report the end of input again and
             // again.
@@ -287,7 +287,7 @@ final class StreamPump implements AutoCloseable {
             epoll.remove(source.descriptor);
             NamedPipes.close(source.descriptor);
             largestPipes -= source.isLargest ? 1 : 0;
-            source.sink.end();
+            source.sink.onEnd();
             source.ended.countDown();
         }
     }

@@ -63,9 +63,9 @@ final class TrackedContainer {
         this.directory = directory;
         this.output = output;
         // This daemon decides anew about a restart.
-        this.record = read(STATE, LifeRecord.class).orElse(LifeRecord.NEW).noRestartPending();
+        this.record = readJsonFile(STATE, LifeRecord.class).orElse(LifeRecord.NEW).withoutPendingRestart();
         // The health is not flushed, so an empty file is normal after a power failure.
-        this.health = directory.resolve(HEALTH).toFile().length() == 0 ? Optional.empty() : read(HEALTH, Health.class);
+        this.health = directory.resolve(HEALTH).toFile().length() == 0 ? Optional.empty() : readJsonFile(HEALTH, Health.class);
         this.life = new LifeLoop(this, record, lifecycle);
     }
 
@@ -82,7 +82,7 @@ final class TrackedContainer {
         return plan;
     }
 
-    void replanned(ContainerPlan other) {
+    void updatePlan(ContainerPlan other) {
         plan = other;
     }
 
@@ -95,7 +95,7 @@ final class TrackedContainer {
         return mounts;
     }
 
-    void mountedBy(List<Mount> known) {
+    void cacheMounts(List<Mount> known) {
         mounts = known;
     }
 
@@ -103,20 +103,20 @@ final class TrackedContainer {
         return Optional.ofNullable(input);
     }
 
-    void takesInput(InputPipe pipe) {
+    void attachInput(InputPipe pipe) {
         input = pipe;
     }
 
-    void noInput() {
+    void closeInput() {
         var open = input;
         input = null;
         if (open != null) {
-            open.end();
+            open.onProcessExited();
         }
     }
 
     /// Opens at the end of the present process.
-    CountDownLatch ended() {
+    CountDownLatch exitLatch() {
         return ended;
     }
 
@@ -124,19 +124,19 @@ final class TrackedContainer {
         return outOfMemory;
     }
 
-    void ranOutOfMemory() {
+    void markOutOfMemory() {
         outOfMemory = true;
     }
 
     /// Runs work between two steps of the container's life.
-    <T> T betweenSteps(NetworkNamespace.NamespaceAction<T> work) throws IOException {
+    <T> T runLocked(NetworkNamespace.NamespaceAction<T> work) throws IOException {
         try (var _ = HeldLock.lock(lock)) {
             return work.run();
         }
     }
 
-    /// Starts another process in the container, which [#freezing] waits for.
-    Execution entering(NetworkNamespace.NamespaceAction<Execution> start) throws IOException {
+    /// Starts another process in the container, which [#freeze] waits for.
+    Execution startExec(NetworkNamespace.NamespaceAction<Execution> start) throws IOException {
         try (var _ = HeldLock.lock(entries.readLock())) {
             return start.run();
         }
@@ -144,7 +144,7 @@ final class TrackedContainer {
 
     /// Freezes the container while no process enters it. A frozen `runc exec` never returns, and containerd 1.6
     /// thaws nothing while it waits for that.
-    void freezing(ContainerTasks tasks) throws IOException {
+    void freeze(ContainerTasks tasks) throws IOException {
         try {
             if (!entries.writeLock().tryLock(ENTRY_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 throw new IOException(
@@ -165,7 +165,7 @@ final class TrackedContainer {
         boolean begins = next.state().isRunning() && !state().isRunning();
         try {
             if (begins && plan.host().health().isPresent()) {
-                become(Health.FRESH);
+                updateHealth(Health.FRESH);
             }
             // containerd tells the next daemon of a pause, and a flush would prolong each pause for a backup.
             if (!next.differsOnlyInPause(record)) {
@@ -189,7 +189,7 @@ final class TrackedContainer {
     }
 
     /// Changes the health and stores it for the next daemon.
-    void become(Health next) throws IOException {
+    void updateHealth(Health next) throws IOException {
         health = Optional.of(next);
         Path draft = Files.write(
                 directory.resolve(HEALTH + ".new"), JsonMapper.shared().writeValueAsBytes(next));
@@ -197,7 +197,7 @@ final class TrackedContainer {
     }
 
     /// A damaged file counts as missing: containerd still knows whether the container runs.
-    private <T> Optional<T> read(String name, Class<T> type) {
+    private <T> Optional<T> readJsonFile(String name, Class<T> type) {
         Path file = directory.resolve(name);
         try {
             return Files.exists(file)

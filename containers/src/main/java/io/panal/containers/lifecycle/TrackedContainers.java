@@ -20,7 +20,7 @@ final class TrackedContainers {
 
     void remove(TrackedContainer container) {
         byId.remove(container.id());
-        release(container.plan().name(), container.id());
+        releaseName(container.plan().name(), container.id());
     }
 
     /// Reserves the first free name of a sequence for a new container.
@@ -42,7 +42,7 @@ final class TrackedContainers {
         }
     }
 
-    void release(String name, String id) {
+    void releaseName(String name, String id) {
         idsByName.remove(name, id);
     }
 
@@ -54,16 +54,16 @@ final class TrackedContainers {
         return Optional.ofNullable(byId.get(id));
     }
 
-    Optional<TrackedContainer> named(String name) {
+    Optional<TrackedContainer> findByName(String name) {
         return Optional.ofNullable(idsByName.get(name)).flatMap(this::find);
     }
 
-    TrackedContainer known(String id) throws ContainersException {
+    TrackedContainer require(String id) throws ContainersException {
         return find(id).orElseThrow(() -> missing(id));
     }
 
-    TrackedContainer running(String id) throws ContainersException {
-        var container = known(id);
+    TrackedContainer requireRunning(String id) throws ContainersException {
+        var container = require(id);
         if (!container.state().isRunning()) {
             throw notRunning(id);
         }

@@ -45,43 +45,43 @@ final class VolumeCopy {
     private VolumeCopy() {}
 
     /// @param scratch a directory of the host; only the copying thread sees what is mounted on it
-    static void fill(ContainerPlan plan, Layers layers, VolumeMounts mounts, Path scratch) throws IOException {
+    static void populate(ContainerPlan plan, Layers layers, VolumeMounts mounts, Path scratch) throws IOException {
         for (var mount : plan.mounts()) {
             if (mount instanceof MountPlan.Volume volume
                     && volume.copy()
-                    && (!volume.part().isEmpty()
+                    && (!volume.subpathOrEmpty().isEmpty()
                             || isEmpty(Path.of(volume.source()))
-                            || Files.exists(unfinished(volume).path()))) {
-                fill(volume, layers.directories(), mounts, scratch);
+                            || Files.exists(unfinishedMarker(volume).path()))) {
+                populate(volume, layers.directories(), mounts, scratch);
             }
         }
     }
 
-    private static void fill(MountPlan.Volume volume, List<Path> layers, VolumeMounts mounts, Path scratch)
+    private static void populate(MountPlan.Volume volume, List<Path> layers, VolumeMounts mounts, Path scratch)
             throws IOException {
-        Optional<Path> inside = PrivateRoot.after(
-                () -> HostMounts.mountLayers(layers, scratch), scratch, () -> directory(volume.target()));
+        Optional<Path> inside = PrivateRoot.runAfterMounting(
+                () -> HostMounts.mountLayers(layers, scratch), scratch, () -> resolveDirectory(volume.target()));
         if (inside.isEmpty()) {
             return;
         }
         var data = Path.of(volume.source());
         var from = ROOT.resolve(IMAGE).resolve(inside.get());
         // A class cannot be loaded from the host's directories after the root has changed.
-        DurableFile unfinished = unfinished(volume);
+        DurableFile unfinished = unfinishedMarker(volume);
         var copying =
-                new CopyVisitor(from, ROOT.resolve(VOLUME), volume.part().isEmpty() && Files.exists(unfinished.path()));
+                new CopyVisitor(from, ROOT.resolve(VOLUME), volume.subpathOrEmpty().isEmpty() && Files.exists(unfinished.path()));
         var use = new Object();
-        mounts.take(data, use);
+        mounts.acquire(data, use);
         try {
             // A volume with another file system may already contain files, which are visible only after it is
             // mounted.
             if (copying.isRepair || isEmpty(volume)) {
-                boolean isMarked = !volume.anonymous() && volume.part().isEmpty();
+                boolean isMarked = !volume.anonymous() && volume.subpathOrEmpty().isEmpty();
                 if (isMarked) {
                     unfinished.write(new byte[0]);
                 }
                 FileArchive.loadClasses();
-                boolean _ = PrivateRoot.after(() -> mountBoth(layers, volume, scratch), scratch, () -> {
+                boolean _ = PrivateRoot.runAfterMounting(() -> mountImageAndVolume(layers, volume, scratch), scratch, () -> {
                     FileTrees.walk(FileNames.bytes(FileNames.text(from)), copying);
                     return true;
                 });
@@ -110,15 +110,15 @@ final class VolumeCopy {
     static List<MountPlan.Volume> partsFor(Collection<String> imageVolumes, ContainerPlan plan) {
         List<MountPlan.Volume> parts = new ArrayList<>();
         for (String target : plan.origin().owner().isOfService() ? imageVolumes : List.<String>of()) {
-            Path place = place(target);
+            Path place = normalizeTarget(target);
             Optional<MountPlan> above = plan.mounts().stream()
-                    .filter(mount -> place.startsWith(place(mount.target())))
-                    .max(Comparator.comparingInt(mount -> place(mount.target()).getNameCount()));
+                    .filter(mount -> place.startsWith(normalizeTarget(mount.target())))
+                    .max(Comparator.comparingInt(mount -> normalizeTarget(mount.target()).getNameCount()));
             if (above.isPresent()
                     && above.get() instanceof MountPlan.Volume volume
-                    && !place.equals(place(volume.target()))) {
+                    && !place.equals(normalizeTarget(volume.target()))) {
                 Path part =
-                        Path.of(volume.part()).resolve(place(volume.target()).relativize(place));
+                        Path.of(volume.subpathOrEmpty()).resolve(normalizeTarget(volume.target()).relativize(place));
                 parts.add(new MountPlan.Volume(
                         volume.source(), place.toString(), false, volume.copy(), Optional.of(part.toString()), false));
             }
@@ -126,48 +126,48 @@ final class VolumeCopy {
         return parts;
     }
 
-    private static Path place(String target) {
+    private static Path normalizeTarget(String target) {
         return ROOT.resolve(target.replace('\0', '_')).normalize();
     }
 
     /// Creates a missing part with the image's files, as Docker's anonymous volume would have them.
     static void createPart(MountPlan.Volume part, Layers layers, VolumeMounts mounts, Path scratch) throws IOException {
         var data = Path.of(part.source());
-        var inside = ROOT.resolve(part.part());
+        var inside = ROOT.resolve(part.subpathOrEmpty());
         var use = new Object();
-        mounts.take(data, use);
+        mounts.acquire(data, use);
         try {
-            if (PrivateRoot.after(() -> {}, data, () -> inside.toFile().mkdirs()) && part.copy()) {
-                fill(part, layers.directories(), mounts, scratch);
+            if (PrivateRoot.runAfterMounting(() -> {}, data, () -> inside.toFile().mkdirs()) && part.copy()) {
+                populate(part, layers.directories(), mounts, scratch);
             }
         } finally {
             mounts.release(data, use);
         }
     }
 
-    private static DurableFile unfinished(MountPlan.Volume volume) {
+    private static DurableFile unfinishedMarker(MountPlan.Volume volume) {
         return new DurableFile(Path.of(volume.source()).resolveSibling(UNFINISHED));
     }
 
     /// The directory that a target leads to, relative to the root and without links; empty if there is none.
-    private static Optional<Path> directory(String target) throws IOException {
+    private static Optional<Path> resolveDirectory(String target) throws IOException {
         var path = ROOT.resolve(target);
         return Files.isDirectory(path) ? Optional.of(ROOT.relativize(path.toRealPath())) : Optional.empty();
     }
 
-    private static void mountBoth(List<Path> layers, MountPlan.Volume volume, Path root) throws IOException {
+    private static void mountImageAndVolume(List<Path> layers, MountPlan.Volume volume, Path root) throws IOException {
         HostMounts.mount("tmpfs", "tmpfs", root, List.of("size=4k"));
         HostMounts.mountLayers(layers, Files.createDirectory(root.resolve(IMAGE)));
-        if (volume.part().isEmpty()) {
+        if (volume.subpathOrEmpty().isEmpty()) {
             HostMounts.mount("none", volume.source(), Files.createDirectory(root.resolve(VOLUME)), List.of("bind"));
         } else {
-            HostMounts.bindBelow(Path.of(volume.source()), volume.part(), root.resolve(VOLUME));
+            HostMounts.bindBelow(Path.of(volume.source()), volume.subpathOrEmpty(), root.resolve(VOLUME));
         }
     }
 
     /// Whether the mounted part of a volume is an empty directory.
     private static boolean isEmpty(MountPlan.Volume volume) throws IOException {
-        try (FileHandle part = FileHandle.beneath(Path.of(volume.source()), "./" + volume.part())) {
+        try (FileHandle part = FileHandle.resolveBeneath(Path.of(volume.source()), "./" + volume.subpathOrEmpty())) {
             return part.facts().isDirectory() && isEmpty(part.path());
         } catch (KernelException _) {
             // The container's start reports a part that cannot be mounted.
@@ -213,7 +213,7 @@ if (isLeftIncomplete) {
                 Files.delete(target);
             }
             if (file.facts().isDirectory() && Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)) {
-                FileArchive.setOwner(entry, target);
+                FileArchive.applyMetadata(entry, target);
             } else if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
                 return false;
             } else if (file.facts().isRegular()) {

@@ -65,7 +65,7 @@ record WritableLayer(Path upper, List<Path> lower) {
         found.keySet().forEach(name -> parents.add(name.substring(0, name.lastIndexOf('/'))));
         return found.entrySet().stream()
                 .filter(one -> !one.getKey().equals("/etc") || parents.contains("/etc"))
-                .map(one -> new FileChange(FileNames.shown(one.getKey()), one.getValue()))
+                .map(one -> new FileChange(FileNames.toDisplayName(one.getKey()), one.getValue()))
                 .toList();
     }
 
@@ -80,8 +80,8 @@ record WritableLayer(Path upper, List<Path> lower) {
     }
 
     /// Hides the image's `/dev` if that is no directory, as dockerd's own layer does: runc expects one there.
-    void coverDevices() throws IOException {
-        if (ofImage(FileNames.bytes("dev"))
+    void ensureDevDirectory() throws IOException {
+        if (findInImage(FileNames.bytes("dev"))
                 .filter(facts -> !facts.isDirectory())
                 .isPresent()) {
             Files.createDirectory(upper.resolve("dev"));
@@ -92,14 +92,14 @@ record WritableLayer(Path upper, List<Path> lower) {
         if (isWhiteout(facts)) {
             return FileChange.Kind.DELETED;
         }
-        return ofImage(path).isPresent() ? FileChange.Kind.MODIFIED : FileChange.Kind.ADDED;
+        return findInImage(path).isPresent() ? FileChange.Kind.MODIFIED : FileChange.Kind.ADDED;
     }
 
     /// The image's file at a path without links.
-    private Optional<FileHandle.Facts> ofImage(byte[] path) throws IOException {
+    private Optional<FileHandle.Facts> findInImage(byte[] path) throws IOException {
         for (Path layer : lower) {
-            try (FileHandle top = FileHandle.inside(layer, "/");
-                    FileHandle file = top.below(path)) {
+            try (FileHandle top = FileHandle.resolveInRoot(layer, "/");
+                    FileHandle file = top.resolveNoFollow(path)) {
                 return Optional.of(file.facts()).filter(facts -> !isWhiteout(facts));
             } catch (KernelException refused) {
                 // Anything but a directory on the way hides the layers below.

@@ -25,7 +25,7 @@ final class CompressedFiles {
 
     private CompressedFiles() {}
 
-    static Path of(Path plain) {
+    static Path compressedPath(Path plain) {
         return plain.resolveSibling(plain.getFileName() + ".gz");
     }
 

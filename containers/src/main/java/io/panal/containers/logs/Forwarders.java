@@ -34,7 +34,7 @@ public final class Forwarders implements AutoCloseable {
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
     private static final int CONDITIONS_MAX = 4;
 
-    private record ActiveForwarder(LogForwarding work, Thread thread, String receiver) {}
+    private record ActiveForwarder(LogForwarding forwarding, Thread thread, String receiver) {}
 
     private record Loss(Condition condition, Deadline end) {}
 
@@ -46,12 +46,12 @@ public final class Forwarders implements AutoCloseable {
     /// Forwards the lines of a container that runs. Release 0.2.0 has stored no position, and has sent what is
     /// there.
     public void begin(LogPlan plan, LogFile log) {
-        Path position = LogForwarding.positionOf(log);
+        Path position = LogForwarding.positionFile(log);
         if (plan.forwarding().isPresent() && !Files.exists(position)) {
             try {
                 Files.write(position, LogPosition.endOf(log).bytes());
             } catch (IOException full) {
-                lost(plan.forwarding().get(), "the position in the log cannot be stored: " + full.getMessage());
+                reportLoss(plan.forwarding().get(), "the position in the log cannot be stored: " + full.getMessage());
             }
         }
         resume(plan, log);
@@ -59,16 +59,16 @@ public final class Forwarders implements AutoCloseable {
 
     /// Goes on at the stored position, if there is one, in place of the container's previous forwarder.
     public synchronized void resume(LogPlan plan, LogFile log) {
-        if (plan.forwarding().isEmpty() || !Files.exists(LogForwarding.positionOf(log))) {
+        if (plan.forwarding().isEmpty() || !Files.exists(LogForwarding.positionFile(log))) {
             return;
         }
         LogPlan.Forwarding driver = plan.forwarding().get();
-        var work = new LogForwarding(driver, log, reason -> lost(driver, reason));
+        var work = new LogForwarding(driver, log, reason -> reportLoss(driver, reason));
         Optional<ActiveForwarder> previous =
                 Optional.ofNullable(running.get(driver.sender().id()));
         previous.ifPresent(Forwarders::stop);
         Thread thread = Thread.ofVirtual().name("log " + driver.sender().id()).unstarted(() -> run(work, previous));
-        running.put(driver.sender().id(), new ActiveForwarder(work, thread, receiver(driver)));
+        running.put(driver.sender().id(), new ActiveForwarder(work, thread, receiverName(driver)));
         thread.start();
     }
 
@@ -79,26 +79,26 @@ public final class Forwarders implements AutoCloseable {
                 work.run();
             } else if (!work.isDone()) {
                 try (var _ = HeldLock.lockInterruptibly(
-                        turns.computeIfAbsent(receiver(work.plan), _ -> new ReentrantLock(true)))) {
+                        turns.computeIfAbsent(receiverName(work.plan), _ -> new ReentrantLock(true)))) {
                     work.run();
                 }
             }
         } catch (IOException failed) {
             if (!work.isStopped) {
-                lost(work.plan, "the log cannot be read: " + failed.getMessage());
+                reportLoss(work.plan, "the log cannot be read: " + failed.getMessage());
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
             running.computeIfPresent(
-                    work.plan.sender().id(), (_, now) -> now.work().equals(work) ? null : now);
+                    work.plan.sender().id(), (_, now) -> now.forwarding().equals(work) ? null : now);
         }
     }
 
     /// A line that is on its way may finish, because it would otherwise be sent twice.
     private static void stop(ActiveForwarder forwarder) {
-        forwarder.work().isStopped = true;
-        if (forwarder.work().waiting.isEmpty()) {
+        forwarder.forwarding().isStopped = true;
+        if (forwarder.forwarding().waiting.isEmpty()) {
             forwarder.thread().interrupt();
         }
     }
@@ -131,22 +131,22 @@ public final class Forwarders implements AutoCloseable {
     void abandon(String container) {
         ActiveForwarder forwarder = running.remove(container);
         if (forwarder != null) {
-            forwarder.work().isStopped = true;
+            forwarder.forwarding().isStopped = true;
             forwarder.thread().interrupt();
-            lost(forwarder.work().plan, "the log was deleted before they were sent");
+            reportLoss(forwarder.forwarding().plan, "the log was deleted before they were sent");
         }
     }
 
-    private static String receiver(LogPlan.Forwarding plan) {
+    private static String receiverName(LogPlan.Forwarding plan) {
         return (plan.driver() + " " + plan.options().getOrDefault(plan.driver() + "-address", "")).strip();
     }
 
-    private void lost(LogPlan.Forwarding plan, String reason) {
+    private void reportLoss(LogPlan.Forwarding plan, String reason) {
         String cause = "lines of %s were skipped, and have not reached the log receiver (%s): %s"
-                .formatted(plan.sender().name(), receiver(plan), reason);
+                .formatted(plan.sender().name(), receiverName(plan), reason);
         Condition condition = Condition.warning(Condition.Kind.RUNTIME, cause, Remedy.MEND_LOG_RECEIVER.text())
-                .withSubject("skipped " + receiver(plan));
-        if (losses.put(receiver(plan), new Loss(condition, Deadline.after(LOSS_SHOWN))) == null) {
+                .withSubject("skipped " + receiverName(plan));
+        if (losses.put(receiverName(plan), new Loss(condition, Deadline.after(LOSS_SHOWN))) == null) {
             LOG.log(Level.ERROR, cause);
         }
     }
@@ -156,15 +156,15 @@ public final class Forwarders implements AutoCloseable {
         losses.values().removeIf(loss -> loss.end().isOver());
         Map<String, List<LogForwarding>> byReceiver = running.values().stream()
                 .collect(Collectors.groupingBy(
-                        ActiveForwarder::receiver, Collectors.mapping(ActiveForwarder::work, Collectors.toList())));
+                        ActiveForwarder::receiver, Collectors.mapping(ActiveForwarder::forwarding, Collectors.toList())));
         turns.keySet().retainAll(byReceiver.keySet());
-        if (running.values().stream().anyMatch(forwarder -> forwarder.work().localPort != 0)) {
-            Set<Integer> ports = Receivers.unansweredPorts();
+        if (running.values().stream().anyMatch(forwarder -> forwarder.forwarding().localPort != 0)) {
+            Set<Integer> ports = Receivers.findStalledPorts();
             running.values()
-                    .forEach(forwarder -> forwarder.work().isUnanswered = ports.contains(forwarder.work().localPort));
+                    .forEach(forwarder -> forwarder.forwarding().isUnanswered = ports.contains(forwarder.forwarding().localPort));
         }
         return Stream.concat(
-                        byReceiver.values().stream().flatMap(group -> ofReceiver(group).stream()),
+                        byReceiver.values().stream().flatMap(group -> findStallCondition(group).stream()),
                         losses.values().stream().map(Loss::condition))
                 .sorted(Comparator.comparing(Condition::severity).thenComparing(Condition::subject))
                 .limit(CONDITIONS_MAX)
@@ -172,7 +172,7 @@ public final class Forwarders implements AutoCloseable {
     }
 
     /// Old tasks may wait at an address that has been corrected since, which is only a note.
-    private static Optional<Condition> ofReceiver(List<LogForwarding> group) {
+    private static Optional<Condition> findStallCondition(List<LogForwarding> group) {
         Optional<LogForwarding> stuck = group.stream()
                 .filter(work -> work.isUnanswered
                         || work.waiting
@@ -182,12 +182,12 @@ public final class Forwarders implements AutoCloseable {
                         .thenComparing(work -> work.plan.sender().name()));
         return stuck.map(work -> new Condition(
                 Condition.Kind.RUNTIME,
-                "receiver " + receiver(work.plan),
+                "receiver " + receiverName(work.plan),
                 group.stream().anyMatch(Forwarders::isRecent) ? Condition.Severity.WARNING : Condition.Severity.NOTE,
                 Instant.EPOCH,
                 "the log receiver (%s) takes no lines of %s%s: %s"
                         .formatted(
-                                receiver(work.plan),
+                                receiverName(work.plan),
                                 work.plan.sender().name(),
                                 group.size() > 1 ? " and others" : "",
                                 work.failure.orElse("it does not respond")),
@@ -208,7 +208,7 @@ public final class Forwarders implements AutoCloseable {
         Deadline end = Deadline.after(DRAIN_TIMEOUT);
         for (ActiveForwarder forwarder : all) {
             Interrupts.runOrReturn(() -> {
-                boolean _ = forwarder.thread().join(end.left());
+                boolean _ = forwarder.thread().join(end.remaining());
             });
         }
     }

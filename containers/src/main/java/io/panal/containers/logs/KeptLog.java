@@ -68,7 +68,7 @@ final class KeptLog implements LogRetention.Log {
     /// A plan's attributes may be large, so it is read for each use.
     ///
     /// @return empty if the directory is unfinished or deleted
-    static Optional<Description> describe(Path directory) throws IOException {
+    static Optional<Description> readDescription(Path directory) throws IOException {
         try {
             byte[] json = Files.readAllBytes(directory.resolve(RECORD));
             return json.length == 0 ? Optional.empty() : Optional.of(Codec.JSON.read(json, Description.class));
@@ -99,13 +99,13 @@ final class KeptLog implements LogRetention.Log {
         return removedAt;
     }
 
-    /// 0 before [#measure], so that a log pushes no others out before it is packed.
+    /// 0 before [#measureDiskUsage], so that a log pushes no others out before it is packed.
     @Override
     public long bytes() {
         return bytes;
     }
 
-    void measure() throws IOException {
+    void measureDiskUsage() throws IOException {
         long blocks = 1;
         for (Path file : Directories.listIfPresent(directory)) {
             blocks += Math.ceilDiv(file.toFile().length(), BLOCK_BYTES);
@@ -126,7 +126,7 @@ final class KeptLog implements LogRetention.Log {
     void pack(long bytesMax) throws IOException {
         List<Path> plain = filesIn(directory);
         if (!isPacked()) {
-            Optional<Description> description = describe(directory);
+            Optional<Description> description = readDescription(directory);
             if (description.isEmpty()
                     || plain.stream().mapToLong(file -> file.toFile().length()).sum() <= BLOCK_BYTES) {
                 isSettled = true;
@@ -151,11 +151,11 @@ final class KeptLog implements LogRetention.Log {
     }
 
     void read(LogQuery query, LogReceiver receiver) throws IOException {
-        Optional<LogPlan> plan = describe(directory).map(Description::plan);
+        Optional<LogPlan> plan = readDescription(directory).map(Description::plan);
         if (plan.isEmpty()) {
             return;
         }
-        receiver.attributes(plan.get().details());
+        receiver.onAttributes(plan.get().details());
         try (var _ = HeldLock.lock(plainFiles.readLock())) {
             if (isPacked()) {
                 PackedLogs.read(directory.resolve(PACKED), query, receiver);

@@ -70,7 +70,7 @@ public final class KeptLogs implements AutoCloseable {
     }
 
     /// @param ordered empty to go on as before
-    public void limit(Optional<LogRetention> ordered) {
+    public void updateRetention(Optional<LogRetention> ordered) {
         Optional<LogRetention> next = Optional.of(ordered.orElse(retention.orElse(LogRetention.DEFAULT)));
         if (!next.equals(retention)) {
             retention = next;
@@ -138,7 +138,7 @@ public final class KeptLogs implements AutoCloseable {
                     .filter(isSelected)
                     .forEach(task -> examples.put(List.of(task.service().value(), task.stack()), task));
             for (KeptTask task : examples.values()) {
-                receiver.task(task);
+                receiver.onTask(task);
             }
             return;
         }
@@ -171,7 +171,7 @@ public final class KeptLogs implements AutoCloseable {
         void read(LogQuery query, LogReceiver receiver) throws IOException;
     }
 
-    private record TaskLog(KeptTask task, TaskLogReader reading) {}
+    private record TaskLog(KeptTask task, TaskLogReader reader) {}
 
     private void readPresent(Container container, LogQuery query, LogReceiver receiver) throws IOException {
         KeptLog meanwhile = logs.get(container.id());
@@ -180,7 +180,7 @@ public final class KeptLogs implements AutoCloseable {
             return;
         }
         LogPlan plan = container.plan().host().log();
-        receiver.attributes(plan.details());
+        receiver.onAttributes(plan.details());
         new LogReader(KeptLog.file(settings.directory(container.id()), plan), query, receiver).read();
     }
 
@@ -191,15 +191,15 @@ public final class KeptLogs implements AutoCloseable {
             TaskLog source = newest.remove();
             tails.add(Map.entry(source, missing.get()));
             if (missing.get() > 0 && !newest.isEmpty()) {
-                source.reading()
+                source.reader()
                         .read(
-                                LogQuery.all().last(missing.get()),
+                                LogQuery.all().withTail(missing.get()),
                                 (_, _, _) -> missing.set(Math.max(0, missing.get() - 1)));
             }
         }
         for (Map.Entry<TaskLog, Long> tail : tails.reversed()) {
-            receiver.task(tail.getKey().task());
-            tail.getKey().reading().read(query.last(tail.getValue()), receiver);
+            receiver.onTask(tail.getKey().task());
+            tail.getKey().reader().read(query.withTail(tail.getValue()), receiver);
         }
     }
 
@@ -223,7 +223,7 @@ public final class KeptLogs implements AutoCloseable {
                 }
                 Thread.sleep(TIDY_DELAY);
                 changed.drainPermits();
-                attempt(this::tidy);
+                attempt(this::packAndEvict);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -232,7 +232,7 @@ public final class KeptLogs implements AutoCloseable {
 
     private void load(Path directory) throws IOException {
         try (var _ = HeldLock.lock(adding)) {
-            Optional<KeptLog.Description> description = KeptLog.describe(directory);
+            Optional<KeptLog.Description> description = KeptLog.readDescription(directory);
             if (description.isEmpty()) {
                 FileTrees.delete(directory);
             } else if (!logs.containsKey(directory.getFileName().toString())) {
@@ -242,9 +242,9 @@ public final class KeptLogs implements AutoCloseable {
     }
 
     /// Packs for a limited time, so that the limits also hold while logs arrive faster than that.
-    private void tidy() throws IOException {
+    private void packAndEvict() throws IOException {
         Optional<LogRetention> known = retention;
-        boolean mayPack = known.isPresent() && lackingBytes() == 0;
+        boolean mayPack = known.isPresent() && bytesToFree() == 0;
         LogRetention limits = known.orElse(new LogRetention(ChronoUnit.FOREVER.getDuration(), 1L << 60));
         Deadline end = Deadline.after(TIDY_INTERVAL);
         List<KeptLog> all = List.copyOf(logs.values());
@@ -253,16 +253,16 @@ public final class KeptLogs implements AutoCloseable {
                 if (mayPack && !end.isOver() && !forwarders.isForwarding(log.container())) {
                     attempt(() -> log.pack(limits.bytes() / 2));
                 }
-                log.measure();
+                log.measureDiskUsage();
             }
         }
         if (!Thread.currentThread().isInterrupted()) {
-            limits.surplus(all, lackingBytes(), Instant.now()).forEach(this::delete);
+            limits.selectForDeletion(all, bytesToFree(), Instant.now()).forEach(this::delete);
         }
     }
 
     /// A lack of inodes counts as a block each.
-    private long lackingBytes() throws IOException {
+    private long bytesToFree() throws IOException {
         DiskSpace disk = DiskSpace.of(settings.data());
         long inodes = Math.min(FREE_INODES_MIN, disk.inodes() / 20) - disk.freeInodes();
         return Math.max(Math.max(0, inodes) << 12, Math.min(FREE_BYTES_MIN, disk.bytes() / 20) - disk.freeBytes());

@@ -47,12 +47,12 @@ public record KeptTask(
                         owner.service(),
                         labels.getOrDefault("com.docker.swarm.service.name", ""),
                         owner.stack(),
-                        slotIn(labels.getOrDefault("com.docker.swarm.task.name", "")),
+                        parseSlot(labels.getOrDefault("com.docker.swarm.task.name", "")),
                         end.map(ContainerState.Exited::finishedAt).orElseGet(Instant::now),
                         end.map(ContainerState.Exited::code).orElse(0)));
     }
 
-    private static int slotIn(String name) {
+    private static int parseSlot(String name) {
         String[] parts = name.split("\\.", -1);
         return parts.length == 3 && parts[1].matches("[0-9]{1,9}") ? Integer.parseInt(parts[1]) : 0;
     }
@@ -65,7 +65,7 @@ public record KeptTask(
                 .find(service)
                 .map(found -> Stacks.of(found, view))
                 .orElse(stack);
-        return user.isEmpty() || user.get().rights().views(present);
+        return user.isEmpty() || user.get().rights().canView(present);
     }
 
     /// The part of a task's JSON that is still known.

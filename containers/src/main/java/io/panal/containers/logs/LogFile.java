@@ -106,7 +106,7 @@ public final class LogFile implements Closeable {
         lock.lock();
         try {
             for (var stream : LogStream.values()) {
-                finish(stream);
+                flushPartialLine(stream);
             }
         } finally {
             ended = true;
@@ -135,18 +135,18 @@ public final class LogFile implements Closeable {
         try (var _ = HeldLock.lock(lock)) {
             var time = Instant.now();
             lines.clear(attributes);
-            split(stream, time, bytes, length);
+            splitIntoLines(stream, time, bytes, length);
             write(lines);
         }
     }
 
-    private void split(LogStream stream, Instant time, byte[] bytes, int length) throws IOException {
-        var open = of(stream);
+    private void splitIntoLines(LogStream stream, Instant time, byte[] bytes, int length) throws IOException {
+        var open = partialLineOf(stream);
         int start = 0;
         for (int at = 0; at < length; at++) {
             boolean last = bytes[at] == '\n';
             if (last || open.length + at + 1 - start == LONGEST_LINE_BYTES) {
-                line(stream, time, open, bytes, start, at + 1);
+                encodeLine(stream, time, open, bytes, start, at + 1);
                 start = at + 1;
                 // Each line repeats the attributes, which an image can make long.
                 if (lines.length() > MOST_BUFFERED_BYTES) {
@@ -158,7 +158,7 @@ public final class LogFile implements Closeable {
         open.add(bytes, start, length);
     }
 
-    private void line(LogStream stream, Instant time, PartialLine open, byte[] bytes, int start, int end) {
+    private void encodeLine(LogStream stream, Instant time, PartialLine open, byte[] bytes, int start, int end) {
         if (open.length == 0) {
             lines.add(stream, time, bytes, start, end);
         } else {
@@ -168,12 +168,12 @@ public final class LogFile implements Closeable {
         }
     }
 
-    private PartialLine of(LogStream stream) {
+    private PartialLine partialLineOf(LogStream stream) {
         return unfinished.computeIfAbsent(stream, _ -> new PartialLine());
     }
 
-    private void finish(LogStream stream) throws IOException {
-        var open = of(stream);
+    private void flushPartialLine(LogStream stream) throws IOException {
+        var open = partialLineOf(stream);
         if (open.length > 0) {
             // Another thread may call this, so it needs its own buffer.
             var last = new LogLines();
@@ -188,7 +188,7 @@ public final class LogFile implements Closeable {
         if (desired.length() == 0) {
             return;
         }
-        var file = opened();
+        var file = ensureOpen();
         var bytes = desired.bytes();
         try {
             while (bytes.hasRemaining()) {
@@ -206,7 +206,7 @@ public final class LogFile implements Closeable {
         grown.signalAll();
     }
 
-    private FileChannel opened() throws IOException {
+    private FileChannel ensureOpen() throws IOException {
         var open = channel;
         if (open == null) {
             open = FileChannel.open(
@@ -235,18 +235,18 @@ public final class LogFile implements Closeable {
     private void rotate(FileChannel full) throws IOException {
         full.close();
         channel = null;
-        Files.deleteIfExists(aged(plan.maxFiles() - 1));
-        Files.deleteIfExists(compressed(plan.maxFiles() - 1));
+        Files.deleteIfExists(rotatedPath(plan.maxFiles() - 1));
+        Files.deleteIfExists(compressedPath(plan.maxFiles() - 1));
         for (int age = plan.maxFiles() - 1; age > 0; age--) {
-            if (Files.exists(aged(age - 1))) {
-                Files.move(aged(age - 1), aged(age), StandardCopyOption.REPLACE_EXISTING);
+            if (Files.exists(rotatedPath(age - 1))) {
+                Files.move(rotatedPath(age - 1), rotatedPath(age), StandardCopyOption.REPLACE_EXISTING);
             }
-            if (Files.exists(compressed(age - 1))) {
-                Files.move(compressed(age - 1), compressed(age), StandardCopyOption.REPLACE_EXISTING);
+            if (Files.exists(compressedPath(age - 1))) {
+                Files.move(compressedPath(age - 1), compressedPath(age), StandardCopyOption.REPLACE_EXISTING);
             }
         }
         generation++;
-        var _ = opened();
+        var _ = ensureOpen();
         queueCompression();
     }
 
@@ -282,8 +282,8 @@ public final class LogFile implements Closeable {
         try (var _ = HeldLock.lock(lock)) {
             isQueued = false;
             for (int age = 1; mayCompress && age < plan.maxFiles(); age++) {
-                if (Files.exists(aged(age))) {
-                    var plain = FileChannel.open(aged(age));
+                if (Files.exists(rotatedPath(age))) {
+                    var plain = FileChannel.open(rotatedPath(age));
                     try {
                         return Optional.of(new Compression(generation - age, plain, FileChannel.open(partial, ANEW)));
                     } catch (IOException failed) {
@@ -301,8 +301,8 @@ public final class LogFile implements Closeable {
         try (var _ = HeldLock.lock(lock)) {
             long age = generation - ofGeneration;
             if (mayCompress && age < plan.maxFiles()) {
-                Files.move(partial, compressed(age), StandardCopyOption.ATOMIC_MOVE);
-                Files.delete(aged(age));
+                Files.move(partial, compressedPath(age), StandardCopyOption.ATOMIC_MOVE);
+                Files.delete(rotatedPath(age));
             } else if (mayCompress) {
                 Files.delete(partial);
             }
@@ -310,26 +310,26 @@ public final class LogFile implements Closeable {
         }
     }
 
-    private Path compressed(long age) {
-        return CompressedFiles.of(aged(age));
+    private Path compressedPath(long age) {
+        return CompressedFiles.compressedPath(rotatedPath(age));
     }
 
-    private Path aged(long age) {
+    private Path rotatedPath(long age) {
         return age == 0 ? path : path.resolveSibling(path.getFileName() + "." + age);
     }
 
     /// All current files of the log, oldest first. The caller closes them.
-    List<Part> parts() throws IOException {
+    List<Part> openParts() throws IOException {
         var stored = new ArrayList<StoredFile>();
         var parts = new ArrayList<Part>();
         try {
             try (var _ = HeldLock.lock(lock)) {
                 for (int age = plan.maxFiles() - 1; age >= 0; age--) {
-                    stored(generation - age).ifPresent(stored::add);
+                    openStoredFile(generation - age).ifPresent(stored::add);
                 }
             }
             for (var file : stored) {
-                parts.add(readable(file));
+                parts.add(decompressIfNeeded(file));
             }
             return parts;
         } catch (IOException failed) {
@@ -369,18 +369,18 @@ public final class LogFile implements Closeable {
     }
 
     /// After a crash, a file may be there in both forms. They have the same lines.
-    private Optional<StoredFile> stored(long ofGeneration) throws IOException {
+    private Optional<StoredFile> openStoredFile(long ofGeneration) throws IOException {
         long age = generation - ofGeneration;
-        for (Path file : List.of(aged(age), compressed(age))) {
+        for (Path file : List.of(rotatedPath(age), compressedPath(age))) {
             if (Files.exists(file)) {
-                return Optional.of(new StoredFile(ofGeneration, FileChannel.open(file), !file.equals(aged(age))));
+                return Optional.of(new StoredFile(ofGeneration, FileChannel.open(file), !file.equals(rotatedPath(age))));
             }
         }
         return Optional.empty();
     }
 
     /// Call this without the lock, because it may take long.
-    private Part readable(StoredFile file) throws IOException {
+    private Part decompressIfNeeded(StoredFile file) throws IOException {
         return new Part(
                 file.generation(),
                 file.isCompressed()
@@ -393,26 +393,26 @@ public final class LogFile implements Closeable {
     /// @param part the newest part that the caller has read; empty if there was none
     /// @param position the end of what it has read
     /// @return the same part if it has grown, or the next one; empty at the log's end
-    Optional<Part> next(Optional<Part> part, long position) throws IOException, InterruptedException {
+    Optional<Part> awaitMore(Optional<Part> part, long position) throws IOException, InterruptedException {
         Optional<StoredFile> following;
         try (var _ = HeldLock.lockInterruptibly(lock)) {
             while (true) {
                 if (part.isPresent() && part.get().channel().size() > position) {
                     return part;
                 }
-                following = following(part.map(Part::generation).orElse(-1L));
+                following = openNextGeneration(part.map(Part::generation).orElse(-1L));
                 if (following.isPresent() || ended) {
                     break;
                 }
                 grown.await();
             }
         }
-        return following.isEmpty() ? Optional.empty() : Optional.of(readable(following.get()));
+        return following.isEmpty() ? Optional.empty() : Optional.of(decompressIfNeeded(following.get()));
     }
 
-    private Optional<StoredFile> following(long after) throws IOException {
+    private Optional<StoredFile> openNextGeneration(long after) throws IOException {
         for (long next = Math.max(after, generation - plan.maxFiles()) + 1; next <= generation; next++) {
-            Optional<StoredFile> file = stored(next);
+            Optional<StoredFile> file = openStoredFile(next);
             if (file.isPresent()) {
                 return file;
             }

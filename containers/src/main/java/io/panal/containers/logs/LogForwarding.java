@@ -53,29 +53,29 @@ final class LogForwarding {
         this.skipped = skipped;
     }
 
-    static Path positionOf(LogFile log) {
+    static Path positionFile(LogFile log) {
         return log.path().resolveSibling(LogPosition.FILE);
     }
 
     /// An empty file may follow others that are not sent yet.
     boolean isDone() throws IOException {
         LogPosition end = LogPosition.endOf(log);
-        return !Files.exists(log.path()) || (end.offset() > 0 && end.equals(LogPosition.read(positionOf(log))));
+        return !Files.exists(log.path()) || (end.offset() > 0 && end.equals(LogPosition.read(positionFile(log))));
     }
 
     /// Returns at the log's end.
     void run() throws IOException, InterruptedException {
-        LogPosition stored = LogPosition.read(positionOf(log));
-        Optional<Part> part = first(stored);
+        LogPosition stored = LogPosition.read(positionFile(log));
+        Optional<Part> part = openStartingPart(stored);
         // An interrupt would close a channel between a line and its position.
-        try (var position = new RandomAccessFile(positionOf(log).toFile(), "rw");
+        try (var position = new RandomAccessFile(positionFile(log).toFile(), "rw");
                 Receiver receiver = Receivers.of(plan.driver(), plan.options(), plan.sender())) {
-            long name = part.isEmpty() ? 0 : LogPosition.nameOf(part.get().channel());
+            long name = part.isEmpty() ? 0 : LogPosition.firstLineChecksum(part.get().channel());
             long offset = part.isPresent() && name == stored.file()
                     ? Math.min(stored.offset(), part.get().channel().size())
                     : 0;
             long seen = offset;
-            for (var next = log.next(part, seen); next.isPresent() && !isStopped; next = log.next(part, seen)) {
+            for (var next = log.awaitMore(part, seen); next.isPresent() && !isStopped; next = log.awaitMore(part, seen)) {
                 long step = next.get().generation() - part.map(Part::generation).orElse(-1L);
                 if (step > 1) {
                     skipped.accept(ROTATED);
@@ -87,7 +87,7 @@ final class LogForwarding {
                 part = next;
                 FileChannel file = next.get().channel();
                 seen = file.size();
-                name = offset == 0 ? LogPosition.nameOf(file) : name;
+                name = offset == 0 ? LogPosition.firstLineChecksum(file) : name;
                 offset = send(new Range(file, name, offset, seen), receiver, position);
             }
         } finally {
@@ -96,12 +96,12 @@ final class LogForwarding {
     }
 
     /// The file that has a position, or else the oldest.
-    private Optional<Part> first(LogPosition stored) throws IOException {
-        List<Part> parts = log.parts();
+    private Optional<Part> openStartingPart(LogPosition stored) throws IOException {
+        List<Part> parts = log.openParts();
         try {
             for (int i = 0; i < parts.size(); i++) {
                 if (stored.equals(LogPosition.BEGINNING)
-                        || LogPosition.nameOf(parts.get(i).channel()) == stored.file()) {
+                        || LogPosition.firstLineChecksum(parts.get(i).channel()) == stored.file()) {
                     return Optional.of(parts.remove(i));
                 }
             }
@@ -115,7 +115,7 @@ final class LogForwarding {
         }
     }
 
-    private record Range(FileChannel file, long name, long start, long end) {}
+    private record Range(FileChannel file, long fileChecksum, long start, long end) {}
 
     /// @return the offset after the last whole line
     private long send(Range range, Receiver receiver, RandomAccessFile position) throws IOException {
@@ -125,11 +125,11 @@ final class LogForwarding {
             int start = 0;
             for (int end = LogFile.lineEnd(piece, 0); end < piece.length; end = LogFile.lineEnd(piece, start)) {
                 if (offset + start == 0) {
-                    store(new LogPosition(range.name(), 0), position);
+                    store(new LogPosition(range.fileChecksum(), 0), position);
                 }
-                parser.read(piece, start, end, (stream, time, text) -> deliver(receiver, line(stream, time, text)));
+                parser.parse(piece, start, end, (stream, time, text) -> deliver(receiver, line(stream, time, text)));
                 start = end + 1;
-                store(new LogPosition(range.name(), offset + start), position);
+                store(new LogPosition(range.fileChecksum(), offset + start), position);
             }
             offset += start;
             if (piece.length < length) {
@@ -156,10 +156,10 @@ final class LogForwarding {
     }
 
     private void deliver(Receiver receiver, Receiver.Line line) throws IOException {
-        waiting = Optional.of(Stopwatch.started());
+        waiting = Optional.of(Stopwatch.start());
         while (!isStopped) {
             try {
-                receiver.take(line);
+                receiver.send(line);
                 localPort = receiver.localPort();
                 waiting = Optional.empty();
                 failure = Optional.empty();

@@ -117,7 +117,7 @@ public final class LogLines {
                 escape(one);
                 at++;
             } else {
-                int size = sequence(text, at, end);
+                int size = utf8SequenceLength(text, at, end);
                 if (size == 0) {
                     put(REPLACEMENT);
                     at++;
@@ -148,7 +148,7 @@ public final class LogLines {
     }
 
     /// Length of the UTF-8 sequence at a position; zero if it is invalid.
-    private static int sequence(byte[] text, int at, int end) {
+    private static int utf8SequenceLength(byte[] text, int at, int end) {
         int first = text[at] & 0xff;
         int size;
         if (first >= 0xc2 && first < 0xe0) {

@@ -18,7 +18,7 @@ final class LogParser {
     /// Reads one line. Skips a line that a crash has left incomplete.
     ///
     /// @param line the line from its first brace, without its line end; the text overwrites it
-    void read(byte[] line, int start, int end, LogReceiver receiver) throws IOException {
+    void parse(byte[] line, int start, int end, LogReceiver receiver) throws IOException {
         int at = start + LogLines.HEAD.length;
         if (end - at < LogLines.STDOUT.length + LogLines.TIME_LENGTH
                 || !Arrays.equals(line, start, at, LogLines.HEAD, 0, LogLines.HEAD.length)) {
@@ -32,7 +32,7 @@ final class LogParser {
                 line[out++] = (byte) Integer.parseInt(new String(line, at + 4, 2, StandardCharsets.US_ASCII), 16);
                 at += 6;
             } else if (at + 1 < end) {
-                line[out++] = unescaped(line[at + 1]);
+                line[out++] = unescape(line[at + 1]);
                 at += 2;
             } else {
                 return;
@@ -48,11 +48,11 @@ final class LogParser {
             return;
         }
         var stream = line[at + LogLines.STDOUT.length - 13] == 'o' ? LogStream.STDOUT : LogStream.STDERR;
-        receiver.line(stream, time(line, time), ByteBuffer.wrap(line, start, out - start));
+        receiver.onLine(stream, parseTime(line, time), ByteBuffer.wrap(line, start, out - start));
     }
 
     /// Most lines have the same second as the previous one.
-    private Instant time(byte[] line, int at) {
+    private Instant parseTime(byte[] line, int at) {
         if (!Arrays.equals(line, at, at + SECOND_LENGTH, second, 0, SECOND_LENGTH)) {
             second = Arrays.copyOfRange(line, at, at + SECOND_LENGTH);
             epochSecond = Instant.parse(new String(second, StandardCharsets.US_ASCII) + "Z")
@@ -65,7 +65,7 @@ final class LogParser {
         return Instant.ofEpochSecond(epochSecond, nanos);
     }
 
-    private static byte unescaped(byte escaped) {
+    private static byte unescape(byte escaped) {
         return switch (escaped) {
             case 'n' -> '\n';
             case 'r' -> '\r';

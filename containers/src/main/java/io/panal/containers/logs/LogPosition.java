@@ -18,7 +18,7 @@ record LogPosition(long file, long offset) {
 
     private static final int FIRST_LINE_BYTES_MAX = 128 << 10;
 
-    static long nameOf(FileChannel file) throws IOException {
+    static long firstLineChecksum(FileChannel file) throws IOException {
         byte[] head = LogFile.bytesAt(file, 0, FIRST_LINE_BYTES_MAX);
         var sum = new CRC32();
         sum.update(head, 0, LogFile.lineEnd(head, 0));
@@ -27,7 +27,7 @@ record LogPosition(long file, long offset) {
 
     static LogPosition endOf(LogFile log) throws IOException {
         try (var file = FileChannel.open(log.path())) {
-            return new LogPosition(nameOf(file), file.size());
+            return new LogPosition(firstLineChecksum(file), file.size());
         } catch (NoSuchFileException _) {
             return BEGINNING;
         }

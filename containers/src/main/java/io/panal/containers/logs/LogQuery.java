@@ -17,20 +17,20 @@ public record LogQuery(
     }
 
     /// The whole log, and new lines until the container ends.
-    public static LogQuery following() {
+    public static LogQuery followAll() {
         return new LogQuery(true, true, Optional.empty(), Optional.empty(), -1, true);
     }
 
     /// So many lines from the end of a log that has ended.
-    LogQuery last(long lines) {
+    LogQuery withTail(long lines) {
         return new LogQuery(stdout, stderr, since, until, lines, false);
     }
 
-    boolean wants(LogStream stream, Instant time) {
-        return wants(stream) && !time.isBefore(since.orElse(Instant.MIN)) && time.isBefore(until.orElse(Instant.MAX));
+    boolean matches(LogStream stream, Instant time) {
+        return matches(stream) && !time.isBefore(since.orElse(Instant.MIN)) && time.isBefore(until.orElse(Instant.MAX));
     }
 
-    private boolean wants(LogStream stream) {
+    private boolean matches(LogStream stream) {
         return switch (stream) {
             case STDOUT -> stdout;
             case STDERR -> stderr;

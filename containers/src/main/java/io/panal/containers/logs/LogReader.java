@@ -38,12 +38,12 @@ public final class LogReader {
     /// @throws InterruptedIOException if the thread is interrupted
     /// @throws IOException also at the end of a followed log, if rotation deleted files before they were read
     public void read() throws IOException {
-        var parts = file.parts();
+        var parts = file.openParts();
         try {
-            long start = query.tail() < 0 || parts.isEmpty() ? 0 : seek(parts);
+            long start = query.tail() < 0 || parts.isEmpty() ? 0 : findTailStart(parts);
             long position = start;
             for (var part : parts) {
-                position = read(part.channel(), skipped(part, parts, start));
+                position = read(part.channel(), offsetInPart(part, parts, start));
             }
             if (query.follow()) {
                 follow(parts.isEmpty() ? Optional.empty() : Optional.of(parts.getLast()), position);
@@ -58,7 +58,7 @@ public final class LogReader {
     }
 
     /// The position in a part, for a `start` that counts the bytes of all parts.
-    private static long skipped(Part part, List<Part> parts, long start) throws IOException {
+    private static long offsetInPart(Part part, List<Part> parts, long start) throws IOException {
         long before = 0;
         for (var other : parts) {
             if (other.generation() == part.generation()) {
@@ -70,7 +70,7 @@ public final class LogReader {
     }
 
     /// The position of the first selected line by `tail`, in bytes over all parts.
-    private long seek(List<Part> parts) throws IOException {
+    private long findTailStart(List<Part> parts) throws IOException {
         long end = 0;
         for (var part : parts) {
             end += part.channel().size();
@@ -100,8 +100,8 @@ public final class LogReader {
         long position = reached;
         long missedFiles = 0;
         try {
-            receiver.pause();
-            for (var next = file.next(part, position); next.isPresent(); next = file.next(part, position)) {
+            receiver.flushLines();
+            for (var next = file.awaitMore(part, position); next.isPresent(); next = file.awaitMore(part, position)) {
                 long step = next.get().generation() - part.map(Part::generation).orElse(-1L);
                 if (step > 0) {
                     missedFiles += step - 1;
@@ -111,7 +111,7 @@ public final class LogReader {
                 }
                 part = next;
                 position = read(part.get().channel(), position);
-                receiver.pause();
+                receiver.flushLines();
             }
         } finally {
             close(part);
@@ -145,15 +145,15 @@ public final class LogReader {
             position += count;
             int scanned = filled;
             filled += count;
-            lines(scanned);
+            parseBufferedLines(scanned);
         }
     }
 
-    private void lines(int scanned) throws IOException {
+    private void parseBufferedLines(int scanned) throws IOException {
         int start = 0;
         for (int at = scanned; at < filled; at++) {
             if (buffer[at] == '\n') {
-                parser.read(buffer, start, at, this::select);
+                parser.parse(buffer, start, at, this::deliverIfSelected);
                 start = at + 1;
             }
         }
@@ -161,12 +161,12 @@ public final class LogReader {
         filled -= start;
     }
 
-    private void select(LogStream stream, Instant time, ByteBuffer text) throws IOException {
+    private void deliverIfSelected(LogStream stream, Instant time, ByteBuffer text) throws IOException {
         if (query.until().isPresent() && !time.isBefore(query.until().get())) {
             throw new UntilReachedException();
         }
-        if (query.wants(stream, time)) {
-            receiver.line(stream, time, text);
+        if (query.matches(stream, time)) {
+            receiver.onLine(stream, time, text);
         }
     }
 }

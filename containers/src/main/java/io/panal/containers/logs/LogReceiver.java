@@ -10,16 +10,16 @@ public interface LogReceiver {
     /// @param text includes the line end, if there is one; lines of more than 16 KiB arrive in pieces. Only valid
     ///     during the call
     /// @throws IOException to stop reading
-    void line(LogStream stream, Instant time, ByteBuffer text) throws IOException;
+    void onLine(LogStream stream, Instant time, ByteBuffer text) throws IOException;
 
     /// The attributes of all following lines, if the log has any and its reader does not know them.
     ///
     /// @param details the details, as from [io.panal.containers.plan.LogPlan#details]
-    default void attributes(String details) throws IOException {}
+    default void onAttributes(String details) throws IOException {}
 
     /// The following attributes and lines are those of this removed task.
-    default void task(KeptTask task) throws IOException {}
+    default void onTask(KeptTask task) throws IOException {}
 
     /// The next line may take a while: a receiver that collects lines passes them on now.
-    default void pause() throws IOException {}
+    default void flushLines() throws IOException {}
 }

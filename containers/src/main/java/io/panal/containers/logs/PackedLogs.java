@@ -23,7 +23,7 @@ final class PackedLogs {
     ///
     /// @param bytesMax older pieces are left out once the file has this size
     static void write(LogFile log, Path target, long bytesMax) throws IOException {
-        List<LogFile.Part> parts = log.parts();
+        List<LogFile.Part> parts = log.openParts();
         try (var file = new FileOutputStream(target.toFile());
                 var zip = new ZipOutputStream(new BufferedOutputStream(file, PIECE_BYTES))) {
             zip.setLevel(Deflater.BEST_SPEED);
@@ -31,7 +31,7 @@ final class PackedLogs {
             for (LogFile.Part part : parts.reversed()) {
                 long end = part.channel().size();
                 while (end > 0 && file.getChannel().position() <= bytesMax) {
-                    byte[] piece = pieceBefore(end, part.channel());
+                    byte[] piece = readChunkBefore(end, part.channel());
                     zip.putNextEntry(new ZipEntry(Integer.toString(number++)));
                     zip.write(piece);
                     zip.closeEntry();
@@ -47,7 +47,7 @@ final class PackedLogs {
         }
     }
 
-    private static byte[] pieceBefore(long end, FileChannel file) throws IOException {
+    private static byte[] readChunkBefore(long end, FileChannel file) throws IOException {
         for (long length = PIECE_BYTES; ; length *= 2) {
             long start = Math.max(0, end - length);
             byte[] bytes = LogFile.bytesAt(file, start, (int) (end - start));
@@ -63,22 +63,22 @@ final class PackedLogs {
             int pieces = query.tail() < 0 ? zip.size() : 0;
             long surplus = -Math.max(0, query.tail());
             while (surplus < 0 && pieces < zip.size()) {
-                for (byte character : piece(zip, pieces++)) {
+                for (byte character : readChunk(zip, pieces++)) {
                     surplus += character == '\n' ? 1 : 0;
                 }
             }
             var parser = new LogParser();
             LogReceiver selecting = (stream, time, text) -> {
-                if (query.wants(stream, time)) {
-                    receiver.line(stream, time, text);
+                if (query.matches(stream, time)) {
+                    receiver.onLine(stream, time, text);
                 }
             };
             while (pieces > 0) {
-                byte[] piece = piece(zip, --pieces);
+                byte[] piece = readChunk(zip, --pieces);
                 int start = 0;
                 for (int end = LogFile.lineEnd(piece, 0); end < piece.length; end = LogFile.lineEnd(piece, start)) {
                     if (surplus-- <= 0) {
-                        parser.read(piece, start, end, selecting);
+                        parser.parse(piece, start, end, selecting);
                     }
                     start = end + 1;
                 }
@@ -86,7 +86,7 @@ final class PackedLogs {
         }
     }
 
-    private static byte[] piece(ZipFile zip, int number) throws IOException {
+    private static byte[] readChunk(ZipFile zip, int number) throws IOException {
         ZipEntry entry = zip.getEntry(Integer.toString(number));
         if (entry == null) {
             throw new IOException("%s is damaged: delete it".formatted(zip.getName()));

@@ -48,17 +48,17 @@ public record ContainerDefaults(
     }
 
     /// The same defaults with other devices and runtimes to choose from.
-    public ContainerDefaults offering(List<Path> devices, Runtimes programs) {
+    public ContainerDefaults withDevicesAndRuntimes(List<Path> devices, Runtimes programs) {
         return new ContainerDefaults(log, ulimits, sharedMemoryBytes, flags, resolvers, devices, programs);
     }
 
     /// Merges configured name servers into a file in the form of `resolv.conf`, and returns its text.
     public static String resolvers(NamesPlan configured, Path file) throws IOException {
-        return HostFiles.resolvers(configured, Files.exists(file) ? Files.readAllLines(file) : List.of());
+        return HostFiles.renderResolvConf(configured, Files.exists(file) ? Files.readAllLines(file) : List.of());
     }
 
     /// Completes the log options that a container asks for.
-    public LogDriverOptions log(LogDriverOptions asked) {
+    public LogDriverOptions applyLogDefaults(LogDriverOptions asked) {
         String driver = asked.driver().isEmpty() ? log.driver() : asked.driver();
         String usual = log.driver().isEmpty() ? USUAL_DRIVER : log.driver();
         if (!driver.isEmpty() && !driver.equals(usual)) {
@@ -72,7 +72,7 @@ public record ContainerDefaults(
     /// Completes the limits that a container asks for.
     ///
     /// @param hasSharedMemory whether the container sets the size of `/dev/shm` itself
-    public ContainerLimits limits(ContainerLimits asked, boolean hasSharedMemory) {
+    public ContainerLimits applyLimitDefaults(ContainerLimits asked, boolean hasSharedMemory) {
         List<ContainerLimits.Ulimit> all = new ArrayList<>(asked.ulimits());
         ulimits.stream()
                 .filter(usual -> asked.ulimits().stream()

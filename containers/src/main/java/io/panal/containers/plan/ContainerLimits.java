@@ -41,7 +41,7 @@ public record ContainerLimits(
         this(nanoCpus, memoryBytes, pids, sharedMemoryBytes, ulimits, Optional.empty());
     }
 
-    public ExtraLimits fine() {
+    public ExtraLimits extraLimits() {
         return further.orElse(ExtraLimits.none());
     }
 

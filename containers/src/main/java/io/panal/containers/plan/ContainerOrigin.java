@@ -25,8 +25,8 @@ public record ContainerOrigin(
     /// A user's request without any option.
     public static final ContainerOrigin PLAIN = new ContainerOrigin(
             new Owner.User(),
-            HostRequests.part(JsonNodeFactory.instance.objectNode(), ContainerConfig.class),
-            HostRequests.part(JsonNodeFactory.instance.objectNode(), HostConfig.class),
+            HostRequests.readTrustedPart(JsonNodeFactory.instance.objectNode(), ContainerConfig.class),
+            HostRequests.readTrustedPart(JsonNodeFactory.instance.objectNode(), HostConfig.class),
             Map.of());
 
     public ContainerOrigin {

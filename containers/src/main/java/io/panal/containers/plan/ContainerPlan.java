@@ -40,15 +40,15 @@ public record ContainerPlan(
                 ContainerOrigin.PLAIN);
     }
 
-    public ContainerPlan renamed(String other) {
+    public ContainerPlan withName(String other) {
         return new ContainerPlan(id, other, image, process, host, mounts, labels, origin);
     }
 
-    public ContainerPlan running(ProcessPlan other) {
+    public ContainerPlan withProcess(ProcessPlan other) {
         return new ContainerPlan(id, name, image, other, host, mounts, labels, origin);
     }
 
-    public ContainerPlan on(HostPlan other) {
+    public ContainerPlan withHost(HostPlan other) {
         return new ContainerPlan(id, name, image, process, other, mounts, labels, origin);
     }
 
@@ -56,7 +56,7 @@ public record ContainerPlan(
         return new ContainerPlan(id, name, image, process, host, others, labels, origin);
     }
 
-    public ContainerPlan labelled(Map<String, String> others) {
+    public ContainerPlan withLabels(Map<String, String> others) {
         return new ContainerPlan(id, name, image, process, host, mounts, others, origin);
     }
 

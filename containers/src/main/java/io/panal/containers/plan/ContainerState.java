@@ -42,17 +42,17 @@ public sealed interface ContainerState {
             boolean withHost)
             implements ContainerState {
         /// The state after a failed restart.
-        public Exited startedInVain(int reason, String words) {
+        public Exited withFailedStart(int reason, String words) {
             return new Exited(startedAt, finishedAt, reason, false, asked, Optional.of(words), false);
         }
 
         /// The state after a user has stopped a container that waited for its restart.
-        public Exited toStay() {
+        public Exited withUserStop() {
             return new Exited(startedAt, finishedAt, code, outOfMemory, true, error, withHost);
         }
 
         /// The state after a new daemon has decided to start the container, even if a user had stopped it.
-        public Exited toReturn() {
+        public Exited withoutUserStop() {
             return new Exited(startedAt, finishedAt, code, outOfMemory, false, error, withHost);
         }
     }

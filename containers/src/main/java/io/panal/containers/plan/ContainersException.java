@@ -36,7 +36,7 @@ public final class ContainersException extends IOException {
     }
 
     public ContainersException(StatusRuntimeException refused) {
-        super(Crun.inWordsOfRunc(messageOf(refused.getStatus())), refused);
+        super(Crun.toRuncMessage(messageOf(refused.getStatus())), refused);
         this.reason = reasonOf(refused.getStatus().getCode());
     }
 
@@ -52,12 +52,12 @@ public final class ContainersException extends IOException {
         return new ContainersException(Reason.CONFLICT, message);
     }
 
-    public static ContainersException failed(String message) {
+    public static ContainersException failure(String message) {
         return new ContainersException(Reason.FAILED, message);
     }
 
     /// The same kind of failure, with its context in front of the message.
-    public ContainersException within(String context) {
+    public ContainersException withContext(String context) {
         return new ContainersException(reason, context + ": " + text());
     }
 

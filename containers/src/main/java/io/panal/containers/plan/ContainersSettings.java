@@ -27,7 +27,7 @@ public record ContainersSettings(Path data, Path run, String cgroup, ContainerDe
 
     /// The directory of a runtime's state.
     public Path runtimeRoot(Runtimes.Program runtime) {
-        return run.resolve("containerd").resolve(runtime.directory());
+        return run.resolve("containerd").resolve(runtime.stateDirectoryName());
     }
 
     /// The control group of a container.

@@ -30,7 +30,7 @@ public final class Crun {
 
     private Crun() {}
 
-    static boolean isSafe(String path) {
+    static boolean hasSafeVersion(String path) {
         try (InputStream out = new ProcessBuilder(path, "--version")
                 .redirectErrorStream(true)
                 .start()
@@ -50,7 +50,7 @@ public final class Crun {
     ///
     /// @param data the daemon's data root, because `/run` may forbid programs
     public static synchronized String command(Runtimes.Program runtime, Path data) throws ContainersException {
-        if (!runtime.directory().equals(NAME) || !Files.exists(SECOND_HIERARCHY.resolve("cgroup.controllers"))) {
+        if (!runtime.stateDirectoryName().equals(NAME) || !Files.exists(SECOND_HIERARCHY.resolve("cgroup.controllers"))) {
             return runtime.path();
         }
         String text = WITHOUT_SECOND_HIERARCHY.replace("CRUN", runtime.path().replace("'", "'\\''"));
@@ -62,19 +62,19 @@ public final class Crun {
             }
             return script.toString();
         } catch (IOException failed) {
-            throw ContainersException.failed("cannot write %s: %s".formatted(script, failed.getMessage()));
+            throw ContainersException.failure("cannot write %s: %s".formatted(script, failed.getMessage()));
         }
     }
 
     /// Whether a start has failed because this crun was built without the system call for the option `rro`. It
     /// lists the option all the same (`findings/crun-lists-rro-that-its-build-lacks.sh`).
-    public static boolean lacksDeepReadOnly(ContainersException failed) {
+    public static boolean lacksRecursiveReadOnly(ContainersException failed) {
         return failed.text()
                 .matches("(?s)[^`]*OCI runtime create failed: mount_setattr `.*`: Function not implemented.*");
     }
 
     /// Clients choose the exit codes 126 and 127 by runc's words.
-    static String inWordsOfRunc(String failure) {
+    static String toRuncMessage(String failure) {
         if (!failure.contains("OCI runtime")) {
             return failure;
         }

@@ -29,7 +29,7 @@ public record ExtraLimits(
     }
 
     /// The same limits with the settings that can only be chosen when a container is created.
-    public ExtraLimits enduring(Optional<Long> otherSwappiness, boolean enduresOrNot) {
+    public ExtraLimits withCreationSettings(Optional<Long> otherSwappiness, boolean enduresOrNot) {
         return new ExtraLimits(
                 cpuShares,
                 periodMicros,
@@ -43,7 +43,7 @@ public record ExtraLimits(
     }
 
     /// These limits where they are set, otherwise those of `before`.
-    public ExtraLimits over(ExtraLimits before) {
+    public ExtraLimits withFallback(ExtraLimits before) {
         return new ExtraLimits(
                 cpuShares == 0 ? before.cpuShares : cpuShares,
                 periodMicros == 0 ? before.periodMicros : periodMicros,

@@ -22,7 +22,7 @@ public record Health(Status status, int failingStreak, List<Probe> log) {
         UNHEALTHY;
 
         /// The status as Docker writes it.
-        public String word() {
+        public String apiName() {
             return name().toLowerCase(Locale.ROOT);
         }
     }
@@ -52,7 +52,7 @@ public record Health(Status status, int failingStreak, List<Probe> log) {
     /// The health after another probe. Failures in the start period do not count until a probe has succeeded.
     ///
     /// @param isStartPeriod whether the probe began in the start period
-    public Health after(Probe probe, HealthPlan plan, boolean isStartPeriod) {
+    public Health withProbe(Probe probe, HealthPlan plan, boolean isStartPeriod) {
         var probes = Stream.concat(log.stream().skip(Math.max(0, log.size() + 1 - KEPT)), Stream.of(probe))
                 .toList();
         if (probe.code() == 0) {
@@ -62,6 +62,6 @@ public record Health(Status status, int failingStreak, List<Probe> log) {
             return new Health(status, failingStreak, probes);
         }
         int streak = failingStreak + 1;
-        return new Health(streak >= plan.failuresAllowed() ? Status.UNHEALTHY : status, streak, probes);
+        return new Health(streak >= plan.effectiveRetries() ? Status.UNHEALTHY : status, streak, probes);
     }
 }

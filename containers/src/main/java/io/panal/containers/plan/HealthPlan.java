@@ -37,22 +37,22 @@ public record HealthPlan(
     }
 
     /// Replaces the missing values of this definition by those of another.
-    public HealthPlan over(HealthPlan other) {
+    public HealthPlan withFallback(HealthPlan other) {
         return new HealthPlan(
                 test.isEmpty() ? other.test : test,
-                given(interval, other.interval),
-                given(timeout, other.timeout),
-                given(startPeriod, other.startPeriod),
-                given(startInterval, other.startInterval),
+                orDefault(interval, other.interval),
+                orDefault(timeout, other.timeout),
+                orDefault(startPeriod, other.startPeriod),
+                orDefault(startInterval, other.startInterval),
                 retries == 0 ? other.retries : retries);
     }
 
-    private static Duration given(Duration value, Duration otherwise) {
+    private static Duration orDefault(Duration value, Duration otherwise) {
         return value.isZero() ? otherwise : value;
     }
 
     /// Whether there is a command to run.
-    public boolean isOn() {
+    public boolean isEnabled() {
         return test.size() > 1 && !test.getFirst().equals("NONE");
     }
 
@@ -68,24 +68,24 @@ public record HealthPlan(
     }
 
     public Duration effectiveTimeout() {
-        return given(timeout, DEFAULT_TIMEOUT);
+        return orDefault(timeout, DEFAULT_TIMEOUT);
     }
 
-    int failuresAllowed() {
+    int effectiveRetries() {
         return retries == 0 ? DEFAULT_RETRIES : retries;
     }
 
     /// The time until the next probe.
     ///
     /// @param isStartPeriod whether the container is still in its start period
-    public Duration pause(Health health, boolean isStartPeriod) {
+    public Duration nextProbeDelay(Health health, boolean isStartPeriod) {
         return health.status() == Health.Status.STARTING && isStartPeriod
-                ? given(startInterval, DEFAULT_START_INTERVAL)
-                : given(interval, DEFAULT_INTERVAL);
+                ? orDefault(startInterval, DEFAULT_START_INTERVAL)
+                : orDefault(interval, DEFAULT_INTERVAL);
     }
 
     /// The time until the next probe of a task that has been starting for so long.
-    public static Duration earlyPause(Duration age) {
+    public static Duration earlyProbeDelay(Duration age) {
         return Duration.ofMillis(Math.clamp(age.toMillis() / 5, 150, DEFAULT_START_INTERVAL.toMillis()));
     }
 

@@ -16,7 +16,7 @@ public final class HostDevices {
     private HostDevices() {}
 
     /// @throws ContainersException if a device is not an absolute path with an access of r, w and m
-    public static List<IsolationPlan.Device> nodes(List<HostConfig.Device> asked) throws ContainersException {
+    public static List<IsolationPlan.Device> parseDevices(List<HostConfig.Device> asked) throws ContainersException {
         List<IsolationPlan.Device> devices = new ArrayList<>();
         for (HostConfig.Device device : asked) {
             String source = device.pathOnHost();
@@ -35,7 +35,7 @@ public final class HostDevices {
     }
 
     /// @throws ContainersException if a rule does not have the form `c 10:200 rwm`
-    public static List<IsolationPlan.DeviceRule> rules(List<String> asked) throws ContainersException {
+    public static List<IsolationPlan.DeviceRule> parseCgroupRules(List<String> asked) throws ContainersException {
         List<IsolationPlan.DeviceRule> rules = new ArrayList<>();
         for (String text : asked) {
             Matcher rule = RULE.matcher(text);
@@ -43,17 +43,17 @@ public final class HostDevices {
                 throw ContainersException.invalid("invalid device cgroup rule format: '%s'".formatted(text));
             }
             rules.add(new IsolationPlan.DeviceRule(
-                    rule.group(1).charAt(0), number(rule.group(2)), number(rule.group(3)), rule.group(4)));
+                    rule.group(1).charAt(0), parseDeviceNumber(rule.group(2)), parseDeviceNumber(rule.group(3)), rule.group(4)));
         }
         return rules;
     }
 
-    private static Optional<Long> number(String text) {
+    private static Optional<Long> parseDeviceNumber(String text) {
         return text.equals("*") ? Optional.empty() : Optional.of(Long.parseLong(text));
     }
 
     /// The requests for devices that vendors describe (CDI); empty if there are none.
-    public static Optional<List<CdiRequest>> ofVendors(List<HostConfig.DeviceRequest> asked) {
+    public static Optional<List<CdiRequest>> toCdiRequests(List<HostConfig.DeviceRequest> asked) {
         return asked.isEmpty()
                 ? Optional.empty()
                 : Optional.of(asked.stream()

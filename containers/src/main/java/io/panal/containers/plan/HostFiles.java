@@ -44,7 +44,7 @@ public final class HostFiles {
     public static void write(Path directory, HostPlan plan, Path host) throws IOException {
         writeNames(directory, plan);
         Path file = directory.resolve(RESOLVERS);
-        String text = resolvers(plan.names(), host);
+        String text = renderResolvConf(plan.names(), host);
         boolean isChange = Files.exists(file) && !hasContent(file, text);
         writeIfChanged(file, text);
         if (isChange) {
@@ -59,7 +59,7 @@ public final class HostFiles {
         writeNames(directory, plan);
         Path file = directory.resolve(RESOLVERS);
         if (isLost(file)) {
-            Files.writeString(file, resolvers(plan.names(), host));
+            Files.writeString(file, renderResolvConf(plan.names(), host));
         }
     }
 
@@ -74,7 +74,7 @@ public final class HostFiles {
 
     private static void writeNames(Path directory, HostPlan plan) throws IOException {
         writeIfChanged(directory.resolve("hostname"), plan.names().hostname() + "\n");
-        writeIfChanged(directory.resolve("hosts"), hosts(plan));
+        writeIfChanged(directory.resolve("hosts"), renderHosts(plan));
     }
 
     private static void writeIfChanged(Path file, String text) throws IOException {
@@ -92,46 +92,46 @@ public final class HostFiles {
     }
 
     /// Containers in the host's network also know the names of the host's file.
-    private static String hosts(HostPlan plan) throws IOException {
+    private static String renderHosts(HostPlan plan) throws IOException {
         boolean isOnHost = plan.network() instanceof NetworkPlan.Host && Files.exists(HOST_HOSTS);
         List<String> lines = new ArrayList<>(
                 isOnHost ? Files.readAllLines(HOST_HOSTS) : USUAL_HOSTS.lines().toList());
         lines.removeIf(line -> !isOnHost && plan.security().disablesIpv6() && line.contains("::"));
         plan.names().hosts().forEach(line -> lines.add(line.replaceFirst("\\s+", "\t")));
-        return text(lines);
+        return joinLines(lines);
     }
 
     /// The host's file provides what the plan does not define, unless the plan uses the daemon's DNS server.
-    private static String resolvers(NamesPlan plan, Path host) throws IOException {
+    private static String renderResolvConf(NamesPlan plan, Path host) throws IOException {
         boolean isWhole = plan.nameservers().contains(DAEMON) || !Files.exists(host);
-        return resolvers(plan, isWhole ? List.of() : Files.readAllLines(host));
+        return renderResolvConf(plan, isWhole ? List.of() : Files.readAllLines(host));
     }
 
     /// @param host lines of the host's file
-    static String resolvers(NamesPlan plan, List<String> host) {
+    static String renderResolvConf(NamesPlan plan, List<String> host) {
         List<String> lines = new ArrayList<>(host);
         if (!plan.nameservers().isEmpty()) {
-            lines.removeIf(line -> says(line, "nameserver"));
+            lines.removeIf(line -> hasKeyword(line, "nameserver"));
             plan.nameservers().forEach(server -> lines.add("nameserver " + server));
         }
         if (!plan.searches().isEmpty()) {
-            lines.removeIf(line -> says(line, "search") || says(line, "domain"));
+            lines.removeIf(line -> hasKeyword(line, "search") || hasKeyword(line, "domain"));
             if (!plan.searches().equals(NO_SEARCH)) {
                 lines.add("search " + String.join(" ", plan.searches()));
             }
         }
         if (!plan.options().isEmpty()) {
-            lines.removeIf(line -> says(line, "options"));
+            lines.removeIf(line -> hasKeyword(line, "options"));
             lines.add("options " + String.join(" ", plan.options()));
         }
-        return text(lines);
+        return joinLines(lines);
     }
 
-    private static boolean says(String line, String word) {
+    private static boolean hasKeyword(String line, String word) {
         return line.strip().matches(word + "\\s.*");
     }
 
-    private static String text(List<String> lines) {
+    private static String joinLines(List<String> lines) {
         return lines.stream().map(line -> line + "\n").collect(Collectors.joining());
     }
 }

@@ -33,27 +33,27 @@ public record HostPlan(
                 IsolationPlan.standard());
     }
 
-    public HostPlan named(NamesPlan other) {
+    public HostPlan withNames(NamesPlan other) {
         return new HostPlan(other, network, security, limits, log, init, health, isolation);
     }
 
-    public HostPlan connected(NetworkPlan other) {
+    public HostPlan withNetwork(NetworkPlan other) {
         return new HostPlan(names, other, security, limits, log, init, health, isolation);
     }
 
-    public HostPlan secured(SecurityPlan other) {
+    public HostPlan withSecurity(SecurityPlan other) {
         return new HostPlan(names, network, other, limits, log, init, health, isolation);
     }
 
-    public HostPlan limited(ContainerLimits other) {
+    public HostPlan withLimits(ContainerLimits other) {
         return new HostPlan(names, network, security, other, log, init, health, isolation);
     }
 
-    public HostPlan watched(Optional<HealthPlan> other) {
+    public HostPlan withHealthCheck(Optional<HealthPlan> other) {
         return new HostPlan(names, network, security, limits, log, init, other, isolation);
     }
 
-    public HostPlan confined(IsolationPlan other) {
+    public HostPlan withIsolation(IsolationPlan other) {
         return new HostPlan(names, network, security, limits, log, init, health, other);
     }
 }

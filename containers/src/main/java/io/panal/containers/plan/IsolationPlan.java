@@ -106,12 +106,12 @@ public record IsolationPlan(
         rules = List.copyOf(rules);
     }
 
-    public Optional<Boolean> ownGroups() {
+    public Optional<Boolean> privateCgroupNamespace() {
         return namespaces.flatMap(Namespaces::ownGroups);
     }
 
     /// Whether other containers may share its `/dev/shm`.
-    public boolean isLent() {
+    public boolean isIpcShareable() {
         return namespaces.flatMap(Namespaces::lent).orElse(false);
     }
 
@@ -120,11 +120,11 @@ public record IsolationPlan(
     }
 
     /// Ids of the containers whose namespaces it shares, by namespace.
-    public Map<String, String> ofOthers() {
+    public Map<String, String> joinedNamespaces() {
         return namespaces.flatMap(Namespaces::ofOthers).orElse(Map.of());
     }
 
-    public boolean isOfHost(String namespace) {
+    public boolean usesHostNamespace(String namespace) {
         return namespaces.filter(modes -> modes.ofHost().contains(namespace)).isPresent();
     }
 

@@ -53,30 +53,30 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
         }
         boolean isForwarded = Receivers.isKnown(driver);
         if (isForwarded) {
-            var mistake = Receivers.mistake(driver, options, COMMON);
+            var mistake = Receivers.findOptionError(driver, options, COMMON);
             if (mistake.isPresent()) {
                 throw invalid(mistake.get());
             }
         } else {
-            checkFile();
+            validateFileDriver();
         }
         Map<String, String> attributes = attributes(subject);
         // Forwarded lines are also written to a file, for `docker logs`.
         // With a size of its own, `json-file` keeps one file, as in Docker.
         boolean isOneFile = !isForwarded && !driver.equals("local") && options.containsKey("max-size");
         Map<String, String> usual = isOneFile ? Map.of("max-file", "1") : ROTATED;
-        String size = said("max-size", usual);
+        String size = optionOrDefault("max-size", usual);
         return new LogPlan(
                 true,
                 Sizes.parse(size).orElseThrow(() -> ContainersException.invalid("invalid size: '%s'".formatted(size))),
-                count(said("max-file", usual)),
+                parseMaxFile(optionOrDefault("max-file", usual)),
                 attributes.isEmpty() ? Optional.empty() : Optional.of(attributes),
                 isForwarded ? Optional.of(forwarding(subject, attributes)) : Optional.empty(),
-                compress());
+                parseCompress());
     }
 
-    private Optional<Boolean> compress() throws ContainersException {
-        String text = said("compress", Map.of());
+    private Optional<Boolean> parseCompress() throws ContainersException {
+        String text = optionOrDefault("compress", Map.of());
         Optional<Boolean> requested = Booleans.parse(text);
         if (requested.isEmpty() && !text.isEmpty()) {
             throw invalid("invalid value for compress: \"%s\": expected true or false".formatted(text));
@@ -100,12 +100,12 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
     }
 
     /// Whether a log is rotated as without any options.
-    public static boolean isUsualRotation(LogPlan plan) {
+    public static boolean isDefaultRotation(LogPlan plan) {
         return Sizes.parse(ROTATED.getOrDefault("max-size", "")).equals(Optional.of(plan.maxBytes()))
                 && String.valueOf(plan.maxFiles()).equals(ROTATED.get("max-file"));
     }
 
-    private void checkFile() throws ContainersException {
+    private void validateFileDriver() throws ContainersException {
         boolean isLocal = driver.equals("local");
         if (!isLocal && !driver.isEmpty() && !driver.equals("json-file")) {
             // Clients compare the text for a name that Docker does not know either.
@@ -123,11 +123,11 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
         }
     }
 
-    private String said(String option, Map<String, String> usual) {
+    private String optionOrDefault(String option, Map<String, String> usual) {
         return options.getOrDefault(option, usual.getOrDefault(option, ""));
     }
 
-    private static int count(String text) throws ContainersException {
+    private static int parseMaxFile(String text) throws ContainersException {
         if (!text.matches("[1-9][0-9]{0,8}")) {
             throw invalid("invalid value for max-file: \"%s\": expected a number of at least 1".formatted(text));
         }
@@ -147,16 +147,16 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
             }
         }
         Map<String, String> attributes = new TreeMap<>();
-        choose(attributes, subject.labels(), "labels");
-        choose(attributes, variables, "env");
+        copySelectedAttributes(attributes, subject.labels(), "labels");
+        copySelectedAttributes(attributes, variables, "env");
         String tag = options.getOrDefault("tag", "");
         if (!tag.isEmpty()) {
-            attributes.put("tag", tag(tag, subject));
+            attributes.put("tag", expandTag(tag, subject));
         }
         return attributes;
     }
 
-    private void choose(Map<String, String> chosen, Map<String, String> from, String option) {
+    private void copySelectedAttributes(Map<String, String> chosen, Map<String, String> from, String option) {
         List<String> names = List.of(options.getOrDefault(option, "").split(","));
         String pattern = options.getOrDefault(option + "-regex", "");
         from.forEach((name, value) -> {
@@ -168,7 +168,7 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
         });
     }
 
-    private static String tag(String template, ContainerMetadata subject) throws ContainersException {
+    private static String expandTag(String template, ContainerMetadata subject) throws ContainersException {
         String imageId = subject.imageId().replaceFirst("^sha256:", "");
         var text = new StringBuilder();
         Matcher words = WORD.matcher(template);

@@ -56,12 +56,12 @@ public sealed interface MountPlan {
 
         /// The propagation in force. A private copy of the daemon's own mounts would keep them busy for
         /// ever, so such a mount follows the host.
-        public String mode() {
+        public String effectivePropagation() {
             String usual = overlapsDaemon.orElse(false) ? "rslave" : "rprivate";
             return propagation.isEmpty() ? usual : propagation;
         }
 
-        public Bind madeReadOnly() {
+        public Bind asReadOnly() {
             return new Bind(source, target, true, propagation, below, overlapsDaemon);
         }
     }
@@ -86,7 +86,7 @@ public sealed interface MountPlan {
             String source, String target, boolean readOnly, boolean copy, Optional<String> subpath, boolean anonymous)
             implements MountPlan {
         /// A relative path; empty for the whole volume.
-        public String part() {
+        public String subpathOrEmpty() {
             return subpath.orElse("");
         }
     }

@@ -29,17 +29,17 @@ public record NamesPlan(
     }
 
     /// The host name with its domain, if it has one.
-    public String wholeName() {
+    public String fullyQualifiedName() {
         return domain.isEmpty() ? hostname : hostname + "." + domain;
     }
 
     /// The same names with other lines for `/etc/hosts`.
-    public NamesPlan knowing(List<String> otherHosts) {
+    public NamesPlan withHosts(List<String> otherHosts) {
         return new NamesPlan(hostname, domain, otherHosts, nameservers, searches, options);
     }
 
     /// The same names with another configuration of the resolver.
-    public NamesPlan asking(List<String> otherServers, List<String> otherSearches, List<String> otherOptions) {
+    public NamesPlan withDns(List<String> otherServers, List<String> otherSearches, List<String> otherOptions) {
         return new NamesPlan(hostname, domain, hosts, otherServers, otherSearches, otherOptions);
     }
 }

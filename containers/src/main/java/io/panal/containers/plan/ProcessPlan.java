@@ -44,10 +44,10 @@ public record ProcessPlan(
 
     /// A process as the image says but for its command.
     public static ProcessPlan ofCommand(String... command) {
-        return ofImage().running(List.of(command));
+        return ofImage().withCommand(List.of(command));
     }
 
-    ProcessPlan running(List<String> other) {
+    ProcessPlan withCommand(List<String> other) {
         return new ProcessPlan(
                 entrypoint,
                 Optional.of(other),

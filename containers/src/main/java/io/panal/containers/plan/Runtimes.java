@@ -12,8 +12,8 @@ import java.util.stream.Stream;
 /// The programs that can create containers on this host, by the names for `--runtime`.
 ///
 /// @param configured a program's path, or the name of a containerd shim, by runtime name (`runtimes`)
-/// @param usual name of the runtime for containers that name none (`default-runtime`)
-public record Runtimes(Map<String, String> configured, String usual) {
+/// @param defaultName name of the runtime for containers that name none (`default-runtime`)
+public record Runtimes(Map<String, String> configured, String defaultName) {
     /// The runtime that every host has.
     public static final String RUNC = "runc";
 
@@ -29,17 +29,17 @@ public record Runtimes(Map<String, String> configured, String usual) {
     }
 
     /// The default if the configuration names none: crun, if this host has one without known escapes.
-    public static String quickest(Map<String, String> configured) {
+    public static String chooseDefault(Map<String, String> configured) {
         return new Runtimes(configured, RUNC)
                 .find(Crun.NAME)
-                .filter(crun -> Crun.isSafe(crun.path()))
+                .filter(crun -> Crun.hasSafeVersion(crun.path()))
                 .map(_ -> Crun.NAME)
                 .orElse(RUNC);
     }
 
     /// The runtimes without any configured runtime.
     public static Runtimes standard() {
-        return new Runtimes(Map.of(), quickest(Map.of()));
+        return new Runtimes(Map.of(), chooseDefault(Map.of()));
     }
 
     /// @param shim its name in containerd
@@ -48,12 +48,12 @@ public record Runtimes(Map<String, String> configured, String usual) {
     public record Program(String shim, String path) {
         public static final Program OF_RUNC = new Program(RUNC_SHIM, "");
 
-        public boolean isByRuncShim() {
+        public boolean usesRuncShim() {
             return shim.equals(RUNC_SHIM);
         }
 
         /// Name of the directory for the program's state.
-        String directory() {
+        String stateDirectoryName() {
             return path.isEmpty() ? RUNC : Path.of(path).getFileName().toString();
         }
     }
@@ -72,17 +72,17 @@ public record Runtimes(Map<String, String> configured, String usual) {
             return Optional.of(Program.OF_RUNC);
         }
         if (LIKE_RUNC.contains(name)) {
-            return program(name).map(path -> new Program(RUNC_SHIM, path));
+            return findOnPath(name).map(path -> new Program(RUNC_SHIM, path));
         }
         if (SHIMS.containsKey(name)) {
             String shim = SHIMS.getOrDefault(name, "");
-            return program(shim.replaceFirst("io\\.containerd\\.(.*)\\.(v[0-9]+)", "containerd-shim-$1-$2"))
+            return findOnPath(shim.replaceFirst("io\\.containerd\\.(.*)\\.(v[0-9]+)", "containerd-shim-$1-$2"))
                     .map(_ -> new Program(shim, ""));
         }
         return isShim(name) ? Optional.of(new Program(name, "")) : Optional.empty();
     }
 
-    public boolean knows(String name) {
+    public boolean isKnown(String name) {
         return find(name).isPresent();
     }
 
@@ -91,7 +91,7 @@ public record Runtimes(Map<String, String> configured, String usual) {
         return name.matches("io\\.containerd\\.[a-zA-Z0-9_-]+\\.v[0-9]+");
     }
 
-    private static Optional<String> program(String name) {
+    private static Optional<String> findOnPath(String name) {
         return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
                 .map(directory -> Path.of(directory, name))
                 .filter(Files::isExecutable)
@@ -100,16 +100,16 @@ public record Runtimes(Map<String, String> configured, String usual) {
     }
 
     /// The runtimes that exist on this host: the path of a program or the name of a shim, by name.
-    public Map<String, String> present() {
+    public Map<String, String> listAvailable() {
         Map<String, String> present = new TreeMap<>(configured);
         Stream.of(List.of(RUNC, RUNC_SHIM), LIKE_RUNC, SHIMS.keySet())
                 .flatMap(names -> names.stream())
-                .forEach(name -> find(name).ifPresent(runtime -> present.put(name, shown(runtime))));
+                .forEach(name -> find(name).ifPresent(runtime -> present.put(name, pathOrShimName(runtime))));
         return present;
     }
 
-    private static String shown(Program runtime) {
-        if (!runtime.isByRuncShim()) {
+    private static String pathOrShimName(Program runtime) {
+        if (!runtime.usesRuncShim()) {
             return runtime.shim();
         }
         return runtime.path().isEmpty() ? RUNC : runtime.path();

@@ -29,14 +29,14 @@ public record SecurityPlan(
         Map<String, String> sysctls) {
     /// Paths that a container cannot see unless it is privileged: those of Docker Engine 29.10, in the order of
     /// 28.5.
-    public static final List<String> MASKED = masked();
+    public static final List<String> MASKED = listMaskedPaths();
 
     /// Paths that a container cannot write to unless it is privileged.
     public static final List<String> READ_ONLY =
             List.of("/proc/bus", "/proc/fs", "/proc/irq", "/proc/sys", "/proc/sysrq-trigger");
 
     /// Statistics of interrupts and throttling are hidden because they reveal what other containers do.
-    private static List<String> masked() {
+    private static List<String> listMaskedPaths() {
         var paths = Stream.of(
                 "/proc/asound",
                 "/proc/acpi",

@@ -41,10 +41,10 @@ public final class HostReserve {
     /// @param group its control group
     public record RunningContainer(String name, String service, String group) {}
 
-    private record OomKills(long count, Deadline forgotten) {}
+    private record OomKills(long count, Deadline expiry) {}
 
     private interface CgroupCounter {
-        long of(String group) throws IOException;
+        long read(String group) throws IOException;
     }
 
     /// @param parent the containers' common group. If it is not the default one, a lower limit is its owner's, and
@@ -64,7 +64,7 @@ public final class HostReserve {
     }
 
     /// Sets the limit of memory, which follows the host's, and compares it with the use.
-    public List<Condition> memory() throws IOException {
+    public List<Condition> reconcileMemoryLimit() throws IOException {
         if (!groups.prepare(parent, "memory")) {
             return List.of(Condition.note(
                     Kind.MEMORY,
@@ -74,23 +74,23 @@ public final class HostReserve {
         Use host = groups.memoryOfHost();
         Use share = groups.memory(parent);
         long reserve = reservedBytes.orElse(defaultReserve(host.limit()));
-        long desired = allowed(
+        long desired = capAtOwnerLimit(
                 reserve == 0 ? CgroupShares.UNLIMITED : Math.max(host.limit() - reserve, host.limit() / 10), share);
         // A limit below the use would kill containers, as at the upgrade of a full host.
         if (Math.abs(desired - share.limit()) > ROUNDING
                 && (share.used() < desired * 0.95 || desired > share.limit())) {
             groups.limitMemory(parent, desired);
         }
-        List<Condition> found = new ArrayList<>(killed());
+        List<Condition> found = new ArrayList<>(findOomKills());
         if (desired - share.used() < Math.min(desired / 12, 256 * MIB)) {
-            Optional<RunningContainer> largest = largest(group -> groups.memory(group).used());
+            Optional<RunningContainer> largest = findLargestConsumer(group -> groups.memory(group).used());
             found.add(Condition.critical(
                     Kind.MEMORY,
                     "memory has run out: containers use %d of their %d MiB%s"
-                            .formatted(share.used() / MIB, desired / MIB, mostBy(largest)),
-                    largest.map(tenant -> limitOfMemory(tenant, desired / 2 / MIB))
+                            .formatted(share.used() / MIB, desired / MIB, describeLargestConsumer(largest)),
+                    largest.map(tenant -> memoryLimitRemedy(tenant, desired / 2 / MIB))
                             .orElse(Remedy.ADD_MEMORY.text())));
-        } else if (host.left() < Math.min(host.limit() / 25, 128 * MIB)) {
+        } else if (host.remaining() < Math.min(host.limit() / 25, 128 * MIB)) {
             found.add(Condition.critical(
                     Kind.MEMORY,
                     "memory has run out: %d of %d MiB are in use, %d of them by containers"
@@ -102,23 +102,23 @@ public final class HostReserve {
 
     /// A container whose first process survives shows nothing of the others' end. One that has hit a limit of its
     /// own gets what its user has asked for, so that is only a note.
-    private List<Condition> killed() throws IOException {
+    private List<Condition> findOomKills() throws IOException {
         long before = killsOfHost;
-        killsOfHost = groups.killedOnHost();
+        killsOfHost = groups.oomKillsOnHost();
         if (killsOfHost == before
-                && kills.values().stream().allMatch(tally -> tally.forgotten().isOver())) {
+                && kills.values().stream().allMatch(tally -> tally.expiry().isOver())) {
             return List.of();
         }
         Map<String, OomKills> next = new HashMap<>();
         List<Condition> found = new ArrayList<>();
         for (RunningContainer tenant : running.get()) {
-            long count = read(tenant, groups::killed);
+            long count = read(tenant, groups::oomKills);
             OomKills tally = Optional.ofNullable(kills.get(tenant.group()))
                     .filter(known -> known.count() == count)
                     .orElseGet(() -> new OomKills(
                             count, Deadline.after(count > 0 && before >= 0 ? KILL_RETENTION : Duration.ZERO)));
             next.put(tenant.group(), tally);
-            if (tally.forgotten().isOver()) {
+            if (tally.expiry().isOver()) {
                 continue;
             }
             if (read(tenant, group -> groups.memory(group).limit()) < CgroupShares.UNLIMITED) {
@@ -133,7 +133,7 @@ public final class HostReserve {
                                 Kind.MEMORY,
                                 "out of memory: the kernel has killed %d of the processes of %s"
                                         .formatted(count, tenant.name()),
-                                limitOfMemory(tenant, groups.memoryOfHost().limit() / 3 / MIB))
+                                memoryLimitRemedy(tenant, groups.memoryOfHost().limit() / 3 / MIB))
                         .withSubject(tenant.name()));
             }
         }
@@ -142,7 +142,7 @@ public final class HostReserve {
     }
 
     /// Sets the limit of processes, which follows what the rest of the host uses, and compares it with the use.
-    public List<Condition> processes() throws IOException {
+    public List<Condition> reconcilePidLimit() throws IOException {
         if (!groups.prepare(parent, "pids")) {
             return List.of(Condition.note(
                     Kind.PROCESSES,
@@ -152,54 +152,54 @@ public final class HostReserve {
         Use host = groups.processesOfHost();
         Use share = groups.processes(parent);
         long headroom = Math.min(Math.clamp(host.limit() / 8, 150, 4000), host.limit() / 3);
-        long desired = allowed(Math.max(2 * PROCESSES_OF_START, share.used() + host.left() - headroom), share);
+        long desired = capAtOwnerLimit(Math.max(2 * PROCESSES_OF_START, share.used() + host.remaining() - headroom), share);
         boolean moves = Math.abs(desired - share.limit()) > headroom / 4
                 && (parent.equals(ContainersSettings.CGROUP) || share.limit() > host.limit());
         if (moves) {
             groups.limitProcesses(parent, desired);
         }
         long limit = moves ? desired : share.limit();
-        if (Math.min(limit - share.used(), host.left()) > PROCESSES_OF_START) {
+        if (Math.min(limit - share.used(), host.remaining()) > PROCESSES_OF_START) {
             return List.of();
         }
         Optional<RunningContainer> largest = share.used() > host.used() / 5
-                ? largest(group -> groups.processes(group).used())
+                ? findLargestConsumer(group -> groups.processes(group).used())
                 : Optional.empty();
         return List.of(Condition.critical(
                 Kind.PROCESSES,
                 "processes have run out: %d of %d are in use, %d of them by containers%s"
-                        .formatted(host.used(), host.limit(), share.used(), mostBy(largest)),
-                largest.map(tenant -> limitOfProcesses(tenant, Math.max(PROCESSES_OF_START, limit / 4)))
+                        .formatted(host.used(), host.limit(), share.used(), describeLargestConsumer(largest)),
+                largest.map(tenant -> pidLimitRemedy(tenant, Math.max(PROCESSES_OF_START, limit / 4)))
                         .orElse(Remedy.STOP_PROGRAMS.text())));
     }
 
-    private long allowed(long desired, Use share) {
+    private long capAtOwnerLimit(long desired, Use share) {
         return parent.equals(ContainersSettings.CGROUP) ? desired : Math.min(desired, share.limit());
     }
 
-    private Optional<RunningContainer> largest(CgroupCounter reading) {
+    private Optional<RunningContainer> findLargestConsumer(CgroupCounter reading) {
         return running.get().stream().max(Comparator.comparingLong(tenant -> read(tenant, reading)));
     }
 
     private static long read(RunningContainer tenant, CgroupCounter reading) {
         try {
-            return reading.of(tenant.group());
+            return reading.read(tenant.group());
         } catch (IOException justEnded) {
             return 0;
         }
     }
 
-    private static String mostBy(Optional<RunningContainer> largest) {
+    private static String describeLargestConsumer(Optional<RunningContainer> largest) {
         return largest.map(tenant -> "; the largest is " + tenant.name()).orElse("");
     }
 
-    private static String limitOfMemory(RunningContainer tenant, long mebibytes) {
+    private static String memoryLimitRemedy(RunningContainer tenant, long mebibytes) {
         return tenant.service().isEmpty()
                 ? Remedy.LIMIT_CONTAINER_MEMORY.text(mebibytes, tenant.name())
                 : Remedy.LIMIT_SERVICE_MEMORY.text(mebibytes, tenant.service());
     }
 
-    private static String limitOfProcesses(RunningContainer tenant, long count) {
+    private static String pidLimitRemedy(RunningContainer tenant, long count) {
         return tenant.service().isEmpty()
                 ? Remedy.LIMIT_CONTAINER_PROCESSES.text(count, tenant.name())
                 : Remedy.LIMIT_SERVICE_PROCESSES.text(count, tenant.service());

@@ -40,7 +40,7 @@ public final class AppArmor {
     ///
     /// @param versioned whether to name the version of the rules' language. Parsers before 3.0 do not know that
     ///     statement; without it, parsers after 4.0 do not apply `network` to unix sockets
-    static String text(boolean versioned) {
+    static String profileText(boolean versioned) {
         try (var in = AppArmor.class.getResourceAsStream("apparmor.txt")) {
             var rules = new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
             return versioned ? "abi <abi/3.0>,\n" + rules : rules;
@@ -52,7 +52,7 @@ public final class AppArmor {
     /// Loads the profile again if somebody has unloaded it, as `aa-remove-unknown` does. runc starts no process
     /// with
     /// a profile that the kernel lacks.
-    public static void restore() throws IOException {
+    public static void reloadIfMissing() throws IOException {
         if (wasLoaded && Files.readAllLines(LOADED).stream().noneMatch(line -> line.startsWith(PROFILE + " ("))) {
             LOG.log(Level.WARNING, "the AppArmor profile was unloaded; restart running containers to confine them");
             var _ = load();
@@ -75,7 +75,7 @@ public final class AppArmor {
 
     private static Optional<Condition> findUnconfined(List<Container> containers, HostFeatures host) {
         List<String> names = containers.stream()
-                .filter(container -> RuntimeSpecification.appArmor(
+                .filter(container -> RuntimeSpecification.appArmorProfile(
                                 container.plan().host(), host)
                         .equals(Optional.of(PROFILE)))
                 .filter(container ->
@@ -120,7 +120,7 @@ public final class AppArmor {
         }
         var file = Files.createTempFile("panal-apparmor-", "");
         try {
-            Files.writeString(file, text(Files.exists(RULES_VERSION)));
+            Files.writeString(file, profileText(Files.exists(RULES_VERSION)));
             var parser = new ProcessBuilder("apparmor_parser", "--replace", "--skip-cache", file.toString());
             parser.environment().merge("PATH", "/usr/sbin:/sbin", (path, more) -> path + ":" + more);
             var process = parser.redirectErrorStream(true).start();

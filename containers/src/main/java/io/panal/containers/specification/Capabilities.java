@@ -74,8 +74,8 @@ public final class Capabilities {
 
     /// @param available bit mask of the capabilities that this host's root has; a container cannot get more
     public static List<String> of(SecurityPlan plan, long available) throws ContainersException {
-        List<String> added = names("CapAdd", plan.capabilitiesAdded());
-        List<String> dropped = names("CapDrop", plan.capabilitiesDropped());
+        List<String> added = normalizeNames("CapAdd", plan.capabilitiesAdded());
+        List<String> dropped = normalizeNames("CapDrop", plan.capabilitiesDropped());
         Set<String> given = new LinkedHashSet<>(plan.privileged() || added.contains("ALL") ? ALL : STANDARD);
         if (dropped.contains("ALL") && !added.contains("ALL")) {
             given.clear();
@@ -89,7 +89,7 @@ public final class Capabilities {
         return List.copyOf(given);
     }
 
-    private static List<String> names(String field, List<String> written) throws ContainersException {
+    private static List<String> normalizeNames(String field, List<String> written) throws ContainersException {
         var names = new ArrayList<String>();
         for (var text : written) {
             var upper = text.toUpperCase(Locale.ROOT);

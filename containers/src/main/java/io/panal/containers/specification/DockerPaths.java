@@ -32,7 +32,7 @@ public record DockerPaths(Path docker, Path panal, Optional<Path> socket) {
     ///
     /// @param source the source of a bind mount, as the user wrote it
     /// @return the same path, unless it is one of Docker's and Docker is not installed
-    public Path found(Path source) throws IOException {
+    public Path redirect(Path source) throws IOException {
         Path plain = source.normalize();
         // If there was no socket, dockerd's `-v` may have created a directory with its name.
         if (SOCKETS.contains(plain) && (Files.isDirectory(plain) || !Files.exists(plain))) {
@@ -44,11 +44,11 @@ public record DockerPaths(Path docker, Path panal, Optional<Path> socket) {
         Path below = docker.relativize(plain);
         boolean isShared =
                 plain.equals(docker) || SHARED.contains(below.getName(0).toString());
-        return isShared && !isDockerHere() ? panal.resolve(below) : source;
+        return isShared && !isDockerInstalled() ? panal.resolve(below) : source;
     }
 
     /// Empty directories do not count as Docker, because an administrator may have created them for mounts.
-    private boolean isDockerHere() throws IOException {
+    private boolean isDockerInstalled() throws IOException {
         for (Path entry : Directories.listIfPresent(docker)) {
             if (!SHARED.contains(entry.getFileName().toString()) || !isEmpty(entry)) {
                 return true;

@@ -35,7 +35,7 @@ public record HostFeatures(boolean unified, boolean swapLimited, long capabiliti
 
     /// All device nodes, for a privileged container. Those of terminals and mounts are missing, because each
     /// container has its own.
-    static List<DeviceNode> devices() throws IOException {
+    static List<DeviceNode> listAllDevices() throws IOException {
         var devices = new ArrayList<DeviceNode>();
         try (Stream<Path> paths = Files.walk(Path.of("/dev"))) {
             for (var path : (Iterable<Path>) paths::iterator) {
@@ -50,7 +50,7 @@ public record HostFeatures(boolean unified, boolean swapLimited, long capabiliti
     /// The device that a user names, or all devices in a directory, with their paths in the container.
     ///
     /// @throws ContainersException if there is none
-    public static List<DeviceNode> devices(IsolationPlan.Device requested) throws IOException {
+    public static List<DeviceNode> resolveDevices(IsolationPlan.Device requested) throws IOException {
         var named = Path.of(requested.source());
         if (!Files.exists(named)) {
             throw noDevice(requested, "no such file or directory");
@@ -63,7 +63,7 @@ public record HostFeatures(boolean unified, boolean swapLimited, long capabiliti
                         .resolve(root.relativize(path))
                         .normalize();
                 DeviceNode.at(path)
-                        .map(device -> device.named(inside.toString()))
+                        .map(device -> device.withPath(inside.toString()))
                         .ifPresent(found::add);
             }
         }

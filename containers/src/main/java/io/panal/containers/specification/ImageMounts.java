@@ -33,7 +33,7 @@ public final class ImageMounts {
     /// The path where an image is mounted for a container.
     ///
     /// @param directory the directory of the container's own files
-    public static Path place(MountPlan.Image image, Path directory) {
+    public static Path mountPoint(MountPlan.Image image, Path directory) {
         return directory.resolve(FOLDER).resolve(Hashes.hex(image.target()));
     }
 
@@ -46,9 +46,9 @@ public final class ImageMounts {
 
     /// @param user a key for [#release]
     /// @throws ContainersException with dockerd's message, if the image does not contain the path
-    void take(ContainerPlan plan, Object user) throws IOException {
+    void acquire(ContainerPlan plan, Object user) throws IOException {
         for (MountPlan.Image image : images(plan)) {
-            Path place = place(image, settings.directory(plan.id()));
+            Path place = mountPoint(image, settings.directory(plan.id()));
             Set<Object> holders = users.computeIfAbsent(place, _ -> new HashSet<>());
             synchronized (holders) {
                 if (!HostMounts.isMounted(place)) {
@@ -61,7 +61,7 @@ public final class ImageMounts {
 
     void release(ContainerPlan plan, Object user) throws IOException {
         for (MountPlan.Image image : images(plan)) {
-            Path place = place(image, settings.directory(plan.id()));
+            Path place = mountPoint(image, settings.directory(plan.id()));
             Set<Object> holders = users.computeIfAbsent(place, _ -> new HashSet<>());
             synchronized (holders) {
                 holders.remove(user);

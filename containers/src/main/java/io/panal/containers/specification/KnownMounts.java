@@ -31,19 +31,19 @@ public record KnownMounts(Volumes volumes) {
 
     /// Checks the host's paths behind a task's mounts, and notes their mount points.
     ///
-    /// @return whether one of [VolumeUse#boundData] lies on a disk of this host
+    /// @return whether one of [VolumeUse#writableBindDirectory] lies on a disk of this host
     /// @throws IOException if a file system is silent, or is no longer mounted
-    public boolean admit(List<ContainerSpec.Mount> mounts) throws IOException {
+    public boolean checkAndRecord(List<ContainerSpec.Mount> mounts) throws IOException {
         boolean hasLocalData = false;
         for (ContainerSpec.Mount mount : mounts) {
             Optional<String> named =
-                    mount.type().equals("bind") ? Optional.of(mount.source()) : VolumeUse.boundPath(options(mount));
+                    mount.type().equals("bind") ? Optional.of(mount.source()) : VolumeUse.boundPath(driverOptions(mount));
             if (named.isPresent() && named.get().startsWith("/")) {
-                MountProbes.require(Path.of(named.get()));
-                Path source = SingleUseThread.run(() -> withoutLinks(Path.of(named.get())));
-                Optional<MountTable.Mount> below = MountTable.read().under(source);
-                admit(source, below.map(MountTable.Mount::place).orElse(Path.of("/")));
-                hasLocalData |= VolumeUse.boundData(mount).isPresent()
+                MountProbes.requireResponsive(Path.of(named.get()));
+                Path source = SingleUseThread.run(() -> resolveSymlinks(Path.of(named.get())));
+                Optional<MountTable.Mount> below = MountTable.read().findMountOf(source);
+                checkAndRecord(source, below.map(MountTable.Mount::mountPoint).orElse(Path.of("/")));
+                hasLocalData |= VolumeUse.writableBindDirectory(mount).isPresent()
                         && below.filter(found -> LOCAL.contains(found.type())).isPresent();
             }
         }
@@ -59,7 +59,7 @@ public record KnownMounts(Volumes volumes) {
         MountTable table = MountTable.read();
         return FenceWarnings.ofBinds(
                         spec.get(),
-                        path -> table.under(Path.of(path).normalize())
+                        path -> table.findMountOf(Path.of(path).normalize())
                                 .map(MountTable.Mount::type)
                                 .orElse(""))
                 .stream()
@@ -69,7 +69,7 @@ public record KnownMounts(Volumes volumes) {
     /// Returns whether one of these volumes has driver options, so that mounting it may wait for a server.
     public boolean hasDriverOptions(List<ContainerSpec.Mount> mounts) throws IOException {
         for (ContainerSpec.Mount mount : mounts) {
-            if (!options(mount).isEmpty()) {
+            if (!driverOptions(mount).isEmpty()) {
                 return true;
             }
         }
@@ -77,7 +77,7 @@ public record KnownMounts(Volumes volumes) {
     }
 
     /// A volume that exists keeps its own, whatever the mount says.
-    private Map<String, String> options(ContainerSpec.Mount mount) throws IOException {
+    private Map<String, String> driverOptions(ContainerSpec.Mount mount) throws IOException {
         Optional<Volumes.Volume> existing =
                 mount.type().equals("volume") ? volumes.find(mount.source()) : Optional.empty();
         return existing.map(Volumes.Volume::options).orElse(VolumeUse.driverOptions(mount));
@@ -92,11 +92,11 @@ public record KnownMounts(Volumes volumes) {
         Path source = path.toRealPath();
         // The mount table is long on a busy host, and matters only below a known mount point.
         boolean isBelowKnownMount = IntStream.rangeClosed(1, source.getNameCount())
-                .anyMatch(depth -> Files.exists(note(Path.of("/").resolve(source.subpath(0, depth)))));
+                .anyMatch(depth -> Files.exists(markerFile(Path.of("/").resolve(source.subpath(0, depth)))));
         if (isTracked(source) && isBelowKnownMount) {
             requireMounted(
                     source,
-                    MountTable.read().under(source).map(MountTable.Mount::place).orElse(Path.of("/")));
+                    MountTable.read().findMountOf(source).map(MountTable.Mount::mountPoint).orElse(Path.of("/")));
         }
     }
 
@@ -106,35 +106,35 @@ public record KnownMounts(Volumes volumes) {
 
     private void requireMounted(Path source, Path mountPoint) throws IOException {
         for (Path above = source; above != null && !above.equals(mountPoint); above = above.getParent()) {
-            if (Files.exists(note(above))) {
+            if (Files.exists(markerFile(above))) {
                 throw ContainersException.invalid(
                         "%s is not mounted, so %s is not the directory that earlier tasks had: mount it, or delete %s if its data has moved here"
-                                .formatted(above, source, note(above)));
+                                .formatted(above, source, markerFile(above)));
             }
         }
     }
 
-    private void admit(Path source, Path mountPoint) throws IOException {
+    private void checkAndRecord(Path source, Path mountPoint) throws IOException {
         if (!isTracked(source)) {
             return;
         }
         requireMounted(source, mountPoint);
-        if (mountPoint.getNameCount() > 0 && !Files.exists(note(mountPoint))) {
+        if (mountPoint.getNameCount() > 0 && !Files.exists(markerFile(mountPoint))) {
             synchronized (KnownMounts.class) {
-                new DurableFile(note(mountPoint)).write((mountPoint + "\n").getBytes(StandardCharsets.UTF_8));
+                new DurableFile(markerFile(mountPoint)).write((mountPoint + "\n").getBytes(StandardCharsets.UTF_8));
             }
         }
     }
 
     /// The path's last parts may be missing.
-    private static Path withoutLinks(Path path) throws IOException {
+    private static Path resolveSymlinks(Path path) throws IOException {
         Path parent = path.getParent();
         return parent == null || Files.exists(path)
                 ? path.toRealPath()
-                : withoutLinks(parent).resolve(path.getFileName()).normalize();
+                : resolveSymlinks(parent).resolve(path.getFileName()).normalize();
     }
 
-    private Path note(Path mountPoint) {
+    private Path markerFile(Path mountPoint) {
         return volumes.dataRoot()
                 .resolve("mount-points")
                 .resolve(Hashes.hex(mountPoint.toString()).substring(0, 16));

@@ -52,15 +52,15 @@ public final class MountTargets {
         });
     }
 
-    static boolean isOfKernel(Path path) {
+    static boolean isKernelPath(Path path) {
         return OF_KERNEL.stream().anyMatch(path.normalize()::startsWith);
     }
 
     /// Keeps the order of [RuntimeSpecification].
     private void addAll(ContainerPlan plan, Path directory) throws IOException {
         for (Path place : OF_KERNEL) {
-            if (link(place).isPresent()) {
-                throw refused(place.toString(), "is a link");
+            if (readSymlink(place).isPresent()) {
+                throw forbiddenTargetError(place.toString(), "is a link");
             }
         }
         for (String name : HostFiles.NAMES) {
@@ -80,51 +80,51 @@ public final class MountTargets {
     private static boolean isGranted(MountPlan mount) {
         Path target = Path.of(mount.target());
         return target.equals(SHARED_MEMORY)
-                || (isOfKernel(target) && !(mount instanceof MountPlan.Volume volume && volume.anonymous()));
+                || (isKernelPath(target) && !(mount instanceof MountPlan.Volume volume && volume.anonymous()));
     }
 
     private static Optional<Path> source(MountPlan mount, Path directory) {
         return switch (mount) {
             case MountPlan.Bind bind -> Optional.of(Path.of(bind.source()));
             case MountPlan.Volume volume -> Optional.of(VolumeMounts.source(volume, directory));
-            case MountPlan.Image image -> Optional.of(ImageMounts.place(image, directory));
+            case MountPlan.Image image -> Optional.of(ImageMounts.mountPoint(image, directory));
             case MountPlan.Memory _ -> Optional.empty();
         };
     }
 
     private void add(String target, Optional<Path> source) throws IOException {
-        Deque<String> names = new ArrayDeque<>(names(target));
+        Deque<String> names = new ArrayDeque<>(splitPath(target));
         Path place = ROOT;
         for (int step = 0; !names.isEmpty(); step++) {
             if (step == STEPS_MAX) {
-                throw refused(target, "leads through more than %d names".formatted(STEPS_MAX));
+                throw forbiddenTargetError(target, "leads through more than %d names".formatted(STEPS_MAX));
             }
             String name = names.removeFirst();
             Path next =
                     name.matches("\\.{0,2}") ? place.resolve(name).normalize() : place.resolve(FileNames.path(name));
-            if (isOfKernel(next)) {
-                throw refused(target, "leads to " + next);
+            if (isKernelPath(next)) {
+                throw forbiddenTargetError(target, "leads to " + next);
             }
-            Optional<String> link = link(next);
+            Optional<String> link = readSymlink(next);
             if (link.isEmpty()) {
                 place = next;
             } else {
-                names(link.get()).reversed().forEach(names::addFirst);
+                splitPath(link.get()).reversed().forEach(names::addFirst);
                 place = link.get().startsWith("/") ? ROOT : place;
             }
         }
         if (place.equals(ROOT)) {
-            throw refused(target, "leads to /");
+            throw forbiddenTargetError(target, "leads to /");
         }
         mounted.add(new ResolvedMount(place, source));
     }
 
-    private static List<String> names(String path) {
+    private static List<String> splitPath(String path) {
         return List.of(path.split("/", -1));
     }
 
     /// The text of the link at a path whose directories are no links; empty if there is no link.
-    private Optional<String> link(Path path) throws IOException {
+    private Optional<String> readSymlink(Path path) throws IOException {
         ResolvedMount top = mounted.reversed().stream()
                 .filter(mount -> path.startsWith(mount.place()))
                 .findFirst()
@@ -133,19 +133,19 @@ public final class MountTargets {
             return Optional.empty();
         }
         Path below = ROOT.resolve(path.subpath(top.place().getNameCount(), path.getNameCount()));
-        try (FileHandle source = FileHandle.inside(top.source().get(), "/");
-                FileHandle file = source.below(FileNames.bytes("." + FileNames.text(below)))) {
-            return Optional.of(FileNames.text(file.link()));
+        try (FileHandle source = FileHandle.resolveInRoot(top.source().get(), "/");
+                FileHandle file = source.resolveNoFollow(FileNames.bytes("." + FileNames.text(below)))) {
+            return Optional.of(FileNames.text(file.readLink()));
         } catch (KernelException failed) {
             // readlinkat(2) on a handle also says ENOENT if the file is no link.
             if (failed.error() != KernelException.ENOTDIR) {
-                failed.unless(KernelException.ENOENT);
+                failed.rethrowUnless(KernelException.ENOENT);
             }
             return Optional.empty();
         }
     }
 
-    private static ContainersException refused(String target, String reason) {
+    private static ContainersException forbiddenTargetError(String target, String reason) {
         return ContainersException.invalid(
                 "the mount target %.200s %s in the container: only an administrator's service may mount there"
                         .formatted(target, reason));

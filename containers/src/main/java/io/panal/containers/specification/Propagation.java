@@ -17,10 +17,10 @@ public final class Propagation {
     private Propagation() {}
 
     /// Whether mounts of the container shall appear on the host.
-    static boolean reachesHost(ContainerPlan plan) {
+    static boolean propagatesToHost(ContainerPlan plan) {
         return plan.mounts().stream()
                 .anyMatch(mount ->
-                        mount instanceof MountPlan.Bind bind && bind.mode().endsWith("shared"));
+                        mount instanceof MountPlan.Bind bind && bind.effectivePropagation().endsWith("shared"));
     }
 
     /// Runs before each start, because the host's mounts change.
@@ -28,24 +28,24 @@ public final class Propagation {
     /// @throws ContainersException if the host cannot do what a user has chosen
     public static void check(ContainerPlan plan) throws IOException {
         for (MountPlan mount : plan.mounts()) {
-            Optional<String> mistake = mount instanceof MountPlan.Bind bind ? mistake(bind) : Optional.empty();
+            Optional<String> mistake = mount instanceof MountPlan.Bind bind ? findError(bind) : Optional.empty();
             if (mistake.isPresent()) {
-                throw ContainersException.failed(mistake.get());
+                throw ContainersException.failure(mistake.get());
             }
         }
     }
 
     /// The error in dockerd's words; empty if there is none.
-    private static Optional<String> mistake(MountPlan.Bind bind) throws IOException {
+    private static Optional<String> findError(MountPlan.Bind bind) throws IOException {
         boolean isGiven = bind.propagation().endsWith("shared");
         if ((!isGiven && !bind.propagation().endsWith("slave")) || !Files.exists(Path.of(bind.source()))) {
             return Optional.empty();
         }
         Path source = Path.of(bind.source()).toRealPath();
         return MountTable.read()
-                .under(source)
-                .filter(mount -> !mount.isShared() && (isGiven || !mount.isFed()))
+                .findMountOf(source)
+                .filter(mount -> !mount.isShared() && (isGiven || !mount.receivesPropagation()))
                 .map(mount -> "path %s is mounted on %s but it is not a %s mount"
-                        .formatted(bind.source(), mount.place(), isGiven ? "shared" : "shared or slave"));
+                        .formatted(bind.source(), mount.mountPoint(), isGiven ? "shared" : "shared or slave"));
     }
 }

@@ -64,7 +64,7 @@ public record RuntimeProcess(
     }
 
     /// The variables of the plan, then those that only the image defines: dockerd's order.
-    public static List<List<String>> layers(List<String> requested, List<String> image) {
+    public static List<List<String>> environmentLayers(List<String> requested, List<String> image) {
         var said = requested.stream().map(variable -> variable.split("=", 2)[0]).collect(Collectors.toSet());
         return List.of(
                 requested,
@@ -88,8 +88,8 @@ public record RuntimeProcess(
         user.put("uid", identity.uid()).put("gid", identity.gid());
         var groups = user.putArray("additionalGids");
         identity.groups().forEach(groups::add);
-        RuntimeSpecification.strings(process.putArray("args"), arguments);
-        RuntimeSpecification.strings(process.putArray("env"), environment);
+        RuntimeSpecification.addStrings(process.putArray("args"), arguments);
+        RuntimeSpecification.addStrings(process.putArray("env"), environment);
         process.put("cwd", directory);
         process.put("noNewPrivileges", noNewPrivileges);
         var sets = process.putObject("capabilities");
@@ -97,19 +97,19 @@ public record RuntimeProcess(
         for (var set : List.of("bounding", "effective", "permitted")) {
             // As in Docker, processes of other users start without capabilities, and get them only from their
             // programs' files.
-            RuntimeSpecification.strings(sets.putArray(set), root || set.equals("bounding") ? capabilities : List.of());
+            RuntimeSpecification.addStrings(sets.putArray(set), root || set.equals("bounding") ? capabilities : List.of());
         }
         var limits = process.putArray("rlimits");
         for (var limit : ulimits) {
             var entry = limits.addObject();
             entry.put("type", "RLIMIT_" + limit.name().toUpperCase(java.util.Locale.ROOT));
-            entry.put("hard", unsigned(limit.hard())).put("soft", unsigned(limit.soft()));
+            entry.put("hard", toUnsigned(limit.hard())).put("soft", toUnsigned(limit.soft()));
         }
         return process;
     }
 
     /// The specification represents unlimited as the largest unsigned number.
-    private static java.math.BigInteger unsigned(long limit) {
+    private static java.math.BigInteger toUnsigned(long limit) {
         return new java.math.BigInteger(Long.toUnsignedString(limit));
     }
 }

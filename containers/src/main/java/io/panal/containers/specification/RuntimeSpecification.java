@@ -43,15 +43,15 @@ public record RuntimeSpecification(
     public byte[] json() throws IOException {
         var root = JsonMapper.shared().createObjectNode();
         root.put("ociVersion", "1.0.2");
-        root.set("process", firstProcess());
+        root.set("process", mainProcessJson());
         root.putObject("root").put("path", "rootfs").put("readonly", security().readOnly());
-        if (!isolation().isOfHost("uts")) {
+        if (!isolation().usesHostNamespace("uts")) {
             root.put("hostname", plan.host().names().hostname());
         }
-        mounts(root.putArray("mounts"));
-        linux(root.putObject("linux"));
+        addMounts(root.putArray("mounts"));
+        writeLinuxSection(root.putObject("linux"));
         var annotations = root.putObject("annotations");
-        further().annotations().forEach(annotations::put);
+        extraOptions().annotations().forEach(annotations::put);
         if (!plan.origin().owner().shim().isEmpty()) {
             annotations.put("io.containerd.runc.v2.group", plan.origin().owner().shim());
         }
@@ -66,12 +66,12 @@ public record RuntimeSpecification(
         return plan.host().isolation();
     }
 
-    private IsolationPlan.ExtraSettings further() {
+    private IsolationPlan.ExtraSettings extraOptions() {
         return isolation().further().orElse(IsolationPlan.ExtraSettings.NONE);
     }
 
-    private void diskRates(ObjectNode resources) throws IOException {
-        for (var requested : further().rates()) {
+    private void addBlockIoLimits(ObjectNode resources) throws IOException {
+        for (var requested : extraOptions().rates()) {
             var device = HostFeatures.disk(requested.path());
             resources
                     .withObjectProperty("blockIO")
@@ -83,53 +83,53 @@ public record RuntimeSpecification(
         }
     }
 
-    private ObjectNode firstProcess() throws IOException {
+    private ObjectNode mainProcessJson() throws IOException {
         var json = process.json();
         // A container must not inherit the daemon's protection. A daemon without it may lack the right to lower a
         // score.
         if (isolation().killScore() != 0 || Priority.oomScoreAdjustment() < 0) {
             json.put("oomScoreAdj", isolation().killScore());
         }
-        appArmor(plan.host(), host).ifPresent(profile -> json.put("apparmorProfile", profile));
+        appArmorProfile(plan.host(), host).ifPresent(profile -> json.put("apparmorProfile", profile));
         return json;
     }
 
     /// Name of the AppArmor profile for a container; empty for none.
-    public static Optional<String> appArmor(HostPlan plan, HostFeatures host) {
+    public static Optional<String> appArmorProfile(HostPlan plan, HostFeatures host) {
         var usual = plan.security().privileged() || !host.confines()
                 ? Optional.<String>empty()
                 : Optional.of(AppArmor.PROFILE);
         return plan.isolation().appArmor().or(() -> usual).filter(profile -> !profile.equals(IsolationPlan.UNCONFINED));
     }
 
-    static void strings(ArrayNode array, List<String> texts) {
+    static void addStrings(ArrayNode array, List<String> texts) {
         texts.forEach(array::add);
     }
 
-    private void mounts(ArrayNode mounts) {
+    private void addMounts(ArrayNode mounts) {
         var access = security().privileged() ? "rw" : "ro";
-        mount(mounts, "/proc", "proc", "proc", List.of("nosuid", "noexec", "nodev"));
-        mount(mounts, "/dev", "tmpfs", "tmpfs", List.of("nosuid", "strictatime", "mode=755", "size=65536k"));
+        addMount(mounts, "/proc", "proc", "proc", List.of("nosuid", "noexec", "nodev"));
+        addMount(mounts, "/dev", "tmpfs", "tmpfs", List.of("nosuid", "strictatime", "mode=755", "size=65536k"));
         List<String> terminalOptions =
                 List.of("nosuid", "noexec", "newinstance", "ptmxmode=0666", "mode=0620", "gid=5");
-        mount(mounts, "/dev/pts", "devpts", "devpts", terminalOptions);
-        mount(mounts, "/sys", "sysfs", "sysfs", List.of("nosuid", "noexec", "nodev", access));
-        var groups = further().writableGroups().orElse(security().privileged()) ? "rw" : "ro";
-        mount(mounts, "/sys/fs/cgroup", "cgroup", "cgroup", List.of(groups, "nosuid", "noexec", "nodev"));
-        sharedMemory(mounts);
+        addMount(mounts, "/dev/pts", "devpts", "devpts", terminalOptions);
+        addMount(mounts, "/sys", "sysfs", "sysfs", List.of("nosuid", "noexec", "nodev", access));
+        var groups = extraOptions().writableGroups().orElse(security().privileged()) ? "rw" : "ro";
+        addMount(mounts, "/sys/fs/cgroup", "cgroup", "cgroup", List.of(groups, "nosuid", "noexec", "nodev"));
+        addIpcMounts(mounts);
         for (var file : HostFiles.NAMES) {
             List<String> options = List.of("rbind", "rprivate", security().readOnly() ? "ro" : "rw");
-            mount(mounts, "/etc/" + file, "bind", directory.resolve(file).toString(), options);
+            addMount(mounts, "/etc/" + file, "bind", directory.resolve(file).toString(), options);
         }
-        MountPlan.outerFirst(plan.mounts()).forEach(mount -> mount(mounts, mount));
+        MountPlan.outerFirst(plan.mounts()).forEach(mount -> addMount(mounts, mount));
         if (plan.host().init()) {
-            mount(mounts, InitProgram.INSIDE, "bind", InitProgram.path(), List.of("bind", "ro", "rprivate"));
+            addMount(mounts, InitProgram.INSIDE, "bind", InitProgram.path(), List.of("bind", "ro", "rprivate"));
         }
         if (plan.origin().owner().isConfined()) {
             // Another task may put a link into a volume after MountTargets has looked. So the kernel's file
             // systems come last, and cover whatever such a link has led there.
             var ordered = mounts.valueStream()
-                    .sorted(Comparator.comparing(mount -> MountTargets.isOfKernel(
+                    .sorted(Comparator.comparing(mount -> MountTargets.isKernelPath(
                             Path.of(mount.path("destination").asString()))))
                     .toList();
             mounts.removeAll().addAll(ordered);
@@ -138,31 +138,31 @@ public record RuntimeSpecification(
 
     /// Mounts `/dev/shm` and `/dev/mqueue`. Containers that share an `ipc` namespace also need the same files
     /// there.
-    private void sharedMemory(ArrayNode mounts) {
-        if (isolation().isOfHost("ipc")) {
+    private void addIpcMounts(ArrayNode mounts) {
+        if (isolation().usesHostNamespace("ipc")) {
             for (var place : List.of("/dev/mqueue", "/dev/shm")) {
                 if (Files.isDirectory(Path.of(place))) {
-                    mount(mounts, place, "bind", place, List.of("rbind", "rprivate"));
+                    addMount(mounts, place, "bind", place, List.of("rbind", "rprivate"));
                 } else if (place.equals("/dev/mqueue")) {
-                    mount(mounts, place, "mqueue", "mqueue", List.of("nosuid", "noexec", "nodev"));
+                    addMount(mounts, place, "mqueue", "mqueue", List.of("nosuid", "noexec", "nodev"));
                 }
             }
             return;
         }
-        mount(mounts, "/dev/mqueue", "mqueue", "mqueue", List.of("nosuid", "noexec", "nodev"));
+        addMount(mounts, "/dev/mqueue", "mqueue", "mqueue", List.of("nosuid", "noexec", "nodev"));
         if (!isolation().hasSharedMemory()) {
             return;
         }
-        var shared = SharedNamespaces.memory(isolation(), directory);
+        var shared = SharedNamespaces.shmMountPoint(isolation(), directory);
         if (shared.isPresent()) {
-            mount(mounts, "/dev/shm", "bind", shared.get().toString(), List.of("rbind", "rprivate"));
+            addMount(mounts, "/dev/shm", "bind", shared.get().toString(), List.of("rbind", "rprivate"));
             return;
         }
         var size = "size=" + plan.host().limits().sharedMemoryBytes();
-        mount(mounts, "/dev/shm", "tmpfs", "shm", List.of("nosuid", "noexec", "nodev", "mode=1777", size));
+        addMount(mounts, "/dev/shm", "tmpfs", "shm", List.of("nosuid", "noexec", "nodev", "mode=1777", size));
     }
 
-    private void mount(ArrayNode mounts, MountPlan plan) {
+    private void addMount(ArrayNode mounts, MountPlan plan) {
         switch (plan) {
             case MountPlan.Bind bind -> {
                 var options = new ArrayList<String>();
@@ -175,25 +175,25 @@ public record RuntimeSpecification(
                         && !Files.isRegularFile(Path.of(bind.source()))) {
                     options.add("rro");
                 }
-                options.add(bind.mode());
-                mount(mounts, bind.target(), "bind", bind.source(), options);
+                options.add(bind.effectivePropagation());
+                addMount(mounts, bind.target(), "bind", bind.source(), options);
             }
             case MountPlan.Volume volume -> {
                 var access = volume.readOnly() ? "ro" : "rw";
                 var source = VolumeMounts.source(volume, directory).toString();
-                mount(mounts, volume.target(), "bind", source, List.of("rbind", access, "rprivate"));
+                addMount(mounts, volume.target(), "bind", source, List.of("rbind", access, "rprivate"));
             }
             case MountPlan.Image image ->
-                mount(
+                addMount(
                         mounts,
                         image.target(),
                         "bind",
-                        ImageMounts.place(image, directory).toString(),
+                        ImageMounts.mountPoint(image, directory).toString(),
                         List.of("rbind", "ro", "rprivate"));
             case MountPlan.Memory(var target, var sizeBytes, var mode, var tmpfsOptions) -> {
                 var usual = Stream.of("nosuid", "nodev", "noexec")
                         .filter(option -> !tmpfsOptions.contains(option.substring(2)));
-                var options = mount(mounts, target, "tmpfs", "tmpfs", usual.toList());
+                var options = addMount(mounts, target, "tmpfs", "tmpfs", usual.toList());
                 if (tmpfsOptions.stream().noneMatch(option -> option.startsWith("mode="))) {
                     options.add("mode=" + Integer.toOctalString(mode == 0 ? 01777 : mode));
                 }
@@ -205,31 +205,31 @@ public record RuntimeSpecification(
         }
     }
 
-    private static ArrayNode mount(ArrayNode mounts, String target, String type, String source, List<String> options) {
+    private static ArrayNode addMount(ArrayNode mounts, String target, String type, String source, List<String> options) {
         var mount = mounts.addObject();
         mount.put("destination", target).put("type", type).put("source", source);
         var array = mount.putArray("options");
-        strings(array, options);
+        addStrings(array, options);
         return array;
     }
 
-    private void linux(ObjectNode linux) throws IOException {
+    private void writeLinuxSection(ObjectNode linux) throws IOException {
         linux.put("cgroupsPath", cgroup);
-        if (Propagation.reachesHost(plan)) {
+        if (Propagation.propagatesToHost(plan)) {
             // Otherwise runc makes all mounts slaves of the host's before it binds them.
             linux.put("rootfsPropagation", "shared");
         }
         var namespaces = linux.putArray("namespaces");
         for (var kind : List.of("pid", "ipc", "uts", "mount")) {
-            if (!isolation().isOfHost(kind)) {
+            if (!isolation().usesHostNamespace(kind)) {
                 var namespace = namespaces.addObject().put("type", kind);
-                if (isolation().ofOthers().containsKey(kind)) {
+                if (isolation().joinedNamespaces().containsKey(kind)) {
                     namespace.put(
-                            "path", SharedNamespaces.place(directory, kind).toString());
+                            "path", SharedNamespaces.mountPoint(directory, kind).toString());
                 }
             }
         }
-        if (isolation().ownGroups().orElse(host.unified())) {
+        if (isolation().privateCgroupNamespace().orElse(host.unified())) {
             namespaces.addObject().put("type", "cgroup");
         }
         var sysctls = linux.putObject("sysctl");
@@ -244,39 +244,39 @@ public record RuntimeSpecification(
             sysctls.put("net.ipv4.ip_unprivileged_port_start", "0");
             sysctls.put("net.ipv4.ping_group_range", "0 2147483647");
         }
-        if (!plan.host().names().domain().isEmpty() && !isolation().isOfHost("uts")) {
+        if (!plan.host().names().domain().isEmpty() && !isolation().usesHostNamespace("uts")) {
             sysctls.put("kernel.domainname", plan.host().names().domain());
         }
         security().sysctls().forEach(sysctls::put);
-        resources(linux.putObject("resources"));
-        devices(linux.putArray("devices"));
+        writeResources(linux.putObject("resources"));
+        addDevices(linux.putArray("devices"));
         if (!security().privileged()) {
             var paths =
                     isolation().paths().orElse(new IsolationPlan.Paths(SecurityPlan.MASKED, SecurityPlan.READ_ONLY));
-            strings(linux.putArray("maskedPaths"), paths.masked());
-            strings(linux.putArray("readonlyPaths"), paths.readOnly());
+            addStrings(linux.putArray("maskedPaths"), paths.masked());
+            addStrings(linux.putArray("readonlyPaths"), paths.readOnly());
         }
         if (isolation().seccomp().isPresent()) {
             var userProfile = new UserSeccompProfile(process.capabilities());
-            linux.set("seccomp", userProfile.read(isolation().seccomp().get()));
+            linux.set("seccomp", userProfile.convert(isolation().seccomp().get()));
         } else if (security().seccomp() && !security().privileged()) {
             linux.set("seccomp", SeccompProfile.forCapabilities(process.capabilities()));
         }
     }
 
-    private List<DeviceNode> given() throws IOException {
+    private List<DeviceNode> requestedDevices() throws IOException {
         var devices = new ArrayList<DeviceNode>();
         for (var requested : isolation().devices()) {
-            devices.addAll(HostFeatures.devices(requested));
+            devices.addAll(HostFeatures.resolveDevices(requested));
         }
         return devices;
     }
 
-    private void devices(ArrayNode devices) throws IOException {
-        var all = given();
+    private void addDevices(ArrayNode devices) throws IOException {
+        var all = requestedDevices();
         if (security().privileged()) {
             var named = all.stream().map(DeviceNode::path).toList();
-            HostFeatures.devices().stream()
+            HostFeatures.listAllDevices().stream()
                     .filter(device -> !named.contains(device.path()))
                     .forEach(all::add);
         }
@@ -292,34 +292,34 @@ public record RuntimeSpecification(
         }
     }
 
-    private void resources(ObjectNode resources) throws IOException {
+    private void writeResources(ObjectNode resources) throws IOException {
         var devices = resources.putArray("devices");
         devices.addObject().put("allow", security().privileged()).put("access", "rwm");
         if (!security().privileged()) {
             for (var device : USABLE) {
                 int colon = device.indexOf(':');
-                allow(devices, 'c', "rwm")
+                addDeviceRule(devices, 'c', "rwm")
                         .put("major", Long.parseLong(device.substring(0, colon)))
                         .put("minor", Long.parseLong(device.substring(colon + 1)));
             }
             for (var requested : isolation().devices()) {
-                for (var device : HostFeatures.devices(requested)) {
-                    allow(devices, device.type(), requested.access())
+                for (var device : HostFeatures.resolveDevices(requested)) {
+                    addDeviceRule(devices, device.type(), requested.access())
                             .put("major", device.major())
                             .put("minor", device.minor());
                 }
             }
         }
         for (var rule : isolation().rules()) {
-            var allowed = allow(devices, rule.type(), rule.access());
+            var allowed = addDeviceRule(devices, rule.type(), rule.access());
             rule.major().ifPresent(major -> allowed.put("major", major));
             rule.minor().ifPresent(minor -> allowed.put("minor", minor));
         }
-        limits(resources, plan.host().limits(), host);
-        diskRates(resources);
+        writeLimits(resources, plan.host().limits(), host);
+        addBlockIoLimits(resources);
     }
 
-    private static ObjectNode allow(ArrayNode devices, char type, String access) {
+    private static ObjectNode addDeviceRule(ArrayNode devices, char type, String access) {
         return devices.addObject()
                 .put("allow", true)
                 .put("type", String.valueOf(type))
@@ -329,13 +329,13 @@ public record RuntimeSpecification(
     /// The `resources` part with only the limits, to change those of a running container.
     public static ObjectNode limits(ContainerLimits limits, HostFeatures host) {
         var resources = JsonMapper.shared().createObjectNode();
-        limits(resources, limits, host);
+        writeLimits(resources, limits, host);
         return resources;
     }
 
-    private static void limits(ObjectNode resources, ContainerLimits limits, HostFeatures host) {
-        var fine = limits.fine();
-        memory(resources.putObject("memory"), limits, host);
+    private static void writeLimits(ObjectNode resources, ContainerLimits limits, HostFeatures host) {
+        var fine = limits.extraLimits();
+        writeMemoryLimits(resources.putObject("memory"), limits, host);
         var cpu = resources.putObject("cpu");
         long period = fine.periodMicros() > 0 ? fine.periodMicros() : CPU_PERIOD_MICROS;
         if (limits.nanoCpus() > 0 || fine.periodMicros() > 0) {
@@ -362,8 +362,8 @@ public record RuntimeSpecification(
                 .ifPresent(weight -> resources.withObjectProperty("blockIO").put("weight", weight));
     }
 
-    private static void memory(ObjectNode memory, ContainerLimits limits, HostFeatures host) {
-        var fine = limits.fine();
+    private static void writeMemoryLimits(ObjectNode memory, ContainerLimits limits, HostFeatures host) {
+        var fine = limits.extraLimits();
         if (limits.memoryBytes() > 0) {
             memory.put("limit", limits.memoryBytes());
             if (host.swapLimited()) {
@@ -383,7 +383,7 @@ public record RuntimeSpecification(
     }
 
     /// Finds invalid mounts, because runc's message about them is less clear.
-    public static Optional<String> mistake(ContainerPlan plan) throws IOException {
+    public static Optional<String> findMountError(ContainerPlan plan) throws IOException {
         for (var mount : plan.mounts()) {
             if (!mount.target().startsWith("/")) {
                 return Optional.of("invalid mount config: mount path must be absolute: " + mount.target());

@@ -16,7 +16,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// Docker Engine 29.10.
 final class SeccompProfile {
     private static final String MACHINE = System.getProperty("os.arch");
-    private static final Map<String, List<String>> LISTS = read();
+    private static final Map<String, List<String>> LISTS = readSyscallLists();
     private static final long NEW_NAMESPACES = 0x7E020000L;
     private static final int NO_SUCH_CALL = 38;
 
@@ -35,7 +35,7 @@ final class SeccompProfile {
 
     private SeccompProfile() {}
 
-    private static Map<String, List<String>> read() {
+    private static Map<String, List<String>> readSyscallLists() {
         try (var in = SeccompProfile.class.getResourceAsStream("seccomp.txt")) {
             var text = new String(Objects.requireNonNull(in).readAllBytes(), StandardCharsets.UTF_8);
             var lists = new LinkedHashMap<String, List<String>>();
@@ -52,14 +52,14 @@ final class SeccompProfile {
     static ObjectNode forCapabilities(List<String> capabilities) {
         var profile = JsonMapper.shared().createObjectNode();
         profile.put("defaultAction", "SCMP_ACT_ERRNO");
-        RuntimeSpecification.strings(profile.putArray("architectures"), architectures());
+        RuntimeSpecification.addStrings(profile.putArray("architectures"), architectures());
         var calls = profile.putArray("syscalls");
         var names = new ArrayList<String>(LISTS.getOrDefault("always", List.of()));
         names.addAll(LISTS.getOrDefault(MACHINE, List.of()));
         for (var capability : capabilities) {
             names.addAll(LISTS.getOrDefault(capability, List.of()));
         }
-        RuntimeSpecification.strings(allow(calls).putArray("names"), names);
+        RuntimeSpecification.addStrings(allow(calls).putArray("names"), names);
         for (var personality : PERSONALITIES) {
             allow(calls, "personality", personality, "SCMP_CMP_EQ");
         }

@@ -21,65 +21,65 @@ public final class SharedNamespaces {
 
     /// Finds the first process of a running container.
     public interface PidLookup {
-        Optional<Integer> of(String id);
+        Optional<Integer> findPid(String id);
     }
 
     private SharedNamespaces() {}
 
     /// @param directory the directory of the container's own files
-    static Path place(Path directory, String kind) {
+    static Path mountPoint(Path directory, String kind) {
         return directory.resolve("spaces").resolve(kind);
     }
 
     /// The mount point of the container's `/dev/shm`, if it shares it.
-    static Optional<Path> memory(IsolationPlan isolation, Path directory) {
-        return isolation.isLent() || isolation.ofOthers().containsKey("ipc")
-                ? Optional.of(place(directory, MEMORY))
+    static Optional<Path> shmMountPoint(IsolationPlan isolation, Path directory) {
+        return isolation.isIpcShareable() || isolation.joinedNamespaces().containsKey("ipc")
+                ? Optional.of(mountPoint(directory, MEMORY))
                 : Optional.empty();
     }
 
     /// Mounts the namespaces before a container starts.
     ///
     /// @throws ContainersException if the other container does not run
-    public static void enter(ContainerPlan plan, ContainersSettings settings, PidLookup processes) throws IOException {
+    public static void mount(ContainerPlan plan, ContainersSettings settings, PidLookup processes) throws IOException {
         Path directory = settings.directory(plan.id());
-        leave(plan, directory);
+        unmount(plan, directory);
         IsolationPlan isolation = plan.host().isolation();
-        if (isolation.isLent()) {
+        if (isolation.isIpcShareable()) {
             var size = "size=" + plan.host().limits().sharedMemoryBytes();
             List<String> options = List.of("nosuid", "nodev", "noexec", "mode=1777", size);
-            HostMounts.mount("tmpfs", "shm", Files.createDirectories(place(directory, MEMORY)), options);
+            HostMounts.mount("tmpfs", "shm", Files.createDirectories(mountPoint(directory, MEMORY)), options);
         }
-        for (Map.Entry<String, String> shared : isolation.ofOthers().entrySet()) {
+        for (Map.Entry<String, String> shared : isolation.joinedNamespaces().entrySet()) {
             String kind = shared.getKey();
             int pid = processes
-                    .of(shared.getValue())
+                    .findPid(shared.getValue())
                     .orElseThrow(
-                            () -> ContainersException.failed("failed to join %s namespace: container %s is not running"
+                            () -> ContainersException.failure("failed to join %s namespace: container %s is not running"
                                     .formatted(kind.toUpperCase(Locale.ROOT), shared.getValue())));
-            Path place = place(directory, kind);
+            Path place = mountPoint(directory, kind);
             if (!Files.exists(place)) {
                 Files.createDirectories(place.getParent());
                 Files.createFile(place);
             }
             HostMounts.mount("none", "/proc/%d/ns/%s".formatted(pid, kind), place, List.of("bind"));
             if (kind.equals("ipc")) {
-                Path others = place(settings.directory(shared.getValue()), MEMORY);
+                Path others = mountPoint(settings.directory(shared.getValue()), MEMORY);
                 // A container that uses the host's `ipc` namespace has no `/dev/shm` of its own.
                 Path theirs = Files.isDirectory(others) ? others : Path.of("/dev/shm");
-                Path memory = Files.createDirectories(place(directory, MEMORY));
+                Path memory = Files.createDirectories(mountPoint(directory, MEMORY));
                 HostMounts.mount("none", theirs.toString(), memory, List.of("bind"));
             }
         }
     }
 
     /// Unmounts them after the container has ended, and before its directory is deleted.
-    static void leave(ContainerPlan plan, Path directory) throws IOException {
+    static void unmount(ContainerPlan plan, Path directory) throws IOException {
         IsolationPlan isolation = plan.host().isolation();
-        for (String kind : isolation.ofOthers().keySet()) {
-            HostMounts.unmount(place(directory, kind));
+        for (String kind : isolation.joinedNamespaces().keySet()) {
+            HostMounts.unmount(mountPoint(directory, kind));
         }
-        var memory = memory(isolation, directory);
+        var memory = shmMountPoint(isolation, directory);
         if (memory.isPresent()) {
             HostMounts.unmount(memory.get());
         }

@@ -38,7 +38,7 @@ public final class Subvolumes {
         Files.createDirectories(path);
     }
 
-    /// Takes a read-only snapshot. A subvolume inside becomes an empty directory in it: see [#nested].
+    /// Takes a read-only snapshot. A subvolume inside becomes an empty directory in it: see [#findNested].
     ///
     /// @param snapshot a new name in an existing directory of the same file system
     public static void snapshot(Path subvolume, Path snapshot) throws IOException {
@@ -49,7 +49,7 @@ public final class Subvolumes {
     }
 
     /// The relative path of a subvolume inside a tree, if there is one.
-    public static Optional<String> nested(Path tree) throws IOException {
+    public static Optional<String> findNested(Path tree) throws IOException {
         List<String> found = new ArrayList<>();
         FileTrees.walk(bytes(tree), (path, file) -> {
             if (path.length > 0 && Btrfs.isSubvolume(file)) {

@@ -17,7 +17,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// (`includes`, `excludes`), and architectures with their compatible ones (`archMap`). Source: the profiles of
 /// github.com/moby/profiles.
 final class UserSeccompProfile {
-    private static final String MACHINE = Architectures.inGo(System.getProperty("os.arch", ""));
+    private static final String MACHINE = Architectures.toGoName(System.getProperty("os.arch", ""));
 
     /// The values that the rules' conditions are compared with.
     ///
@@ -35,18 +35,18 @@ final class UserSeccompProfile {
     }
 
     /// @throws ContainersException if the text is not a valid profile
-    ObjectNode read(String profile) throws ContainersException {
+    ObjectNode convert(String profile) throws ContainersException {
         JsonNode tree;
         try {
             tree = JsonMapper.shared().readTree(profile);
         } catch (JacksonException malformed) {
-            throw refusal("decoding seccomp profile failed: " + malformed.getOriginalMessage());
+            throw invalidProfile("decoding seccomp profile failed: " + malformed.getOriginalMessage());
         }
         if (!tree.path("defaultAction").isString()) {
-            throw refusal("the seccomp profile has no defaultAction");
+            throw invalidProfile("the seccomp profile has no defaultAction");
         }
         if (!tree.path("architectures").isEmpty() && !tree.path("archMap").isEmpty()) {
-            throw refusal("both 'architectures' and 'archMap' are specified in the seccomp profile,"
+            throw invalidProfile("both 'architectures' and 'archMap' are specified in the seccomp profile,"
                     + " use either 'architectures' or 'archMap'");
         }
         var made = JsonMapper.shared().createObjectNode();
@@ -65,14 +65,14 @@ final class UserSeccompProfile {
         }
         var calls = made.putArray("syscalls");
         for (var rule : tree.path("syscalls")) {
-            if (holds(rule)) {
-                calls.add(rule(rule));
+            if (isApplicable(rule)) {
+                calls.add(convertRule(rule));
             }
         }
         return made;
     }
 
-    private static ContainersException refusal(String reason) {
+    private static ContainersException invalidProfile(String reason) {
         return ContainersException.invalid(reason);
     }
 
@@ -82,10 +82,10 @@ final class UserSeccompProfile {
         }
     }
 
-    private static ObjectNode rule(JsonNode rule) throws ContainersException {
+    private static ObjectNode convertRule(JsonNode rule) throws ContainersException {
         boolean one = !rule.path("name").asString("").isEmpty();
         if (one == !rule.path("names").isEmpty()) {
-            throw refusal("each entry of 'syscalls' in the seccomp profile needs either 'name' or 'names'");
+            throw invalidProfile("each entry of 'syscalls' in the seccomp profile needs either 'name' or 'names'");
         }
         var made = JsonMapper.shared().createObjectNode();
         if (one) {
@@ -97,26 +97,26 @@ final class UserSeccompProfile {
         return made;
     }
 
-    private boolean holds(JsonNode rule) throws ContainersException {
+    private boolean isApplicable(JsonNode rule) throws ContainersException {
         var included = rule.path("includes");
         var excluded = rule.path("excludes");
-        return (included.path("arches").isEmpty() || words(included, "arches").contains(MACHINE))
-                && setting.capabilities().containsAll(words(included, "caps"))
-                && (included.path("minKernel").asString("").isEmpty() || isSince(included))
-                && !words(excluded, "arches").contains(MACHINE)
-                && words(excluded, "caps").stream().noneMatch(setting.capabilities()::contains)
-                && (excluded.path("minKernel").asString("").isEmpty() || !isSince(excluded));
+        return (included.path("arches").isEmpty() || stringSet(included, "arches").contains(MACHINE))
+                && setting.capabilities().containsAll(stringSet(included, "caps"))
+                && (included.path("minKernel").asString("").isEmpty() || hasMinKernel(included))
+                && !stringSet(excluded, "arches").contains(MACHINE)
+                && stringSet(excluded, "caps").stream().noneMatch(setting.capabilities()::contains)
+                && (excluded.path("minKernel").asString("").isEmpty() || !hasMinKernel(excluded));
     }
 
-    private static Set<String> words(JsonNode filter, String key) {
+    private static Set<String> stringSet(JsonNode filter, String key) {
         return filter.path(key).valueStream().map(word -> word.asString("")).collect(Collectors.toSet());
     }
 
     /// Whether the kernel is at least the filter's `minKernel`, such as `4.8`.
-    private boolean isSince(JsonNode filter) throws ContainersException {
+    private boolean hasMinKernel(JsonNode filter) throws ContainersException {
         var text = filter.path("minKernel").asString("");
         if (!text.matches("[0-9]{1,5}\\.[0-9]{1,5}")) {
-            throw refusal("invalid minKernel in the seccomp profile, expected a version such as 4.8: " + text);
+            throw invalidProfile("invalid minKernel in the seccomp profile, expected a version such as 4.8: " + text);
         }
         return new KernelVersion(setting.kernel()).isAtLeast(text);
     }

@@ -29,9 +29,9 @@ record VolumeDevice(String type, String source, List<String> options) {
     /// @throws ContainersException with dockerd's message
     void mount(Path target) throws IOException {
         try {
-            HostMounts.mount(type, source, target, resolved());
+            HostMounts.mount(type, source, target, resolveServerOptions());
         } catch (IOException refused) {
-            throw ContainersException.failed(
+            throw ContainersException.failure(
                     "error while mounting volume '%s': failed to mount local volume: mount %s:%s: %s"
                             .formatted(target, source, target, refused.getMessage()));
         }
@@ -47,22 +47,22 @@ record VolumeDevice(String type, String source, List<String> options) {
     }
 
     /// Replaces names of servers by their addresses, because the kernel cannot resolve names.
-    private List<String> resolved() throws IOException {
+    private List<String> resolveServerOptions() throws IOException {
         if (!type.startsWith("nfs") && !type.equals("cifs")) {
             return options;
         }
         List<String> resolved = new ArrayList<>();
         for (String option : options) {
-            resolved.add(option.startsWith(ADDRESS) ? address(option.substring(ADDRESS.length())) : option);
+            resolved.add(option.startsWith(ADDRESS) ? resolveAddressOption(option.substring(ADDRESS.length())) : option);
         }
         boolean isNamed = options.stream().anyMatch(option -> option.startsWith(ADDRESS));
         if (!isNamed && type.equals("cifs") && source.startsWith("//")) {
-            resolved.add(address(source.substring(2).split("/", 2)[0]));
+            resolved.add(resolveAddressOption(source.substring(2).split("/", 2)[0]));
         }
         return resolved;
     }
 
-    private static String address(String server) throws IOException {
+    private static String resolveAddressOption(String server) throws IOException {
         return ADDRESS + InetAddress.getByName(server.toLowerCase(Locale.ROOT)).getHostAddress();
     }
 }

@@ -45,7 +45,7 @@ public final class VolumeMounts {
     ///
     /// @param directory the directory of the container's own files
     static Path source(MountPlan.Volume volume, Path directory) {
-        return volume.part().isEmpty()
+        return volume.subpathOrEmpty().isEmpty()
                 ? Path.of(volume.source())
                 : directory
                         .resolve(PARTS)
@@ -60,7 +60,7 @@ public final class VolumeMounts {
     }
 
     /// @throws ContainersException if a volume of the container is leaving this node, so that writes would be lost
-    public static void refuseFrozen(ContainerPlan plan) throws ContainersException {
+    public static void requireNotFrozen(ContainerPlan plan) throws ContainersException {
         for (MountPlan.Volume volume : volumes(plan)) {
             Path data = Path.of(volume.source());
             if (Files.exists(Volumes.frozenMark(data))) {
@@ -72,21 +72,21 @@ public final class VolumeMounts {
     }
 
     /// The host's path behind a mount, if it may lie on another host's file system.
-    public static Optional<Path> userPath(MountPlan mount) throws IOException {
+    public static Optional<Path> possiblyRemotePath(MountPlan mount) throws IOException {
         if (mount instanceof MountPlan.Volume volume) {
-            return Volumes.at(Path.of(volume.source()))
-                    .filter(Volumes.Volume::isElsewhere)
+            return Volumes.findByDataPath(Path.of(volume.source()))
+                    .filter(Volumes.Volume::hasOwnFileSystem)
                     .map(found -> found.boundPath().orElse(found.data()));
         }
         return mount instanceof MountPlan.Bind bind ? Optional.of(Path.of(bind.source())) : Optional.empty();
     }
 
     /// @throws IOException if a file system that the container mounts is silent
-    public static void requireResponses(ContainerPlan plan) throws IOException {
+    public static void requireResponsiveMounts(ContainerPlan plan) throws IOException {
         for (MountPlan mount : plan.mounts()) {
-            Optional<Path> path = userPath(mount);
+            Optional<Path> path = possiblyRemotePath(mount);
             if (path.isPresent()) {
-                MountProbes.require(path.get());
+                MountProbes.requireResponsive(path.get());
             }
         }
     }
@@ -99,23 +99,23 @@ public final class VolumeMounts {
         for (MountPlan.Volume volume : volumes(plan)) {
             var _ = retain(Path.of(volume.source()), plan.id());
         }
-        images.take(plan, plan.id());
+        images.acquire(plan, plan.id());
     }
 
     /// Mounts what a container needs before it starts.
     ///
     /// @throws ContainersException with dockerd's message, if a volume cannot be mounted
-    public void takeAll(ContainerPlan plan) throws IOException {
-        images.take(plan, plan.id());
+    public void acquireAll(ContainerPlan plan) throws IOException {
+        images.acquire(plan, plan.id());
         for (MountPlan.Volume volume : volumes(plan)) {
-            take(Path.of(volume.source()), plan.id());
+            acquire(Path.of(volume.source()), plan.id());
             Path place = source(volume, settings.directory(plan.id()));
-            if (!volume.part().isEmpty() && !HostMounts.isMounted(place)) {
+            if (!volume.subpathOrEmpty().isEmpty() && !HostMounts.isMounted(place)) {
                 try {
-                    HostMounts.bindBelow(Path.of(volume.source()), volume.part(), place);
+                    HostMounts.bindBelow(Path.of(volume.source()), volume.subpathOrEmpty(), place);
                 } catch (IOException missing) {
                     throw ContainersException.invalid("cannot access path %s/%s: %s"
-                            .formatted(volume.source(), volume.part(), missing.getMessage()));
+                            .formatted(volume.source(), volume.subpathOrEmpty(), missing.getMessage()));
                 }
             }
         }
@@ -124,7 +124,7 @@ public final class VolumeMounts {
     /// Unmounts what only this container used, after it has ended or could not be started.
     public void releaseAll(ContainerPlan plan) {
         try {
-            SharedNamespaces.leave(plan, settings.directory(plan.id()));
+            SharedNamespaces.unmount(plan, settings.directory(plan.id()));
         } catch (IOException failed) {
             LOG.log(Level.WARNING, "cannot unmount namespace id=" + plan.id(), failed);
         }
@@ -135,7 +135,7 @@ public final class VolumeMounts {
         }
         for (MountPlan.Volume volume : volumes(plan)) {
             try {
-                leave(volume, plan.id());
+                unmountSubpath(volume, plan.id());
                 release(Path.of(volume.source()), plan.id());
             } catch (IOException failed) {
                 LOG.log(Level.WARNING, "cannot unmount volume path=" + volume.source(), failed);
@@ -145,36 +145,36 @@ public final class VolumeMounts {
 
     /// Unmounts everything below a container's directory. Otherwise deleting the directory would delete files of
     /// volumes.
-    public void leave(ContainerPlan plan) throws IOException {
-        SharedNamespaces.leave(plan, settings.directory(plan.id()));
+    public void unmountContainerDirectory(ContainerPlan plan) throws IOException {
+        SharedNamespaces.unmount(plan, settings.directory(plan.id()));
         images.release(plan, plan.id());
         for (MountPlan.Volume volume : volumes(plan)) {
-            leave(volume, plan.id());
+            unmountSubpath(volume, plan.id());
         }
     }
 
-    private void leave(MountPlan.Volume volume, String id) throws IOException {
-        if (!volume.part().isEmpty()) {
+    private void unmountSubpath(MountPlan.Volume volume, String id) throws IOException {
+        if (!volume.subpathOrEmpty().isEmpty()) {
             HostMounts.detach(source(volume, settings.directory(id)));
         }
     }
 
     /// Runs work on the files of a container with its volumes mounted, whether the container runs or not.
-    public <T> T during(Container container, NetworkNamespace.NamespaceAction<T> work) throws IOException {
-        refuseFrozen(container.plan());
-        requireResponses(container.plan());
+    public <T> T withVolumesMounted(Container container, NetworkNamespace.NamespaceAction<T> work) throws IOException {
+        requireNotFrozen(container.plan());
+        requireResponsiveMounts(container.plan());
         var user = new Object();
         List<MountPlan.Volume> volumes = volumes(container.plan());
         if (!container.state().isRunning()
-                && volumes.stream().anyMatch(volume -> !volume.part().isEmpty())) {
+                && volumes.stream().anyMatch(volume -> !volume.subpathOrEmpty().isEmpty())) {
             throw ContainersException.conflict(
                     "container %s uses a part of a volume, which is mounted only while it runs: start it first"
                             .formatted(container.id()));
         }
         try {
-            images.take(container.plan(), user);
+            images.acquire(container.plan(), user);
             for (MountPlan.Volume volume : volumes) {
-                take(Path.of(volume.source()), user);
+                acquire(Path.of(volume.source()), user);
             }
             return work.run();
         } finally {
@@ -191,7 +191,7 @@ public final class VolumeMounts {
     ///
     /// @param data the volume's directory
     /// @param user a key for [#release]
-    public void take(Path data, Object user) throws IOException {
+    public void acquire(Path data, Object user) throws IOException {
         Optional<VolumeDevice> device = retain(data, user);
         if (device.isEmpty()) {
             return;
@@ -236,6 +236,6 @@ public final class VolumeMounts {
     }
 
     private static Optional<VolumeDevice> findDevice(Path data) throws IOException {
-        return Volumes.at(data).filter(Volumes.Volume::isElsewhere).map(VolumeDevice::of);
+        return Volumes.findByDataPath(data).filter(Volumes.Volume::hasOwnFileSystem).map(VolumeDevice::of);
     }
 }

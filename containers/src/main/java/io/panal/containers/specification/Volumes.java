@@ -68,7 +68,7 @@ public final class Volumes {
     public record Volume(
             String name, Instant createdAt, Map<String, String> labels, Map<String, String> options, Path data) {
         /// Whether the volume has a file system of its own, which is mounted only while it is used.
-        public boolean isElsewhere() {
+        public boolean hasOwnFileSystem() {
             return !(options.getOrDefault("type", "") + options.getOrDefault("device", "")).isEmpty();
         }
 
@@ -78,16 +78,16 @@ public final class Volumes {
         }
 
         /// The size of the volume's files; zero for a volume with a file system of its own.
-        public long bytes() throws IOException {
-            return isElsewhere() ? 0 : SingleUseThread.run(() -> FileTrees.sizeBytes(data));
+        public long measureBytes() throws IOException {
+            return hasOwnFileSystem() ? 0 : SingleUseThread.run(() -> FileTrees.sizeBytes(data));
         }
     }
 
     private record VolumeMetadata(Instant createdAt, Map<String, String> labels, Map<String, String> options) {}
 
     /// The path on this host for the source of a bind mount, see [DockerPaths].
-    public Path found(String source) throws IOException {
-        return docker.found(Path.of(source));
+    public Path resolveBindSource(String source) throws IOException {
+        return docker.redirect(Path.of(source));
     }
 
     /// The daemon's data root.
@@ -96,7 +96,7 @@ public final class Volumes {
     }
 
     /// A name for an anonymous volume: 64 hexadecimal digits.
-    public static String freshName() {
+    public static String randomName() {
         byte[] bytes = new byte[32];
         RANDOM.nextBytes(bytes);
         return HexFormat.of().formatHex(bytes);
@@ -121,14 +121,14 @@ public final class Volumes {
             Optional<ContainerSpec.Mount.LogDriverLike> driver =
                     asked.flatMap(ContainerSpec.Mount.VolumeOptions::driverConfig);
             return new RequestedVolume(
-                    source.isEmpty() ? freshName() : source,
+                    source.isEmpty() ? randomName() : source,
                     driver.map(ContainerSpec.Mount.LogDriverLike::name).orElse(""),
                     driver.map(ContainerSpec.Mount.LogDriverLike::options).orElse(Map.of()),
                     asked.map(ContainerSpec.Mount.VolumeOptions::subpath).orElse(""));
         }
 
         /// The mount for a container's plan.
-        public MountPlan mounted(Volume volume, ContainerSpec.Mount mount) {
+        public MountPlan toMountPlan(Volume volume, ContainerSpec.Mount mount) {
             return new MountPlan.Volume(
                     volume.data().toString(),
                     mount.target(),
@@ -143,12 +143,12 @@ public final class Volumes {
         }
 
         /// Why the request cannot be fulfilled, for users; empty if it can.
-        public Optional<String> refusal() {
+        public Optional<String> findError() {
             if (!isLocal()) {
                 return Optional.of("create %s: error looking up volume plugin %s: plugin \"%s\" not found"
                         .formatted(name, driver, driver));
             }
-            if (!isName(name)) {
+            if (!isValidName(name)) {
                 return Optional.of(
                         "create %s: \"%s\" includes invalid characters for a local volume name, only \"[a-zA-Z0-9][a-zA-Z0-9_.-]\" are allowed. If you intended to pass a host directory, use absolute path"
                                 .formatted(name, name));
@@ -157,10 +157,10 @@ public final class Volumes {
             return part.isAbsolute() || part.startsWith("..")
                     ? Optional.of(
                             "invalid mount config for type \"volume\": subpath must be a relative path within the volume")
-                    : mistake().map(reason -> "create %s: %s".formatted(name, reason));
+                    : findOptionError().map(reason -> "create %s: %s".formatted(name, reason));
         }
 
-        private Optional<String> mistake() {
+        private Optional<String> findOptionError() {
             for (String option : new TreeSet<>(options.keySet())) {
                 if (option.equals("size")) {
                     return Optional.of("quota size requested but no quota support");
@@ -177,8 +177,8 @@ public final class Volumes {
     }
 
     /// Whether the text is a valid name for a volume.
-    public static boolean isName(String name) {
-        return VolumeUse.isName(name);
+    public static boolean isValidName(String name) {
+        return VolumeUse.isValidName(name);
     }
 
     /// Finds or creates a volume. As in Docker, an existing volume keeps its labels and options.
@@ -186,7 +186,7 @@ public final class Volumes {
     /// @throws IllegalArgumentException if the name is invalid
     public synchronized Volume ensure(RequestedVolume wish, Map<String, String> labels) throws IOException {
         String name = wish.name();
-        if (!isName(name)) {
+        if (!isValidName(name)) {
             throw new IllegalArgumentException("invalid name for a volume: " + name);
         }
         Optional<Volume> present = find(name);
@@ -194,10 +194,10 @@ public final class Volumes {
             return present.get();
         }
         Path folder = root.resolve(name);
-        Optional<Path> returned = placeInDocker(name);
+        Optional<Path> returned = pathInDocker(name);
         if (returned.isPresent()) {
             if (wish.options().isEmpty() && !UncarriedVolumes.ignoresDocker(labels) && hasFiles(returned.get())) {
-                throw ContainersException.conflict(UncarriedVolumes.onThisServer(name));
+                throw ContainersException.conflict(UncarriedVolumes.localRefusal(name));
             }
             dropClaim(folder.resolve(DATA));
             new DurableFile(folder.resolve(IN_DOCKER)).remove();
@@ -220,7 +220,7 @@ public final class Volumes {
     /// @throws IOException if its description is damaged. It may name another file system, so the volume must not
     ///     be used as a plain directory
     public Optional<Volume> find(String name) throws IOException {
-        if (!isName(name) || !hasData(root.resolve(name))) {
+        if (!isValidName(name) || !hasData(root.resolve(name))) {
             return Optional.empty();
         }
         Path about = root.resolve(name).resolve(ABOUT);
@@ -245,7 +245,7 @@ public final class Volumes {
         try {
             return Objects.requireNonNull(Codec.JSON.read(Files.readAllBytes(file), VolumeMetadata.class), "it is empty");
         } catch (RuntimeException damaged) {
-            throw ContainersException.failed(
+            throw ContainersException.failure(
                     "%s is damaged (%s): restore it, or delete it to keep the volume without labels and options"
                             .formatted(file, DamagedData.reason(damaged)));
         }
@@ -260,7 +260,7 @@ public final class Volumes {
     public static Optional<String> firstWithOptions(Container container) throws IOException {
         for (MountPlan mount : container.plan().mounts()) {
             if (mount instanceof MountPlan.Volume mounted) {
-                Optional<Volume> volume = at(Path.of(mounted.source()));
+                Optional<Volume> volume = findByDataPath(Path.of(mounted.source()));
                 if (volume.isPresent() && !volume.get().options().isEmpty()) {
                     return volume.map(Volume::name);
                 }
@@ -270,7 +270,7 @@ public final class Volumes {
     }
 
     /// The volume whose directory is `data`.
-    static Optional<Volume> at(Path data) throws IOException {
+    static Optional<Volume> findByDataPath(Path data) throws IOException {
         Path folder = data.getParent();
         return folder == null || folder.getParent() == null
                 ? Optional.empty()
@@ -296,7 +296,7 @@ public final class Volumes {
     /// Removes a volume with its files, if it exists.
     public synchronized void remove(String name) throws IOException {
         Path folder = root.resolve(name);
-        if (!isName(name) || !Files.isDirectory(folder)) {
+        if (!isValidName(name) || !Files.isDirectory(folder)) {
             return;
         }
         // A share that arrived during the removal would lose its files.
@@ -331,7 +331,7 @@ public final class Volumes {
     }
 
     /// The directory of Docker from which a volume has come, or to which it has gone.
-    public Optional<Path> placeInDocker(String name) throws IOException {
+    public Optional<Path> pathInDocker(String name) throws IOException {
         return new DurableFile(root.resolve(name).resolve(IN_DOCKER))
                 .read()
                 .map(path -> Path.of(new String(path, StandardCharsets.UTF_8)));
@@ -345,7 +345,7 @@ public final class Volumes {
     /// Lets a volume's files come from Docker or go there. While they are there, [#ensure] makes no empty volume.
     ///
     /// @param labels for a volume that does not exist yet
-    public synchronized void exchange(String name, Map<String, String> labels, Path inDocker, Rename rename)
+    public synchronized void exchangeWithDocker(String name, Map<String, String> labels, Path inDocker, Rename rename)
             throws IOException {
         Path folder = root.resolve(name);
         new DurableFile(folder.resolve(IN_DOCKER)).write(inDocker.toString().getBytes(StandardCharsets.UTF_8));
@@ -388,12 +388,12 @@ public final class Volumes {
     }
 
     /// Whether a volume is anonymous.
-    public static boolean isUnnamed(String volume) {
+    public static boolean isAnonymous(String volume) {
         return UNNAMED.matcher(volume).matches();
     }
 
     /// Whether a container uses the volume whose files are at `data`.
-    public static boolean uses(Container container, String data) {
+    public static boolean isUsedBy(Container container, String data) {
         return sources(container).anyMatch(data::equals);
     }
 
@@ -407,7 +407,7 @@ public final class Volumes {
 
     private static boolean hasFiles(Path data) {
         try (Stream<Path> files =
-                at(data).filter(Volume::isElsewhere).isPresent() ? Stream.empty() : Files.list(data)) {
+                findByDataPath(data).filter(Volume::hasOwnFileSystem).isPresent() ? Stream.empty() : Files.list(data)) {
             return files.findAny().isPresent();
         } catch (IOException _) {
             // It was removed a moment ago.

@@ -44,7 +44,7 @@ public record Accounts(String passwd, String group) {
         var parts = requested.split(":", 2);
         var userPart = parts[0].isEmpty() ? "0" : parts[0];
         var groupPart = parts.length > 1 ? parts[1] : "";
-        Optional<Long> number = number(userPart);
+        Optional<Long> number = parseId(userPart);
         var user = users().filter(candidate ->
                         number.isPresent() ? candidate.uid == number.get() : candidate.name.equals(userPart))
                 .findFirst();
@@ -58,12 +58,12 @@ public record Accounts(String passwd, String group) {
                     .limit(MOST_GROUPS + 1L)
                     .forEach(candidate -> groups.add(candidate.gid)));
         } else {
-            gid = gid(groupPart);
+            gid = resolveGid(groupPart);
         }
         // The list of a process's groups also contains its main group.
         groups.add(gid);
         for (var name : additional) {
-            groups.add(gid(name));
+            groups.add(resolveGid(name));
         }
         if (groups.size() > MOST_GROUPS) {
             throw invalid("user %s is in more than %d groups".formatted(userPart, MOST_GROUPS));
@@ -71,8 +71,8 @@ public record Accounts(String passwd, String group) {
         return new Identity(uid, gid, List.copyOf(groups));
     }
 
-    private long gid(String requested) throws ContainersException {
-        return number(requested)
+    private long resolveGid(String requested) throws ContainersException {
+        return parseId(requested)
                 .or(() -> groups().filter(candidate -> candidate.name.equals(requested))
                         .map(Group::gid)
                         .findFirst())
@@ -81,24 +81,24 @@ public record Accounts(String passwd, String group) {
     }
 
     /// The id that a text is; empty for a name. As in Go, a number may have a sign.
-    private static Optional<Long> number(String text) throws ContainersException {
+    private static Optional<Long> parseId(String text) throws ContainersException {
         if (!text.matches("[-+]?[0-9]+")) {
             return Optional.empty();
         }
-        if (!isNumber(text.replaceFirst("^\\+", ""))) {
+        if (!isValidId(text.replaceFirst("^\\+", ""))) {
             throw invalid("uids and gids must be in range 0-%d, not %s".formatted(LARGEST_ID, text));
         }
         return Optional.of(Long.parseLong(text));
     }
 
     private Stream<User> users() {
-        return entries(passwd, 4)
+        return parseEntries(passwd, 4)
                 .map(fields ->
                         new User(fields.getFirst(), Long.parseLong(fields.get(2)), Long.parseLong(fields.get(3))));
     }
 
     private Stream<Group> groups() {
-        return entries(group, 3)
+        return parseEntries(group, 3)
                 .map(fields -> new Group(
                         fields.getFirst(),
                         Long.parseLong(fields.get(2)),
@@ -107,14 +107,14 @@ public record Accounts(String passwd, String group) {
 
     /// Lines with at least so many fields. All fields from the third to that one must be numbers.
     /// A stranger's line may have millions of fields, so it is never split into all of them.
-    private static Stream<List<String>> entries(String text, int fields) {
+    private static Stream<List<String>> parseEntries(String text, int fields) {
         return text.lines()
                 .map(line -> List.of(line.strip().split(":", 5)))
                 .filter(entry -> entry.size() >= fields)
-                .filter(entry -> entry.subList(2, fields).stream().allMatch(Accounts::isNumber));
+                .filter(entry -> entry.subList(2, fields).stream().allMatch(Accounts::isValidId));
     }
 
-    private static boolean isNumber(String text) {
+    private static boolean isValidId(String text) {
         return text.matches("[0-9]{1,10}") && Long.parseLong(text) <= LARGEST_ID;
     }
 
@@ -125,18 +125,18 @@ public record Accounts(String passwd, String group) {
     /// The current users and groups of a running container.
     ///
     /// @param pid the id of one of its processes
-    public static Accounts inside(int pid) throws IOException {
-        return under(Path.of("/proc", Integer.toString(pid), "root"));
+    public static Accounts readFromProcess(int pid) throws IOException {
+        return readFromRoot(Path.of("/proc", Integer.toString(pid), "root"));
     }
 
     /// The users and groups of the system that has this root directory.
-    public static Accounts under(Path root) throws IOException {
-        return new Accounts(text(root, "/etc/passwd"), text(root, "/etc/group"));
+    public static Accounts readFromRoot(Path root) throws IOException {
+        return new Accounts(readFile(root, "/etc/passwd"), readFile(root, "/etc/group"));
     }
 
     /// Empty unless the path leads to a regular file.
-    private static String text(Path root, String path) throws IOException {
-        try (FileHandle file = FileHandle.inside(root, path)) {
+    private static String readFile(Path root, String path) throws IOException {
+        try (FileHandle file = FileHandle.resolveInRoot(root, path)) {
             if (file.facts().isPipe()) {
                 // runc reads the file too, and would wait for a writer.
                 throw invalid("cannot look up users: %s is a named pipe".formatted(path));

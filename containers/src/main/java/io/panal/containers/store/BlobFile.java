@@ -114,15 +114,15 @@ public final class BlobFile implements AutoCloseable {
         if (!actual.equals(digest)) {
             throw ContainersException.invalid("received digest %s, expected %s".formatted(actual, digest));
         }
-        keep(actual);
+        moveToContentStore(actual);
     }
 
     /// Completes the blob, whatever its digest is.
     ///
     /// @return its digest
-    String end() throws IOException {
+    String commitUnverified() throws IOException {
         String actual = digest();
-        keep(actual);
+        moveToContentStore(actual);
         return actual;
     }
 
@@ -130,13 +130,13 @@ public final class BlobFile implements AutoCloseable {
         return "sha256:" + HexFormat.of().formatHex(hash.digest());
     }
 
-    private void keep(String digest) throws IOException {
+    private void moveToContentStore(String digest) throws IOException {
         flushRest();
         try {
             link(file, blobs.resolve(digest.replace(':', '/')));
             try (var writer = making.write(digest, offset)) {
                 if (!writer.isFinished() && writer.offset() < offset) {
-                    send(writer);
+                    uploadRemainder(writer);
                 }
                 writer.commit();
             }
@@ -156,7 +156,7 @@ public final class BlobFile implements AutoCloseable {
         }
     }
 
-    private void send(ContentWriter writer) throws IOException {
+    private void uploadRemainder(ContentWriter writer) throws IOException {
         try (InputStream in = Channels.newInputStream(channel.position(writer.offset()))) {
             var piece = new byte[PIECE_BYTES];
             for (int count = in.read(piece); count >= 0; count = in.read(piece)) {

@@ -23,13 +23,13 @@ final class BlobInput extends BlockInput {
     public int read(byte[] into, int start, int length) throws IOException {
         int count = piece.read(into, start, length);
         while (count < 0 && !ended) {
-            next();
+            readNextChunk();
             count = piece.read(into, start, length);
         }
         return count;
     }
 
-    private void next() throws IOException {
+    private void readNextChunk() throws IOException {
         try {
             var response = pieces.read();
             ended = response == null;

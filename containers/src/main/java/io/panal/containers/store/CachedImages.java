@@ -39,23 +39,23 @@ public final class CachedImages {
             Files.createDirectories(directory);
             Files.write(file(digest), new byte[0]);
         } catch (IOException failed) {
-            throw ContainersException.failed("cannot write %s: %s".formatted(file(digest), failed.getMessage()));
+            throw ContainersException.failure("cannot write %s: %s".formatted(file(digest), failed.getMessage()));
         }
         lastUses.put(digest, Instant.now());
     }
 
     /// Notes a use of an image, if it is one of these.
-    public synchronized void use(String digest) {
+    public synchronized void recordUse(String digest) {
         lastUses.replace(digest, Instant.now());
     }
 
     /// From now on the image is its user's, also after a power failure.
-    public synchronized void release(String digest) throws ContainersException {
+    public synchronized void untrack(String digest) throws ContainersException {
         if (lastUses.containsKey(digest)) {
             try {
                 new DurableFile(file(digest)).remove();
             } catch (IOException failed) {
-                throw ContainersException.failed("cannot delete %s: %s".formatted(file(digest), failed.getMessage()));
+                throw ContainersException.failure("cannot delete %s: %s".formatted(file(digest), failed.getMessage()));
             }
             lastUses.remove(digest);
         }

@@ -100,7 +100,7 @@ public final class Containerd implements AutoCloseable {
     }
 
     private void makeNamespace() throws ContainersException {
-        var stub = patient(NamespacesGrpc.newBlockingStub(namespaced));
+        var stub = withDefaultTimeout(NamespacesGrpc.newBlockingStub(namespaced));
         var request = CreateNamespaceRequest.newBuilder()
                 .setNamespace(Namespace.newBuilder().setName(NAMESPACE))
                 .build();
@@ -124,13 +124,13 @@ public final class Containerd implements AutoCloseable {
 
     /// The version that containerd reports.
     public String version() throws ContainersException {
-        return call(() -> patient(VersionGrpc.newBlockingStub(channel))
+        return call(() -> withDefaultTimeout(VersionGrpc.newBlockingStub(channel))
                 .version(Empty.getDefaultInstance())
                 .getVersion());
     }
 
     /// Whether containerd responds. If there is no connection, this tries to connect at once.
-    public boolean isAnswering() {
+    public boolean isResponding() {
         channel.resetConnectBackoff();
         try {
             var _ = VersionGrpc.newBlockingStub(channel)
@@ -142,8 +142,8 @@ public final class Containerd implements AutoCloseable {
         }
     }
 
-    /// As [#isAnswering], but waits longer, because a busy host is no failure.
-    public boolean isWorking() {
+    /// As [#isResponding], but waits longer, because a busy host is no failure.
+    public boolean isHealthy() {
         try {
             var _ = VersionGrpc.newBlockingStub(channel)
                     .withWaitForReady()
@@ -161,23 +161,23 @@ public final class Containerd implements AutoCloseable {
     }
 
     public ContainersBlockingStub containers() {
-        return patient(ContainersGrpc.newBlockingStub(namespaced));
+        return withDefaultTimeout(ContainersGrpc.newBlockingStub(namespaced));
     }
 
     public TasksBlockingStub tasks() {
-        return patient(TasksGrpc.newBlockingStub(namespaced));
+        return withDefaultTimeout(TasksGrpc.newBlockingStub(namespaced));
     }
 
     public SnapshotsBlockingStub snapshots() {
-        return patient(SnapshotsGrpc.newBlockingStub(namespaced));
+        return withDefaultTimeout(SnapshotsGrpc.newBlockingStub(namespaced));
     }
 
     ImagesBlockingStub images() {
-        return patient(ImagesGrpc.newBlockingStub(namespaced));
+        return withDefaultTimeout(ImagesGrpc.newBlockingStub(namespaced));
     }
 
     LeasesBlockingStub leases() {
-        return patient(LeasesGrpc.newBlockingStub(namespaced));
+        return withDefaultTimeout(LeasesGrpc.newBlockingStub(namespaced));
     }
 
     /// Without a deadline, because the stream may last for any time.
@@ -186,7 +186,7 @@ public final class Containerd implements AutoCloseable {
     }
 
     ContentBlockingStub content() {
-        return unhurried(ContentGrpc.newBlockingStub(namespaced));
+        return withLongTimeout(ContentGrpc.newBlockingStub(namespaced));
     }
 
     ContentBlockingV2Stub contentStreams() {
@@ -195,21 +195,21 @@ public final class Containerd implements AutoCloseable {
     }
 
     DiffBlockingStub diff() {
-        return unhurried(DiffGrpc.newBlockingStub(namespaced));
+        return withLongTimeout(DiffGrpc.newBlockingStub(namespaced));
     }
 
     /// The same stub, but a lease protects the objects that it creates from garbage collection.
-    static <S extends AbstractStub<S>> S leased(S stub, String lease) {
+    static <S extends AbstractStub<S>> S withLease(S stub, String lease) {
         var headers = new Metadata();
         headers.put(LEASE_HEADER, lease);
         return stub.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
-    private static <S extends AbstractStub<S>> S patient(S stub) {
+    private static <S extends AbstractStub<S>> S withDefaultTimeout(S stub) {
         return stub.withWaitForReady().withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
-    private static <S extends AbstractStub<S>> S unhurried(S stub) {
+    private static <S extends AbstractStub<S>> S withLongTimeout(S stub) {
         return stub.withWaitForReady().withDeadlineAfter(LONG_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
@@ -226,7 +226,7 @@ public final class Containerd implements AutoCloseable {
     }
 
     /// As [#call], but succeeds if the object does not exist.
-    public static void remove(Supplier<?> call) throws ContainersException {
+    public static void callIgnoringMissing(Supplier<?> call) throws ContainersException {
         try {
             var _ = call(call);
         } catch (ContainersException refused) {

@@ -53,7 +53,7 @@ public final class ContainerdProcess implements AutoCloseable {
         this.state = state;
         Files.createDirectories(root);
         Files.createDirectories(state);
-        var running = adopted();
+        var running = findRunningProcess();
         if (running.isPresent()) {
             process = running.get();
             awaitReady();
@@ -63,7 +63,7 @@ public final class ContainerdProcess implements AutoCloseable {
             awaitReady();
             LOG.log(Level.INFO, () -> "containerd started pid=" + process.pid());
         }
-        LastingThreads.platform("containerd-watch").start(this::watch);
+        LastingThreads.platform("containerd-watch").start(this::restartOnExit);
     }
 
     /// Starts or adopts the containerd of these directories, and returns when it responds. Waits as long as it
@@ -88,12 +88,12 @@ public final class ContainerdProcess implements AutoCloseable {
                 throw refused;
             }
             close();
-            throw new IOException(reasonIncomplete(refused), refused);
+            throw new IOException(describePluginFailure(refused), refused);
         }
     }
 
     /// containerd 1.6 listens even if a plugin has failed, and tells the reason only to its log.
-    private String reasonIncomplete(ContainersException refused) throws IOException {
+    private String describePluginFailure(ContainersException refused) throws IOException {
         Path log = state.resolve("containerd.log");
         Optional<String> cause;
         try (var lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
@@ -122,7 +122,7 @@ public final class ContainerdProcess implements AutoCloseable {
     }
 
     /// Stops watching the process without ending it, because the daemon stops but its containers continue.
-    public void release() {
+    public void stopSupervising() {
         stopping = true;
     }
 
@@ -153,18 +153,18 @@ public final class ContainerdProcess implements AutoCloseable {
         return state.resolve("config.toml");
     }
 
-    private Optional<ProcessHandle> adopted() throws IOException {
+    private Optional<ProcessHandle> findRunningProcess() throws IOException {
         if (!Files.exists(pidFile())) {
             return Optional.empty();
         }
         var text = Files.readString(pidFile()).strip();
         return text.matches("[0-9]{1,9}")
-                ? ProcessHandle.of(Long.parseLong(text)).filter(this::isOurs)
+                ? ProcessHandle.of(Long.parseLong(text)).filter(this::isOwnContainerd)
                 : Optional.empty();
     }
 
     /// The kernel may have given the pid to another process in the meantime.
-    private boolean isOurs(ProcessHandle candidate) {
+    private boolean isOwnContainerd(ProcessHandle candidate) {
         return CommandLines.of(candidate).contains(configuration().toString());
     }
 
@@ -200,13 +200,13 @@ public final class ContainerdProcess implements AutoCloseable {
             }
             if (timeout.isOver(ProcessActivity.of(process))) {
                 throw new IOException("containerd does not respond on %s %s; see %s"
-                        .formatted(socket(), timeout.spent(), state.resolve("containerd.log")));
+                        .formatted(socket(), timeout.describeElapsed(), state.resolve("containerd.log")));
             }
             if (timeout.isReminderDue()) {
                 LOG.log(
                         Level.INFO,
                         () -> "waiting for containerd to respond pid=%d seconds=%d"
-                                .formatted(process.pid(), timeout.waited().toSeconds()));
+                                .formatted(process.pid(), timeout.elapsed().toSeconds()));
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
@@ -221,7 +221,7 @@ public final class ContainerdProcess implements AutoCloseable {
         }
     }
 
-    private void watch() {
+    private void restartOnExit() {
         while (!stopping) {
             var watched = process;
             watched.onExit().join();

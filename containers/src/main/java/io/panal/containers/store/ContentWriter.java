@@ -34,17 +34,17 @@ public final class ContentWriter implements AutoCloseable {
         this.reference = reference;
         this.digest = digest;
         this.sizeBytes = sizeBytes;
-        look();
+        awaitWriteLock();
     }
 
     /// Reads how much of the blob exists. If another writer is active, waits for it, because the blob is usually
     /// complete afterwards.
-    private void look() throws ContainersException {
+    private void awaitWriteLock() throws ContainersException {
         for (long pause = SHORTEST_PAUSE_MILLIS; isLocked(); pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
             try {
                 Thread.sleep(pause);
             } catch (InterruptedException _) {
-                throw interrupted();
+                throw interruptFailure();
             }
             call = stub.write();
         }
@@ -113,7 +113,7 @@ public final class ContentWriter implements AutoCloseable {
             var _ = receive();
             call.halfClose();
             // Reading until the end of the call frees its buffers.
-            while (next() != null) {}
+            while (readResponse() != null) {}
         } catch (ContainersException refused) {
             // containerd reports CONFLICT if the blob already exists, and "unexpected commit" if digest or size
             // are wrong.
@@ -141,12 +141,12 @@ public final class ContentWriter implements AutoCloseable {
         } catch (StatusException refused) {
             throw new ContainersException(refused.getStatus().asRuntimeException());
         } catch (InterruptedException _) {
-            throw interrupted();
+            throw interruptFailure();
         }
     }
 
     private WriteContentResponse receive() throws ContainersException {
-        var response = next();
+        var response = readResponse();
         if (response == null) {
             throw new ContainersException(
                     ContainersException.Reason.UNAVAILABLE, "containerd ended the upload of " + digest);
@@ -155,7 +155,7 @@ public final class ContentWriter implements AutoCloseable {
     }
 
     /// @return null at the end of the call
-    private @Nullable WriteContentResponse next() throws ContainersException {
+    private @Nullable WriteContentResponse readResponse() throws ContainersException {
         try {
             return call.read();
         } catch (StatusException refused) {
@@ -163,11 +163,11 @@ public final class ContentWriter implements AutoCloseable {
         } catch (StatusRuntimeException refused) {
             throw new ContainersException(refused);
         } catch (InterruptedException _) {
-            throw interrupted();
+            throw interruptFailure();
         }
     }
 
-    private static ContainersException interrupted() {
+    private static ContainersException interruptFailure() {
         Thread.currentThread().interrupt();
         return new ContainersException(ContainersException.Reason.UNAVAILABLE, "interrupted");
     }

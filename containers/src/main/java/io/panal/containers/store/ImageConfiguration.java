@@ -11,7 +11,7 @@ import java.util.Optional;
 /// @param layers digests of the uncompressed layers, lowest first
 /// @param volumes paths for which containers get a volume
 /// @param ports the ports, as the image's maker wrote them; [io.panal.core.text.ExposedPorts] reads them
-/// @param steps the length of its history, which only [ImageStore#source] has
+/// @param steps the length of its history, which only [ImageStore#readConfigurationJson] has
 public record ImageConfiguration(
         String id,
         String architecture,

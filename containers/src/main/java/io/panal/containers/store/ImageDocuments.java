@@ -33,8 +33,8 @@ public final class ImageDocuments {
     private ImageDocuments() {}
 
     /// @return empty if the document is an index, which has no configuration
-    static Optional<Manifest> manifest(byte[] json) {
-        var tree = tree(json);
+    static Optional<Manifest> parseManifest(byte[] json) {
+        var tree = parseJson(json);
         if (!tree.has("config")) {
             return Optional.empty();
         }
@@ -47,19 +47,19 @@ public final class ImageDocuments {
 
     /// The media type in a manifest; OCI's if the manifest has none.
     static String mediaType(byte[] json) {
-        return tree(json).path("mediaType").asString(OCI_MANIFEST);
+        return parseJson(json).path("mediaType").asString(OCI_MANIFEST);
     }
 
     /// The manifests in an index.
-    static List<Blob> indexed(byte[] json) {
-        return tree(json)
+    static List<Blob> parseIndex(byte[] json) {
+        return parseJson(json)
                 .path("manifests")
                 .valueStream()
                 .map(ImageDocuments::blob)
                 .toList();
     }
 
-    private static JsonNode tree(byte[] json) {
+    private static JsonNode parseJson(byte[] json) {
         return LimitedJson.read("the manifest", json, LARGEST_BYTES);
     }
 
@@ -70,7 +70,7 @@ public final class ImageDocuments {
                 node.path("size").asLong(0));
     }
 
-    static ImageConfiguration configuration(String digest, byte[] json) {
+    static ImageConfiguration parseConfiguration(String digest, byte[] json) {
         var tree = ConfigurationDocument.read(json);
         var config = tree.path("config");
         return new ImageConfiguration(
@@ -85,7 +85,7 @@ public final class ImageDocuments {
                         .map(Map.Entry::getKey)
                         .toList(),
                 config.path("Volumes").propertyStream().map(Map.Entry::getKey).toList(),
-                texts(config.path("Labels")),
+                stringMap(config.path("Labels")),
                 health(config.path("Healthcheck")),
                 tree.path("history").size());
     }
@@ -141,7 +141,7 @@ public final class ImageDocuments {
         return array.valueStream().map(JsonNode::asString).toList();
     }
 
-    private static Map<String, String> texts(JsonNode object) {
+    private static Map<String, String> stringMap(JsonNode object) {
         var texts = new LinkedHashMap<String, String>();
         object.propertyStream()
                 .forEach(entry -> texts.put(entry.getKey(), entry.getValue().asString()));
@@ -151,7 +151,7 @@ public final class ImageDocuments {
     /// The name of each layer's snapshot (ChainID). It depends on the layer and all below it.
     ///
     /// Source: image-spec `config.md`, "Layer ChainID".
-    public static List<String> chain(List<String> layers) {
+    public static List<String> chainIds(List<String> layers) {
         var chain = new ArrayList<String>();
         for (var layer : layers) {
             chain.add(
@@ -165,7 +165,7 @@ public final class ImageDocuments {
     }
 
     /// containerd's labels on a manifest, which protect the configuration and the layers from garbage collection.
-    static Map<String, String> references(Manifest manifest) {
+    static Map<String, String> gcLabels(Manifest manifest) {
         var labels = new LinkedHashMap<String, String>();
         labels.put(
                 "containerd.io/gc.ref.content.config", manifest.configuration().digest());
@@ -176,8 +176,8 @@ public final class ImageDocuments {
         return labels;
     }
 
-    /// As [#references], for the manifests of an index that this host has.
-    static Map<String, String> references(Stream<Blob> held) {
+    /// As [#gcLabels], for the manifests of an index that this host has.
+    static Map<String, String> gcLabels(Stream<Blob> held) {
         var labels = new LinkedHashMap<String, String>();
         held.forEach(blob -> labels.put("containerd.io/gc.ref.content.m." + labels.size(), blob.digest()));
         return labels;

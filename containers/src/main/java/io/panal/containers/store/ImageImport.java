@@ -64,11 +64,11 @@ public final class ImageImport implements AutoCloseable {
     ///
     /// Waits for the garbage collection: after a power failure, containerd may list blobs of these imports that
     /// have no file, and the next import would rely on them.
-    static void endAll(Containerd containerd) throws ContainersException {
+    static void deleteStaleLeases(Containerd containerd) throws ContainersException {
         var leases = Containerd.call(() -> containerd.leases().list(ListRequest.getDefaultInstance()));
         for (var lease : leases.getLeasesList()) {
             if (lease.getId().startsWith(LEASE)) {
-                end(
+                deleteLease(
                         containerd,
                         DeleteRequest.newBuilder()
                                 .setId(lease.getId())
@@ -78,8 +78,8 @@ public final class ImageImport implements AutoCloseable {
         }
     }
 
-    private static void end(Containerd containerd, DeleteRequest request) throws ContainersException {
-        Containerd.remove(() -> containerd.leases().delete(request));
+    private static void deleteLease(Containerd containerd, DeleteRequest request) throws ContainersException {
+        Containerd.callIgnoringMissing(() -> containerd.leases().delete(request));
     }
 
     /// Protects a blob that the store already has, such as one of an image that is being removed.
@@ -105,12 +105,12 @@ public final class ImageImport implements AutoCloseable {
 
     /// Opens a blob for writing. Check [ContentWriter#isFinished] first, because the blob may already exist.
     public ContentWriter write(String digest, long sizeBytes) throws ContainersException {
-        return ContentWriter.open(Containerd.leased(containerd.contentStreams(), lease), digest, sizeBytes);
+        return ContentWriter.open(Containerd.withLease(containerd.contentStreams(), lease), digest, sizeBytes);
     }
 
     /// Opens a missing blob for writing, and continues where an earlier attempt has stopped.
-    public BlobFile take(String digest) throws IOException {
-        return store.file(this, Optional.of(digest));
+    public BlobFile openBlobFile(String digest) throws IOException {
+        return store.openBlobFile(this, Optional.of(digest));
     }
 
     /// Writes a small blob.
@@ -132,8 +132,8 @@ public final class ImageImport implements AutoCloseable {
     /// @param manifestDigest the digest of the platform's manifest; equal to `root` without an index
     public StoredImage complete(List<String> names, String root, String mediaType, String manifestDigest)
             throws ContainersException {
-        store.cached().release(root);
-        return named(names, root, mediaType, manifestDigest);
+        store.cached().untrack(root);
+        return unpackAndTag(names, root, mediaType, manifestDigest);
     }
 
     /// As [#complete], for an image from elsewhere: if this host does not have it yet, it is one of the
@@ -141,18 +141,18 @@ public final class ImageImport implements AutoCloseable {
     public StoredImage completePulled(List<String> names, String root, String mediaType, String manifestDigest)
             throws ContainersException {
         boolean isNew = store.nameOf(root).isEmpty();
-        StoredImage image = named(names, root, mediaType, manifestDigest);
+        StoredImage image = unpackAndTag(names, root, mediaType, manifestDigest);
         if (isNew) {
             store.cached().add(root);
         }
-        store.cached().use(root);
+        store.cached().recordUse(root);
         return image;
     }
 
-    private StoredImage named(List<String> names, String root, String mediaType, String manifestDigest)
+    private StoredImage unpackAndTag(List<String> names, String root, String mediaType, String manifestDigest)
             throws ContainersException {
         try {
-            prepare(root, manifestDigest);
+            labelAndUnpack(root, manifestDigest);
         } catch (JacksonException wrong) {
             throw invalid(wrong);
         }
@@ -165,13 +165,13 @@ public final class ImageImport implements AutoCloseable {
                 .build();
         store.flushBlobNames();
         for (var name : names) {
-            store.name(name, target);
+            store.assignName(name, target);
         }
         return store.describe(root);
     }
 
     /// Unpacks each layer as soon as it and those below it have arrived. [#completePulled] then finds them.
-    public void unpackArriving(String manifestDigest, ContentSink.Downloads downloads) throws IOException {
+    public void unpackWhileDownloading(String manifestDigest, ContentSink.Downloads downloads) throws IOException {
         try {
             var manifest = manifest(manifestDigest);
             downloads.await(manifest.configuration().digest());
@@ -191,12 +191,12 @@ public final class ImageImport implements AutoCloseable {
     }
 
     private Manifest manifest(String manifestDigest) throws ContainersException {
-        return ImageDocuments.manifest(store.readAll(manifestDigest))
+        return ImageDocuments.parseManifest(store.readAll(manifestDigest))
                 .orElseThrow(() -> ContainersException.invalid("not the manifest of an image: " + manifestDigest));
     }
 
     private ImageConfiguration configuration(String manifestDigest, Manifest manifest) throws ContainersException {
-        var configuration = ImageDocuments.configuration(
+        var configuration = ImageDocuments.parseConfiguration(
                 manifest.configuration().digest(),
                 store.readAll(manifest.configuration().digest()));
         if (configuration.layers().size() != manifest.layers().size()) {
@@ -209,22 +209,22 @@ public final class ImageImport implements AutoCloseable {
         return configuration;
     }
 
-    private void prepare(String root, String manifestDigest) throws ContainersException {
+    private void labelAndUnpack(String root, String manifestDigest) throws ContainersException {
         var manifest = manifest(manifestDigest);
         var configuration = configuration(manifestDigest, manifest);
-        label(manifestDigest, ImageDocuments.references(manifest));
+        setBlobLabels(manifestDigest, ImageDocuments.gcLabels(manifest));
         if (!root.equals(manifestDigest)) {
-            var held = ImageDocuments.indexed(store.readAll(root)).stream()
+            var held = ImageDocuments.parseIndex(store.readAll(root)).stream()
                     .filter(blob -> blob.digest().equals(manifestDigest));
-            label(root, ImageDocuments.references(held));
+            setBlobLabels(root, ImageDocuments.gcLabels(held));
         }
         unpack(manifest, configuration);
     }
 
     /// Adds an uncompressed archive as a layer.
-    public ImageLayer layer(Path archive) throws IOException {
+    public ImageLayer addLayer(Path archive) throws IOException {
         try (var in = Files.newInputStream(archive)) {
-            return layer(in, Files.size(archive), Optional.empty());
+            return addLayer(in, Files.size(archive), Optional.empty());
         }
     }
 
@@ -233,10 +233,10 @@ public final class ImageImport implements AutoCloseable {
     /// @param content may continue after the layer
     /// @param sizeBytes the size of the layer
     /// @param unpacked digest of the uncompressed layer; empty if the layer is not compressed
-    public ImageLayer layer(InputStream content, long sizeBytes, Optional<String> unpacked) throws IOException {
+    public ImageLayer addLayer(InputStream content, long sizeBytes, Optional<String> unpacked) throws IOException {
         var compression = Compression.NONE;
         var piece = new byte[PIECE_BYTES];
-        try (var blob = store.file(this, Optional.empty())) {
+        try (var blob = store.openBlobFile(this, Optional.empty())) {
             for (long left = sizeBytes; left > 0; ) {
                 int count = content.readNBytes(piece, 0, (int) Math.min(piece.length, left));
                 if (count == 0) {
@@ -248,7 +248,7 @@ public final class ImageImport implements AutoCloseable {
                 blob.write(ByteBuffer.wrap(piece, 0, count));
                 left -= count;
             }
-            String digest = blob.end();
+            String digest = blob.commitUnverified();
             return new ImageLayer(compression.mediaType(), digest, unpacked.orElse(digest), sizeBytes);
         }
     }
@@ -260,8 +260,8 @@ public final class ImageImport implements AutoCloseable {
     }
 
     /// Adds a layer while it is written.
-    public ImageLayer layer(LayerSource source) throws IOException, InterruptedException {
-        try (var out = new LayerOutput(store.file(this, Optional.empty()))) {
+    public ImageLayer addLayer(LayerSource source) throws IOException, InterruptedException {
+        try (var out = new LayerOutput(store.openBlobFile(this, Optional.empty()))) {
             source.write(out);
             return out.finish();
         }
@@ -271,19 +271,19 @@ public final class ImageImport implements AutoCloseable {
     /// no files afterwards.
     ///
     /// @param parent the layers below, lowest first
-    public void keep(String container, List<ImageLayer> parent, ImageLayer layer) throws ContainersException {
-        var digests = ImageLayer.appended(parent, layer).stream()
+    public void commitSnapshot(String container, List<ImageLayer> parent, ImageLayer layer) throws ContainersException {
+        var digests = ImageLayer.withTopLayer(parent, layer).stream()
                 .map(ImageLayer::unpacked)
                 .toList();
         var commit = CommitSnapshotRequest.newBuilder()
                 .setSnapshotter(Containerd.SNAPSHOTTER)
                 .setKey(container)
-                .setName(ImageDocuments.chain(digests).getLast())
+                .setName(ImageDocuments.chainIds(digests).getLast())
                 .build();
         store.flushLayers();
         try {
             var _ = Containerd.call(
-                    () -> Containerd.leased(containerd.snapshots(), lease).commit(commit));
+                    () -> Containerd.withLease(containerd.snapshots(), lease).commit(commit));
         } catch (ContainersException refused) {
             // The same layer already exists.
             if (refused.reason() != ContainersException.Reason.CONFLICT) {
@@ -297,7 +297,7 @@ public final class ImageImport implements AutoCloseable {
     ///
     /// @param left mounts of the file system below the layer
     /// @param right mounts of the file system that contains the changes
-    public ImageLayer difference(List<Mount> left, List<Mount> right) throws ContainersException {
+    public ImageLayer createDiffLayer(List<Mount> left, List<Mount> right) throws ContainersException {
         var type = Compression.NONE.mediaType();
         var request = DiffRequest.newBuilder()
                 .addAllLeft(left)
@@ -306,7 +306,7 @@ public final class ImageImport implements AutoCloseable {
                 .setRef(lease + "-diff")
                 .build();
         var blob = Containerd.call(
-                        () -> Containerd.leased(containerd.diff(), lease).diff(request))
+                        () -> Containerd.withLease(containerd.diff(), lease).diff(request))
                 .getDiff();
         var about = InfoRequest.newBuilder().setDigest(blob.getDigest()).build();
         var unpacked = Containerd.call(() -> containerd.content().info(about).getInfo())
@@ -318,31 +318,31 @@ public final class ImageImport implements AutoCloseable {
     ///
     /// @param layers lowest first
     /// @param configuration the configuration without its layers, which are added
-    public StoredImage compose(List<ImageLayer> layers, ObjectNode configuration, List<String> names)
+    public StoredImage createImage(List<ImageLayer> layers, ObjectNode configuration, List<String> names)
             throws ContainersException {
         var document = configuration.deepCopy();
         var root = document.putObject("rootfs");
         root.put("type", "layers");
         var digests = root.putArray("diff_ids");
         layers.forEach(layer -> digests.add(layer.unpacked()));
-        return compose(layers, JsonMapper.shared().writeValueAsBytes(document), names);
+        return createImage(layers, JsonMapper.shared().writeValueAsBytes(document), names);
     }
 
     /// Creates an image from existing layers.
     ///
     /// @param layers lowest first
     /// @param config stored unchanged, because its digest is the image's id
-    public StoredImage compose(List<ImageLayer> layers, byte[] config, List<String> names) throws ContainersException {
-        return compose(layers, config, names, _ -> {});
+    public StoredImage createImage(List<ImageLayer> layers, byte[] config, List<String> names) throws ContainersException {
+        return createImage(layers, config, names, _ -> {});
     }
 
     /// @param finish changes the manifest before it is written
-    public StoredImage compose(List<ImageLayer> layers, byte[] config, List<String> names, Consumer<ObjectNode> finish)
+    public StoredImage createImage(List<ImageLayer> layers, byte[] config, List<String> names, Consumer<ObjectNode> finish)
             throws ContainersException {
         var manifest = JsonMapper.shared().createObjectNode();
         manifest.put("schemaVersion", 2);
         manifest.put("mediaType", OCI_MANIFEST);
-        describe(manifest.putObject("config"), "application/vnd.oci.image.config.v1+json", config);
+        fillDescriptor(manifest.putObject("config"), "application/vnd.oci.image.config.v1+json", config);
         var list = manifest.putArray("layers");
         for (var layer : layers) {
             list.addObject()
@@ -362,7 +362,7 @@ public final class ImageImport implements AutoCloseable {
     ///
     /// @param images each for another platform
     /// @param finish changes the index before it is written
-    public StoredImage index(List<StoredImage> images, List<String> names, Consumer<ObjectNode> finish)
+    public StoredImage createIndex(List<StoredImage> images, List<String> names, Consumer<ObjectNode> finish)
             throws ContainersException {
         var index =
                 JsonMapper.shared().createObjectNode().put("schemaVersion", 2).put("mediaType", MediaType.OCI_INDEX);
@@ -370,7 +370,7 @@ public final class ImageImport implements AutoCloseable {
         for (var image : images) {
             var manifest = store.manifest(image);
             store.platform(image)
-                    .describe(list.addObject()
+                    .writeTo(list.addObject()
                             .put("mediaType", manifest.mediaType())
                             .put("digest", manifest.digest())
                             .put("size", manifest.sizeBytes())
@@ -380,7 +380,7 @@ public final class ImageImport implements AutoCloseable {
         var bytes = JsonMapper.shared().writeValueAsBytes(index);
         var digest = ImageDocuments.digest(bytes);
         write(digest, bytes);
-        label(digest, ImageDocuments.references(ImageDocuments.indexed(bytes).stream()));
+        setBlobLabels(digest, ImageDocuments.gcLabels(ImageDocuments.parseIndex(bytes).stream()));
         return complete(
                 names,
                 digest,
@@ -388,7 +388,7 @@ public final class ImageImport implements AutoCloseable {
                 store.manifest(images.getFirst()).digest());
     }
 
-    private static void describe(ObjectNode descriptor, String mediaType, byte[] content) {
+    private static void fillDescriptor(ObjectNode descriptor, String mediaType, byte[] content) {
         descriptor.put("mediaType", mediaType);
         descriptor.put("digest", ImageDocuments.digest(content));
         descriptor.put("size", content.length);
@@ -405,10 +405,10 @@ public final class ImageImport implements AutoCloseable {
                 unpacking.unpack(layer);
             }
         }
-        label(configuration.id(), Map.of("containerd.io/gc.ref.snapshot." + Containerd.SNAPSHOTTER, top));
+        setBlobLabels(configuration.id(), Map.of("containerd.io/gc.ref.snapshot." + Containerd.SNAPSHOTTER, top));
     }
 
-    private void label(String digest, Map<String, String> labels) throws ContainersException {
+    private void setBlobLabels(String digest, Map<String, String> labels) throws ContainersException {
         var request = UpdateRequest.newBuilder()
                 .setInfo(Info.newBuilder().setDigest(digest).putAllLabels(labels));
         for (var label : labels.keySet()) {
@@ -420,7 +420,7 @@ public final class ImageImport implements AutoCloseable {
     /// Ends the protection from garbage collection. containerd then deletes blobs that no image uses.
     @Override
     public void close() throws ContainersException {
-        store.ended(this);
-        end(containerd, DeleteRequest.newBuilder().setId(lease).build());
+        store.onImportClosed(this);
+        deleteLease(containerd, DeleteRequest.newBuilder().setId(lease).build());
     }
 }

@@ -17,7 +17,7 @@ public record ImageLayer(String mediaType, String digest, String unpacked, long 
     }
 
     /// Adds a layer on top of others.
-    public static List<ImageLayer> appended(List<ImageLayer> layers, ImageLayer top) {
+    public static List<ImageLayer> withTopLayer(List<ImageLayer> layers, ImageLayer top) {
         return Stream.concat(layers.stream(), Stream.of(top)).toList();
     }
 

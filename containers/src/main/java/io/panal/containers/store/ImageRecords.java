@@ -43,14 +43,14 @@ final class ImageRecords {
             return;
         }
         String longer = (char) first + suffix;
-        if (!read(matching("^" + literal(longer) + "$"))) {
+        if (!read(nameFilterRequest("^" + escapeString(longer) + "$"))) {
             LOG.log(Level.ERROR, () -> "set aside an image whose record is too large name=" + longer);
         }
         readPart(FIRST, LAST, longer);
     }
 
     private void readPart(int first, int last, String suffix) throws ContainersException {
-        if (!read(matching("[%s-%s]%s$".formatted(escaped(first), escaped(last), literal(suffix))))) {
+        if (!read(nameFilterRequest("[%s-%s]%s$".formatted(escapeCharacter(first), escapeCharacter(last), escapeString(suffix))))) {
             readHalves(first, last, suffix);
         }
     }
@@ -70,18 +70,18 @@ final class ImageRecords {
         }
     }
 
-    private static ListImagesRequest matching(String expression) {
+    private static ListImagesRequest nameFilterRequest(String expression) {
         return ListImagesRequest.newBuilder()
                 .addFilters("name~=\"" + expression + "\"")
                 .build();
     }
 
-    private static String literal(String text) {
-        return text.chars().mapToObj(ImageRecords::escaped).collect(Collectors.joining());
+    private static String escapeString(String text) {
+        return text.chars().mapToObj(ImageRecords::escapeCharacter).collect(Collectors.joining());
     }
 
     /// The filter's quotes consume one of the two backslashes.
-    private static String escaped(int character) {
+    private static String escapeCharacter(int character) {
         return "\\\\x%02x".formatted(character);
     }
 }

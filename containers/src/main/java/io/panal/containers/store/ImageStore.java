@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
 /// The images on this host: names, blobs and unpacked layers, which containerd stores. Start at [#find], and at
-/// [#begin] to add an image.
+/// [#beginImport] to add an image.
 ///
 /// Callers resolve short names; this class stores names unchanged. Safe for concurrent use.
 public final class ImageStore {
@@ -88,9 +88,9 @@ public final class ImageStore {
     private final MemoryAccount.Claim memory =
             MemoryAccount.OF_DAEMON.open(new MemoryOwner("images", 100), "the settings");
 
-    /// @param itself the platform's manifest
+    /// @param descriptor the platform's manifest
     private record ImageMetadata(
-            ImageManifest itself,
+            ImageManifest descriptor,
             Manifest manifest,
             ImageConfiguration configuration,
             List<StoredImage.Layer> layers,
@@ -111,7 +111,7 @@ public final class ImageStore {
         this.partial = new PartialBlobs(data.resolve("arriving"));
         this.cached = new CachedImages(data.resolve("cached-images"));
         try {
-            ImageImport.endAll(containerd);
+            ImageImport.deleteStaleLeases(containerd);
         } catch (ContainersException failed) {
             // The daemon must start on a full disk too; the leases also expire by themselves.
             LOG.log(Level.WARNING, () -> "could not end unfinished imports of images reason=" + failed.text());
@@ -120,7 +120,7 @@ public final class ImageStore {
     }
 
     /// Begins to add an image.
-    public ImageImport begin() throws ContainersException {
+    public ImageImport beginImport() throws ContainersException {
         var making = new ImageImport(containerd, this);
         try (var _ = HeldLock.lock(eviction)) {
             imports.add(making);
@@ -128,7 +128,7 @@ public final class ImageStore {
         return making;
     }
 
-    void ended(ImageImport making) {
+    void onImportClosed(ImageImport making) {
         try (var _ = HeldLock.lock(eviction)) {
             imports.remove(making);
         }
@@ -144,7 +144,7 @@ public final class ImageStore {
                 return directory;
             });
         } catch (IOException failed) {
-            throw ContainersException.failed("cannot write a layer to the disk: " + failed.getMessage());
+            throw ContainersException.failure("cannot write a layer to the disk: " + failed.getMessage());
         }
     }
 
@@ -156,7 +156,7 @@ public final class ImageStore {
                 DurableFile.flush(algorithm);
             }
         } catch (IOException failed) {
-            throw ContainersException.failed("cannot write an image to the disk: " + failed.getMessage());
+            throw ContainersException.failure("cannot write an image to the disk: " + failed.getMessage());
         }
     }
 
@@ -181,21 +181,21 @@ public final class ImageStore {
     }
 
     /// Looks a name up for somebody who is about to use its image, which then stays for a while.
-    private @Nullable Descriptor used(String name) {
+    private @Nullable Descriptor findAndRecordUse(String name) {
         try (var _ = HeldLock.lock(eviction)) {
             var target = names.get(name);
             if (target != null) {
-                cached.use(target.getDigest());
+                cached.recordUse(target.getDigest());
             }
             return target;
         }
     }
 
     /// What an image takes on the disk, in bytes: its blobs by digest, and its unpacked layers by their chain.
-    public Map<String, Long> parts(StoredImage image) throws ContainersException {
-        var known = known(image.digest());
+    public Map<String, Long> diskUsageByPart(StoredImage image) throws ContainersException {
+        var known = cachedMetadata(image.digest());
         Map<String, Long> parts = new HashMap<>();
-        parts.put(known.itself().digest(), known.itself().sizeBytes());
+        parts.put(known.descriptor().digest(), known.descriptor().sizeBytes());
         parts.put(
                 known.manifest().configuration().digest(),
                 known.manifest().configuration().sizeBytes());
@@ -211,8 +211,8 @@ public final class ImageStore {
     }
 
     /// @param digest the digest of a blob that no other import is writing; empty if it is not known yet
-    BlobFile file(ImageImport making, Optional<String> digest) throws IOException {
-        Path file = digest.map(partial::take).orElseGet(partial::takeNew);
+    BlobFile openBlobFile(ImageImport making, Optional<String> digest) throws IOException {
+        Path file = digest.map(partial::acquire).orElseGet(partial::acquireTemporary);
         try {
             return new BlobFile(making, partial, file, blobs);
         } catch (IOException failed) {
@@ -235,7 +235,7 @@ public final class ImageStore {
 
     /// An image's layers, lowest first, with OCI's media types.
     public List<ImageLayer> layers(StoredImage image) throws ContainersException {
-        var manifest = known(image.digest()).manifest();
+        var manifest = cachedMetadata(image.digest()).manifest();
         var layers = new ArrayList<ImageLayer>();
         for (int i = 0; i < manifest.layers().size(); i++) {
             var blob = manifest.layers().get(i);
@@ -247,23 +247,23 @@ public final class ImageStore {
 
     /// The manifest for this host's platform, even if the image was pulled by an index.
     public ImageManifest manifest(StoredImage image) throws ContainersException {
-        return known(image.digest()).itself();
+        return cachedMetadata(image.digest()).descriptor();
     }
 
     /// The original JSON of an image's configuration, which stays on the disk.
-    public byte[] source(StoredImage image) throws ContainersException {
+    public byte[] readConfigurationJson(StoredImage image) throws ContainersException {
         return readChecked(image.configuration().id());
     }
 
     /// An image's platform, with its variant.
     public Platform platform(StoredImage image) throws ContainersException {
-        return Platform.of(ConfigurationDocument.read(source(image)));
+        return Platform.of(ConfigurationDocument.read(readConfigurationJson(image)));
     }
 
     /// The images of an index that this host has, which may have no name; empty for an image without an index.
-    public List<StoredImage> members(StoredImage image) throws ContainersException {
+    public List<StoredImage> platformImages(StoredImage image) throws ContainersException {
         var members = new ArrayList<StoredImage>();
-        for (var blob : ImageDocuments.indexed(readChecked(image.digest()))) {
+        for (var blob : ImageDocuments.parseIndex(readChecked(image.digest()))) {
             if (size(blob.digest()).isPresent()) {
                 members.add(describe(blob.digest()));
             }
@@ -273,7 +273,7 @@ public final class ImageStore {
 
     /// Whether an image has this name; this counts as a use of it.
     public boolean has(String name) {
-        return used(name) != null;
+        return findAndRecordUse(name) != null;
     }
 
     /// Any name of the image whose manifest or index has this digest; empty if there is none.
@@ -288,16 +288,16 @@ public final class ImageStore {
     ///
     /// @throws ContainersException FAILED if the image is damaged; the message says what to do
     public Optional<StoredImage> find(String name) throws ContainersException {
-        return whole(name, used(name));
+        return requireIntact(name, findAndRecordUse(name));
     }
 
-    private Optional<StoredImage> whole(String name, @Nullable Descriptor target) throws ContainersException {
+    private Optional<StoredImage> requireIntact(String name, @Nullable Descriptor target) throws ContainersException {
         if (target == null) {
             return Optional.empty();
         }
-        var damage = damage(target.getDigest());
+        var damage = findDamage(target.getDigest());
         if (damage.isPresent()) {
-            throw ContainersException.failed(
+            throw ContainersException.failure(
                     "image %s is damaged (%s): remove it with \"docker rmi -f %s\", then pull or build it again"
                             .formatted(name, damage.get(), isInternal(name) ? target.getDigest() : name));
         }
@@ -305,21 +305,21 @@ public final class ImageStore {
     }
 
     /// As [#find], but a damaged image counts as absent. For callers that also work after an image's removal.
-    public Optional<StoredImage> findWhole(String name) throws ContainersException {
-        return isDamaged(name) ? Optional.empty() : whole(name, names.get(name));
+    public Optional<StoredImage> findIntact(String name) throws ContainersException {
+        return isDamaged(name) ? Optional.empty() : requireIntact(name, names.get(name));
     }
 
     /// Whether the name belongs to an image whose documents or layers cannot be read.
     public boolean isDamaged(String name) throws ContainersException {
         var target = names.get(name);
-        return target != null && damage(target.getDigest()).isPresent();
+        return target != null && findDamage(target.getDigest()).isPresent();
     }
 
     /// The names of all damaged images, by the digest of their manifest or index.
-    public Map<String, List<String>> damaged() throws ContainersException {
+    public Map<String, List<String>> listDamaged() throws ContainersException {
         var damaged = new TreeMap<String, List<String>>();
         for (var image : namesByDigest().entrySet()) {
-            if (damage(image.getKey()).isPresent()) {
+            if (findDamage(image.getKey()).isPresent()) {
                 damaged.put(image.getKey(), image.getValue());
             }
         }
@@ -327,9 +327,9 @@ public final class ImageStore {
     }
 
     /// Why an image cannot be read; empty if it can, or if it has been removed meanwhile.
-    private Optional<String> damage(String digest) throws ContainersException {
+    private Optional<String> findDamage(String digest) throws ContainersException {
         try {
-            var _ = known(digest);
+            var _ = cachedMetadata(digest);
             return Optional.empty();
         } catch (ContainersException failed) {
             if (failed.reason() == ContainersException.Reason.UNAVAILABLE) {
@@ -360,20 +360,20 @@ public final class ImageStore {
 
     /// Gives an image another name, and makes it its user's. If another image has that name, it loses it.
     public void tag(String name, String otherName) throws ContainersException {
-        var target = required(name);
-        cached.release(target.getDigest());
-        name(otherName, target);
+        var target = requireDescriptor(name);
+        cached.untrack(target.getDigest());
+        assignName(otherName, target);
     }
 
     /// As [#tag], for the daemon's own purposes: a cached image stays one.
     public void alias(String name, String otherName) throws ContainersException {
-        name(otherName, required(name));
+        assignName(otherName, requireDescriptor(name));
     }
 
-    private Descriptor required(String name) throws ContainersException {
-        var target = used(name);
+    private Descriptor requireDescriptor(String name) throws ContainersException {
+        var target = findAndRecordUse(name);
         if (target == null) {
-            throw missing(name);
+            throw noSuchImage(name);
         }
         return target;
     }
@@ -383,16 +383,16 @@ public final class ImageStore {
     public void remove(String name) throws ContainersException {
         var target = names.remove(name);
         if (target == null) {
-            throw missing(name);
+            throw noSuchImage(name);
         }
         if (nameOf(target.getDigest()).isEmpty()) {
-            cached.release(target.getDigest());
+            cached.untrack(target.getDigest());
         }
         var request =
                 DeleteImageRequest.newBuilder().setName(name).setSync(true).build();
-        Containerd.remove(() -> containerd.images().delete(request));
+        Containerd.callIgnoringMissing(() -> containerd.images().delete(request));
         described.keySet().retainAll(namesByDigest().keySet());
-        memory.resize(describedBytes());
+        memory.resize(cacheBytes());
     }
 
     /// The size of a blob; empty if it is missing or incomplete.
@@ -448,7 +448,7 @@ public final class ImageStore {
         } catch (ContainersException refused) {
             throw refused;
         } catch (IOException failed) {
-            throw ContainersException.failed("cannot read blob %s: %s".formatted(digest, failed.getMessage()));
+            throw ContainersException.failure("cannot read blob %s: %s".formatted(digest, failed.getMessage()));
         }
         if (document.length > ImageDocuments.LARGEST_BYTES) {
             throw ContainersException.invalid("the image's document %s is larger than 4 MiB".formatted(digest));
@@ -462,9 +462,9 @@ public final class ImageStore {
                 () -> containerd.content().info(request).getInfo().getSize());
     }
 
-    private List<StoredImage.Layer> measured(ImageConfiguration image) throws ContainersException {
+    private List<StoredImage.Layer> measureLayers(ImageConfiguration image) throws ContainersException {
         var layers = new ArrayList<StoredImage.Layer>();
-        for (String name : ImageDocuments.chain(image.layers())) {
+        for (String name : ImageDocuments.chainIds(image.layers())) {
             var request = UsageRequest.newBuilder()
                     .setSnapshotter(Containerd.SNAPSHOTTER)
                     .setKey(name)
@@ -492,11 +492,11 @@ public final class ImageStore {
         }
     }
 
-    void name(String name, Descriptor target) throws ContainersException {
+    void assignName(String name, Descriptor target) throws ContainersException {
         var before = names.get(name);
         if (before != null && !before.getDigest().equals(target.getDigest()) && isLastName(name, before)) {
             // As in Docker, an image that loses its last name remains, as `<none>`, because containers may use it.
-            name(UNNAMED + UUID.randomUUID(), before);
+            assignName(UNNAMED + UUID.randomUUID(), before);
         }
         var image = Image.newBuilder().setName(name).setTarget(target).build();
         var create = CreateImageRequest.newBuilder().setImage(image).build();
@@ -521,29 +521,29 @@ public final class ImageStore {
     }
 
     private StoredImage describe(String digest, List<String> itsNames) throws ContainersException {
-        var known = known(digest);
+        var known = cachedMetadata(digest);
         return new StoredImage(itsNames, digest, known.layers, known.created, known.configuration);
     }
 
-    private ImageMetadata known(String digest) throws ContainersException {
+    private ImageMetadata cachedMetadata(String digest) throws ContainersException {
         var known = described.get(digest);
         try {
-            return known == null ? remember(digest, load(digest)) : known;
+            return known == null ? addToCache(digest, load(digest)) : known;
         } catch (JacksonException wrong) {
             throw ContainersException.invalid(wrong.getOriginalMessage());
         }
     }
 
-    private synchronized ImageMetadata remember(String digest, ImageMetadata image) throws ContainersException {
-        long bytes = describedBytes() + (described.containsKey(digest) ? 0 : image.memoryBytes());
+    private synchronized ImageMetadata addToCache(String digest, ImageMetadata image) throws ContainersException {
+        long bytes = cacheBytes() + (described.containsKey(digest) ? 0 : image.memoryBytes());
         if (bytes > mostMemoryBytes || !memory.tryResize(bytes, mostMemoryBytes / 4)) {
-            throw ContainersException.failed("too many images, or too large settings in them, for the daemon's memory: "
+            throw ContainersException.failure("too many images, or too large settings in them, for the daemon's memory: "
                     + "remove images or build cache, or give the daemon more memory with PANAL_DAEMON_HEAP");
         }
         return described.computeIfAbsent(digest, _ -> image);
     }
 
-    private long describedBytes() {
+    private long cacheBytes() {
         return described.values().stream().mapToLong(ImageMetadata::memoryBytes).sum();
     }
 
@@ -555,9 +555,9 @@ public final class ImageStore {
 
     private ImageMetadata load(String digest) throws ContainersException {
         var document = readChecked(digest);
-        var manifest = ImageDocuments.manifest(document);
+        var manifest = ImageDocuments.parseManifest(document);
         if (manifest.isEmpty()) {
-            for (var blob : ImageDocuments.indexed(document)) {
+            for (var blob : ImageDocuments.parseIndex(document)) {
                 if (size(blob.digest()).isPresent()) {
                     return load(blob.digest());
                 }
@@ -565,17 +565,17 @@ public final class ImageStore {
             throw ContainersException.missing("missing manifest of index " + digest);
         }
         var id = manifest.get().configuration().digest();
-        var configuration = ImageDocuments.configuration(id, readChecked(id));
+        var configuration = ImageDocuments.parseConfiguration(id, readChecked(id));
         var itself = new ImageManifest(ImageDocuments.mediaType(document), digest, document.length);
         long memoryBytes = ImageDocuments.memoryBytes(manifest.get(), configuration, itself.mediaType());
         return new ImageMetadata(
-                itself, manifest.get(), configuration, measured(configuration), createdAt(configuration), memoryBytes);
+                itself, manifest.get(), configuration, measureLayers(configuration), createdAt(configuration), memoryBytes);
     }
 
     private byte[] readChecked(String digest) throws ContainersException {
         var document = readAll(digest);
         if (digest.startsWith("sha256:") && !digest.equals(ImageDocuments.digest(document))) {
-            throw ContainersException.failed("blob %s does not match its digest".formatted(digest));
+            throw ContainersException.failure("blob %s does not match its digest".formatted(digest));
         }
         return document;
     }
@@ -597,7 +597,7 @@ public final class ImageStore {
         return byDigest;
     }
 
-    private static ContainersException missing(String name) {
+    private static ContainersException noSuchImage(String name) {
         return ContainersException.missing("No such image: " + name);
     }
 }

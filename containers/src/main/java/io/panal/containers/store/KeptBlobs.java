@@ -26,10 +26,10 @@ public final class KeptBlobs {
         this.lease = lease;
         // Source: containerd's `docs/content-flow.md` documents this directory.
         this.blobs = data.resolve("containerd/io.containerd.content.v1.content/blobs/sha256");
-        create(lease);
+        createLease(lease);
     }
 
-    private void create(String name) throws ContainersException {
+    private void createLease(String name) throws ContainersException {
         var request = CreateRequest.newBuilder().setId(name).build();
         try {
             var _ = Containerd.call(() -> containerd.leases().create(request));
@@ -53,7 +53,7 @@ public final class KeptBlobs {
     public void keep(Path file, String hash) throws IOException {
         BlobFile.link(file, file(hash));
         DurableFile.flush(blobs);
-        var stub = Containerd.leased(containerd.contentStreams(), lease);
+        var stub = Containerd.withLease(containerd.contentStreams(), lease);
         try (var writer = ContentWriter.open(stub, "sha256:" + hash, Files.size(file));
                 var in = Files.newInputStream(file)) {
             if (writer.isFinished()) {
@@ -74,25 +74,25 @@ public final class KeptBlobs {
                 .setId(lease)
                 .setResource(Resource.newBuilder().setId("sha256:" + hash).setType("content"))
                 .build();
-        Containerd.remove(() -> containerd.leases().deleteResource(request));
-        collect();
+        Containerd.callIgnoringMissing(() -> containerd.leases().deleteResource(request));
+        triggerGarbageCollection();
     }
 
     /// Drops all blobs.
     public void dropAll() throws ContainersException {
-        end(lease);
-        create(lease);
+        deleteLease(lease);
+        createLease(lease);
     }
 
     /// Starts containerd's garbage collection by ending an empty lease. Otherwise containerd chooses the time.
-    private void collect() throws ContainersException {
+    private void triggerGarbageCollection() throws ContainersException {
         String moment = lease + "-" + UUID.randomUUID();
-        create(moment);
-        end(moment);
+        createLease(moment);
+        deleteLease(moment);
     }
 
-    private void end(String name) throws ContainersException {
+    private void deleteLease(String name) throws ContainersException {
         var request = DeleteRequest.newBuilder().setId(name).setSync(true).build();
-        Containerd.remove(() -> containerd.leases().delete(request));
+        Containerd.callIgnoringMissing(() -> containerd.leases().delete(request));
     }
 }

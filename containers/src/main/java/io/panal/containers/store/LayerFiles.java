@@ -41,7 +41,7 @@ public final class LayerFiles {
         // Only the reading thread sees the mount, so any directory serves as its target.
         Path top = layers.getFirst();
         Accounts read =
-                PrivateRoot.after(() -> HostMounts.mountLayers(layers, top), top, () -> Accounts.under(Path.of("/")));
+                PrivateRoot.runAfterMounting(() -> HostMounts.mountLayers(layers, top), top, () -> Accounts.readFromRoot(Path.of("/")));
         if (accounts.size() >= KEPT_IMAGES) {
             accounts.clear();
         }
@@ -64,7 +64,7 @@ public final class LayerFiles {
                 .setSnapshotter(Containerd.SNAPSHOTTER)
                 .setKey(key)
                 .build();
-        Containerd.remove(() -> containerd.snapshots().remove(remove));
+        Containerd.callIgnoringMissing(() -> containerd.snapshots().remove(remove));
         return mounts.stream().flatMap(LayerFiles::directories).toList();
     }
 

@@ -25,18 +25,18 @@ public final class LayerOutput extends BlockOutput {
     private int filled;
 
     LayerOutput(BlobFile blob) {
-        upload = new FutureTask<>(() -> send(blob));
+        upload = new FutureTask<>(() -> storeQueuedChunks(blob));
         // Not virtual, because the writer wakes it; see `PrivateRoot`.
         var _ = Thread.ofPlatform().daemon().name("layer").start(upload);
     }
 
-    private ImageLayer send(BlobFile blob) throws IOException, InterruptedException {
+    private ImageLayer storeQueuedChunks(BlobFile blob) throws IOException, InterruptedException {
         try (blob) {
             for (byte[] next = pieces.take(); next.length > 0; next = pieces.take()) {
                 blob.write(ByteBuffer.wrap(next));
             }
             long size = blob.offset();
-            String digest = blob.end();
+            String digest = blob.commitUnverified();
             return new ImageLayer("application/vnd.oci.image.layer.v1.tar", digest, digest, size);
         }
     }
@@ -50,14 +50,14 @@ public final class LayerOutput extends BlockOutput {
             filled += count;
             done += count;
             if (filled == piece.length) {
-                pass(piece);
+                enqueue(piece);
                 piece = new byte[PIECE_BYTES];
                 filled = 0;
             }
         }
     }
 
-    private void pass(byte[] next) throws IOException {
+    private void enqueue(byte[] next) throws IOException {
         try {
             while (!pieces.offer(next, 1, TimeUnit.SECONDS)) {
                 if (upload.isDone()) {
@@ -73,9 +73,9 @@ public final class LayerOutput extends BlockOutput {
     /// Completes the layer, and waits until it is in the store.
     ImageLayer finish() throws IOException, InterruptedException {
         if (filled > 0) {
-            pass(Arrays.copyOf(piece, filled));
+            enqueue(Arrays.copyOf(piece, filled));
         }
-        pass(END);
+        enqueue(END);
         try {
             return upload.get();
         } catch (ExecutionException _) {

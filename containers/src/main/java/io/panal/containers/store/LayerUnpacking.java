@@ -22,7 +22,7 @@ record LayerUnpacking(Containerd containerd, ImageStore store, String lease) {
 
     /// An image's layers, lowest first.
     static List<Layer> layers(Manifest manifest, ImageConfiguration configuration) {
-        var chain = ImageDocuments.chain(configuration.layers());
+        var chain = ImageDocuments.chainIds(configuration.layers());
         return IntStream.range(0, chain.size())
                 .mapToObj(i -> new Layer(
                         manifest.layers().get(i),
@@ -39,7 +39,7 @@ record LayerUnpacking(Containerd containerd, ImageStore store, String lease) {
             return;
         }
         var key = "extract-" + UUID.randomUUID() + " " + name;
-        var snapshots = Containerd.leased(containerd.snapshots(), lease);
+        var snapshots = Containerd.withLease(containerd.snapshots(), lease);
         var prepare = PrepareSnapshotRequest.newBuilder()
                 .setSnapshotter(Containerd.SNAPSHOTTER)
                 .setKey(key)
@@ -55,7 +55,7 @@ record LayerUnpacking(Containerd containerd, ImageStore store, String lease) {
                     .setName(name)
                     .build();
             var _ = Containerd.call(
-                    () -> Containerd.leased(containerd.snapshots(), lease).commit(commit));
+                    () -> Containerd.withLease(containerd.snapshots(), lease).commit(commit));
         } catch (ContainersException refused) {
             removeSnapshot(key);
             // Another import has added the same layer in the meantime.
@@ -71,7 +71,7 @@ record LayerUnpacking(Containerd containerd, ImageStore store, String lease) {
                 .setDigest(layer.digest())
                 .setSize(layer.sizeBytes()));
         var applied = Containerd.call(
-                () -> Containerd.leased(containerd.diff(), lease).apply(request.build()));
+                () -> Containerd.withLease(containerd.diff(), lease).apply(request.build()));
         if (!applied.getApplied().getDigest().equals(unpacked)) {
             throw ContainersException.invalid(
                     "layer %s has the unpacked digest %s, but the image's configuration says %s"
@@ -84,6 +84,6 @@ record LayerUnpacking(Containerd containerd, ImageStore store, String lease) {
                 .setSnapshotter(Containerd.SNAPSHOTTER)
                 .setKey(key)
                 .build();
-        Containerd.remove(() -> containerd.snapshots().remove(request));
+        Containerd.callIgnoringMissing(() -> containerd.snapshots().remove(request));
     }
 }

@@ -21,9 +21,9 @@ public final class OrphanedShims {
     ///
     /// @param socket the socket of this containerd, which identifies its shims
     /// @param tasks ids of the containers that have a task
-    public static void end(Path socket, Set<String> tasks) {
+    public static void killAll(Path socket, Set<String> tasks) {
         ProcessHandle.allProcesses().forEach(process -> {
-            var id = container(process, socket);
+            var id = containerIdOf(process, socket);
             // A shared shim keeps the name of its first container.
             if (id.isPresent()
                     && !tasks.contains(id.get())
@@ -35,15 +35,15 @@ public final class OrphanedShims {
     }
 
     /// The id of the container that a shim was started for; empty if it is no shim of this containerd.
-    public static Optional<String> container(ProcessHandle process, Path socket) {
+    public static Optional<String> containerIdOf(ProcessHandle process, Path socket) {
         var words = List.of(CommandLines.of(process).split("\0"));
         boolean ours = words.stream().anyMatch(word -> word.endsWith(PROGRAM))
-                && after(words, "-address").equals(Optional.of(socket.toString()))
-                && after(words, "-namespace").equals(Optional.of(Containerd.NAMESPACE));
-        return ours ? after(words, "-id") : Optional.empty();
+                && optionValue(words, "-address").equals(Optional.of(socket.toString()))
+                && optionValue(words, "-namespace").equals(Optional.of(Containerd.NAMESPACE));
+        return ours ? optionValue(words, "-id") : Optional.empty();
     }
 
-    private static Optional<String> after(List<String> words, String option) {
+    private static Optional<String> optionValue(List<String> words, String option) {
         int at = words.indexOf(option);
         return at < 0 || at + 1 >= words.size() ? Optional.empty() : Optional.of(words.get(at + 1));
     }

@@ -28,14 +28,14 @@ final class PartialBlobs {
         this.directory = directory;
         Instant oldest = Instant.now().minus(RETENTION);
         for (Path file : files()) {
-            if (!canBeContinued(file)
+            if (!isResumable(file)
                     || Files.getLastModifiedTime(file).toInstant().isBefore(oldest)) {
                 Files.delete(file);
             }
         }
     }
 
-    private static boolean canBeContinued(Path file) {
+    private static boolean isResumable(Path file) {
         return !String.valueOf(file.getFileName()).startsWith(UNKNOWN);
     }
 
@@ -44,20 +44,20 @@ final class PartialBlobs {
     }
 
     /// The file for a blob, until it is released. It may contain the blob's beginning.
-    synchronized Path take(String digest) {
+    synchronized Path acquire(String digest) {
         Path file = directory.resolve(digest.replace(':', '-'));
         inUse.add(file);
         return file;
     }
 
     /// The file for a blob with an unknown digest. It is deleted when it is released.
-    Path takeNew() {
-        return take(UNKNOWN + UUID.randomUUID());
+    Path acquireTemporary() {
+        return acquire(UNKNOWN + UUID.randomUUID());
     }
 
     synchronized void release(Path file) throws IOException {
         inUse.remove(file);
-        if (!canBeContinued(file)) {
+        if (!isResumable(file)) {
             Files.deleteIfExists(file);
         }
     }

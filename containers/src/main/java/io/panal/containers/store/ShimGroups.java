@@ -46,23 +46,23 @@ public final class ShimGroups {
         volatile int shim;
         volatile Deadline call = Deadline.after(CALL_LIMIT);
 
-        Optional<ProcessStatus> process() {
+        Optional<ProcessStatus> shimProcess() {
             return ProcessStatus.of(shim).filter(status -> !status.hasEnded());
         }
 
-        boolean hangs() {
+        boolean isHung() {
             return (lock.isLocked() && call.isOver())
-                    || process().filter(ProcessStatus::isHeld).isPresent();
+                    || shimProcess().filter(ProcessStatus::isHeld).isPresent();
         }
     }
 
     /// The group for a new task. Neither two stacks nor neighbouring slots ever share one.
     ///
     /// @param stack empty for the services outside any stack, which only administrators create
-    public synchronized String next(String stack, int slot) {
+    public synchronized String assignGroup(String stack, int slot) {
         var lane = new GroupKey(stack, slot % 2 == 0);
         Group group = open.get(lane);
-        if (group == null || group.given == SIZE || group.hangs()) {
+        if (group == null || group.given == SIZE || group.isHung()) {
             group = new Group();
             open.put(lane, group);
         }
@@ -81,7 +81,7 @@ public final class ShimGroups {
     /// @param name empty for a container with a shim of its own
     /// @param create creates the container's task, and returns its process id
     public int join(String name, String container, Call<Integer> create) throws IOException {
-        return alone(name, create, (group, pid) -> {
+        return runUnderGroupLock(name, create, (group, pid) -> {
             group.members.add(container);
             group.shim = ProcessStatus.of(pid).map(ProcessStatus::parent).orElse(group.shim);
         });
@@ -91,17 +91,17 @@ public final class ShimGroups {
     ///
     /// @param delete deletes the container's task
     public void leave(String name, String container, Call<?> delete) throws IOException {
-        var _ = alone(name, delete, (group, _) -> {
+        var _ = runUnderGroupLock(name, delete, (group, _) -> {
             if (group.members.remove(container) && group.members.isEmpty()) {
                 for (Deadline end = Deadline.after(EXIT_TIMEOUT);
-                        !end.isOver() && group.process().isPresent(); ) {
+                        !end.isOver() && group.shimProcess().isPresent(); ) {
                     LockSupport.parkNanos(1_000_000);
                 }
             }
         });
     }
 
-    private <T> T alone(String name, Call<T> call, BiConsumer<Group, T> then) throws IOException {
+    private <T> T runUnderGroupLock(String name, Call<T> call, BiConsumer<Group, T> then) throws IOException {
         Optional<Group> found = find(name);
         if (found.isEmpty()) {
             return call.run();

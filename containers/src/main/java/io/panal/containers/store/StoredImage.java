@@ -23,7 +23,7 @@ public record StoredImage(
     public record Layer(String chain, long sizeBytes) {}
 
     /// A name that no build gives to another image, if there is one; otherwise its first name.
-    public String lastingName() {
+    public String stableName() {
         return names.stream()
                 .filter(name -> name.startsWith(ImageStore.BUILD_RESULT))
                 .findFirst()

@@ -48,7 +48,7 @@ public final class CpuWatch {
 
     private record Counters(long usedNanos, OptionalLong waitedNanos, long limitedNanos) {
         /// @param guess the waiting, if it was not counted
-        Share since(Counters before, double nanos, double guess) {
+        Share ratesSince(Counters before, double nanos, double guess) {
             double cores = (usedNanos - before.usedNanos) / nanos;
             double waiting = waitedNanos.isPresent() && before.waitedNanos.isPresent()
                     ? (waitedNanos.getAsLong() - before.waitedNanos.getAsLong()) / nanos
@@ -60,9 +60,9 @@ public final class CpuWatch {
     /// @param groups the counters, by control group
     private record Sample(
             Stopwatch age,
-            PressureMeter.CpuState processors,
+            PressureMeter.CpuState cpus,
             Counters host,
-            Counters all,
+            Counters allContainers,
             Map<String, Counters> groups) {}
 
     /// @param parent the containers' common control group
@@ -76,12 +76,12 @@ public final class CpuWatch {
         return causeOfDelays;
     }
 
-    public List<Condition> look() throws IOException {
+    public List<Condition> check() throws IOException {
         if (last.isPresent() && !last.get().age().hasReached(WINDOW)) {
             return conditions;
         }
-        var now = new Sample(Stopwatch.started(), pressure.processors(), read(""), read(parent), new HashMap<>());
-        Optional<CpuUsage> use = last.isEmpty() ? Optional.empty() : between(last.get(), now);
+        var now = new Sample(Stopwatch.start(), pressure.readCpuState(), read(""), read(parent), new HashMap<>());
+        Optional<CpuUsage> use = last.isEmpty() ? Optional.empty() : measureUsage(last.get(), now);
         last = Optional.of(now);
         List<Condition> found = use.map(CpuUsage::conditions).orElse(List.of());
         conditions = found.stream()
@@ -95,13 +95,13 @@ public final class CpuWatch {
     /// Adds each container's counters to the newer sample.
     ///
     /// @return empty for an idle host
-    private Optional<CpuUsage> between(Sample before, Sample now) throws IOException {
+    private Optional<CpuUsage> measureUsage(Sample before, Sample now) throws IOException {
         double nanos =
                 (double) before.age().elapsed().minus(now.age().elapsed()).toNanos();
-        boolean isCrowded = now.processors().runnable() > processors + 1;
-        Share host = now.host().since(before.host(), nanos, isCrowded ? 1 : 0);
-        Share all = now.all().since(before.all(), nanos, 1);
-        if (all.cores() < IDLE_CORES && host.waiting() < 0.1 && !host.isHeldBack()) {
+        boolean isCrowded = now.cpus().runnable() > processors + 1;
+        Share host = now.host().ratesSince(before.host(), nanos, isCrowded ? 1 : 0);
+        Share all = now.allContainers().ratesSince(before.allContainers(), nanos, 1);
+        if (all.cores() < IDLE_CORES && host.waiting() < 0.1 && !host.isThrottled()) {
             return Optional.empty();
         }
         List<CpuUsage.ContainerUsage> tenants = new ArrayList<>();
@@ -118,17 +118,17 @@ public final class CpuWatch {
                     counters = new Counters(counters.usedNanos(), queued, counters.limitedNanos());
                 }
                 now.groups().put(group, counters);
-                Share share = counters.since(before.groups().getOrDefault(group, counters), nanos, 0);
+                Share share = counters.ratesSince(before.groups().getOrDefault(group, counters), nanos, 0);
                 String service = container.isOfTask()
                         ? container.plan().labels().getOrDefault("com.docker.swarm.service.name", "")
                         : "";
                 if (share.cores() > 0) {
                     tenants.add(new CpuUsage.ContainerUsage(
-                            container.plan().name(), service, share.isHeldBack() && listens(running.pid()), share));
+                            container.plan().name(), service, share.isThrottled() && hasListeningPort(running.pid()), share));
                 }
             }
         }
-        double idle = (now.processors().idleNanos() - before.processors().idleNanos()) / nanos;
+        double idle = (now.cpus().idleNanos() - before.cpus().idleNanos()) / nanos;
         return Optional.of(new CpuUsage(CgroupLimits.nanoCpus() / 1e9, idle, host, all, tenants));
     }
 
@@ -137,13 +137,13 @@ public final class CpuWatch {
             return new Counters(
                     meter.cpuNanos(group),
                     pressure.waitedNanos(group, PressureMeter.Resource.CPU),
-                    group.equals(parent) ? 0 : pressure.limitedNanos(group));
+                    group.equals(parent) ? 0 : pressure.throttledNanos(group));
         } catch (IOException noSuchGroup) {
             return new Counters(0, OptionalLong.empty(), 0);
         }
     }
 
-    private static boolean listens(int pid) {
+    private static boolean hasListeningPort(int pid) {
         try (TcpSockets sockets = TcpSockets.open(new NetworkNamespace(Path.of("/proc/" + pid + "/ns/net")))) {
             return sockets.listeningPorts().stream().anyMatch(port -> port <= LAST_PORT);
         } catch (IOException justEnded) {

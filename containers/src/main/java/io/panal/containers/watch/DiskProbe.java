@@ -60,7 +60,7 @@ final class DiskProbe {
         if (done.getCount() == 0) {
             var ended = new CountDownLatch(1);
             THREADS.execute(() -> {
-                result = attempt(last);
+                result = runSteps(last);
                 pending = Optional.empty();
                 ended.countDown();
             });
@@ -71,9 +71,9 @@ final class DiskProbe {
     /// The newest result, which is an earlier one if the present attempt does not end in time.
     ///
     /// @return empty if the path is no directory, or was only asked
-    Optional<Result> result(Deadline end) {
+    Optional<Result> awaitResult(Deadline end) {
         try {
-            boolean _ = done.await(end.left().toNanos(), TimeUnit.NANOSECONDS);
+            boolean _ = done.await(end.remaining().toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
@@ -81,11 +81,11 @@ final class DiskProbe {
     }
 
     /// The step that takes too long. Any thread may ask.
-    Optional<Pending> overdue() {
+    Optional<Pending> overdueStep() {
         return pending.filter(open -> open.age().hasReached(open.step().limit));
     }
 
-    private Optional<Result> attempt(Step last) {
+    private Optional<Result> runSteps(Step last) {
         try {
             begin(Step.ASK);
             DiskSpace space = DiskSpace.of(path);
@@ -129,6 +129,6 @@ final class DiskProbe {
     }
 
     private void begin(Step step) {
-        pending = Optional.of(new Pending(step, Instant.now(), Stopwatch.started()));
+        pending = Optional.of(new Pending(step, Instant.now(), Stopwatch.start()));
     }
 }

@@ -43,7 +43,7 @@ public final class DiskWatch {
     private final DiskProbe ofData;
     private final Map<Path, WatchedMount> mounts = new TreeMap<>();
 
-    private record WatchedMount(DiskProbe probe, Step last, Deadline forgotten) {}
+    private record WatchedMount(DiskProbe probe, Step lastStep, Deadline expiry) {}
 
     /// @param run the exec root, whose files are not tried
     public DiskWatch(Containers containers, Path data, Path run) {
@@ -54,10 +54,10 @@ public final class DiskWatch {
     }
 
     /// Whether the write of the last look still waits. Any thread may ask, because other checks then wait too.
-    public Optional<Condition> stall() {
-        return ofData.overdue()
+    public Optional<Condition> findStall() {
+        return ofData.overdueStep()
                 .map(open -> (open.step() == Step.ENTER
-                                ? Condition.critical(Kind.DISK, frozen(data), Remedy.THAW_DISK.text(data))
+                                ? Condition.critical(Kind.DISK, frozenMessage(data), Remedy.THAW_DISK.text(data))
                                 : Condition.critical(
                                         Kind.DISK,
                                         "the disk of %s does not respond, so every write waits".formatted(data),
@@ -66,15 +66,15 @@ public final class DiskWatch {
                         .withSince(open.since()));
     }
 
-    public List<Condition> dataRoot() {
+    public List<Condition> checkDataRoot() {
         ofData.start(Step.WRITE);
-        Optional<Result> result = ofData.result(Deadline.after(RESULT_TIMEOUT));
+        Optional<Result> result = ofData.awaitResult(Deadline.after(RESULT_TIMEOUT));
         if (result.isEmpty()) {
             return List.of();
         }
         List<Condition> found = result.get().space().bytes() == 0
                 ? List.of()
-                : disk(data, result.get().space());
+                : spaceConditions(data, result.get().space());
         return result.get().error().isEmpty() || found.stream().anyMatch(Condition::hindersTasks)
                 ? found
                 : List.of(Condition.critical(
@@ -86,30 +86,30 @@ public final class DiskWatch {
     }
 
     /// These are never critical: a deployer who fills a volume must not take the node out of a load balancer.
-    public List<Condition> mounts() throws IOException {
+    public List<Condition> checkMounts() throws IOException {
         Deadline now = Deadline.after(Duration.ZERO);
         Set<Object> devices = new HashSet<>();
-        ofData.result(now).ifPresent(result -> devices.add(result.device()));
-        Set<Path> foreign = followContainers();
+        ofData.awaitResult(now).ifPresent(result -> devices.add(result.device()));
+        Set<Path> foreign = refreshWatchedMounts();
         mounts.forEach((path, mount) -> {
             if (foreign.contains(path)
                     || mount.probe()
-                            .result(now)
+                            .awaitResult(now)
                             .filter(result -> devices.contains(result.device()))
                             .isEmpty()) {
-                mount.probe().start(mount.last());
+                mount.probe().start(mount.lastStep());
             }
         });
         Deadline end = Deadline.after(RESULT_TIMEOUT);
         Map<Path, Condition> found = new TreeMap<>();
-        MountProbes.silentFor(Duration.ofSeconds(10)).forEach(path -> found.put(path, overdue(path, Step.ASK)));
+        MountProbes.unresponsivePaths(Duration.ofSeconds(10)).forEach(path -> found.put(path, timeoutWarning(path, Step.ASK)));
         mounts.forEach((path, mount) -> {
-            Optional<Result> result = mount.probe().result(end);
+            Optional<Result> result = mount.probe().awaitResult(end);
             if (result.isEmpty() || devices.add(result.get().device())) {
                 mount.probe()
-                        .overdue()
-                        .map(open -> overdue(path, open.step()))
-                        .or(() -> result.flatMap(known -> ofMount(path, known)))
+                        .overdueStep()
+                        .map(open -> timeoutWarning(path, open.step()))
+                        .or(() -> result.flatMap(known -> findMountCondition(path, known)))
                         .ifPresent(condition -> found.put(path, condition));
             }
         });
@@ -119,13 +119,13 @@ public final class DiskWatch {
     }
 
     /// @return the paths that may lie on another file system at any time
-    private Set<Path> followContainers() throws IOException {
+    private Set<Path> refreshWatchedMounts() throws IOException {
         Set<Path> foreign = new HashSet<>();
         Map<Path, Step> used = new HashMap<>();
         for (Container container : containers.list()) {
             for (MountPlan mount :
                     container.state().isRunning() ? container.plan().mounts() : List.<MountPlan>of()) {
-                Optional<Path> elsewhere = VolumeMounts.userPath(mount).filter(path -> !path.startsWith(run));
+                Optional<Path> elsewhere = VolumeMounts.possiblyRemotePath(mount).filter(path -> !path.startsWith(run));
                 elsewhere.ifPresent(foreign::add);
                 if (mount instanceof MountPlan.Volume volume && !volume.readOnly()) {
                     used.put(elsewhere.orElse(Path.of(volume.source())), Step.ENTER);
@@ -141,24 +141,24 @@ public final class DiskWatch {
                         known == null ? new DiskProbe(path) : known.probe(), last, Deadline.after(RETENTION))));
         mounts.values()
                 .removeIf(mount ->
-                        mount.forgotten().isOver() && mount.probe().overdue().isEmpty());
+                        mount.expiry().isOver() && mount.probe().overdueStep().isEmpty());
         return foreign;
     }
 
-    private static Condition overdue(Path path, Step step) {
+    private static Condition timeoutWarning(Path path, Step step) {
         return step == Step.ENTER
-                ? Condition.warning(Kind.VOLUMES, frozen(path), Remedy.THAW_DISK.text(path))
+                ? Condition.warning(Kind.VOLUMES, frozenMessage(path), Remedy.THAW_DISK.text(path))
                 : Condition.warning(
                         Kind.VOLUMES,
                         "the file system of %s does not respond, so its containers wait".formatted(path),
                         Remedy.RESTORE_SHARE.text());
     }
 
-    private static String frozen(Path path) {
+    private static String frozenMessage(Path path) {
         return "the disk of %s is frozen, so every write waits".formatted(path);
     }
 
-    private static Optional<Condition> ofMount(Path path, Result result) {
+    private static Optional<Condition> findMountCondition(Path path, Result result) {
         DiskSpace space = result.space();
         String disk = "the disk of %s, to which a container may write, ".formatted(path);
         if (result.error().isPresent()) {
@@ -185,7 +185,7 @@ public final class DiskWatch {
     }
 
     /// The cure deletes nothing that cannot be made again; `docker system prune` would remove stopped containers.
-    private static List<Condition> disk(Path data, DiskSpace space) {
+    private static List<Condition> spaceConditions(Path data, DiskSpace space) {
         String cure = Remedy.FREE_SPACE.text(data);
         List<Condition> found = new ArrayList<>();
         if (space.isReadOnly()) {

@@ -29,7 +29,7 @@ class CdiFileTest {
             cdiVersion: 0.4.0, kind: a.com/b, devices: [{name: 1, containerEdits: {env: [A=1]}}]    | at least v0.5.0
             cdiVersion: 0.3.0, kind: a.com/b, devices: [{name: x, containerEdits: {mounts: [{hostPath: /a, containerPath: /b, type: bind}]}}] | at least v0.4.0
             """)
-    void aWrongFileIsRefused(String text, String reason, @TempDir Path directory) {
+    void anInvalidFileIsRejected(String text, String reason, @TempDir Path directory) {
         assertThatThrownBy(() -> read(directory, "{" + text + "}")).hasMessageContaining(reason);
     }
 

@@ -70,7 +70,7 @@ public final class BusyboxImage {
                         layer.length)
                 .getBytes(StandardCharsets.UTF_8);
         var digest = ImageDocuments.digest(manifest);
-        try (var bringing = store.begin()) {
+        try (var bringing = store.beginImport()) {
             bringing.write(ImageDocuments.digest(layer), layer);
             bringing.write(ImageDocuments.digest(configuration), configuration);
             bringing.write(digest, manifest);

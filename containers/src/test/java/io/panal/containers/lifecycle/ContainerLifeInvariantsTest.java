@@ -29,9 +29,9 @@ class ContainerLifeInvariantsTest {
         return new LifePolicy(new RestartPolicy(parts[0], Integer.parseInt(parts[1])), false);
     }
 
-    private static SimulatedContainerHost running(LifePolicy policy) {
+    private static SimulatedContainerHost startContainer(LifePolicy policy) {
         var host = new SimulatedContainerHost(policy);
-        host.ask(new LifeRequest.Start());
+        host.submit(new LifeRequest.Start());
         return host;
     }
 
@@ -45,7 +45,7 @@ class ContainerLifeInvariantsTest {
         int starts = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
             try {
-                starts += live(new SplittableRandom(seed)).starts;
+                starts += runRandomScenario(new SplittableRandom(seed)).starts;
             } catch (AssertionError | RuntimeException broken) {
                 throw new AssertionError("seed " + seed + ": " + broken.getMessage(), broken);
             }
@@ -53,34 +53,34 @@ class ContainerLifeInvariantsTest {
         assertThat(starts).as("the containers have lived").isGreaterThan(2 * SEEDS);
     }
 
-    private static SimulatedContainerHost live(RandomGenerator random) {
+    private static SimulatedContainerHost runRandomScenario(RandomGenerator random) {
         boolean isAutoRemoved = random.nextInt(6) == 0;
-        var host = new SimulatedContainerHost(isAutoRemoved ? REMOVED : anyPolicy(random));
+        var host = new SimulatedContainerHost(isAutoRemoved ? REMOVED : randomPolicy(random));
         int faults = random.nextInt(3) * 10;
         int deaths = random.nextInt(2) * 2;
         host.fails = () -> random.nextInt(100) < faults;
         host.dies = () -> random.nextInt(100) < deaths;
         for (int step = 0; step < 80 && (host.exists || host.isDaemonAlive); step++) {
             if (host.isDaemonAlive) {
-                step(host, random);
+                runRandomStep(host, random);
             } else {
-                host.newDaemon();
+                host.restartDaemon();
             }
         }
         host.settle();
         return host;
     }
 
-    private static void step(SimulatedContainerHost host, RandomGenerator random) {
+    private static void runRandomStep(SimulatedContainerHost host, RandomGenerator random) {
         switch (random.nextInt(20)) {
             case 0, 1, 2, 3 -> host.exit(random.nextInt(2));
             case 4 -> host.exitIfKilled();
             case 5, 6 -> host.deliverReports();
             case 7 -> misdeliver(host, random);
-            case 8, 9 -> host.pass(Duration.ofMillis(random.nextInt(300)));
-            case 10 -> host.pass(Duration.ofSeconds(random.nextInt(20)));
-            case 11 -> rarely(host, random);
-            default -> host.ask(anyRequest(random));
+            case 8, 9 -> host.advanceTime(Duration.ofMillis(random.nextInt(300)));
+            case 10 -> host.advanceTime(Duration.ofSeconds(random.nextInt(20)));
+            case 11 -> injectRareEvent(host, random);
+            default -> host.submit(randomRequest(random));
         }
     }
 
@@ -89,41 +89,41 @@ class ContainerLifeInvariantsTest {
         if (!host.reports.isEmpty()) {
             int which = random.nextInt(host.reports.size());
             switch (random.nextInt(3)) {
-                case 0 -> host.hear(host.reports.remove(which));
-                case 1 -> host.hear(host.reports.get(which));
+                case 0 -> host.deliver(host.reports.remove(which));
+                case 1 -> host.deliver(host.reports.get(which));
                 default -> host.reports.remove(which);
             }
         }
     }
 
-    private static void rarely(SimulatedContainerHost host, RandomGenerator random) {
+    private static void injectRareEvent(SimulatedContainerHost host, RandomGenerator random) {
         switch (random.nextInt(7)) {
             case 0 -> host.isDaemonAlive = false;
-            case 1 -> host.powerCut();
+            case 1 -> host.simulatePowerFailure();
             case 2 -> {
-                host.hear(new LifeEvent.Unsupervised());
-                host.ask(new LifeRequest.EndWithHost(TERM, GRACE));
-                host.pass(GRACE);
+                host.deliver(new LifeEvent.Unsupervised());
+                host.submit(new LifeRequest.EndWithHost(TERM, GRACE));
+                host.advanceTime(GRACE);
                 host.exitIfKilled();
                 host.deliverReports();
-                host.powerCut();
+                host.simulatePowerFailure();
             }
-            case 3 -> host.ask(new LifeRequest.Remove(random.nextBoolean(), random.nextBoolean()));
+            case 3 -> host.submit(new LifeRequest.Remove(random.nextBoolean(), random.nextBoolean()));
             case 4 ->
                 host.open.entrySet().stream()
                         .filter(request -> request.getValue() instanceof LifeRequest.Wait)
                         .findFirst()
                         .ifPresent(wait -> host.withdraw(wait.getKey()));
-            default -> host.update(host.policy.autoRemoved() ? REMOVED : anyPolicy(random));
+            default -> host.update(host.policy.autoRemoved() ? REMOVED : randomPolicy(random));
         }
     }
 
-    private static LifePolicy anyPolicy(RandomGenerator random) {
+    private static LifePolicy randomPolicy(RandomGenerator random) {
         return policy(List.of("no", "always", "unless-stopped", "on-failure", "on-failure:2")
                 .get(random.nextInt(5)));
     }
 
-    private static LifeRequest anyRequest(RandomGenerator random) {
+    private static LifeRequest randomRequest(RandomGenerator random) {
         Duration grace = Duration.ofSeconds(random.nextInt(-1, 5));
         return switch (random.nextInt(13)) {
             case 0, 1, 2, 3 -> new LifeRequest.Start();
@@ -147,12 +147,12 @@ class ContainerLifeInvariantsTest {
             on-failure     | 1 | 6
             on-failure:2   | 1 | 3
             """)
-    void thePolicyDecidesAboutFiveEnds(String policy, int code, int starts) {
-        var host = running(policy(policy));
+    void theRestartPolicyDeterminesTheStartsAfterFiveExits(String policy, int code, int starts) {
+        var host = startContainer(policy(policy));
 
         for (int end = 0; end < 5; end++) {
             crash(host, code);
-            host.pass(Duration.ofSeconds(5));
+            host.advanceTime(Duration.ofSeconds(5));
         }
 
         assertThat(host.starts).isEqualTo(starts);
@@ -170,35 +170,35 @@ class ContainerLifeInvariantsTest {
             no             | power cut | false
             """)
     void aNewDaemonAppliesThePolicy(String policy, String end, boolean runs) {
-        var host = running(policy(policy));
+        var host = startContainer(policy(policy));
         switch (end) {
-            case "stopped" -> host.ask(new LifeRequest.Stop(TERM, GRACE));
-            case "shut down" -> host.ask(new LifeRequest.EndWithHost(TERM, GRACE));
+            case "stopped" -> host.submit(new LifeRequest.Stop(TERM, GRACE));
+            case "shut down" -> host.submit(new LifeRequest.EndWithHost(TERM, GRACE));
             case "used up" -> {
                 crash(host, 1);
-                host.pass(GRACE);
+                host.advanceTime(GRACE);
             }
-            default -> host.powerCut();
+            default -> host.simulatePowerFailure();
         }
         crash(host, 1);
 
-        host.newDaemon();
+        host.restartDaemon();
         host.settle();
 
-        assertThat(host.runs()).isEqualTo(runs);
+        assertThat(host.isRunning()).isEqualTo(runs);
     }
 
     @Test
-    void delaysDoubleFrom100MillisecondsToOneMinuteAndBeginAnewAfterTenSeconds() {
-        var host = running(policy("always"));
+    void restartBackoffDoublesFrom100MillisecondsToAMinuteAndResetsAfterTenSeconds() {
+        var host = startContainer(policy("always"));
         List<Long> delays = new ArrayList<>();
 
         for (int end = 1; end <= 13; end++) {
-            host.pass(Duration.ofSeconds(end == 13 ? 10 : 9));
+            host.advanceTime(Duration.ofSeconds(end == 13 ? 10 : 9));
             crash(host, 1);
             Duration delay = Duration.between(host.now, host.wakeAt().orElseThrow());
             delays.add(delay.toMillis());
-            host.pass(delay);
+            host.advanceTime(delay);
         }
 
         assertThat(delays)
@@ -207,38 +207,38 @@ class ContainerLifeInvariantsTest {
     }
 
     @Test
-    void aFailedRestartIsRepeated() {
-        var host = running(policy("always"));
+    void aFailedRestartIsRetried() {
+        var host = startContainer(policy("always"));
         crash(host, 1);
 
         host.fails = () -> true;
-        host.pass(Duration.ofMillis(100));
+        host.advanceTime(Duration.ofMillis(100));
         assertThat(host.stored.restarts()).isEqualTo(new RestartCount(2, true));
         assertThat(host.isConnected).isFalse();
         host.settle();
 
-        assertThat(host.runs()).isTrue();
+        assertThat(host.isRunning()).isTrue();
     }
 
     @Test
-    void aRestartThatTheDaemonsDeathInterruptsIsMadeByTheNext() {
-        var host = running(policy("unless-stopped"));
+    void theNextDaemonCompletesARestartInterruptedByACrash() {
+        var host = startContainer(policy("unless-stopped"));
         crash(host, 1);
 
         host.dies = () -> host.starts == 2;
-        host.pass(GRACE);
-        assertThat(host.runs()).isFalse();
+        host.advanceTime(GRACE);
+        assertThat(host.isRunning()).isFalse();
         host.settle();
 
-        assertThat(host.runs()).isTrue();
+        assertThat(host.isRunning()).isTrue();
     }
 
     @Test
     void aStoppingDaemonStartsNoContainers() {
-        var host = running(policy("always"));
+        var host = startContainer(policy("always"));
         crash(host, 1);
 
-        host.hear(new LifeEvent.Unsupervised());
+        host.deliver(new LifeEvent.Unsupervised());
         host.settle();
 
         assertThat(host.starts).isEqualTo(1);
@@ -246,23 +246,23 @@ class ContainerLifeInvariantsTest {
 
     @Test
     void aStopKillsAfterItsGraceAndFailsIfTheProcessStillDoesNotEnd() {
-        var host = running(LifePolicy.NONE);
-        long stop = host.ask(new LifeRequest.Stop(TERM, GRACE));
+        var host = startContainer(LifePolicy.NONE);
+        long stop = host.submit(new LifeRequest.Stop(TERM, GRACE));
 
-        host.pass(GRACE.minusMillis(1));
+        host.advanceTime(GRACE.minusMillis(1));
         assertThat(signals(host)).containsExactly(TERM);
-        host.pass(Duration.ofMillis(1));
+        host.advanceTime(Duration.ofMillis(1));
         assertThat(signals(host)).containsExactly(TERM, Signals.KILL);
-        host.pass(Duration.ofSeconds(15));
+        host.advanceTime(Duration.ofSeconds(15));
 
         assertThat(host.responses.get(stop)).isInstanceOf(Refused.class);
     }
 
     @Test
-    void theLongestGraceCountsAsNone() {
-        var host = running(LifePolicy.NONE);
+    void theMaximumGracePeriodSetsNoTimeout() {
+        var host = startContainer(LifePolicy.NONE);
 
-        host.ask(new LifeRequest.Stop(TERM, Duration.ofSeconds(Long.MAX_VALUE)));
+        host.submit(new LifeRequest.Stop(TERM, Duration.ofSeconds(Long.MAX_VALUE)));
 
         assertThat(host.wakeAt()).isEmpty();
     }
@@ -275,10 +275,10 @@ class ContainerLifeInvariantsTest {
     }
 
     @Test
-    void aStopDuringARestartWinsAndTheRestartSaysSo() {
-        var host = running(policy("always"));
-        long restart = host.ask(new LifeRequest.Restart(TERM, GRACE));
-        long stop = host.ask(new LifeRequest.Stop(TERM, GRACE));
+    void aStopDuringARestartWinsAndTheRestartFails() {
+        var host = startContainer(policy("always"));
+        long restart = host.submit(new LifeRequest.Restart(TERM, GRACE));
+        long stop = host.submit(new LifeRequest.Stop(TERM, GRACE));
 
         crash(host, 0);
         host.settle();
@@ -290,9 +290,9 @@ class ContainerLifeInvariantsTest {
     }
 
     @Test
-    void anAutomaticRemovalTakesTheVolumesAndTellsTheExitCode() {
-        var host = running(REMOVED);
-        long wait = host.ask(new LifeRequest.Wait(WaitCondition.REMOVED));
+    void autoRemovalDeletesTheVolumesAndReportsTheExitCode() {
+        var host = startContainer(REMOVED);
+        long wait = host.submit(new LifeRequest.Wait(WaitCondition.REMOVED));
 
         crash(host, 7);
 

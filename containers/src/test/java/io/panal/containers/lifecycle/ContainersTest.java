@@ -44,10 +44,10 @@ class ContainersTest {
     }
 
     @Test
-    void aContainerEndsWithItsCommandsCodeAndKeepsWhatItPrinted() throws Exception {
+    void aContainerKeepsTheExitCodeAndOutputOfItsCommand() throws Exception {
         var id = host.run(Host.shell("echo out; echo err >&2; exit 3"));
 
-        var ended = host.ended(id);
+        var ended = host.awaitExit(id);
 
         assertThat(ended.code()).isEqualTo(3);
         assertThat(ended.finishedAt()).isAfterOrEqualTo(ended.startedAt());
@@ -57,7 +57,7 @@ class ContainersTest {
         assertThat(host.containers.logPath(id))
                 .content()
                 .contains("{\"log\":\"out\\n\",\"stream\":\"stdout\",\"time\":\"2");
-        Host.until(
+        Host.await(
                 "its end is told",
                 () -> host.events.stream()
                         .anyMatch(event -> event instanceof ContainerEvent.Exited exited
@@ -66,9 +66,9 @@ class ContainersTest {
     }
 
     @Test
-    void itsProcessSeesTheImagesSettingsAndThePlans() throws Exception {
+    void theProcessHasTheSettingsOfTheImageAndThePlan() throws Exception {
         var plan = Host.shell("id; pwd; hostname; env; cat /proc/sys/kernel/domainname /etc/hosts /etc/resolv.conf");
-        plan = plan.running(new ProcessPlan(
+        plan = plan.withProcess(new ProcessPlan(
                         Optional.empty(),
                         plan.process().command(),
                         List.of("COLOUR=red", "SIZE=big"),
@@ -78,13 +78,13 @@ class ContainersTest {
                         false,
                         false,
                         Optional.empty()))
-                .on(plan.host()
-                        .named(new NamesPlan("bee", "hive.example", List.of(), List.of(), List.of(), List.of())
-                                .knowing(List.of("10.0.0.7\tqueen"))
-                                .asking(List.of("127.0.0.11"), List.of("hive"), List.of("ndots:0"))));
+                .withHost(plan.host()
+                        .withNames(new NamesPlan("bee", "hive.example", List.of(), List.of(), List.of(), List.of())
+                                .withHosts(List.of("10.0.0.7\tqueen"))
+                                .withDns(List.of("127.0.0.11"), List.of("hive"), List.of("ndots:0"))));
 
         var id = host.run(plan);
-        host.ended(id);
+        host.awaitExit(id);
 
         assertThat(host.log(id))
                 .contains("uid=1000(worker) gid=1001(worker) groups=50(staff)")
@@ -98,22 +98,22 @@ class ContainersTest {
     }
 
     @Test
-    void stopAsksFirstAndKillsWhenTheTimeIsOver() throws Exception {
+    void stopSendsSigtermAndKillsAfterTheGracePeriod() throws Exception {
         var polite = host.run(Host.shell("trap 'exit 7' TERM; while true; do sleep 0.05; done"));
         var deaf = host.run(Host.shell("trap '' TERM; while true; do sleep 0.05; done"));
-        Host.until("traps are set", () -> pidsOf(polite) > 1 && pidsOf(deaf) > 1);
+        Host.await("traps are set", () -> pidCount(polite) > 1 && pidCount(deaf) > 1);
 
         assertThat(host.containers.stop(polite, Optional.empty(), Duration.ofSeconds(10)))
                 .isTrue();
         assertThat(host.containers.stop(deaf, Optional.empty(), Duration.ofMillis(300)))
                 .isTrue();
 
-        assertThat(host.ended(polite).code()).isEqualTo(7);
-        assertThat(host.ended(deaf).code()).isEqualTo(137);
+        assertThat(host.awaitExit(polite).code()).isEqualTo(7);
+        assertThat(host.awaitExit(deaf).code()).isEqualTo(137);
         assertThat(host.containers.stop(deaf, Optional.empty(), Duration.ZERO)).isFalse();
     }
 
-    private static int pidsOf(String id) {
+    private static int pidCount(String id) {
         try {
             return host.containers.pids(id).size();
         } catch (IOException gone) {
@@ -122,10 +122,10 @@ class ContainersTest {
     }
 
     @Test
-    void whoWritesABlobThatAnotherIsWritingWaitsAndFindsItThere() throws Exception {
+    void aSecondWriterOfABlobWaitsAndFindsItStored() throws Exception {
         byte[] blob = ("a blob of " + UUID.randomUUID()).getBytes(StandardCharsets.UTF_8);
         String digest = ImageDocuments.digest(blob);
-        try (var making = host.containers.images().begin();
+        try (var making = host.containers.images().beginImport();
                 var first = making.write(digest, blob.length)) {
             first.write(blob, 0, 5);
             var second = new FutureTask<>(() -> {
@@ -134,7 +134,7 @@ class ContainersTest {
                 }
             });
             var thread = Thread.ofPlatform().start(second);
-            Host.until("the second waits", () -> thread.getState() == Thread.State.TIMED_WAITING);
+            Host.await("the second waits", () -> thread.getState() == Thread.State.TIMED_WAITING);
             first.write(blob, 5, blob.length - 5);
             first.commit();
 
@@ -143,8 +143,8 @@ class ContainersTest {
     }
 
     @Test
-    void manyMayBringTheSameBlobAtOnce() throws Exception {
-        try (var making = host.containers.images().begin();
+    void theSameBlobCanBeWrittenConcurrently() throws Exception {
+        try (var making = host.containers.images().beginImport();
                 var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int round = 0; round < 20; round++) {
                 byte[] blob = ("a blob of " + UUID.randomUUID()).getBytes(StandardCharsets.UTF_8);
@@ -161,23 +161,23 @@ class ContainersTest {
     }
 
     @Test
-    void aStopOfOneThatEndedByItselfIsRemembered() throws Exception {
+    void aStopOfAnExitedContainerIsRecorded() throws Exception {
         var id = host.run(Host.shell("exit 1"));
-        assertThat(host.ended(id).asked()).isFalse();
+        assertThat(host.awaitExit(id).asked()).isFalse();
 
         assertThat(host.containers.stop(id, Optional.empty(), Duration.ZERO)).isFalse();
 
-        assertThat(host.ended(id).asked()).isTrue();
-        assertThat(host.ended(id).code()).isEqualTo(1);
+        assertThat(host.awaitExit(id).asked()).isTrue();
+        assertThat(host.awaitExit(id).code()).isEqualTo(1);
     }
 
     @Test
     void aContainerCanBeStartedAgain() throws Exception {
         var id = host.run(Host.shell("echo run; exit 1"));
-        host.ended(id);
+        host.awaitExit(id);
 
         host.containers.start(id);
-        host.ended(id);
+        host.awaitExit(id);
 
         assertThat(host.log(id)).isEqualTo("run\nrun\n");
     }
@@ -196,7 +196,7 @@ class ContainersTest {
     }
 
     @Test
-    void aCommandThatIsNotThereIsToldAsRuncSaysIt() throws Exception {
+    void aMissingCommandFailsWithRuncsMessage() throws Exception {
         var plan = Host.plan("/no/such/command");
         host.containers.create(plan);
 
@@ -214,7 +214,7 @@ class ContainersTest {
     @Test
     void twoContainersCannotHaveOneName() throws Exception {
         var first = Host.plan("true");
-        var other = ContainerPlan.of(Host.id(), first.name(), BusyboxImage.NAME);
+        var other = ContainerPlan.of(Host.randomId(), first.name(), BusyboxImage.NAME);
         host.containers.create(first);
 
         assertThatThrownBy(() -> host.containers.create(other))
@@ -225,16 +225,16 @@ class ContainersTest {
     }
 
     @Test
-    void memoryBeyondTheLimitEndsItAndSaysSo() throws Exception {
+    void exceedingTheMemoryLimitIsReportedAsAnOomKill() throws Exception {
         var plan = Host.plan("dd", "if=/dev/zero", "of=/dev/null", "bs=200M");
-        plan = plan.on(plan.host().limited(ContainerLimits.of(500_000_000, 32 << 20, 50)));
+        plan = plan.withHost(plan.host().withLimits(ContainerLimits.of(500_000_000, 32 << 20, 50)));
 
         var id = host.run(plan);
-        var ended = host.ended(id);
+        var ended = host.awaitExit(id);
 
         assertThat(ended.code()).isEqualTo(137);
         assertThat(ended.outOfMemory()).isTrue();
-        Host.until(
+        Host.await(
                 "the want of memory is told",
                 () -> host.events.stream()
                         .anyMatch(event -> event instanceof ContainerEvent.OutOfMemory told
@@ -242,19 +242,19 @@ class ContainersTest {
     }
 
     @Test
-    void theKernelHoldsTheLimitsOfThePlan() throws Exception {
+    void theCgroupHasTheLimitsOfThePlan() throws Exception {
         var plan = Host.plan("sleep", "1000");
-        plan = plan.on(plan.host().limited(ContainerLimits.of(250_000_000, 64 << 20, 33)));
+        plan = plan.withHost(plan.host().withLimits(ContainerLimits.of(250_000_000, 64 << 20, 33)));
         var id = host.run(plan);
 
         assertThat(host.containers.statistics(id).memory().limitBytes()).isEqualTo(64 << 20);
-        Host.until("runc has become the command", () -> processes(id) == 1);
-        host.containers.limit(id, ContainerLimits.of(250_000_000, 128 << 20, 33));
+        Host.await("runc has become the command", () -> cgroupPidCount(id) == 1);
+        host.containers.updateLimits(id, ContainerLimits.of(250_000_000, 128 << 20, 33));
         assertThat(host.containers.statistics(id).memory().limitBytes()).isEqualTo(128 << 20);
         host.containers.remove(id, true);
     }
 
-    private static long processes(String id) {
+    private static long cgroupPidCount(String id) {
         try {
             return host.containers.statistics(id).pids();
         } catch (IOException failed) {
@@ -263,7 +263,7 @@ class ContainersTest {
     }
 
     @Test
-    void pausedProcessesStandStillAndCanBeKilled() throws Exception {
+    void pausedProcessesAreFrozenAndCanBeKilled() throws Exception {
         var id = host.run(Host.shell("while true; do sleep 0.05; done"));
 
         host.containers.pause(id);
@@ -273,11 +273,11 @@ class ContainersTest {
                         running -> assertThat(running.paused()).isTrue());
         host.containers.kill(id, Signals.KILL);
 
-        assertThat(host.ended(id).code()).isEqualTo(137);
+        assertThat(host.awaitExit(id).code()).isEqualTo(137);
     }
 
     @Test
-    void anExecutedProcessHasItsOwnStreamsAndCode() throws Exception {
+    void anExecHasItsOwnStreamsAndExitCode() throws Exception {
         var id = host.run(Host.plan("sleep", "1000"));
         var plan = new ExecPlan(
                 List.of("sh", "-c", "cat; echo $COLOUR-$X >&2; exit 5"),
@@ -290,7 +290,7 @@ class ContainersTest {
                 Optional.empty());
 
         var execution = host.containers.exec(id, plan);
-        var writer = Thread.ofVirtual().start(() -> feed(execution));
+        var writer = Thread.ofVirtual().start(() -> writeLargeInput(execution));
         var out = new ByteArrayOutputStream();
         var err = new ByteArrayOutputStream();
         execution.forward((stream, bytes) -> (stream == LogStream.STDOUT ? out : err).write(bytes));
@@ -303,7 +303,7 @@ class ContainersTest {
     }
 
     @Test
-    void anExecutedProcessRunsAsAUserOfTheContainerAsItIsNow() throws Exception {
+    void anExecResolvesItsUserInTheContainersCurrentPasswdFile() throws Exception {
         var id = host.run(Host.shell("echo 'late:x:77:78::/:/bin/sh' >> /etc/passwd; touch /tmp/done; sleep 1000"));
         var plan = new ExecPlan(
                 List.of("sh", "-c", "until test -e /tmp/done; do sleep 0.02; done; id"),
@@ -314,25 +314,25 @@ class ContainersTest {
                 false,
                 false,
                 Optional.empty());
-        assertThat(printed(host.containers.exec(id, plan))).contains("uid=0(root)");
+        assertThat(readOutput(host.containers.exec(id, plan))).contains("uid=0(root)");
 
         var late = new ExecPlan(
                 List.of("id"), List.of(), Optional.of("late"), Optional.empty(), false, false, false, Optional.empty());
 
-        assertThat(printed(host.containers.exec(id, late))).contains("uid=77(late) gid=78");
+        assertThat(readOutput(host.containers.exec(id, late))).contains("uid=77(late) gid=78");
         assertThatThrownBy(() -> host.containers.exec(id, ExecPlan.of("/no/such")))
                 .isInstanceOf(ContainersException.class)
                 .hasMessageContaining("no such file or directory");
         host.containers.remove(id, true);
     }
 
-    private static String printed(Execution execution) throws IOException {
+    private static String readOutput(Execution execution) throws IOException {
         var out = new ByteArrayOutputStream();
         execution.forward((_, bytes) -> out.write(bytes));
         return out.toString(StandardCharsets.UTF_8);
     }
 
-    private static void feed(Execution execution) {
+    private static void writeLargeInput(Execution execution) {
         try (var input = execution.input().orElseThrow()) {
             for (int i = 0; i < 50; i++) {
                 input.write(new byte[100_000]);
@@ -343,7 +343,7 @@ class ContainersTest {
     }
 
     @Test
-    void aTerminalKnowsItsSize() throws Exception {
+    void aTerminalHasTheRequestedSize() throws Exception {
         var id = host.run(Host.plan("sleep", "1000"));
         var plan = new ExecPlan(
                 List.of(
@@ -369,9 +369,9 @@ class ContainersTest {
     }
 
     @Test
-    void whoIsAttachedBeforeTheStartSeesAllAndCanType() throws Exception {
+    void aClientAttachedBeforeTheStartGetsAllOutputAndCanWriteStdin() throws Exception {
         var plan = Host.shell("read line; echo got $line");
-        plan = plan.running(new ProcessPlan(
+        plan = plan.withProcess(new ProcessPlan(
                 Optional.empty(),
                 plan.process().command(),
                 List.of(),
@@ -390,14 +390,14 @@ class ContainersTest {
             attachment.forward((_, bytes) -> out.write(bytes));
             assertThat(out.toString(StandardCharsets.UTF_8)).isEqualTo("got honey\n");
         }
-        assertThat(host.ended(plan.id()).code()).isZero();
+        assertThat(host.awaitExit(plan.id()).code()).isZero();
     }
 
     @Test
     void followingALogEndsWithTheContainer() throws Exception {
         var id = host.run(Host.shell("for i in $(seq 1 200); do echo line $i; done; sleep 0.2; echo last"));
 
-        var text = host.log(id, LogQuery.following());
+        var text = host.log(id, LogQuery.followAll());
 
         assertThat(text.lines()).hasSize(201).last().isEqualTo("last");
         assertThat(host.log(id, new LogQuery(true, true, Optional.empty(), Optional.empty(), 2, false)))

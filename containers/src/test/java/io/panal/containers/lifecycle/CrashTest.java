@@ -47,7 +47,7 @@ class CrashTest {
     }
 
     @Test
-    void aDaemonFindsItsRunningContainersAgainAndNoLineIsLostOrDoubled() throws Exception {
+    void aDaemonRecoversRunningContainersWithoutLostOrDuplicateLogLines() throws Exception {
         var plan = Host.shell("for i in $(seq 1 300); do echo line $i; sleep 0.01; done; exit 7")
                 .withOrigin(new ContainerOrigin(
                         new Owner.Build(),
@@ -56,7 +56,7 @@ class CrashTest {
                         Map.of()));
         var id = host.run(plan);
         var before = (ContainerState.Running) host.state(id);
-        Host.until("it prints", () -> logOf(id).contains("line 20\n"));
+        Host.await("it prints", () -> logOf(id).contains("line 20\n"));
 
         host.killDaemon();
         host.startDaemon();
@@ -65,27 +65,27 @@ class CrashTest {
         var found = host.containers.find(id).orElseThrow().plan();
         assertThat(found)
                 .as("with what its image brings")
-                .isEqualTo(plan.on(plan.host().watched(found.host().health())).labelled(Map.of("maker", "us")));
-        assertThat(host.ended(id).code()).isEqualTo(7);
+                .isEqualTo(plan.withHost(plan.host().withHealthCheck(found.host().health())).withLabels(Map.of("maker", "us")));
+        assertThat(host.awaitExit(id).code()).isEqualTo(7);
         assertThat(logOf(id).lines())
                 .containsExactlyElementsOf(
                         IntStream.rangeClosed(1, 300).mapToObj(i -> "line " + i).toList());
     }
 
     @Test
-    void theNextDaemonFreesWhatAnUnfinishedImportHeld() throws Exception {
+    void theNextDaemonDeletesTheBlobsOfAnUnfinishedImport() throws Exception {
         byte[] content = {1, 2, 3};
-        var unfinished = host.containers.images().begin();
-        String digest = unfinished.layer(out -> out.write(content)).digest();
+        var unfinished = host.containers.images().beginImport();
+        String digest = unfinished.addLayer(out -> out.write(content)).digest();
 
         host.killDaemon();
         host.startDaemon();
 
-        Host.until("the layer is deleted", () -> !hasBlob(digest));
+        Host.await("the layer is deleted", () -> !hasBlob(digest));
     }
 
     @Test
-    void aContainerStartsAlthoughContainerdHasLeftTheBundleOfAFormerTask() throws Exception {
+    void aContainerStartsDespiteAStaleBundleOfAPreviousTask() throws Exception {
         var plan = Host.shell("exit 7");
         host.containers.create(plan);
         Path files = Files.createDirectory(host.directory.resolve("files"));
@@ -97,7 +97,7 @@ class CrashTest {
 
         host.containers.start(plan.id());
 
-        assertThat(host.ended(plan.id()).code()).isEqualTo(7);
+        assertThat(host.awaitExit(plan.id()).code()).isEqualTo(7);
         assertThat(kept).hasContent("a row");
     }
 
@@ -118,20 +118,20 @@ class CrashTest {
     }
 
     @Test
-    void whatAHealthCheckFoundIsKnownToTheNextDaemonWhichGoesOnAsking() throws Exception {
+    void theNextDaemonRestoresTheHealthStatusAndResumesProbing() throws Exception {
         var every = Duration.ofMillis(200);
         var check = new HealthPlan(
                 List.of("CMD-SHELL", "test ! -e /ill"), every, Duration.ZERO, Duration.ZERO, Duration.ZERO, 1);
         var plan = Host.shell("sleep 100");
-        var id = host.run(plan.on(plan.host().watched(Optional.of(check))));
-        Host.until("it is well", () -> health(id) == Health.Status.HEALTHY);
+        var id = host.run(plan.withHost(plan.host().withHealthCheck(Optional.of(check))));
+        Host.await("it is well", () -> health(id) == Health.Status.HEALTHY);
 
         host.killDaemon();
         host.startDaemon();
 
         assertThat(health(id)).isEqualTo(Health.Status.HEALTHY);
         var _ = host.containers.exec(id, ExecPlan.of("touch", "/ill")).await();
-        Host.until("it is found ill", () -> health(id) == Health.Status.UNHEALTHY);
+        Host.await("it is found ill", () -> health(id) == Health.Status.UNHEALTHY);
     }
 
     private Health.Status health(String id) {
@@ -139,24 +139,24 @@ class CrashTest {
     }
 
     @Test
-    void anEndThatNoDaemonSawIsToldByTheNext() throws Exception {
+    void anExitWhileTheDaemonIsDownIsReportedByTheNextDaemon() throws Exception {
         var quick = host.run(Host.shell("trap 'exit 9' TERM; while true; do sleep 0.05; done"));
         var over = host.run(Host.shell("exit 4"));
         var never = Host.plan("true");
         host.containers.create(never);
-        host.ended(over);
+        host.awaitExit(over);
         var pid = ((ContainerState.Running) host.state(quick)).pid();
 
         host.killDaemon();
         ProcessHandle.of(pid).orElseThrow().destroy();
-        Host.until("its process is gone", () -> ProcessHandle.of(pid).isEmpty());
+        Host.await("its process is gone", () -> ProcessHandle.of(pid).isEmpty());
         host.events.clear();
         host.startDaemon();
 
-        assertThat(host.ended(quick).code()).isEqualTo(9);
-        assertThat(host.ended(over).code()).isEqualTo(4);
+        assertThat(host.awaitExit(quick).code()).isEqualTo(9);
+        assertThat(host.awaitExit(over).code()).isEqualTo(4);
         assertThat(host.state(never.id())).isEqualTo(new ContainerState.Created(0, ""));
-        Host.until(
+        Host.await(
                 "the end is told",
                 () -> host.events.stream()
                         .anyMatch(event -> event instanceof ContainerEvent.Exited exited
@@ -167,27 +167,27 @@ class CrashTest {
     }
 
     @Test
-    void containersSurviveContainerdAndTheirEndsAreSeenAfterIt() throws Exception {
+    void containersSurviveAContainerdCrashAndTheirExitsAreDetected() throws Exception {
         var first = host.process.pid();
         var stays = host.run(Host.shell("i=0; while true; do i=$((i+1)); echo tick $i; sleep 0.02; done"));
         var ends = host.run(Host.shell("sleep 0.2; exit 11"));
         var pid = ((ContainerState.Running) host.state(ends)).pid();
 
         ProcessHandle.of(first).orElseThrow().destroyForcibly();
-        Host.until("its process is gone", () -> ProcessHandle.of(pid).isEmpty());
-        Host.until("containerd is there again", () -> host.process.pid() != first);
+        Host.await("its process is gone", () -> ProcessHandle.of(pid).isEmpty());
+        Host.await("containerd is there again", () -> host.process.pid() != first);
 
-        assertThat(host.ended(ends).code()).isEqualTo(11);
+        assertThat(host.awaitExit(ends).code()).isEqualTo(11);
         assertThat(host.state(stays).isRunning()).isTrue();
         var ticks = logOf(stays).lines().count();
-        Host.until("it goes on printing", () -> logOf(stays).lines().count() > ticks);
+        Host.await("it goes on printing", () -> logOf(stays).lines().count() > ticks);
         host.containers.kill(stays, Signals.KILL);
-        assertThat(host.ended(stays).code()).isEqualTo(137);
+        assertThat(host.awaitExit(stays).code()).isEqualTo(137);
         assertThat(logOf(stays).lines().toList())
-                .isEqualTo(countedTo(logOf(stays).lines().count()));
+                .isEqualTo(tickLines(logOf(stays).lines().count()));
     }
 
-    private static List<String> countedTo(long count) {
+    private static List<String> tickLines(long count) {
         var lines = new ArrayList<String>();
         for (long i = 1; i <= count; i++) {
             lines.add("tick " + i);
@@ -197,30 +197,30 @@ class CrashTest {
 
     @Test
     void aContainerdThatRunsIsAdoptedNotStartedTwice() throws Exception {
-        host.process.release();
+        host.process.stopSupervising();
 
         var again = ContainerdProcess.start(host.directory.resolve("data"), host.directory.resolve("run"));
 
         assertThat(again.pid()).isEqualTo(host.process.pid());
-        again.release();
+        again.stopSupervising();
     }
 
     @Test
-    void afterAHostsPowerCutItsContainersAreOverAndCanBeStarted() throws Exception {
+    void afterAPowerFailureContainersAreExitedAndCanBeStarted() throws Exception {
         var id = host.run(Host.shell("echo once; sleep 1000"));
-        Host.until("it prints", () -> logOf(id).equals("once\n"));
+        Host.await("it prints", () -> logOf(id).equals("once\n"));
         var pid = ((ContainerState.Running) host.state(id)).pid();
 
-        host.powerCut(pid);
+        host.simulatePowerFailure(pid);
 
-        assertThat(host.ended(id).code()).isEqualTo(255);
+        assertThat(host.awaitExit(id).code()).isEqualTo(255);
         host.containers.start(id);
-        Host.until("it prints again", () -> logOf(id).equals("once\nonce\n"));
+        Host.await("it prints again", () -> logOf(id).equals("once\nonce\n"));
     }
 
     @Test
-    void whatARemovalLeftBehindIsSweptAway() throws Exception {
-        var orphan = host.directory.resolve("data/containers").resolve(Host.id());
+    void leftoversOfAnInterruptedRemovalAreDeleted() throws Exception {
+        var orphan = host.directory.resolve("data/containers").resolve(Host.randomId());
         host.killDaemon();
         Files.createDirectories(orphan.resolve("below"));
         Files.writeString(orphan.resolve("below/file"), "x");
@@ -235,7 +235,7 @@ class CrashTest {
 
     @Test
     void aDirectoryWithoutARecordStaysUnlessItsRemovalHadBegun() throws Exception {
-        var dockers = Files.createDirectories(host.directory.resolve("data/containers/" + Host.id()));
+        var dockers = Files.createDirectories(host.directory.resolve("data/containers/" + Host.randomId()));
         Files.writeString(dockers.resolve("config.v2.json"), "{}");
         var lost = host.containers.create(Host.plan("true")).id();
         var request = DeleteContainerRequest.newBuilder().setId(lost).build();
@@ -249,7 +249,7 @@ class CrashTest {
     }
 
     @Test
-    void aShimThatNoTaskBelongsToIsEndedAndNoOther() throws Exception {
+    void onlyAnOrphanedShimIsKilled() throws Exception {
         var id = host.run(Host.plan("sleep", "1000"));
         var socket = host.process.socket().toString();
         var stray = new ProcessBuilder(
@@ -260,7 +260,7 @@ class CrashTest {
                         "-namespace",
                         "panal",
                         "-id",
-                        Host.id(),
+                        Host.randomId(),
                         "-address",
                         socket)
                 .start();
@@ -274,20 +274,20 @@ class CrashTest {
     }
 
     @Test
-    void aContainerWhoseShimWasKilledIsOver() throws Exception {
+    void aContainerWhoseShimWasKilledCountsAsExited() throws Exception {
         var id = host.run(Host.plan("sleep", "1000"));
         var pid = ((ContainerState.Running) host.state(id)).pid();
         var shim = ProcessHandle.of(pid).flatMap(ProcessHandle::parent).orElseThrow();
 
         shim.destroyForcibly();
 
-        assertThat(host.ended(id).code()).isIn(137, 255);
+        assertThat(host.awaitExit(id).code()).isIn(137, 255);
         host.containers.start(id);
         assertThat(host.state(id).isRunning()).isTrue();
     }
 
     @Test
-    void whatContainerdsDeathAmongStartsInterruptsLeavesNothingBehindAndTheRestRuns() throws Exception {
+    void startsInterruptedByAContainerdCrashLeakNothingAndTheOthersRun() throws Exception {
         for (int round = 1; round <= 3; round++) {
             var plans = IntStream.range(0, 12)
                     .mapToObj(_ -> Host.plan("sleep", "1000"))
@@ -298,33 +298,33 @@ class CrashTest {
             var first = host.process.pid();
             try (var starts = Executors.newVirtualThreadPerTaskExecutor()) {
                 plans.forEach(plan -> starts.submit(() -> host.containers.start(plan.id())));
-                Host.until("some run", () -> !running(plans).isEmpty());
+                Host.await("some run", () -> !runningIds(plans).isEmpty());
                 ProcessHandle.of(first).orElseThrow().destroyForcibly();
             }
 
-            Host.until("each runs or does not", () -> running(plans).equals(tasks()));
+            Host.await("each runs or does not", () -> runningIds(plans).equals(containerdTaskIds()));
             for (var plan : plans) {
                 host.containers.remove(plan.id(), true);
             }
-            assertThat(tasks()).isEmpty();
-            assertThat(groups()).isEmpty();
+            assertThat(containerdTaskIds()).isEmpty();
+            assertThat(cgroups()).isEmpty();
         }
     }
 
-    private Set<String> running(List<ContainerPlan> plans) {
+    private Set<String> runningIds(List<ContainerPlan> plans) {
         return plans.stream()
                 .map(ContainerPlan::id)
                 .filter(id -> host.state(id).isRunning())
                 .collect(Collectors.toSet());
     }
 
-    private Set<String> tasks() {
+    private Set<String> containerdTaskIds() {
         return host.containerd.tasks().list(ListTasksRequest.getDefaultInstance()).getTasksList().stream()
                 .map(Process::getId)
                 .collect(Collectors.toSet());
     }
 
-    private List<Path> groups() throws IOException {
+    private List<Path> cgroups() throws IOException {
         try (var all = Files.find(
                 Path.of("/sys/fs/cgroup"),
                 3,

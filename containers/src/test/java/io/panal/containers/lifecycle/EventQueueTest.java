@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class EventQueueTest {
     @Test
-    void aSlowListenerHoldsTheSenderBackAndLosesNothing() throws Exception {
+    void aSlowListenerBlocksTheSenderAndLosesNoEvent() throws Exception {
         var listener = new Semaphore(0);
         var sent = new AtomicInteger();
         List<Integer> heard = new CopyOnWriteArrayList<>();
@@ -26,12 +26,12 @@ class EventQueueTest {
                         sent.incrementAndGet();
                     }));
 
-            Host.until(
+            Host.await(
                     "the sender waits",
                     () -> sent.get() == EventQueue.LIMIT && sender.getState() == Thread.State.WAITING);
             listener.release(all.size());
 
-            Host.until("all are heard", () -> heard.size() == all.size());
+            Host.await("all are heard", () -> heard.size() == all.size());
             assertThat(heard).isEqualTo(all);
         }
     }

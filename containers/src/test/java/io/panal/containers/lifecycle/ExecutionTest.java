@@ -36,14 +36,14 @@ class ExecutionTest {
         var pipe = pipes.resolve(execution.id().substring(0, 16) + "-stdout").toFile();
         assertThat(pipes.resolve("stdout")).exists();
         assertThat(execution.await()).isZero();
-        Host.until("the pipes are removed", () -> !pipe.exists());
+        Host.await("the pipes are removed", () -> !pipe.exists());
         var out = new ByteArrayOutputStream();
         execution.forward((_, bytes) -> out.write(bytes));
         return out.size();
     }
 
     @Test
-    void outputThatIsInThePipesAtTheProcesssEndArrives() throws Exception {
+    void outputLeftInThePipesAtExitIsDelivered() throws Exception {
         // The daemon holds 1 MiB, and the two pipes around the shim 64 KiB each.
         assertThat(lateOutputBytes("dd if=/dev/zero bs=4096 count=286 2>/dev/null"))
                 .isEqualTo(286 * 4096);

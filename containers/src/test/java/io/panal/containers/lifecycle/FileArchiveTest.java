@@ -25,7 +25,7 @@ class FileArchiveTest {
     private static final byte[] NET_RAW = {1, 0, 0, 2, 0, 32, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0};
 
     @Test
-    void aProgramKeepsItsCapabilitiesInAnArchiveAndOutOfIt(@TempDir Path directory) throws IOException {
+    void fileCapabilitiesSurviveArchivingAndExtraction(@TempDir Path directory) throws IOException {
         Path program = Files.createFile(directory.resolve("ping"));
         FileCapabilities.write(bytes(program), NET_RAW);
         var archive = new ByteArrayOutputStream();
@@ -42,7 +42,7 @@ class FileArchiveTest {
 
     /// In a new process, which has loaded no class yet and has no temporary directory.
     @Test
-    void theFirstArchiveUnderAnotherRootNeedsNoWarmUpOnDisk(@TempDir Path root) throws Exception {
+    void theFirstArchiveUnderAPrivateRootNeedsNoTemporaryDirectory(@TempDir Path root) throws Exception {
         Path program =
                 Files.writeString(Files.createDirectory(root.resolve("bin")).resolve("ping"), "content");
         FileCapabilities.write(bytes(program), NET_RAW);
@@ -69,10 +69,10 @@ class FileArchiveTest {
     static final class FirstCopy {
         public static void main(String[] arguments) throws IOException {
             FileArchive.loadClasses();
-            PrivateRoot.in(Path.of(arguments[0]), List.of(), () -> {
+            PrivateRoot.run(Path.of(arguments[0]), List.of(), () -> {
                 var archive = new ByteArrayOutputStream();
                 var tar = new TarWriter(archive);
-                FileArchive.writeLinked(tar, Path.of("/bin"), "copy");
+                FileArchive.writeWithHardLinks(tar, Path.of("/bin"), "copy");
                 tar.finish();
                 var reader = new TarReader(new ByteArrayInputStream(archive.toByteArray()));
                 FileArchive.unpack(reader, Path.of("/"), true, Optional.of(TarEntry.Owner.ROOT));

@@ -58,16 +58,16 @@ final class Host implements AutoCloseable {
     }
 
     /// Ends all processes at once and empties the run directory, as a reboot does.
-    void powerCut(int pid) throws IOException {
+    void simulatePowerFailure(int pid) throws IOException {
         killDaemon();
-        process.release();
+        process.stopSupervising();
         var shim = ProcessHandle.of(pid).flatMap(ProcessHandle::parent).orElseThrow();
         var daemon = ProcessHandle.of(process.pid()).orElseThrow();
         daemon.destroyForcibly();
         daemon.onExit().join();
         shim.destroyForcibly();
         ProcessHandle.of(pid).ifPresent(ProcessHandle::destroyForcibly);
-        until("nothing runs", () -> ProcessHandle.of(pid).isEmpty() && !shim.isAlive());
+        await("nothing runs", () -> ProcessHandle.of(pid).isEmpty() && !shim.isAlive());
         unmountAll();
         TemporaryDirectories.delete(directory.resolve("run"));
         process = ContainerdProcess.start(directory.resolve("data"), directory.resolve("run"));
@@ -78,12 +78,12 @@ final class Host implements AutoCloseable {
         for (var line : Files.readAllLines(Path.of("/proc/self/mounts"))) {
             var target = line.split(" ")[1];
             if (target.startsWith(directory.resolve("run").toString())) {
-                command("umount", target);
+                runCommand("umount", target);
             }
         }
     }
 
-    private static void command(String... words) throws IOException {
+    private static void runCommand(String... words) throws IOException {
         try {
             new ProcessBuilder(words).inheritIO().start().waitFor();
         } catch (InterruptedException _) {
@@ -91,16 +91,16 @@ final class Host implements AutoCloseable {
         }
     }
 
-    static String id() {
+    static String randomId() {
         var bytes = new byte[32];
         RANDOM.nextBytes(bytes);
         return HexFormat.of().formatHex(bytes);
     }
 
     static ContainerPlan plan(String... command) {
-        var id = id();
+        var id = randomId();
         return ContainerPlan.of(id, "c-" + id.substring(0, 8), BusyboxImage.NAME)
-                .running(ProcessPlan.ofCommand(command));
+                .withProcess(ProcessPlan.ofCommand(command));
     }
 
     static ContainerPlan shell(String script) {
@@ -114,8 +114,8 @@ final class Host implements AutoCloseable {
         return plan.id();
     }
 
-    ContainerState.Exited ended(String id) throws IOException, InterruptedException {
-        until("container " + id + " ends", () -> state(id) instanceof ContainerState.Exited);
+    ContainerState.Exited awaitExit(String id) throws IOException, InterruptedException {
+        await("container " + id + " ends", () -> state(id) instanceof ContainerState.Exited);
         return (ContainerState.Exited) state(id);
     }
 
@@ -136,7 +136,7 @@ final class Host implements AutoCloseable {
         return out.toString(StandardCharsets.UTF_8);
     }
 
-    static void until(String what, BooleanSupplier condition) {
+    static void await(String what, BooleanSupplier condition) {
         var deadline = Instant.now().plus(Duration.ofSeconds(30));
         while (!condition.getAsBoolean()) {
             if (Instant.now().isAfter(deadline)) {

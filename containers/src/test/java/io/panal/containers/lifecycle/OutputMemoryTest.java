@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class OutputMemoryTest {
     @Test
-    void aFullAccountCutsOnlyAUsersOutputAndSaysSo() throws Exception {
+    void aFullAccountTruncatesOnlyAUsersOutputAndAddsAWarning() throws Exception {
         assertThat(drainWithFullAccount(MemoryOwner.ofUser("ann")))
                 .hasSizeLessThan(1 << 20)
                 .contains("may be missing");

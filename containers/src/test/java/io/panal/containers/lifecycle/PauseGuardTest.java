@@ -17,7 +17,7 @@ class PauseGuardTest {
     @ParameterizedTest
     @CsvSource({"freezer.state, FROZEN, THAWED", "cgroup.freeze, 1, 0"})
     @Timeout(30)
-    void onlyASilentDaemonsPauseIsEnded(String file, String frozen, String thawed, @TempDir Path group)
+    void aCgroupIsThawedOnlyIfTheDaemonIsUnresponsive(String file, String frozen, String thawed, @TempDir Path group)
             throws IOException {
         Path state = Files.writeString(group.resolve(file), frozen);
 

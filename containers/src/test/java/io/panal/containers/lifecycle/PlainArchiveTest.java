@@ -23,7 +23,7 @@ class PlainArchiveTest {
     @TempDir
     Path folder;
 
-    private byte[] compressed(String program, byte[] content) throws IOException, InterruptedException {
+    private byte[] compress(String program, byte[] content) throws IOException, InterruptedException {
         Path file = Files.write(folder.resolve("content"), content);
         Path result = folder.resolve("compressed");
         Process process = new ProcessBuilder(program, "-c", "-q", file.toString())
@@ -34,7 +34,7 @@ class PlainArchiveTest {
         return Files.readAllBytes(result);
     }
 
-    private static byte[] plain(byte[] archive) throws IOException {
+    private static byte[] decompress(byte[] archive) throws IOException {
         try (PlainArchive in = PlainArchive.of(new ByteArrayInputStream(archive))) {
             return in.readAllBytes();
         }
@@ -42,31 +42,31 @@ class PlainArchiveTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"gzip", "bzip2", "xz", "zstd", "pzstd", "cat"})
-    void whatDockerdTakesIsTakenSmallAndLarge(String program) throws Exception {
+    void smallAndLargeArchivesInDockerdsFormatsAreRead(String program) throws Exception {
         byte[] large = new byte[3_000_000];
         new Random(1).nextBytes(large);
         for (byte[] content : new byte[][] {"small".getBytes(UTF_8), large}) {
-            byte[] archive = program.equals("cat") ? content : compressed(program, content);
+            byte[] archive = program.equals("cat") ? content : compress(program, content);
 
-            assertThat(plain(archive)).isEqualTo(content);
+            assertThat(decompress(archive)).isEqualTo(content);
         }
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"gzip", "bzip2", "xz", "zstd"})
-    void aDamagedOneIsNotTakenForAShortOne(String program) throws Exception {
-        byte[] archive = compressed(program, "x".repeat(100_000).getBytes(UTF_8));
+    void aTruncatedArchiveFailsInsteadOfEndingEarly(String program) throws Exception {
+        byte[] archive = compress(program, "x".repeat(100_000).getBytes(UTF_8));
 
-        assertThatThrownBy(() -> plain(Arrays.copyOf(archive, archive.length - 5)))
+        assertThatThrownBy(() -> decompress(Arrays.copyOf(archive, archive.length - 5)))
                 .isInstanceOf(IOException.class)
                 .hasMessageStartingWith("the compressed archive is damaged or incomplete");
     }
 
     @Test
-    void whoReadsOnlyTheBeginningLeavesNoProcess() throws Exception {
+    void closingAfterAPartialReadLeaksNoProcess() throws Exception {
         byte[] large = new byte[3_000_000];
         new Random(1).nextBytes(large);
-        try (PlainArchive in = PlainArchive.of(new ByteArrayInputStream(compressed("xz", large)))) {
+        try (PlainArchive in = PlainArchive.of(new ByteArrayInputStream(compress("xz", large)))) {
             assertThat(in.read()).isEqualTo(large[0] & 0xff);
         }
 

@@ -60,7 +60,7 @@ class PlansTest {
     /// The tests' kernels may have neither AppArmor nor SELinux, so this checks what runc gets.
     @ParameterizedTest(name = "privileged: {0}")
     @CsvSource({"false", "true"})
-    void aFurtherProcessHasAllTheConfinementOfTheFirst(boolean privileged) throws Exception {
+    void anExecInheritsTheConfinementOfTheMainProcess(boolean privileged) throws Exception {
         var first = JsonMapper.shared().readTree("""
                 {"args": ["first"], "user": {"uid": 0, "gid": 0}, "consoleSize": {"height": 1, "width": 1},
                  "apparmorProfile": "panal-default", "selinuxLabel": "label", "noNewPrivileges": true, "oomScoreAdj": 5,
@@ -77,7 +77,7 @@ class PlansTest {
                 privileged,
                 Optional.empty());
 
-        var further = Executions.process(first, plan, Optional.of(ACCOUNTS.resolve("web", List.of())), 0b11);
+        var further = Executions.buildProcess(first, plan, Optional.of(ACCOUNTS.resolve("web", List.of())), 0b11);
 
         for (String key : List.of("apparmorProfile", "selinuxLabel", "noNewPrivileges", "oomScoreAdj", "rlimits")) {
             assertThat(further.get(key)).as(key).isEqualTo(first.required(key));
@@ -89,7 +89,7 @@ class PlansTest {
 
     @ParameterizedTest
     @CsvSource({"1000", "01000", "+1000", "1000:1000"})
-    void aNumberIsAlwaysTheId(String requested) throws Exception {
+    void aNumericUserOrGroupIsAlwaysAnId(String requested) throws Exception {
         var accounts = new Accounts(requested.split(":", 2)[0] + ":x:0:0\nweb:x:1000:1000\n", "1000:x:0:\n");
 
         assertThat(accounts.resolve(requested, List.of("1000")))
@@ -98,7 +98,7 @@ class PlansTest {
 
     @ParameterizedTest
     @CsvSource({"-1", "4294967295", "4294967296", "99999999999999999999"})
-    void aNumberThatIsNoIdIsNoNameEither(String requested) {
+    void aUidOutOfRangeIsNotResolvedAsAName(String requested) {
         assertThatThrownBy(() -> new Accounts(requested + ":x:0:0\n", "").resolve(requested, List.of()))
                 .hasMessageContaining("must be in range");
     }
@@ -111,18 +111,18 @@ class PlansTest {
 
     @ParameterizedTest(name = "{0} is {1}")
     @CsvSource({"TERM,15", "SIGKILL,9", "sigint,2", "10,10", "RTMIN+3,37", "SYS,31", "RTMAX-1,63", "IOT,6"})
-    void signalsHaveNames(String text, int number) throws Exception {
+    void signalsAreParsedByNameOrNumber(String text, int number) throws Exception {
         assertThat(Signals.parse(text)).isEqualTo(number);
     }
 
     @ParameterizedTest
     @CsvSource({"0", "BEE", "SIG", "RTMIN+16"})
-    void whatIsNoSignalIsRefused(String text) {
+    void anInvalidSignalIsRejected(String text) {
         assertThatThrownBy(() -> Signals.parse(text)).hasMessage("invalid signal: " + text);
     }
 
     @Test
-    void capabilitiesAreAddedToWhatIsNotDropped() throws Exception {
+    void addedAndDroppedCapabilitiesAreCombined() throws Exception {
         var plan =
                 new SecurityPlan(false, false, false, true, List.of("net_admin"), List.of("ALL"), List.of(), Map.of());
 
@@ -141,7 +141,7 @@ class PlansTest {
             own | ''  | own
             own | mine| own mine
             """)
-    void anEntrypointOfThePlanForgetsTheImagesCommand(String entrypoint, String command, String expected)
+    void anEntrypointOverrideDiscardsTheImagesCommand(String entrypoint, String command, String expected)
             throws Exception {
         var image = new ImageConfiguration.ImageProcess(
                 List.of("image-entry"), List.of("image-command"), List.of(), "", "", "");
@@ -172,9 +172,9 @@ class PlansTest {
     }
 
     @Test
-    void aPlanIsReadBackAsItWasKept() {
+    void aPlanSurvivesASerializationRoundTrip() {
         var id = "ab".repeat(32);
-        var request = HostRequests.creation("""
+        var request = HostRequests.readContainerCreate("""
                 {"Image": "image:1", "ExposedPorts": {"80/tcp": {}}, "Healthcheck": {"Interval": 1000000},
                  "HostConfig": {"MaskedPaths": [], "Init": false, "MemorySwappiness": 0, "Tmpfs": {"/t": ""}}}
                 """, 51).body();
@@ -183,7 +183,7 @@ class PlansTest {
                         new MountPlan.Bind("/a", "/b", true, ""),
                         new MountPlan.Volume("/c", "/d", false, true, Optional.empty(), true),
                         new MountPlan.Memory("/e", 5, 0)))
-                .labelled(Map.of("io.panal.task", "x"))
+                .withLabels(Map.of("io.panal.task", "x"))
                 .withOrigin(new ContainerOrigin(
                         new Owner.OfTask(
                                 new Id<>("t1"),
@@ -198,9 +198,9 @@ class PlansTest {
                         request.config(),
                         request.hostConfig(),
                         Map.of()));
-        plan = plan.on(plan.host()
-                .connected(new NetworkPlan.Joined("/run/netns/x"))
-                .limited(new ContainerLimits(1, 2, 3, 4, List.of(new ContainerLimits.Ulimit("nofile", 1, -1)))));
+        plan = plan.withHost(plan.host()
+                .withNetwork(new NetworkPlan.Joined("/run/netns/x"))
+                .withLimits(new ContainerLimits(1, 2, 3, 4, List.of(new ContainerLimits.Ulimit("nofile", 1, -1)))));
 
         var json = ContainerRecords.JSON.writeValueAsBytes(new ContainerRecords.StoredPlan(plan, "sha256:1"));
 
@@ -209,7 +209,7 @@ class PlansTest {
     }
 
     @Test
-    void fineLimitsAreWrittenForBothVersionsOfControlGroups() {
+    void extraLimitsAreWrittenForCgroupV1AndV2() {
         var fine = new ExtraLimits(512, 50_000, "0-1", "0", 96, 32, Optional.of(5L), true, Optional.of(300));
         var limits = new ContainerLimits(500_000_000, 64, 0, 0, List.of(), Optional.of(fine));
         var memory = "{\"limit\":64,\"swap\":96,\"reservation\":32%s}";
@@ -226,8 +226,8 @@ class PlansTest {
     }
 
     @Test
-    void eachLayersSnapshotIsNamedByAllBelowIt() {
-        assertThat(ImageDocuments.chain(List.of("sha256:a", "sha256:b")))
+    void eachLayersSnapshotIsNamedByItsChainId() {
+        assertThat(ImageDocuments.chainIds(List.of("sha256:a", "sha256:b")))
                 .containsExactly(
                         "sha256:a",
                         ImageDocuments.digest("sha256:a sha256:b".getBytes(java.nio.charset.StandardCharsets.UTF_8)));

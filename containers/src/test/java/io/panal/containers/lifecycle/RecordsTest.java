@@ -50,7 +50,7 @@ class RecordsTest {
         var request = UpdateContainerRequest.newBuilder();
         request.getContainerBuilder()
                 .setId(id)
-                .putExtensions(extension, ContainerRecords.any(extension, content.getBytes(StandardCharsets.UTF_8)));
+                .putExtensions(extension, ContainerRecords.toProtobufAny(extension, content.getBytes(StandardCharsets.UTF_8)));
         request.getUpdateMaskBuilder().addPaths("extensions." + extension);
         Containerd.call(() -> host.containerd.containers().update(request.build()));
     }
@@ -59,7 +59,7 @@ class RecordsTest {
     void containersWithLargeLabelsAreFoundAndShareThem() throws Exception {
         var labels = Map.of("large", "x".repeat(6 << 20));
         for (int i = 0; i < 3; i++) {
-            host.containers.create(Host.plan("true").labelled(labels));
+            host.containers.create(Host.plan("true").withLabels(labels));
         }
 
         host.killDaemon();
@@ -74,7 +74,7 @@ class RecordsTest {
     }
 
     @Test
-    void aBadRecordIsSetAsideWithItsFilesAndTheOthersAreFound() throws Exception {
+    void aCorruptRecordIsSkippedAndKeepsItsFilesWhileOthersLoad() throws Exception {
         List<String> bad = new ArrayList<>();
         for (String content : List.of("{\"plan\":", "{}", "null", "{\"plan\":{\"id\":\"x\"}}")) {
             bad.add(create());

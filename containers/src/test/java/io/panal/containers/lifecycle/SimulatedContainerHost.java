@@ -63,10 +63,10 @@ final class SimulatedContainerHost {
 
     SimulatedContainerHost(LifePolicy policy) {
         this.policy = policy;
-        hear(new LifeEvent.Created(policy));
+        deliver(new LifeEvent.Created(policy));
     }
 
-    boolean runs() {
+    boolean isRunning() {
         return task == TaskStatus.RUNNING;
     }
 
@@ -75,25 +75,25 @@ final class SimulatedContainerHost {
     }
 
     /// @return the request's ticket
-    long ask(LifeRequest request) {
+    long submit(LifeRequest request) {
         open.put(++tickets, request);
-        hear(new LifeEvent.RequestReceived(tickets, request, now));
+        deliver(new LifeEvent.RequestReceived(tickets, request, now));
         return tickets;
     }
 
     void withdraw(long ticket) {
         open.remove(ticket);
-        hear(new LifeEvent.Withdrawn(ticket));
+        deliver(new LifeEvent.Withdrawn(ticket));
     }
 
     void update(LifePolicy next) {
         policy = next;
-        hear(new LifeEvent.PolicySet(next));
+        deliver(new LifeEvent.PolicySet(next));
     }
 
     /// The process ends, unless it is frozen. The daemon does not know yet.
     void exit(int with) {
-        if (runs() && !isFrozen) {
+        if (isRunning() && !isFrozen) {
             history.add("the process ends");
             task = TaskStatus.STOPPED;
             code = isKilled ? 137 : with;
@@ -109,20 +109,20 @@ final class SimulatedContainerHost {
 
     void deliverReports() {
         while (!reports.isEmpty()) {
-            hear(reports.removeFirst());
+            deliver(reports.removeFirst());
         }
     }
 
-    void pass(Duration time) {
+    void advanceTime(Duration time) {
         Instant end = now.plus(time);
         while (isDaemonAlive && life.wakeAt().filter(at -> !at.isAfter(end)).isPresent()) {
             now = life.wakeAt().filter(now::isBefore).orElse(now);
-            hear(new LifeEvent.Due());
+            deliver(new LifeEvent.Due());
         }
         now = end;
     }
 
-    void powerCut() {
+    void simulatePowerFailure() {
         history.add("power cut");
         isDaemonAlive = false;
         task = TaskStatus.NONE;
@@ -131,31 +131,31 @@ final class SimulatedContainerHost {
     }
 
     /// Does what `Containers` and the engine do at their start.
-    void newDaemon() {
+    void restartDaemon() {
         history.add("new daemon");
         open.clear();
         reports.clear();
         isDaemonAlive = true;
-        stored = stored.noRestartPending();
+        stored = stored.withoutPendingRestart();
         isToldRunning = stored.state().isRunning();
         life = new ContainerLife("c", stored);
         if (task != TaskStatus.NONE || stored.state().isRunning()) {
-            ask(new LifeRequest.Check());
+            submit(new LifeRequest.Check());
         }
         if (policy.isAlways() && !stored.state().isRunning()) {
             stoppedBy = 0;
         }
-        hear(new LifeEvent.Supervised(policy));
+        deliver(new LifeEvent.Supervised(policy));
     }
 
-    void hear(LifeEvent first) {
+    void deliver(LifeEvent first) {
         Optional<? extends LifeEvent> event = Optional.of(first);
         while (event.isPresent() && isDaemonAlive) {
             history.add(event.get());
             List<LifeEffect> effects = life.on(event.get(), now);
             event = Optional.empty();
             for (LifeEffect effect : effects) {
-                invariant(event.isEmpty(), "an action is the last effect");
+                assertInvariant(event.isEmpty(), "an action is the last effect");
                 isDaemonAlive &= !dies.getAsBoolean();
                 if (isDaemonAlive) {
                     history.add(effect);
@@ -168,18 +168,18 @@ final class SimulatedContainerHost {
     private Optional<LifeEvent.Result> perform(LifeEffect effect) {
         switch (effect) {
             case LifeEffect.Action action -> {
-                invariant(
+                assertInvariant(
                         exists || action instanceof LifeEffect.DeleteVolumes, "nothing happens to a removed container");
-                return Optional.of(fails.getAsBoolean() ? fail(action) : act(action));
+                return Optional.of(fails.getAsBoolean() ? fail(action) : execute(action));
             }
             case LifeEffect.Store(LifeRecord record) -> {
-                invariant(exists, "nothing is stored for a removed container");
+                assertInvariant(exists, "nothing is stored for a removed container");
                 stored = record;
             }
-            case LifeEffect.Tell(ContainerEvent event) -> tell(event);
+            case LifeEffect.Tell(ContainerEvent event) -> publish(event);
             case LifeEffect.Respond(long ticket, Outcome outcome) -> respond(ticket, outcome);
             case LifeEffect.Disconnect _ -> {
-                invariant(!runs() || isStray, "a running container keeps its network");
+                assertInvariant(!isRunning() || isStray, "a running container keeps its network");
                 isConnected = false;
             }
             case LifeEffect.Adopt _, LifeEffect.Release _ -> {}
@@ -193,39 +193,39 @@ final class SimulatedContainerHost {
         }
         if (action instanceof LifeEffect.StartTask(LifeRecord record)) {
             // containerd may have started the process, and ended before it could answer or delete the task.
-            act(action);
+            execute(action);
             isStray = fails.getAsBoolean();
             task = isStray ? TaskStatus.RUNNING : TaskStatus.NONE;
             stored = record;
         }
-        return failed(action, Reason.UNAVAILABLE);
+        return failureOf(action, Reason.UNAVAILABLE);
     }
 
-    private static LifeEvent.Result failed(LifeEffect.Action action, Reason reason) {
+    private static LifeEvent.Result failureOf(LifeEffect.Action action, Reason reason) {
         return new LifeEvent.Failed(action, new ContainersException(reason, reason.name()));
     }
 
-    private LifeEvent.Result act(LifeEffect.Action action) {
+    private LifeEvent.Result execute(LifeEffect.Action action) {
         switch (action) {
             case LifeEffect.CreateTask _ -> {
-                invariant(!runs() || isStray, "a container has one process at a time");
+                assertInvariant(!isRunning() || isStray, "a container has one process at a time");
                 boolean isInTheWay = task != TaskStatus.NONE;
                 isConnected = true;
                 isStray = false;
                 isKilled = false;
                 task = isInTheWay ? TaskStatus.NONE : TaskStatus.CREATED;
-                return isInTheWay ? failed(action, Reason.CONFLICT) : new LifeEvent.TaskCreated(++pid, now);
+                return isInTheWay ? failureOf(action, Reason.CONFLICT) : new LifeEvent.TaskCreated(++pid, now);
             }
             case LifeEffect.StartTask(LifeRecord record) -> start(record);
             case LifeEffect.Signal(int signal, boolean _) -> {
-                if (!runs()) {
-                    return failed(action, Reason.MISSING);
+                if (!isRunning()) {
+                    return failureOf(action, Reason.MISSING);
                 }
                 isKilled |= signal == Signals.KILL;
             }
             case LifeEffect.Freeze _, LifeEffect.Thaw _ -> {
-                if (!runs()) {
-                    return failed(action, Reason.FAILED);
+                if (!isRunning()) {
+                    return failureOf(action, Reason.FAILED);
                 }
                 isFrozen = action instanceof LifeEffect.Freeze;
             }
@@ -233,13 +233,13 @@ final class SimulatedContainerHost {
                 return inspect();
             }
             case LifeEffect.DeleteTask _ -> {
-                invariant(!runs() || isStray, "only a signal ends a process");
+                assertInvariant(!isRunning() || isStray, "only a signal ends a process");
                 task = TaskStatus.NONE;
             }
             case LifeEffect.DeleteContainer _ -> {
-                invariant(!runs() || isStray, "a running container is not removed");
-                invariant(policy.autoRemoved() || has(LifeRequest.Remove.class), "only rm and --rm remove a container");
-                invariant(!has(LifeRequest.Restart.class), "a restart does not remove a container");
+                assertInvariant(!isRunning() || isStray, "a running container is not removed");
+                assertInvariant(policy.autoRemoved() || hasPendingRequest(LifeRequest.Remove.class), "only rm and --rm remove a container");
+                assertInvariant(!hasPendingRequest(LifeRequest.Restart.class), "a restart does not remove a container");
                 exists = false;
                 isConnected = false;
                 task = TaskStatus.NONE;
@@ -254,10 +254,10 @@ final class SimulatedContainerHost {
                 .anyMatch(request -> request.getKey() > stoppedBy
                         && (request.getValue() instanceof LifeRequest.Start
                                 || request.getValue() instanceof LifeRequest.Restart));
-        invariant(
+        assertInvariant(
                 isAsked || stoppedBy == 0,
                 "after stop or kill has returned, only a later request starts the container");
-        invariant(isAsked || starts > 0, "no policy starts a container that nobody has started");
+        assertInvariant(isAsked || starts > 0, "no policy starts a container that nobody has started");
         stored = record;
         starts++;
         isDaemonAlive &= !dies.getAsBoolean();
@@ -277,52 +277,52 @@ final class SimulatedContainerHost {
         };
     }
 
-    private void tell(ContainerEvent event) {
+    private void publish(ContainerEvent event) {
         told.add(event);
         if (event instanceof ContainerEvent.Started || event instanceof ContainerEvent.Exited) {
-            invariant(isToldRunning == event instanceof ContainerEvent.Exited, "start and die alternate");
+            assertInvariant(isToldRunning == event instanceof ContainerEvent.Exited, "start and die alternate");
             isToldRunning = !isToldRunning;
         }
         if (event instanceof ContainerEvent.Exited exited) {
-            invariant(!runs() && exited.code() == code, "die tells the real exit code of a process that has ended");
+            assertInvariant(!isRunning() && exited.code() == code, "die tells the real exit code of a process that has ended");
         }
     }
 
     private void respond(long ticket, Outcome outcome) {
         LifeRequest request = open.remove(ticket);
-        invariant(request != null, "a request has one answer, and a withdrawn one has none");
+        assertInvariant(request != null, "a request has one answer, and a withdrawn one has none");
         responses.put(ticket, outcome);
         if (outcome instanceof LifeEffect.Refused) {
             return;
         }
-        boolean isDown = !runs() || isStray;
+        boolean isDown = !isRunning() || isStray;
         switch (request) {
-            case LifeRequest.Stop _ -> stopped(ticket, isDown);
+            case LifeRequest.Stop _ -> recordStop(ticket, isDown);
             case LifeRequest.Kill(int signal, boolean stops) -> {
                 if (stops) {
-                    stopped(ticket, isDown || signal != Signals.KILL);
+                    recordStop(ticket, isDown || signal != Signals.KILL);
                 }
             }
-            case LifeRequest.EndWithHost _ -> invariant(isDown, "the process has ended when the host goes down");
-            case LifeRequest.Remove _ -> invariant(!exists, "the container is gone when rm returns");
+            case LifeRequest.EndWithHost _ -> assertInvariant(isDown, "the process has ended when the host goes down");
+            case LifeRequest.Remove _ -> assertInvariant(!exists, "the container is gone when rm returns");
             case LifeRequest.Start _, LifeRequest.Restart _ ->
-                invariant(runs() || outcome.equals(new LifeEffect.Done(false)), "the process runs when start returns");
-            case LifeRequest.Pause _ -> invariant(isFrozen, "the process is frozen when pause returns");
-            case LifeRequest.Unpause _ -> invariant(!isFrozen, "the process goes on when unpause returns");
+                assertInvariant(isRunning() || outcome.equals(new LifeEffect.Done(false)), "the process runs when start returns");
+            case LifeRequest.Pause _ -> assertInvariant(isFrozen, "the process is frozen when pause returns");
+            case LifeRequest.Unpause _ -> assertInvariant(!isFrozen, "the process goes on when unpause returns");
             case LifeRequest.Wait(WaitCondition condition) ->
-                invariant(
+                assertInvariant(
                         condition == WaitCondition.REMOVED ? !exists : isDown,
                         "a wait returns when its condition holds");
             case LifeRequest.Check _ -> {}
         }
     }
 
-    private void stopped(long ticket, boolean isDown) {
-        invariant(isDown, "the process has ended when stop returns");
+    private void recordStop(long ticket, boolean isDown) {
+        assertInvariant(isDown, "the process has ended when stop returns");
         stoppedBy = Math.max(stoppedBy, ticket);
     }
 
-    private boolean has(Class<? extends LifeRequest> kind) {
+    private boolean hasPendingRequest(Class<? extends LifeRequest> kind) {
         return open.values().stream().anyMatch(kind::isInstance);
     }
 
@@ -334,31 +334,31 @@ final class SimulatedContainerHost {
             return;
         }
         if (!isDaemonAlive) {
-            newDaemon();
+            restartDaemon();
         }
         for (int round = 0; round < 5; round++) {
-            ask(new LifeRequest.Check());
-            pass(Duration.ofMinutes(1));
+            submit(new LifeRequest.Check());
+            advanceTime(Duration.ofMinutes(1));
             exitIfKilled();
             deliverReports();
         }
-        pass(Duration.ofMinutes(1));
-        invariant(!exists || stored.state().isRunning() == runs(), "the state agrees with the task");
-        invariant(!exists || !stored.restarts().pending(), "a pending restart takes place");
-        invariant(!runs() || isConnected, "a running container has its network");
-        invariant(wakeAt().isEmpty(), "a container at rest needs no thread");
+        advanceTime(Duration.ofMinutes(1));
+        assertInvariant(!exists || stored.state().isRunning() == isRunning(), "the state agrees with the task");
+        assertInvariant(!exists || !stored.restarts().pending(), "a pending restart takes place");
+        assertInvariant(!isRunning() || isConnected, "a running container has its network");
+        assertInvariant(wakeAt().isEmpty(), "a container at rest needs no thread");
         for (LifeRequest request : open.values()) {
-            invariant(isPatient(request), "each request gets an answer: " + request);
+            assertInvariant(mayStayPending(request), "each request gets an answer: " + request);
         }
     }
 
     /// Whether a request may stay open for ever.
-    private boolean isPatient(LifeRequest request) {
+    private boolean mayStayPending(LifeRequest request) {
         return switch (request) {
             case LifeRequest.Wait(WaitCondition condition) ->
-                exists && (runs() || condition != WaitCondition.NOT_RUNNING);
-            case LifeRequest.Stop stop -> runs() && stop.grace().isNegative();
-            case LifeRequest.Restart restart -> runs() && restart.grace().isNegative();
+                exists && (isRunning() || condition != WaitCondition.NOT_RUNNING);
+            case LifeRequest.Stop stop -> isRunning() && stop.grace().isNegative();
+            case LifeRequest.Restart restart -> isRunning() && restart.grace().isNegative();
             default -> false;
         };
     }
@@ -367,7 +367,7 @@ final class SimulatedContainerHost {
         return stored.state();
     }
 
-    void invariant(boolean holds, String invariant) {
+    void assertInvariant(boolean holds, String invariant) {
         if (!holds) {
             List<String> last = history.stream()
                     .skip(Math.max(0, history.size() - 60))

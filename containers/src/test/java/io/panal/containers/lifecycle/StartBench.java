@@ -24,40 +24,40 @@ final class StartBench {
         int width = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 8;
         try (var host = new Host()) {
             for (int round = 1; round <= 3; round++) {
-                ours(host, round, count, width);
-                theirs(host, round, count, width);
+                measurePanal(host, round, count, width);
+                measureCtr(host, round, count, width);
             }
         }
         System.exit(0);
     }
 
-    private static void ours(Host host, int round, int count, int width) throws Exception {
+    private static void measurePanal(Host host, int round, int count, int width) throws Exception {
         var plans = new ArrayList<ContainerPlan>();
         for (int i = 0; i < count; i++) {
             plans.add(Host.plan("sleep", "1000"));
         }
-        time("panal round %d".formatted(round), count, width, i -> host.run(plans.get(i)));
-        time(
+        measure("panal round %d".formatted(round), count, width, i -> host.run(plans.get(i)));
+        measure(
                 "panal remove %d".formatted(round),
                 count,
                 width,
                 i -> host.containers.remove(plans.get(i).id(), true));
     }
 
-    private static void theirs(Host host, int round, int count, int width) throws Exception {
+    private static void measureCtr(Host host, int round, int count, int width) throws Exception {
         var base = List.of("ctr", "-a", host.process.socket().toString(), "-n", "panal");
-        time(
+        measure(
                 "ctr run round %d".formatted(round),
                 count,
                 width,
-                i -> command(base, "run", "-d", "--null-io", BusyboxImage.NAME, "ctr" + i, "sleep", "1000"));
-        time("ctr remove %d".formatted(round), count, width, i -> {
-            command(base, "task", "rm", "-f", "ctr" + i);
-            command(base, "container", "rm", "ctr" + i);
+                i -> runCommand(base, "run", "-d", "--null-io", BusyboxImage.NAME, "ctr" + i, "sleep", "1000"));
+        measure("ctr remove %d".formatted(round), count, width, i -> {
+            runCommand(base, "task", "rm", "-f", "ctr" + i);
+            runCommand(base, "container", "rm", "ctr" + i);
         });
     }
 
-    private static void command(List<String> base, String... arguments) throws IOException, InterruptedException {
+    private static void runCommand(List<String> base, String... arguments) throws IOException, InterruptedException {
         var command = new ArrayList<>(base);
         command.addAll(List.of(arguments));
         var process = new ProcessBuilder(command)
@@ -71,7 +71,7 @@ final class StartBench {
         void run(int number) throws IOException, InterruptedException;
     }
 
-    private static void time(String what, int count, int width, IndexedOperation work)
+    private static void measure(String what, int count, int width, IndexedOperation work)
             throws InterruptedException, ExecutionException {
         var free = new Semaphore(width);
         var results = new ArrayList<Future<Long>>();

@@ -20,13 +20,13 @@ class StreamPumpTest {
 
     private final StreamPump.Sink sink = new StreamPump.Sink() {
         @Override
-        public boolean take(byte[] bytes, int length) {
+        public boolean onBytes(byte[] bytes, int length) {
             taken.write(bytes, 0, length);
             return true;
         }
 
         @Override
-        public void end() {}
+        public void onEnd() {}
     };
 
     private Path pipe() throws IOException {
@@ -36,27 +36,27 @@ class StreamPumpTest {
     }
 
     @Test
-    void aPipeThatNobodyEverOpenedEndsWhenItIsLookedAt() throws Exception {
+    void aPipeThatNeverHadAWriterEndsWhenPolled() throws Exception {
         try (var pump = new StreamPump()) {
             var source = pump.read(pipe(), sink);
 
-            source.look();
+            source.poll();
 
-            assertThat(source.ended().await(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(source.endLatch().await(30, TimeUnit.SECONDS)).isTrue();
         }
     }
 
     @Test
-    void aPipeThatSomebodyWritesGoesOnWhenItIsLookedAt() throws Exception {
+    void aPipeWithAWriterStaysOpenWhenPolled() throws Exception {
         try (var pump = new StreamPump()) {
             Path pipe = pipe();
             var source = pump.read(pipe, sink);
             try (var writer = Files.newOutputStream(pipe)) {
-                source.look();
+                source.poll();
                 writer.write("late".getBytes(StandardCharsets.UTF_8));
             }
 
-            assertThat(source.ended().await(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(source.endLatch().await(30, TimeUnit.SECONDS)).isTrue();
             assertThat(taken.toString(StandardCharsets.UTF_8)).isEqualTo("late");
         }
     }

@@ -27,7 +27,7 @@ class EndedLogsTest {
     @TempDir
     Path directory;
 
-    private LogFile written(LogPlan plan, int from, int to) throws IOException {
+    private LogFile writeNumberedLines(LogPlan plan, int from, int to) throws IOException {
         try (var log = new LogFile(directory.resolve("log"), plan, new LogLines())) {
             for (int number = from; number <= to; number++) {
                 byte[] line = (number + "\n").getBytes(UTF_8);
@@ -37,12 +37,12 @@ class EndedLogsTest {
         return new LogFile(directory.resolve("log"), plan, new LogLines());
     }
 
-    private List<Integer> packed(long bytesMax, long tail) throws IOException {
-        PackedLogs.write(written(new LogPlan(true, 600_000, 5), 1, 20_000), directory.resolve("zip"), bytesMax);
+    private List<Integer> packAndReadTail(long bytesMax, long tail) throws IOException {
+        PackedLogs.write(writeNumberedLines(new LogPlan(true, 600_000, 5), 1, 20_000), directory.resolve("zip"), bytesMax);
         List<Integer> read = new ArrayList<>();
         PackedLogs.read(
                 directory.resolve("zip"),
-                LogQuery.all().last(tail),
+                LogQuery.all().withTail(tail),
                 (_, _, text) ->
                         read.add(Integer.valueOf(UTF_8.decode(text).toString().strip())));
         return read;
@@ -50,17 +50,17 @@ class EndedLogsTest {
 
     @ParameterizedTest
     @CsvSource({"-1, 1", "0, 20001", "10, 19991", "12000, 8001", "99999, 1"})
-    void aPackedLogHasEachTail(long tail, int first) throws IOException {
-        assertThat(packed(1 << 30, tail))
+    void aPackedLogSupportsAnyTailLength(long tail, int first) throws IOException {
+        assertThat(packAndReadTail(1 << 30, tail))
                 .isEqualTo(IntStream.rangeClosed(first, 20_000).boxed().toList());
     }
 
     @Test
-    void aLogThatIsTooLargeKeepsItsEnd() throws IOException {
-        assertThat(packed(1, -1)).endsWith(20_000).hasSizeLessThan(5000);
+    void anOversizedLogKeepsItsNewestLines() throws IOException {
+        assertThat(packAndReadTail(1, -1)).endsWith(20_000).hasSizeLessThan(5000);
     }
 
-    private static LogPlan forwarded(String address) {
+    private static LogPlan syslogPlan(String address) {
         var sender = new LogSource("a".repeat(64), "web", "", "", Map.of(), "web");
         var driver = new LogPlan.Forwarding("syslog", Map.of("syslog-address", address), sender);
         return new LogPlan(true, 1000, 5, Optional.empty(), Optional.of(driver), Optional.empty());
@@ -68,15 +68,15 @@ class EndedLogsTest {
 
     @ParameterizedTest
     @CsvSource({"50, false", "500, true"})
-    void forwardingResumesAcrossRotationsOrSaysThatItSkips(int last, boolean skips) throws IOException {
+    void forwardingResumesAcrossRotationsOrReportsSkippedLines(int last, boolean skips) throws IOException {
         try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 var forwarders = new Forwarders()) {
-            LogPlan plan = forwarded("tcp://127.0.0.1:" + server.getLocalPort());
-            LogFile before = written(plan, 1, 5);
+            LogPlan plan = syslogPlan("tcp://127.0.0.1:" + server.getLocalPort());
+            LogFile before = writeNumberedLines(plan, 1, 5);
             Files.write(
-                    LogForwarding.positionOf(before), LogPosition.endOf(before).bytes());
+                    LogForwarding.positionFile(before), LogPosition.endOf(before).bytes());
 
-            forwarders.resume(plan, written(plan, 6, last));
+            forwarders.resume(plan, writeNumberedLines(plan, 6, last));
 
             try (var connection = server.accept()) {
                 List<String> lines = new String(connection.getInputStream().readAllBytes(), UTF_8)

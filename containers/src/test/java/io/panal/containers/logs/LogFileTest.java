@@ -32,7 +32,7 @@ class LogFileTest {
     @TempDir
     private Path directory;
 
-    private LogFile log(LogPlan plan) {
+    private LogFile openLog(LogPlan plan) {
         var log = new LogFile(directory.resolve("a.log"), plan, new LogLines());
         log.begin();
         return log;
@@ -56,8 +56,8 @@ class LogFileTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"plain", "quote \" and \\", "tab\tbell\u0007", "señal ✓ 🐝", "", "a\r"})
-    void aLineIsJsonAndComesBackAsItWas(String text) throws IOException {
-        var log = log(LogPlan.standard());
+    void aLineIsStoredAsJsonAndReadBackUnchanged(String text) throws IOException {
+        var log = openLog(LogPlan.standard());
         print(log, text + "\n");
 
         var line = Files.readString(directory.resolve("a.log"));
@@ -75,7 +75,7 @@ class LogFileTest {
         var wish = new LogDriverOptions(
                 "json-file", Map.of("labels", "team", "env-regex", "^B", "tag", "{{.Name}}/{{.ID}}"));
         var plan = wish.plan(subject);
-        var log = log(plan);
+        var log = openLog(plan);
         print(log, "one\ntwo\n");
 
         var json = JsonMapper.shared()
@@ -91,7 +91,7 @@ class LogFileTest {
     void longAttributesOfManyLinesAreWrittenInPieces() throws IOException {
         var subject = new LogDriverOptions.ContainerMetadata(
                 "4f1c".repeat(16), "web", "app:1", "sha256:ab", Map.of("team", "a".repeat(20_000)), List.of());
-        var log = log(new LogDriverOptions("json-file", Map.of("labels", "team")).plan(subject));
+        var log = openLog(new LogDriverOptions("json-file", Map.of("labels", "team")).plan(subject));
         var threads = (com.sun.management.ThreadMXBean) java.lang.management.ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();
 
@@ -118,16 +118,16 @@ class LogFileTest {
     }
 
     @Test
-    void bytesThatAreNoTextAreReplaced() throws IOException {
-        var log = log(LogPlan.standard());
+    void invalidUtf8BytesAreReplaced() throws IOException {
+        var log = openLog(LogPlan.standard());
         log.append(LogStream.STDERR, new byte[] {'a', (byte) 0xff, (byte) 0xe2, (byte) 0x82, '\n'}, 5);
 
         assertThat(read(log, LogQuery.all())).containsExactly("a\ufffd\ufffd\ufffd\n");
     }
 
     @Test
-    void piecesOfALineAreKeptTogetherAndALongOneIsCut() throws IOException {
-        var log = log(LogPlan.standard());
+    void partialLinesAreJoinedAndALongLineIsSplit() throws IOException {
+        var log = openLog(LogPlan.standard());
         print(log, "half");
         assertThat(read(log, LogQuery.all())).isEmpty();
         print(log, " line\nx".repeat(1));
@@ -141,8 +141,8 @@ class LogFileTest {
     }
 
     @Test
-    void fullFilesArePutAsideAndTheOldestGo() throws IOException {
-        var log = log(new LogPlan(true, 1000, 3));
+    void fullFilesAreRotatedAndTheOldestAreDeleted() throws IOException {
+        var log = openLog(new LogPlan(true, 1000, 3));
         for (int i = 0; i < 100; i++) {
             print(log, "line " + i + "\n");
         }
@@ -157,8 +157,8 @@ class LogFileTest {
     }
 
     @Test
-    void timesChooseLines() throws IOException {
-        var log = log(LogPlan.standard());
+    void linesAreFilteredByTime() throws IOException {
+        var log = openLog(LogPlan.standard());
         print(log, "early\n");
         var middle = Instant.now().plusNanos(1);
         while (!Instant.now().isAfter(middle)) {
@@ -172,7 +172,7 @@ class LogFileTest {
                 .containsExactly("early\n");
     }
 
-    private static LogPlan rotated(String size, int files, String compress) throws IOException {
+    private static LogPlan rotationPlan(String size, int files, String compress) throws IOException {
         return new LogDriverOptions(
                         "json-file", Map.of("max-size", size, "max-file", String.valueOf(files), "compress", compress))
                 .plan(new LogDriverOptions.ContainerMetadata("", "", "", "", Map.of(), List.of()));
@@ -193,7 +193,7 @@ class LogFileTest {
 
     @Test
     void olderFilesAreCompressedAndStillRead() throws IOException {
-        var log = log(rotated("4000", 3, "true"));
+        var log = openLog(rotationPlan("4000", 3, "true"));
         for (int i = 0; i < 500; i++) {
             print(log, i + "\n");
         }
@@ -218,8 +218,8 @@ class LogFileTest {
     }
 
     @Test
-    void aFileThatACrashHasLeftInBothFormsIsReadOnce() throws IOException {
-        var before = log(rotated("10", 3, "false"));
+    void aFileLeftBothPlainAndCompressedByACrashIsReadOnce() throws IOException {
+        var before = openLog(rotationPlan("10", 3, "false"));
         print(before, "one\n");
         before.close();
         try (var out = new GZIPOutputStream(Files.newOutputStream(directory.resolve("a.log.1.gz")))) {
@@ -227,7 +227,7 @@ class LogFileTest {
         }
         Files.writeString(directory.resolve("compressing.tmp"), "half".repeat(1000));
 
-        var log = log(rotated("10", 3, "true"));
+        var log = openLog(rotationPlan("10", 3, "true"));
         assertThat(read(log, LogQuery.all())).containsExactly("one\n");
         print(log, "two\n");
         awaitCompression(3);
@@ -238,13 +238,13 @@ class LogFileTest {
 
     @Test
     void compressIsTrueOrFalse() {
-        assertThatThrownBy(() -> rotated("1m", 3, "gzip")).hasMessageContaining("expected true or false");
+        assertThatThrownBy(() -> rotationPlan("1m", 3, "gzip")).hasMessageContaining("expected true or false");
     }
 
     @ParameterizedTest(name = "compress={0}")
     @ValueSource(strings = {"false", "true"})
     void aFollowerSeesEachLineOnceOverRotations(String compress) throws Exception {
-        var log = log(rotated("4000", 100, compress));
+        var log = openLog(rotationPlan("4000", 100, compress));
         var seen = new CopyOnWriteArrayList<String>();
         var follower = Thread.ofVirtual().start(() -> follow(log, seen));
 
@@ -266,7 +266,7 @@ class LogFileTest {
         try {
             new LogReader(
                             log,
-                            LogQuery.following(),
+                            LogQuery.followAll(),
                             (_, _, text) ->
                                     seen.add(StandardCharsets.UTF_8.decode(text).toString()))
                     .read();
@@ -282,13 +282,13 @@ class LogFileTest {
                 "\0\0\0\0",
                 "{\"log\":\"cut\\n\",\"stream\":\"stdout\",\"attrs\":{\"tag\":\"a tag that is longer than a time\"}"
             })
-    void aTornLastLineDoesNotSwallowTheNextRunsFirst(String torn) throws IOException {
-        try (var before = log(LogPlan.standard())) {
+    void aTornLastLineDoesNotCorruptTheFirstLineOfTheNextRun(String torn) throws IOException {
+        try (var before = openLog(LogPlan.standard())) {
             print(before, "one\n");
         }
         Files.writeString(directory.resolve("a.log"), torn, StandardOpenOption.APPEND);
 
-        var log = log(LogPlan.standard());
+        var log = openLog(LogPlan.standard());
         print(log, "two\n");
 
         assertThat(read(log, LogQuery.all())).containsExactly("one\n", "two\n");
@@ -302,7 +302,7 @@ class LogFileTest {
         "json-file, max-size, 0, 0, 1",
         "local, max-size, 1m, 1048576, 5"
     })
-    void aLogIsRotatedUnlessItsUserSaysOtherwise(String driver, String option, String value, long bytes, int files)
+    void aLogIsRotatedByDefault(String driver, String option, String value, long bytes, int files)
             throws IOException {
         var subject = new LogDriverOptions.ContainerMetadata("4f1c".repeat(16), "web", "app:1", "", Map.of(), List.of());
 

@@ -23,13 +23,13 @@ class HealthTest {
     }
 
     /// Applies one probe per second, given by their exit codes.
-    private static Health after(String codes, HealthPlan plan, int startPeriod) {
+    private static Health healthAfterProbes(String codes, HealthPlan plan, int startPeriod) {
         Health health = Health.FRESH;
         Instant at = START;
         for (String code : codes.split(" ")) {
             at = at.plusSeconds(1);
             boolean isStartPeriod = at.isBefore(START.plusSeconds(startPeriod));
-            health = health.after(new Health.Probe(at, at, Integer.parseInt(code), ""), plan, isStartPeriod);
+            health = health.withProbe(new Health.Probe(at, at, Integer.parseInt(code), ""), plan, isStartPeriod);
         }
         return health;
     }
@@ -47,9 +47,9 @@ class HealthTest {
         "1 0 1 1,       2, 10, UNHEALTHY, 2",
         "-1,            1, 0,  UNHEALTHY, 1",
     })
-    void failuresInARowCountOnceTheStartIsOver(
+    void consecutiveFailuresCountAfterTheStartPeriod(
             String codes, int retries, int startPeriod, Health.Status status, int streak) {
-        Health health = after(codes, plan(retries, startPeriod), startPeriod);
+        Health health = healthAfterProbes(codes, plan(retries, startPeriod), startPeriod);
 
         assertThat(health.status()).isEqualTo(status);
         assertThat(health.failingStreak()).isEqualTo(streak);
@@ -59,25 +59,25 @@ class HealthTest {
     @CsvSource({"0, 60", "20, 40", "-3600, 60", "3600, -3540"})
     void aStartPeriodEndsThoughTheClockWasSetBack(int seconds, int left) {
         Duration rest =
-                plan(0, 60).startPeriod(START, START.plusSeconds(seconds)).left();
+                plan(0, 60).startPeriod(START, START.plusSeconds(seconds)).remaining();
 
         assertThat(rest).isBetween(Duration.ofSeconds(left - 10), Duration.ofSeconds(left));
     }
 
     @Test
     void theLastFiveProbesAreKept() {
-        assertThat(after("1 2 3 4 5 6 7", plan(0, 0), 0).log())
+        assertThat(healthAfterProbes("1 2 3 4 5 6 7", plan(0, 0), 0).log())
                 .extracting(Health.Probe::code)
                 .containsExactly(3, 4, 5, 6, 7);
     }
 
     @Test
-    void whatAUserLeavesOpenIsAsTheImageSays() {
+    void unsetOptionsDefaultToTheImagesHealthCheck() {
         HealthPlan image = plan(4, 9);
         HealthPlan user =
                 new HealthPlan(List.of(), Duration.ofSeconds(7), Duration.ZERO, Duration.ZERO, Duration.ZERO, 0);
 
-        assertThat(user.over(image))
+        assertThat(user.withFallback(image))
                 .isEqualTo(new HealthPlan(
                         List.of("CMD", "true"),
                         Duration.ofSeconds(7),
@@ -86,8 +86,8 @@ class HealthTest {
                         Duration.ZERO,
                         4));
         assertThat(new HealthPlan(List.of("NONE"), Duration.ZERO, Duration.ZERO, Duration.ZERO, Duration.ZERO, 0)
-                        .over(image)
-                        .isOn())
+                        .withFallback(image)
+                        .isEnabled())
                 .isFalse();
     }
 }

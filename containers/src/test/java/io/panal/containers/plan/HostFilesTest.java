@@ -9,14 +9,14 @@ class HostFilesTest {
     private static final List<String> HOST = List.of(
             "# by hand", "nameserver 192.0.2.1", "nameserver 192.0.2.2", "search office.example", "options rotate");
 
-    private static String resolvers(List<String> servers, List<String> searches, List<String> options) {
-        return HostFiles.resolvers(NamesPlan.of("bee").asking(servers, searches, options), HOST);
+    private static String resolvConf(List<String> servers, List<String> searches, List<String> options) {
+        return HostFiles.renderResolvConf(NamesPlan.of("bee").withDns(servers, searches, options), HOST);
     }
 
     @Test
-    void whatNobodySaidIsAsTheHostHasIt() {
-        assertThat(resolvers(List.of(), List.of(), List.of()).lines()).containsExactlyElementsOf(HOST);
-        assertThat(resolvers(List.of(), List.of("hive.example"), List.of("ndots:3")))
+    void unsetDnsOptionsAreInheritedFromTheHost() {
+        assertThat(resolvConf(List.of(), List.of(), List.of()).lines()).containsExactlyElementsOf(HOST);
+        assertThat(resolvConf(List.of(), List.of("hive.example"), List.of("ndots:3")))
                 .isEqualTo("""
                 # by hand
                 nameserver 192.0.2.1
@@ -24,7 +24,7 @@ class HostFilesTest {
                 search hive.example
                 options ndots:3
                 """);
-        assertThat(resolvers(List.of("198.51.100.1"), List.of(), List.of())).isEqualTo("""
+        assertThat(resolvConf(List.of("198.51.100.1"), List.of(), List.of())).isEqualTo("""
                 # by hand
                 search office.example
                 options rotate
@@ -33,7 +33,7 @@ class HostFilesTest {
     }
 
     @Test
-    void aDotIsNoSearchAtAll() {
-        assertThat(resolvers(List.of(), List.of("."), List.of())).doesNotContain("search");
+    void aDotDisablesSearchDomains() {
+        assertThat(resolvConf(List.of(), List.of("."), List.of())).doesNotContain("search");
     }
 }

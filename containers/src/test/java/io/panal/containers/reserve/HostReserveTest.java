@@ -49,23 +49,23 @@ class HostReserveTest {
             panal | max       | 800 |     | max       | true
             own   | 209715200 | 100 |     | 209715200 | false
             """)
-    void keepsMemoryBackButNeverKillsForIt(
+    void reservesMemoryWithoutCausingAnOomKill(
             String group, String before, long used, Long reserved, String after, boolean isOut) throws IOException {
         write(group + "/memory.max", before);
         write(group + "/memory.stat", "anon %d\nfile 999999999\nshmem 0".formatted(used * MIB));
 
         assertThat(reserve(group, Optional.ofNullable(reserved).map(mebibytes -> mebibytes * MIB))
-                        .memory())
+                        .reconcileMemoryLimit())
                 .hasSize(isOut ? 1 : 0);
         assertThat(root.resolve(group + "/memory.max")).hasContent(after);
     }
 
     @Test
-    void keepsProcessesBackBesideThoseThatTheHostUses() throws IOException {
+    void reservesPidsInAdditionToThoseThatTheHostUses() throws IOException {
         write("panal/pids.max", "max");
         write("panal/pids.current", "100");
 
-        assertThat(reserve("panal", Optional.empty()).processes()).isEmpty();
+        assertThat(reserve("panal", Optional.empty()).reconcilePidLimit()).isEmpty();
         assertThat(root.resolve("panal/pids.max")).hasContent("6800");
     }
 }

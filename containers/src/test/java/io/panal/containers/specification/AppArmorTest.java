@@ -31,10 +31,10 @@ class AppArmorTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void apparmorsParserTakesOurProfile(boolean versioned) throws Exception {
+    void apparmorParserAcceptsTheDefaultProfile(boolean versioned) throws Exception {
         var got = shell("[ -x sbin/apparmor_parser ] || { apt-get download apparmor && dpkg -x apparmor_*.deb .; }");
         assertThat(got).endsWith("status 0");
-        Files.writeString(FOLDER.resolve("profile"), AppArmor.text(versioned));
+        Files.writeString(FOLDER.resolve("profile"), AppArmor.profileText(versioned));
 
         assertThat(shell("sbin/apparmor_parser --skip-kernel-load --skip-cache --base etc/apparmor.d profile"))
                 .endsWith("status 0");
@@ -48,18 +48,18 @@ class AppArmorTest {
         var without = new HostFeatures(true, true, -1, false);
         var usual = HostPlan.standard("ab".repeat(32));
         var privileged =
-                usual.secured(new SecurityPlan(true, false, false, true, List.of(), List.of(), List.of(), Map.of()));
+                usual.withSecurity(new SecurityPlan(true, false, false, true, List.of(), List.of(), List.of(), Map.of()));
 
-        assertThat(RuntimeSpecification.appArmor(usual, with)).contains(AppArmor.PROFILE);
-        assertThat(RuntimeSpecification.appArmor(usual, without)).isEmpty();
-        assertThat(RuntimeSpecification.appArmor(privileged, with)).isEmpty();
-        assertThat(RuntimeSpecification.appArmor(usual.confined(choosing("web")), with))
+        assertThat(RuntimeSpecification.appArmorProfile(usual, with)).contains(AppArmor.PROFILE);
+        assertThat(RuntimeSpecification.appArmorProfile(usual, without)).isEmpty();
+        assertThat(RuntimeSpecification.appArmorProfile(privileged, with)).isEmpty();
+        assertThat(RuntimeSpecification.appArmorProfile(usual.withIsolation(isolationWithProfile("web")), with))
                 .contains("web");
-        assertThat(RuntimeSpecification.appArmor(usual.confined(choosing(IsolationPlan.UNCONFINED)), with))
+        assertThat(RuntimeSpecification.appArmorProfile(usual.withIsolation(isolationWithProfile(IsolationPlan.UNCONFINED)), with))
                 .isEmpty();
     }
 
-    private static IsolationPlan choosing(String profile) {
+    private static IsolationPlan isolationWithProfile(String profile) {
         var usual = IsolationPlan.standard();
         return new IsolationPlan(
                 usual.seccomp(),

@@ -20,7 +20,7 @@ class DockerPathsTest {
     private DockerPaths paths;
 
     @BeforeEach
-    void choose() {
+    void createPaths() {
         docker = folder.resolve("docker");
         paths = new DockerPaths(docker, folder.resolve("panal"), Optional.of(folder.resolve("own.sock")));
     }
@@ -37,31 +37,31 @@ class DockerPathsTest {
         "dockers/volumes,             dockers/volumes",
         "data,                        data"
     })
-    void onAHostWithoutDockerItsDirectoriesAreOurs(String asked, String found) throws IOException {
-        assertThat(paths.found(folder.resolve(asked))).isEqualTo(folder.resolve(found));
+    void dockerDirectoriesMapToPanalsOnAHostWithoutDocker(String asked, String found) throws IOException {
+        assertThat(paths.redirect(folder.resolve(asked))).isEqualTo(folder.resolve(found));
     }
 
     @Test
-    void emptyDirectoriesThatWereMadeForAMountAreNoDocker() throws IOException {
+    void emptyMountDirectoriesDoNotCountAsADockerInstallation() throws IOException {
         Files.createDirectories(docker.resolve("volumes"));
         Files.createDirectories(docker.resolve("containers"));
 
-        assertThat(paths.found(docker.resolve("volumes"))).isEqualTo(folder.resolve("panal/volumes"));
+        assertThat(paths.redirect(docker.resolve("volumes"))).isEqualTo(folder.resolve("panal/volumes"));
     }
 
     @Test
-    void whereThereIsNoSocketOfDockersItIsOurs() throws IOException {
+    void aMissingDockerSocketMapsToPanalsSocket() throws IOException {
         Path dockers = Path.of("/run/docker.sock");
         boolean isThere = Files.exists(dockers) && !Files.isDirectory(dockers);
 
-        assertThat(paths.found(dockers)).isEqualTo(isThere ? dockers : folder.resolve("own.sock"));
+        assertThat(paths.redirect(dockers)).isEqualTo(isThere ? dockers : folder.resolve("own.sock"));
     }
 
     @Test
-    void aDockerKeepsItsOwn() throws IOException {
+    void theDirectoriesOfAnInstalledDockerAreNotRedirected() throws IOException {
         Path volumes = Files.createDirectories(docker.resolve("volumes"));
         Files.createFile(volumes.resolve("metadata.db"));
 
-        assertThat(paths.found(volumes)).isEqualTo(volumes);
+        assertThat(paths.redirect(volumes)).isEqualTo(volumes);
     }
 }

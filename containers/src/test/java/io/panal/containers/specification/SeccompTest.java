@@ -15,9 +15,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 class SeccompTest {
-    private static final List<String> USUAL = usual();
+    private static final List<String> USUAL = defaultCapabilities();
 
-    private static List<String> usual() {
+    private static List<String> defaultCapabilities() {
         try {
             return Capabilities.of(SecurityPlan.standard(), -1);
         } catch (ContainersException impossible) {
@@ -25,19 +25,19 @@ class SeccompTest {
         }
     }
 
-    private static boolean allows(String call, long argument) {
+    private static boolean isSyscallAllowed(String call, long argument) {
         for (JsonNode rule : SeccompProfile.forCapabilities(USUAL).path("syscalls")) {
             boolean named = rule.path("names")
                     .valueStream()
                     .anyMatch(name -> name.asString("").equals(call));
-            if (named && rule.path("action").asString("").equals("SCMP_ACT_ALLOW") && fits(rule, argument)) {
+            if (named && rule.path("action").asString("").equals("SCMP_ACT_ALLOW") && matchesArgument(rule, argument)) {
                 return true;
             }
         }
         return false;
     }
 
-    private static boolean fits(JsonNode rule, long argument) {
+    private static boolean matchesArgument(JsonNode rule, long argument) {
         return rule.path("args").valueStream().allMatch(condition -> {
             long value = condition.path("value").asLong();
             return switch (condition.path("op").asString("")) {
@@ -71,8 +71,8 @@ class SeccompTest {
                 "statmount",
                 "uretprobe"
             })
-    void aContainerMayMakeTheNewerCallsOfDockerEngine29Point10(String call) {
-        assertThat(allows(call, 0)).isTrue();
+    void newerSyscallsOfDockerEngine29Point10AreAllowed(String call) {
+        assertThat(isSyscallAllowed(call, 0)).isTrue();
     }
 
     @ParameterizedTest
@@ -92,13 +92,13 @@ class SeccompTest {
                 "open_by_handle_at",
                 "lsm_set_self_attr"
             })
-    void aContainerMayNotMakeWhatDockerEngine29Point10Refuses(String call) {
-        assertThat(allows(call, 0)).isFalse();
+    void syscallsThatDockerEngine29Point10DeniesAreDenied(String call) {
+        assertThat(isSyscallAllowed(call, 0)).isFalse();
     }
 
     @Test
-    void socketsAreOfTheFamiliesOfDockerEngine29Point10() {
-        assertThat(LongStream.rangeClosed(1, 60).filter(family -> !allows("socket", family)))
+    void allowedSocketFamiliesMatchDockerEngine29Point10() {
+        assertThat(LongStream.rangeClosed(1, 60).filter(family -> !isSyscallAllowed("socket", family)))
                 .startsWith(12L, 19L, 20L, 23L, 25L, 34L, 37L, 38L, 40L, 46L);
     }
 
@@ -114,12 +114,12 @@ class SeccompTest {
                 "'excludes':{'minKernel':'99.1'} | true",
                 "'includes':{'arches':['s390x']} | false",
             })
-    void aUsersRuleHoldsWhereItSays(String filter, boolean holds) throws Exception {
+    void aCustomRuleAppliesOnlyIfItsFilterMatches(String filter, boolean holds) throws Exception {
         var userProfile = new UserSeccompProfile(new UserSeccompProfile.RuleContext(Set.of("CAP_CHOWN"), "6.1.0-9-amd64"));
         var profile =
                 "{'defaultAction':'SCMP_ACT_ERRNO','syscalls':[{'names':['chown'],'action':'SCMP_ACT_ALLOW',%s}]}";
 
-        var made = userProfile.read(profile.formatted(filter).replace('\'', '"'));
+        var made = userProfile.convert(profile.formatted(filter).replace('\'', '"'));
 
         assertThat(made.path("syscalls").size()).isEqualTo(holds ? 1 : 0);
         assertThat(made.path("syscalls").path(0).has("includes")).isFalse();
@@ -135,8 +135,8 @@ class SeccompTest {
                 "{'defaultAction':'SCMP_ACT_ERRNO','architectures':['x'],'archMap':[{}]} | use either",
                 "{'defaultAction':'SCMP_ACT_ERRNO','syscalls':[{'action':'SCMP_ACT_ALLOW'}]} | either 'name' or 'names'",
             })
-    void aProfileThatIsNoneIsRefused(String profile, String text) {
-        assertThatThrownBy(() -> new UserSeccompProfile(USUAL).read(profile.replace('\'', '"')))
+    void anInvalidProfileIsRejected(String profile, String text) {
+        assertThatThrownBy(() -> new UserSeccompProfile(USUAL).convert(profile.replace('\'', '"')))
                 .hasMessageContaining(text);
     }
 }

@@ -20,32 +20,32 @@ class ImageLimitsTest {
     private Path directory;
 
     private static void add(ImageStore store, String name, String configuration) throws IOException {
-        try (var making = store.begin()) {
-            var _ = making.compose(List.of(), configuration.getBytes(UTF_8), List.of(name));
+        try (var making = store.beginImport()) {
+            var _ = making.createImage(List.of(), configuration.getBytes(UTF_8), List.of(name));
         }
     }
 
-    private static String labelled(String letter) {
+    private static String configurationWithLargeLabel(String letter) {
         return "{\"config\":{\"Labels\":{\"a\":\"%s\"}}}".formatted(letter.repeat(30_000));
     }
 
     @Test
-    void anImageBeyondALimitGetsNoName() throws Exception {
+    void anImageBeyondALimitIsRejectedAndNotTagged() throws Exception {
         try (var process = ContainerdProcess.start(directory.resolve("data"), directory.resolve("run"));
                 var containerd = Containerd.connect(process.socket())) {
             var store = new ImageStore(containerd, directory.resolve("data"), 100_000);
-            add(store, "labels:1", labelled("a"));
+            add(store, "labels:1", configurationWithLargeLabel("a"));
             // The store keeps no comment in memory.
             add(store, "comment:1", "{\"comment\":\"%s\"}".formatted("x".repeat(500_000)));
 
             assertThatThrownBy(() -> add(store, "a:1", LARGE)).hasMessageContaining("larger than 1 MiB");
             assertThatThrownBy(() -> add(store, "a:1", "{\"history\":[%s{}]}".formatted("{},".repeat(50_000))))
                     .hasMessageContaining("more than 100000 values");
-            assertThatThrownBy(() -> add(store, "a:1", labelled("b"))).hasMessageContaining("PANAL_DAEMON_HEAP");
+            assertThatThrownBy(() -> add(store, "a:1", configurationWithLargeLabel("b"))).hasMessageContaining("PANAL_DAEMON_HEAP");
             assertThat(store.has("a:1")).isFalse();
 
             store.remove("labels:1");
-            add(store, "a:1", labelled("b"));
+            add(store, "a:1", configurationWithLargeLabel("b"));
             assertThat(store.list()).hasSize(2);
         }
     }
@@ -59,10 +59,10 @@ class ImageLimitsTest {
         try (var process = ContainerdProcess.start(directory.resolve("data"), directory.resolve("run"));
                 var containerd = Containerd.connect(process.socket())) {
             var store = new ImageStore(containerd, directory.resolve("data"));
-            try (var making = store.begin()) {
+            try (var making = store.beginImport()) {
                 making.write(ImageDocuments.digest(configuration), configuration);
                 making.write(ImageDocuments.digest(manifest), manifest);
-                store.name(
+                store.assignName(
                         "a:1",
                         Descriptor.newBuilder()
                                 .setMediaType("application/vnd.oci.image.manifest.v1+json")

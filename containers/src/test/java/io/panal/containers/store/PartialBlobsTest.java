@@ -13,11 +13,11 @@ class PartialBlobsTest {
     private Path directory;
 
     @Test
-    void onlyWhatAPullCanContinueOutlivesItsWriterAndTheDaemon() throws IOException {
+    void onlyResumableBlobsSurviveTheirWriterAndADaemonRestart() throws IOException {
         var blobs = new PartialBlobs(directory);
-        Path pulled = Files.writeString(blobs.take("sha256:aa"), "half");
-        Path failed = Files.writeString(blobs.takeNew(), "half");
-        Path killed = Files.writeString(blobs.takeNew(), "half");
+        Path pulled = Files.writeString(blobs.acquire("sha256:aa"), "half");
+        Path failed = Files.writeString(blobs.acquireTemporary(), "half");
+        Path killed = Files.writeString(blobs.acquireTemporary(), "half");
 
         blobs.release(pulled);
         blobs.release(failed);
@@ -25,14 +25,14 @@ class PartialBlobsTest {
         var next = new PartialBlobs(directory);
 
         assertThat(killed).doesNotExist();
-        assertThat(next.take("sha256:aa")).hasContent("half");
+        assertThat(next.acquire("sha256:aa")).hasContent("half");
     }
 
     @Test
     void pruningSparesRunningPulls() throws IOException {
         var blobs = new PartialBlobs(directory);
-        Path running = Files.writeString(blobs.take("sha256:aa"), "half");
-        Path failed = Files.writeString(blobs.take("sha256:bb"), "a third");
+        Path running = Files.writeString(blobs.acquire("sha256:aa"), "half");
+        Path failed = Files.writeString(blobs.acquire("sha256:bb"), "a third");
         blobs.release(failed);
 
         assertThat(blobs.prune()).isEqualTo(7);

@@ -9,10 +9,10 @@ class ShimGroupsTest {
     @Test
     void stacksShareNoShim() {
         var groups = new ShimGroups();
-        String ofShop = groups.next("shop", 2);
+        String ofShop = groups.assignGroup("shop", 2);
 
-        assertThat(List.of(ofShop, groups.next("blog", 2), groups.next("", 2), groups.next("shop", 3)))
+        assertThat(List.of(ofShop, groups.assignGroup("blog", 2), groups.assignGroup("", 2), groups.assignGroup("shop", 3)))
                 .doesNotHaveDuplicates();
-        assertThat(groups.next("shop", 4)).isEqualTo(ofShop);
+        assertThat(groups.assignGroup("shop", 4)).isEqualTo(ofShop);
     }
 }

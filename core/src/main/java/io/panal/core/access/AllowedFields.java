@@ -17,7 +17,7 @@ import tools.jackson.databind.JsonNode;
 /// is here, or in that test's list of refused ones.
 final class AllowedFields {
     /// A line has the path of a record, then its fields. [ServiceRights] checks those that name other objects.
-    static final Set<String> OF_SERVICE = paths("""
+    static final Set<String> OF_SERVICE = parsePaths("""
             : Name Labels Mode
             UpdateConfig: Parallelism Delay FailureAction Monitor MaxFailureRatio Order
             RollbackConfig: Parallelism Delay FailureAction Monitor MaxFailureRatio Order
@@ -45,20 +45,20 @@ final class AllowedFields {
             TaskTemplate.ContainerSpec.Ulimits: Name Hard Soft
             """);
 
-    static final Set<String> OF_HOST = paths(": ShmSize");
+    static final Set<String> OF_HOST = parsePaths(": ShmSize");
 
-    static final Set<String> OF_HOOKS = paths("""
+    static final Set<String> OF_HOOKS = parsePaths("""
             pre_start: command user working_dir environment image per_replica
             post_start: command user working_dir environment image per_replica
             pre_stop: command user working_dir environment image per_replica
             """);
 
     static final Set<String> OF_NETWORK =
-            paths(": Name Labels Driver Options Internal Attachable EnableIPv6 IPAM.Driver");
+            parsePaths(": Name Labels Driver Options Internal Attachable EnableIPv6 IPAM.Driver");
 
     /// By the end of a path: what its values, or the keys of its map, must match. The capabilities are Docker's
     /// default ones without `NET_RAW`, and the sysctls those that Kubernetes calls safe.
-    private static final Map<String, Pattern> VALUES = patterns("""
+    private static final Map<String, Pattern> VALUES = parsePatterns("""
             .Mounts.Type volume|tmpfs|image
             .DriverConfig.Name local
             .TmpfsOptions.Options exec|noexec
@@ -77,7 +77,7 @@ final class AllowedFields {
 
     private AllowedFields() {}
 
-    private static Set<String> paths(String table) {
+    private static Set<String> parsePaths(String table) {
         Set<String> paths = new LinkedHashSet<>();
         table.lines()
                 .map(line -> line.split(": ", 2))
@@ -86,7 +86,7 @@ final class AllowedFields {
         return paths;
     }
 
-    private static Map<String, Pattern> patterns(String table) {
+    private static Map<String, Pattern> parsePatterns(String table) {
         Map<String, Pattern> patterns = new LinkedHashMap<>();
         table.lines()
                 .map(line -> line.split(" ", 2))
@@ -97,27 +97,27 @@ final class AllowedFields {
     }
 
     /// The first field that is set and not allowed, such as `TaskTemplate.ContainerSpec.Mounts.Type bind`.
-    static Optional<String> forbidden(Record spec, Set<String> allowed) {
-        return forbidden("", Codec.JSON.tree(spec), allowed).map(path -> path.substring(1));
+    static Optional<String> findForbiddenField(Record spec, Set<String> allowed) {
+        return findForbiddenField("", Codec.JSON.tree(spec), allowed).map(path -> path.substring(1));
     }
 
-    private static Optional<String> forbidden(String path, JsonNode node, Set<String> allowed) {
+    private static Optional<String> findForbiddenField(String path, JsonNode node, Set<String> allowed) {
         if (allowed.contains(path)) {
             return Optional.ofNullable(VALUES.get(path))
-                    .flatMap(pattern -> words(node)
+                    .flatMap(pattern -> valuesOrKeys(node)
                             .filter(word ->
                                     !word.isEmpty() && !pattern.matcher(word).matches())
                             .findFirst())
                     .map(word -> path + " " + word);
         }
         for (JsonNode element : node.isArray() ? node : List.<JsonNode>of()) {
-            Optional<String> found = forbidden(path, element, allowed);
+            Optional<String> found = findForbiddenField(path, element, allowed);
             if (found.isPresent()) {
                 return found;
             }
         }
         for (var member : node.properties()) {
-            Optional<String> found = forbidden(path + "." + member.getKey(), member.getValue(), allowed);
+            Optional<String> found = findForbiddenField(path + "." + member.getKey(), member.getValue(), allowed);
             if (found.isPresent()) {
                 return found;
             }
@@ -128,14 +128,14 @@ final class AllowedFields {
         return isSet ? Optional.of(path) : Optional.empty();
     }
 
-    private static Stream<String> words(JsonNode node) {
+    private static Stream<String> valuesOrKeys(JsonNode node) {
         return node.isObject()
                 ? node.propertyNames().stream()
-                : node.isArray() ? node.valueStream().flatMap(AllowedFields::words) : Stream.of(node.asString(""));
+                : node.isArray() ? node.valueStream().flatMap(AllowedFields::valuesOrKeys) : Stream.of(node.asString(""));
     }
 
     /// The first label of Panal that the table does not give to deployers.
-    static Optional<String> forbidden(Map<String, String> labels) {
+    static Optional<String> findForbiddenLabel(Map<String, String> labels) {
         return labels.keySet().stream()
                 .filter(Settings::isReserved)
                 .filter(key -> !Settings.definition(key)

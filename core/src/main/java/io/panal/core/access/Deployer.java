@@ -65,27 +65,27 @@ public final class Deployer {
     }
 
     boolean owns(Stored<?> object) {
-        return user.rights().deploys(Stacks.of(object, view));
+        return user.rights().canDeploy(Stacks.of(object, view));
     }
 
-    String onlyAdministrators(String what) {
+    String adminOnlyMessage(String what) {
         return "user %s may not use %s: only an administrator may".formatted(user.name(), Printable.line(what, 300));
     }
 
-    String grantable(String what, String option) {
+    String missingGrantMessage(String what, String option) {
         return "user %1$s may not use %2$s: an administrator can grant it with `panal user update %1$s %3$s`"
                 .formatted(user.name(), Printable.line(what, 300), Printable.line(option, 300));
     }
 
     public Optional<String> refusalOfStack(String stack) {
-        if (user.rights().deploys(stack)) {
+        if (user.rights().canDeploy(stack)) {
             return Optional.empty();
         }
         return Optional.of(
                 stack.isEmpty()
-                        ? onlyAdministrators("an object without the label " + Deployment.STACK)
+                        ? adminOnlyMessage("an object without the label " + Deployment.STACK)
                                 + ". Add `--label %s=STACK`, as `stack deploy` does".formatted(Deployment.STACK)
-                        : grantable("the role deploy in stack " + stack, "--deploy " + stack));
+                        : missingGrantMessage("the role deploy in stack " + stack, "--deploy " + stack));
     }
 
     /// Changing, removing or entering an object as it is. A new image under an administrator's bind mount would
@@ -101,14 +101,14 @@ public final class Deployer {
             case Task task -> refusalOfTask(task, rights);
             case Volume volume
             when !ownsVolume(volume.name()) ->
-                Optional.of(onlyAdministrators(
+                Optional.of(adminOnlyMessage(
                         "volume %s while a service outside this user's stacks mounts it".formatted(volume.name())));
             case Volume volume ->
                 view.servicesMounting(volume.name()).stream()
                         .flatMap(service -> refusalToUse(service).stream())
                         .findFirst();
             case Secret secret ->
-                AllowedFields.forbidden(secret.spec().labels()).map(this::onlyAdministrators);
+                AllowedFields.findForbiddenLabel(secret.spec().labels()).map(this::adminOnlyMessage);
             case Stored<?> _ -> Optional.empty();
         });
     }
@@ -132,7 +132,7 @@ public final class Deployer {
     private Optional<String> refusalOfTask(Task task, ServiceRights rights) {
         Optional<Service> service = view.services().find(task.serviceId());
         if (service.isEmpty()) {
-            return Optional.of(onlyAdministrators("a task of a removed service"));
+            return Optional.of(adminOnlyMessage("a task of a removed service"));
         }
         Revision revision = view.revisionOf(task);
         var asService = new ServiceSpec(
@@ -150,29 +150,29 @@ public final class Deployer {
                 Optional.empty());
         return refusalToUse(service.get())
                 .or(() -> rights.refusal(asService))
-                .or(() -> rights.extensions(revision.extensions()));
+                .or(() -> rights.refusalOfExtensions(revision.extensions()));
     }
 
     /// The stock client finds a stack's objects by their names, so nobody may take those of another stack.
     private Optional<String> refusalOfName(String name, Map<String, String> labels) {
         String stack = Stacks.of(labels);
         return refusalOfStack(stack).or(() -> {
-            boolean isOwn = name.startsWith(stack + "_") && !namesOtherStack(name, stack.length() + 1);
+            boolean isOwn = name.startsWith(stack + "_") && !hasForeignStackPrefix(name, stack.length() + 1);
             return isOwn
                     ? Optional.empty()
-                    : Optional.of(onlyAdministrators("the Name " + name)
+                    : Optional.of(adminOnlyMessage("the Name " + name)
                             + ". Names in this stack begin with %s_, and not with the name of another stack"
                                     .formatted(stack));
         });
     }
 
     /// Whether a name begins with that of a foreign stack which has at least so many letters. DNS ignores case.
-    boolean namesOtherStack(String name, int letters) {
+    boolean hasForeignStackPrefix(String name, int letters) {
         return IntStream.range(letters, Math.min(name.length(), STACK_CHARACTERS_MAX + 1))
                 .filter(at -> name.charAt(at) == '_')
                 .mapToObj(at -> name.substring(0, at))
                 .flatMap(start -> Stream.of(start, start.toLowerCase(Locale.ROOT)))
-                .anyMatch(start -> !user.rights().deploys(start) && isStack(start));
+                .anyMatch(start -> !user.rights().canDeploy(start) && isStack(start));
     }
 
     private boolean isStack(String name) {
@@ -181,23 +181,23 @@ public final class Deployer {
     }
 
     public Optional<String> refusalToCreate(Id<Service> id, ServiceSpec spec, UnclaimedVolumes unclaimed) {
-        return refusalOfName(spec.name(), spec.labels()).or(() -> refusalOfResult(id, spec, unclaimed));
+        return refusalOfName(spec.name(), spec.labels()).or(() -> refusalOfNewSpec(id, spec, unclaimed));
     }
 
     /// @param next the new spec, also that of a rollback
     public Optional<String> refusalToChange(Service service, ServiceSpec next, UnclaimedVolumes unclaimed) {
         return refusalToUse(service)
-                .or(() -> refusalOfOwner(service, next.labels()))
-                .or(() -> refusalOfResult(service.id(), next, unclaimed));
+                .or(() -> refusalOfStackChange(service, next.labels()))
+                .or(() -> refusalOfNewSpec(service.id(), next, unclaimed));
     }
 
-    private Optional<String> refusalOfOwner(Stored<?> object, Map<String, String> labels) {
+    private Optional<String> refusalOfStackChange(Stored<?> object, Map<String, String> labels) {
         return Stacks.of(labels).equals(Stacks.of(object, view))
                 ? Optional.empty()
-                : Optional.of(onlyAdministrators("another value in the label " + Deployment.STACK));
+                : Optional.of(adminOnlyMessage("another value in the label " + Deployment.STACK));
     }
 
-    private Optional<String> refusalOfResult(Id<Service> id, ServiceSpec spec, UnclaimedVolumes unclaimed) {
+    private Optional<String> refusalOfNewSpec(Id<Service> id, ServiceSpec spec, UnclaimedVolumes unclaimed) {
         String stack = Stacks.of(spec.labels());
         return refusalOfSize(spec)
                 .or(() -> new ServiceRights(this, view, stack).refusal(spec))
@@ -207,11 +207,11 @@ public final class Deployer {
                 .or(() -> refusalOfAuthName(id, spec, stack))
                 .or(() -> NameClaims.refusalOfService(this, spec))
                 .or(() -> NameClaims.refusalOfMiddlewares(this, spec))
-                .or(() -> refusalOfRoutes(id, spec, stack))
-                .or(() -> ExpansionBudget.excessOfStack(spec, stack, view).map(this::onlyAdministrators))
+                .or(() -> refusalOfRouteCount(id, spec, stack))
+                .or(() -> ExpansionBudget.excessOfStack(spec, stack, view).map(this::adminOnlyMessage))
                 .or(() -> refusalOfVolumeCount(spec, stack))
                 .or(() -> VolumeUse.of(
-                                Service.created(id, spec.withScaledCount(0), new Id<>("none"), Instant.EPOCH),
+                                Service.create(id, spec.withScaledCount(0), new Id<>("none"), Instant.EPOCH),
                                 spec.taskTemplate(),
                                 1)
                         .stream()
@@ -224,11 +224,11 @@ public final class Deployer {
     public Optional<String> refusalOfSize(Object spec) {
         if (Codec.BINARY.write(spec).length > StackLimit.SPEC_BYTES.max()) {
             return Optional.of(
-                    onlyAdministrators("a spec of more than %d KiB".formatted(StackLimit.SPEC_BYTES.max() >> 10)));
+                    adminOnlyMessage("a spec of more than %d KiB".formatted(StackLimit.SPEC_BYTES.max() >> 10)));
         }
         long values = (spec instanceof ServiceSpec service ? service.measure() : HeapSize.of(spec)).values();
         return values > StackLimit.SPEC_VALUES.max()
-                ? Optional.of(onlyAdministrators(
+                ? Optional.of(adminOnlyMessage(
                         "a spec of more than %d list entries and labels".formatted(StackLimit.SPEC_VALUES.max())))
                 : Optional.empty();
     }
@@ -241,7 +241,7 @@ public final class Deployer {
                         .allMatch(service -> view.countOf(service.id()).running() == 0)
                 && use.isPinned()
                 && unclaimed.isKnown(use.name())) {
-            return Optional.of(onlyAdministrators(
+            return Optional.of(adminOnlyMessage(
                     "volume %s in ContainerSpec.Mounts, which a node has from before".formatted(use.name())));
         }
         return mounting.isEmpty() && view.volumeNamed(use.name()).isEmpty()
@@ -267,11 +267,11 @@ public final class Deployer {
                 .map(ContainerSpec.Mount::source)
                 .toList());
         return grows && names.size() > StackLimit.VOLUMES.max()
-                ? Optional.of(onlyAdministrators("more than %d volumes in a stack".formatted(StackLimit.VOLUMES.max())))
+                ? Optional.of(adminOnlyMessage("more than %d volumes in a stack".formatted(StackLimit.VOLUMES.max())))
                 : Optional.empty();
     }
 
-    private Optional<String> refusalOfRoutes(Id<Service> id, ServiceSpec spec, String stack) {
+    private Optional<String> refusalOfRouteCount(Id<Service> id, ServiceSpec spec, String stack) {
         int routes = spec.routeClaim().routes().size();
         boolean isTooMany = routes > 0
                 && routes
@@ -284,7 +284,7 @@ public final class Deployer {
                                         .sum()
                         > StackLimit.ROUTES.max();
         return isTooMany
-                ? Optional.of(onlyAdministrators("more than %d routes in a stack".formatted(StackLimit.ROUTES.max())))
+                ? Optional.of(adminOnlyMessage("more than %d routes in a stack".formatted(StackLimit.ROUTES.max())))
                 : Optional.empty();
     }
 
@@ -300,7 +300,7 @@ public final class Deployer {
                         .anyMatch(asker -> Stacks.of(asker, view).equals(stack)
                                 && refusalToUse(asker).isPresent()))
                 .findFirst()
-                .map(name -> onlyAdministrators(
+                .map(name -> adminOnlyMessage(
                         "the name %s, by which an administrator's service calls its auth service".formatted(name)));
     }
 
@@ -311,10 +311,10 @@ public final class Deployer {
     public Optional<String> refusalToCreate(Network.NetworkSpec spec) {
         return refusalOfName(spec.name(), spec.labels())
                 .or(() -> refusalOfSize(spec))
-                .or(() -> AllowedFields.forbidden(spec, AllowedFields.OF_NETWORK)
-                        .or(() -> AllowedFields.forbidden(spec.labels()))
+                .or(() -> AllowedFields.findForbiddenField(spec, AllowedFields.OF_NETWORK)
+                        .or(() -> AllowedFields.findForbiddenLabel(spec.labels()))
                         .or(() -> forbiddenPart(spec))
-                        .map(this::onlyAdministrators));
+                        .map(this::adminOnlyMessage));
     }
 
     private Optional<String> forbiddenPart(Network.NetworkSpec spec) {
@@ -334,20 +334,20 @@ public final class Deployer {
 
     public Optional<String> refusalToCreate(Secret.SecretSpec spec) {
         return refusalToCreateFile(spec.name(), spec.labels(), spec.data())
-                .or(() -> view.secretNamed(spec.name()).isEmpty() && isSpokenFor(spec.name())
-                        ? Optional.of(onlyAdministrators(
+                .or(() -> view.secretNamed(spec.name()).isEmpty() && isReferencedByForeignLabel(spec.name())
+                        ? Optional.of(adminOnlyMessage(
                                 "the Name %s, which a label of somebody else would then mean".formatted(spec.name())))
                         : Optional.empty());
     }
 
     /// A rollback may bring back a label whose secret was removed.
-    private boolean isSpokenFor(String secret) {
-        return view.namingSecret(Kind.SERVICE, secret).stream()
+    private boolean isReferencedByForeignLabel(String secret) {
+        return view.findSecretReferrers(Kind.SERVICE, secret).stream()
                 .anyMatch(service -> Stream.concat(Stream.of(service.spec()), service.previousSpec().stream())
-                        .anyMatch(spec -> wouldMean(spec, secret) && !mayHaveWritten(service, spec)));
+                        .anyMatch(spec -> wouldReferToSecret(spec, secret) && !mayHaveWritten(service, spec)));
     }
 
-    private boolean wouldMean(ServiceSpec spec, String secret) {
+    private boolean wouldReferToSecret(ServiceSpec spec, String secret) {
         return Settings.SERVICE_SECRETS.stream()
                 .flatMap(label -> spec.settings().find(label).stream())
                 .anyMatch(name -> secret.equals(Stacks.of(spec.labels()) + "_" + name)
@@ -374,26 +374,26 @@ public final class Deployer {
                 || files.getSum() + data.length() > StackLimit.FILE_BYTES.max();
         return refusalOfName(name, labels)
                 .or(() -> refusalOfSize(labels))
-                .or(() -> AllowedFields.forbidden(labels)
+                .or(() -> AllowedFields.findForbiddenLabel(labels)
                         .or(() -> isTooMuch
                                 ? Optional.of("more than %d secrets and configs, or %d MiB of them, in a stack"
                                         .formatted(StackLimit.FILES.max(), StackLimit.FILE_BYTES.max() >> 20))
                                 : Optional.empty())
-                        .or(() -> isRepository(name, Stacks.of(labels))
+                        .or(() -> isBackupRepositoryName(name, Stacks.of(labels))
                                 ? Optional.of("the Name %s, which stands for a repository of backups".formatted(name))
                                 : Optional.empty())
-                        .map(this::onlyAdministrators));
+                        .map(this::adminOnlyMessage));
     }
 
     /// A leader of release 0.2.0 would take such a secret for the repository.
-    private boolean isRepository(String name, String stack) {
-        Stream<Map<String, String>> mounted = view.namingSecret(Kind.SERVICE, name).stream()
+    private boolean isBackupRepositoryName(String name, String stack) {
+        Stream<Map<String, String>> mounted = view.findSecretReferrers(Kind.SERVICE, name).stream()
                 .filter(service -> Stacks.of(service, view).equals(stack))
                 .flatMap(service -> Stream.concat(Stream.of(service.spec()), service.previousSpec().stream())
                         .flatMap(spec -> VolumeUse.of(service, spec.taskTemplate(), 1).stream()))
                 .map(VolumeUse::labels);
         return Stream.concat(
-                        mounted, view.namingSecret(Kind.VOLUME, name).stream().map(Volume::labels))
+                        mounted, view.findSecretReferrers(Kind.VOLUME, name).stream().map(Volume::labels))
                 .anyMatch(labels -> {
                     String named = VolumeSettings.of(labels).repository();
                     return name.equals(named) || name.equals(Stacks.of(labels) + "_" + named);
@@ -403,8 +403,8 @@ public final class Deployer {
     /// New labels of a secret or a config.
     public Optional<String> refusalToRelabel(Stored<?> file, Map<String, String> labels) {
         return refusalToUse(file)
-                .or(() -> refusalOfOwner(file, labels))
+                .or(() -> refusalOfStackChange(file, labels))
                 .or(() -> refusalOfSize(labels))
-                .or(() -> AllowedFields.forbidden(labels).map(this::onlyAdministrators));
+                .or(() -> AllowedFields.findForbiddenLabel(labels).map(this::adminOnlyMessage));
     }
 }

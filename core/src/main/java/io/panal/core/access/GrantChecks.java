@@ -32,54 +32,54 @@ public record GrantChecks(Deployer deployer) {
         Stream<String> logOptions =
                 spec.taskTemplate().logDriver().stream().flatMap(driver -> driver.options().values().stream());
         return refusalOfUses(Stream.of(
-                        labelUses(spec.labels()),
-                        templateUses("LogDriver.Options", logOptions),
-                        spec.taskTemplate().containerSpec().stream().flatMap(this::containerUses))
+                        featuresOfLabels(spec.labels()),
+                        findTemplates("LogDriver.Options", logOptions),
+                        spec.taskTemplate().containerSpec().stream().flatMap(this::featuresOfContainer))
                 .flatMap(uses -> uses));
     }
 
     /// Returns why the user may not create a secret or config with this template driver.
     public Optional<String> refusalOfFile(String name, Optional<ContainerSpec.Mount.LogDriverLike> templating) {
-        return refusalOfUses(fileUses(name, templating));
+        return refusalOfUses(featuresOfFile(name, templating));
     }
 
-    private Stream<FeatureUse> containerUses(ContainerSpec container) {
+    private Stream<FeatureUse> featuresOfContainer(ContainerSpec container) {
         View view = deployer.view();
         List<Map<String, String>> volumeLabels = container.mounts().stream()
                 .map(ContainerSpec.Mount::volumeLabels)
                 .toList();
         return Stream.of(
-                        templateUses("ContainerSpec.Hostname", Stream.of(container.hostname())),
-                        templateUses(
+                        findTemplates("ContainerSpec.Hostname", Stream.of(container.hostname())),
+                        findTemplates(
                                 "ContainerSpec.Env",
                                 container.env().stream().map(variable -> variable.replace(ESCAPED_BRACES, ""))),
-                        templateUses(
+                        findTemplates(
                                 "VolumeOptions.Labels",
                                 volumeLabels.stream().flatMap(labels -> labels.values().stream())),
-                        volumeLabels.stream().flatMap(GrantChecks::labelUses),
+                        volumeLabels.stream().flatMap(GrantChecks::featuresOfLabels),
                         container.secrets().stream()
                                 .flatMap(reference -> view.secrets().find(new Id<>(reference.secretId())).stream())
-                                .flatMap(secret -> fileUses(
+                                .flatMap(secret -> featuresOfFile(
                                         secret.spec().name(), secret.spec().templating())),
                         container.configs().stream()
                                 .flatMap(reference -> view.configs().find(new Id<>(reference.configId())).stream())
-                                .flatMap(config -> fileUses(
+                                .flatMap(config -> featuresOfFile(
                                         config.spec().name(), config.spec().templating())))
                 .flatMap(uses -> uses);
     }
 
-    private static Stream<FeatureUse> labelUses(Map<String, String> labels) {
+    private static Stream<FeatureUse> featuresOfLabels(Map<String, String> labels) {
         return labels.keySet().stream()
                 .filter(Settings::isReserved)
                 .flatMap(key -> Settings.definition(key).stream())
                 .flatMap(label -> label.access().grants().stream().map(grant -> new FeatureUse(grant, "the label " + label)));
     }
 
-    private static Stream<FeatureUse> templateUses(String field, Stream<String> texts) {
+    private static Stream<FeatureUse> findTemplates(String field, Stream<String> texts) {
         return texts.filter(text -> text.contains("{{")).map(_ -> new FeatureUse(Grant.TEMPLATES, "a template in " + field));
     }
 
-    private static Stream<FeatureUse> fileUses(String name, Optional<ContainerSpec.Mount.LogDriverLike> templating) {
+    private static Stream<FeatureUse> featuresOfFile(String name, Optional<ContainerSpec.Mount.LogDriverLike> templating) {
         return FileTemplate.isTemplate(templating)
                 ? Stream.of(new FeatureUse(Grant.TEMPLATES, "the template " + name))
                 : Stream.empty();
@@ -97,6 +97,6 @@ public record GrantChecks(Deployer deployer) {
                 .sorted()
                 .map(Grant::word)
                 .collect(Collectors.joining(","));
-        return refused.stream().findFirst().map(use -> deployer.grantable(use.description(), "--grant " + missing));
+        return refused.stream().findFirst().map(use -> deployer.missingGrantMessage(use.description(), "--grant " + missing));
     }
 }

@@ -35,10 +35,10 @@ public final class NameClaims {
                 .anyMatch(other -> !other.isConfined() && !deployer.owns(other));
         boolean isClaimed = view.servicesLinked(RouteLink.NEEDS, name).stream()
                 .filter(asker -> hidesAlias || !expectedStack(asker, name).equals(Stacks.of(spec.labels())))
-                .filter(asker -> ServiceBindings.reaches(asker, spec, view))
+                .filter(asker -> ServiceBindings.mayReference(asker, spec, view))
                 .anyMatch(asker -> deployer.refusalToUse(asker).isPresent());
         return isClaimed
-                ? Optional.of(deployer.onlyAdministrators(
+                ? Optional.of(deployer.adminOnlyMessage(
                                 "the Name %s, by which somebody else's service calls its auth service or dependency"
                                         .formatted(name))
                         + ". Choose another name, or ask an administrator to create this service once")
@@ -60,7 +60,7 @@ public final class NameClaims {
             Optional<String> used =
                     usedMiddlewares(other.spec()).filter(added::contains).findFirst();
             if (used.isPresent() && deployer.refusalToUse(other).isPresent()) {
-                return Optional.of(deployer.onlyAdministrators(
+                return Optional.of(deployer.adminOnlyMessage(
                         "the middleware %s, which guards an administrator's service".formatted(used.get())));
             }
         }
@@ -70,7 +70,7 @@ public final class NameClaims {
     private static Stream<String> usedMiddlewares(ServiceSpec spec) {
         return Stream.concat(
                 spec.routeClaim().routers().stream().flatMap(router -> router.middlewares().stream()),
-                TraefikMiddleware.allOf(spec.labels()).values().stream().flatMap(chain -> chain.members().stream()));
+                TraefikMiddleware.allOf(spec.labels()).values().stream().flatMap(chain -> chain.chainMembers().stream()));
     }
 
     /// Returns the services that must remember the stack of a removed service, each with its new binding. Most
@@ -81,7 +81,7 @@ public final class NameClaims {
         return view.servicesLinked(RouteLink.NEEDS, name).stream()
                 .filter(asker -> name.contains("_") && !asker.id().equals(removed.id()))
                 .filter(asker -> !expectedStack(asker, name).equals(stack))
-                .filter(asker -> ServiceBindings.reaches(asker, removed.spec(), view))
+                .filter(asker -> ServiceBindings.mayReference(asker, removed.spec(), view))
                 .flatMap(asker -> ServiceBindings.bind(asker, name, stack).stream())
                 .toList();
     }
@@ -90,10 +90,10 @@ public final class NameClaims {
     private static String expectedStack(Service asker, String name) {
         String stack = Stacks.of(asker.spec().labels());
         return ServiceBindings.boundStack(asker, name)
-                .orElse(name.startsWith(stack + "_") ? stack : longestStack(name));
+                .orElse(name.startsWith(stack + "_") ? stack : longestStackPrefix(name));
     }
 
-    private static String longestStack(String name) {
+    private static String longestStackPrefix(String name) {
         return name.substring(0, Math.max(0, name.lastIndexOf('_')));
     }
 
@@ -184,6 +184,6 @@ public final class NameClaims {
         String owner = Stacks.of(object, view);
         return !owner.isEmpty()
                 && !owner.equals(stack)
-                && Stacks.deployersOf(owner, view).map(User::rights).anyMatch(rights -> !rights.deploys(stack));
+                && Stacks.deployersOf(owner, view).map(User::rights).anyMatch(rights -> !rights.canDeploy(stack));
     }
 }

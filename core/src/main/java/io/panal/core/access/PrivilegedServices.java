@@ -25,7 +25,7 @@ public final class PrivilegedServices {
                 .map(User::name)
                 .limit(NAMES_MAX)
                 .toList();
-        return deployers.isEmpty() ? Optional.empty() : describeGain(spec, String.join(", ", deployers), view);
+        return deployers.isEmpty() ? Optional.empty() : describeEscalationRisk(spec, String.join(", ", deployers), view);
     }
 
     /// Returns the warnings for the stacks that a change of a user opens.
@@ -39,10 +39,10 @@ public final class PrivilegedServices {
                 view.users().find(next.id()).filter(user -> !user.rights().admin());
         return next.rights().deploy().stream()
                 .filter(stack ->
-                        previous.stream().noneMatch(user -> user.rights().deploys(stack)))
+                        previous.stream().noneMatch(user -> user.rights().canDeploy(stack)))
                 .flatMap(stack -> view.servicesOfStack(stack).stream())
                 .map(Service::spec)
-                .flatMap(spec -> describeGain(spec, next.name(), view).stream())
+                .flatMap(spec -> describeEscalationRisk(spec, next.name(), view).stream())
                 .toList();
     }
 
@@ -54,7 +54,7 @@ public final class PrivilegedServices {
         return hidesWarnings ? warning(spec, view).or(() -> NameClaims.ambiguityWarning(spec, view)) : Optional.empty();
     }
 
-    private static Optional<String> describeGain(ServiceSpec spec, String deployers, View view) {
+    private static Optional<String> describeEscalationRisk(ServiceSpec spec, String deployers, View view) {
         if (spec.settings().value(Label.TRUST_DEPLOYERS)) {
             return Optional.empty();
         }
@@ -67,8 +67,8 @@ public final class PrivilegedServices {
     }
 
     private static Optional<String> findPrivilege(ServiceSpec spec, View view) {
-        return AllowedFields.forbidden(spec, AllowedFields.OF_SERVICE)
-                .or(() -> spec.extensions().ofTask().flatMap(ServiceRights::forbiddenExtension))
+        return AllowedFields.findForbiddenField(spec, AllowedFields.OF_SERVICE)
+                .or(() -> spec.extensions().taskExtensions().flatMap(ServiceRights::forbiddenExtension))
                 .or(() -> spec.desiredNetworks().stream()
                         .map(network -> view.find("network", network.target())
                                 .map(found -> Stacks.nameOf(found, view))

@@ -28,7 +28,7 @@ public final class RevivedSecrets {
                         .map(Secret::spec)
                         .equals(Optional.of(spec)))
                 .findFirst()
-                .map(spec -> deployer.grantable(
+                .map(spec -> deployer.missingGrantMessage(
                         "the administrator's pruned secret %s, which release %d needs".formatted(spec.name(), release),
                         "--secrets " + spec.name()));
     }

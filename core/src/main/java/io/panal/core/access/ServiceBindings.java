@@ -17,46 +17,46 @@ public final class ServiceBindings {
     private ServiceBindings() {}
 
     /// Whether a service may have the other as its auth service, or depend on it.
-    public static boolean reaches(Service asker, ServiceSpec other, View view) {
+    public static boolean mayReference(Service asker, ServiceSpec other, View view) {
         String stack = Stacks.of(other.labels());
-        String bound = of(asker).get(other.name());
+        String bound = bindingsOf(asker).get(other.name());
         return !asker.isConfined()
                 || stack.equals(Stacks.of(asker.spec().labels()))
                 || stack.equals(bound)
                 || Author.ANY_STACK.equals(bound)
-                || (bound == null && wasJudged(asker, other, view));
+                || (bound == null && wasAuthorizedBeforeBindings(asker, other, view));
     }
 
     /// Release 0.2.0 stored no bindings. It judged each service that existed, and let a deployer write the full
     /// name of another stack's service only then.
-    private static boolean wasJudged(Service asker, ServiceSpec other, View view) {
+    private static boolean wasAuthorizedBeforeBindings(Service asker, ServiceSpec other, View view) {
         boolean isFullName = other.name().startsWith(Stacks.of(other.labels()) + "_")
                 && !other.name().startsWith(Stacks.of(asker, view) + "_");
         boolean isOlder = view.serviceNamed(other.name()).stream()
                 .anyMatch(stored ->
                         stored.meta().createdAt().isBefore(asker.meta().createdAt()));
-        return (isFullName || isOlder) && names(asker.spec()).anyMatch(other.name()::equals);
+        return (isFullName || isOlder) && referencedNames(asker.spec()).anyMatch(other.name()::equals);
     }
 
     /// The service that a full name in the asker's labels means.
     public static Optional<Service> find(Service asker, String name, View view) {
-        return view.serviceNamed(name).filter(other -> reaches(asker, other.spec(), view));
+        return view.serviceNamed(name).filter(other -> mayReference(asker, other.spec(), view));
     }
 
     /// The deployment to store with a service that has passed [Deployer]. An administrator vouches only for names
     /// that a change adds, so neither scaling nor a rollback opens a name that a deployer has written.
     ///
     /// @param next the service with its new spec and its previous deployment
-    public static Deployment bound(Service next, Deployment request, boolean isRollback, View view) {
+    public static Deployment withUpdatedBindings(Service next, Deployment request, boolean isRollback, View view) {
         boolean isConfined = next.isConfined() || request.isConfined();
-        if (!isConfined && of(next).isEmpty()) {
+        if (!isConfined && bindingsOf(next).isEmpty()) {
             return request;
         }
-        List<String> names = names(next.spec()).toList();
+        List<String> names = referencedNames(next.spec()).toList();
         List<String> previous = view.services().find(next.id()).stream()
-                .flatMap(stored -> names(stored.spec()))
+                .flatMap(stored -> referencedNames(stored.spec()))
                 .toList();
-        Map<String, String> bindings = new TreeMap<>(of(next));
+        Map<String, String> bindings = new TreeMap<>(bindingsOf(next));
         bindings.keySet().removeIf(name -> !names.contains(name) && !previous.contains(name));
         for (String name : names) {
             if (request.isConfined()) {
@@ -70,12 +70,12 @@ public final class ServiceBindings {
 
     /// Returns the one stack to which a name in a service's labels is bound.
     static Optional<String> boundStack(Service asker, String name) {
-        return Optional.ofNullable(of(asker).get(name)).filter(stack -> !stack.equals(Author.ANY_STACK));
+        return Optional.ofNullable(bindingsOf(asker).get(name)).filter(stack -> !stack.equals(Author.ANY_STACK));
     }
 
     /// Returns the service with a name bound to a stack; empty for one of release 0.1.0, which has no deployment.
     static Optional<Service> bind(Service asker, String name, String stack) {
-        Map<String, String> bindings = new TreeMap<>(of(asker));
+        Map<String, String> bindings = new TreeMap<>(bindingsOf(asker));
         bindings.put(name, stack);
         return asker.deployment()
                 .map(last -> last.withAuthor(
@@ -83,14 +83,14 @@ public final class ServiceBindings {
                 .map(asker::withDeployment);
     }
 
-    private static Map<String, String> of(Service service) {
+    private static Map<String, String> bindingsOf(Service service) {
         return service.deployment()
                 .flatMap(Deployment::author)
                 .map(Author::bindings)
                 .orElse(Map.of());
     }
 
-    private static Stream<String> names(ServiceSpec spec) {
+    private static Stream<String> referencedNames(ServiceSpec spec) {
         return RouteLink.NEEDS.namesOf(spec);
     }
 }

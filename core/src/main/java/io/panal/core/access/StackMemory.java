@@ -78,7 +78,7 @@ public record StackMemory(long stateBytes, long shareBytes) {
         long valuesMax = StackLimit.VALUES.max() * tasks / TASKS_PER_VALUES_LIMIT;
         if (next.values() > Math.max(previous.values(), valuesMax)) {
             return Optional.of(new Deployer(user, before)
-                    .grantable(
+                    .missingGrantMessage(
                             "%d list entries, labels and placeholders in stack %s, whose limit is %d"
                                     .formatted(next.values(), stack, valuesMax),
                             "--max-tasks "

@@ -60,7 +60,7 @@ public final class Stacks {
             case Task task ->
                 view.services()
                                 .find(task.serviceId())
-                                .map(service -> service.spec().name() + "." + task.place() + ".")
+                                .map(service -> service.spec().name() + "." + task.slotName() + ".")
                                 .orElse("")
                         + task.id();
             case Stored<?> _ -> object.id().value();

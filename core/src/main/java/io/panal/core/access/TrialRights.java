@@ -54,15 +54,15 @@ public final class TrialRights {
                 .map(user -> new Deployer(user, view))
                 .filter(deployer -> mayUse(deployer, service))
                 .toList();
-        return deployers.isEmpty() && service.isConfined() ? List.of(withoutGrants(stack)) : deployers;
+        return deployers.isEmpty() && service.isConfined() ? List.of(placeholderDeployer(stack)) : deployers;
     }
 
     private static boolean isDeployerOf(String stack, User user) {
-        return !user.isRemoved() && !user.rights().admin() && user.rights().deploys(stack);
+        return !user.isRemoved() && !user.rights().admin() && user.rights().canDeploy(stack);
     }
 
     /// Returns a stand-in for a deployer whose code has outlived its rights.
-    private Deployer withoutGrants(String stack) {
+    private Deployer placeholderDeployer(String stack) {
         var grants = new User.Grants(List.of(), List.of(), List.of(), List.of(), List.of());
         var rights = new User.Rights(false, List.of(), List.of(stack), grants, 0);
         return new Deployer(

@@ -61,34 +61,34 @@ public record Visibility(User user, User.Rights rights, View view) {
     }
 
     /// An error without the command that it quotes.
-    private static String withoutCommand(String error) {
+    private static String redactCommand(String error) {
         return COMMAND.matcher(error).replaceAll("(hidden)");
     }
 
-    public boolean sees(Stored<?> object) {
+    public boolean isVisible(Stored<?> object) {
         String stack = Stacks.of(object, view);
         return switch (object) {
             case Node _ -> true;
             case Secret secret ->
-                rights.deploys(stack)
+                rights.canDeploy(stack)
                         || rights.grants().secrets().contains(secret.spec().name())
                         || rights.grants().repositories().contains(secret.spec().name());
-            case Config _ -> rights.deploys(stack);
+            case Config _ -> rights.canDeploy(stack);
             case Network network ->
-                rights.views(stack)
+                rights.canView(stack)
                         || network.isPredefined()
                         || network.spec().ingress()
                         || rights.grants().networks().contains(network.spec().name());
-            case Stored<?> _ -> rights.views(stack);
+            case Stored<?> _ -> rights.canView(stack);
         };
     }
 
     /// @param stack the stack of the event's object
-    public boolean seesEvent(String type, String stack) {
+    public boolean isEventVisible(String type, String stack) {
         return switch (type) {
             case "node" -> true;
-            case "service", "task", "network" -> rights.views(stack);
-            default -> rights.deploys(stack);
+            case "service", "task", "network" -> rights.canView(stack);
+            default -> rights.canDeploy(stack);
         };
     }
 
@@ -96,23 +96,23 @@ public record Visibility(User user, User.Rights rights, View view) {
     /// see the errors of its tasks.
     public Optional<DecisionEntry> restrict(DecisionEntry entry) {
         String stack = entry.summary().subject().stack();
-        if (rights.deploys(stack)) {
+        if (rights.canDeploy(stack)) {
             return Optional.of(entry);
         }
-        boolean isVisible = entry.summary().category() == DecisionSummary.Category.NODE || rights.views(stack);
+        boolean isVisible = entry.summary().category() == DecisionSummary.Category.NODE || rights.canView(stack);
         return isVisible ? Optional.of(entry.withoutError()) : Optional.empty();
     }
 
-    private boolean sees(String kind, String id) {
-        return !id.isEmpty() && view.find(kind, id).filter(this::sees).isPresent();
+    private boolean isVisible(String kind, String id) {
+        return !id.isEmpty() && view.find(kind, id).filter(this::isVisible).isPresent();
     }
 
     /// Trims a successful answer, or one element of a list, in place.
     ///
     /// @return whether the user may have it then
-    public boolean shows(Operation operation, JsonNode response) {
+    public boolean filterResponse(Operation operation, JsonNode response) {
         if (response instanceof ArrayNode list) {
-            list.removeIf(element -> !shows(operation, element));
+            list.removeIf(element -> !filterResponse(operation, element));
             return true;
         }
         ObjectNode json = (ObjectNode) response;
@@ -132,22 +132,22 @@ public record Visibility(User user, User.Rights rights, View view) {
                 var object = view.find(
                                 operation.subject().name().toLowerCase(Locale.ROOT),
                                 json.path(json.has("ID") ? "ID" : "Id").asString())
-                        .filter(this::sees);
-                object.filter(stored -> !rights.deploys(Stacks.of(stored, view)))
-                        .ifPresent(_ -> withoutValues(json));
+                        .filter(this::isVisible);
+                object.filter(stored -> !rights.canDeploy(Stacks.of(stored, view)))
+                        .ifPresent(_ -> redactValues(json));
                 return object.isPresent() || isOwnPrunedFile(json);
             }
             case ROUTE_LIST, ROUTE_TRAFFIC -> {
                 return view.serviceNamed(json.path("Service").asString(""))
-                        .filter(this::sees)
+                        .filter(this::isVisible)
                         .isPresent();
             }
             case CONTAINER_LIST -> {
                 return isOwnContainer(json);
             }
             case STACK_RELEASES -> {
-                if (!rights.deploys(json.path("Stack").asString(""))) {
-                    withoutValues(json);
+                if (!rights.canDeploy(json.path("Stack").asString(""))) {
+                    redactValues(json);
                 }
             }
             case ADDRESS_LIST -> json.remove(List.of("Constraints", "Hook"));
@@ -164,15 +164,15 @@ public record Visibility(User user, User.Rights rights, View view) {
                         .withObjectProperty("Labels")
                         .retain(OPEN_LABELS);
             case SYSTEM_INFO ->
-                shows(
+                filterResponse(
                         Operation.SWARM_INSPECT,
                         json.retain(OF_INFO).withObjectProperty("Swarm").withObjectProperty("Cluster"));
             case SYSTEM_PROBLEMS ->
-                json.withArrayProperty("Problems").removeIf(problem -> !showsProblem((ObjectNode) problem));
+                json.withArrayProperty("Problems").removeIf(problem -> !filterProblem((ObjectNode) problem));
             case SYSTEM_USAGE ->
                 json.withObjectProperty("Services")
                         .retain(json.path("Services").propertyNames().stream()
-                                .filter(id -> sees("service", id))
+                                .filter(id -> isVisible("service", id))
                                 .toList());
             case Operation _ -> {}
         }
@@ -182,7 +182,7 @@ public record Visibility(User user, User.Rights rights, View view) {
     private boolean isOwnPrunedFile(JsonNode json) {
         var history = new StackHistory(
                 json.path("Spec").path("Labels").path(Deployment.STACK).asString(""), view);
-        return rights.deploys(history.stack())
+        return rights.canDeploy(history.stack())
                 && history.find(history.idOfPruned(json.path("ID").asString("")), StackRecord.Pruned.class)
                         .isPresent();
     }
@@ -192,22 +192,22 @@ public record Visibility(User user, User.Rights rights, View view) {
         return Optional.of(json.path("Labels").path("com.docker.swarm.task.id").asString(""))
                 .filter(id -> !id.isEmpty())
                 .flatMap(id -> view.tasks().find(new Id<>(id)))
-                .filter(task -> rights.deploys(Stacks.of(task, view)))
+                .filter(task -> rights.canDeploy(Stacks.of(task, view)))
                 .flatMap(task -> task.status().containerStatus())
                 .filter(status -> status.containerId().equals(json.path("Id").asString("")))
                 .isPresent();
     }
 
     /// A problem of a node or of the swarm stays in the list, because without it all would look well.
-    private boolean showsProblem(ObjectNode problem) {
+    private boolean filterProblem(ObjectNode problem) {
         JsonNode object = problem.path("Object");
         String type = object.path("Type").asString("");
         if (List.of("service", "route", "volume").contains(type)) {
             var found = Optional.of(object.path("ID").asString(""))
                     .filter(id -> !id.isEmpty())
                     .flatMap(id -> view.find(type.equals("volume") ? type : "service", id))
-                    .filter(this::sees);
-            found.filter(stored -> !rights.deploys(Stacks.of(stored, view))).ifPresent(_ -> withoutValues(problem));
+                    .filter(this::isVisible);
+            found.filter(stored -> !rights.canDeploy(Stacks.of(stored, view))).ifPresent(_ -> redactValues(problem));
             return found.isPresent();
         }
         String name = type.equals("node") ? "node " + object.path("Name").asString("") : "the swarm";
@@ -221,7 +221,7 @@ public record Visibility(User user, User.Rights rights, View view) {
     }
 
     /// Viewers get no environment, commands, options or values of labels, wherever these stand.
-    private static void withoutValues(JsonNode node) {
+    private static void redactValues(JsonNode node) {
         if (node.path("ContainerSpec") instanceof ObjectNode container) {
             container.retain("Image", "Labels", "TTY", "Mounts", "Secrets", "Configs", "StopGracePeriod");
         }
@@ -235,8 +235,8 @@ public record Visibility(User user, User.Rights rights, View view) {
             Stream.of("Err", "Cause", "Message")
                     .filter(object::has)
                     .forEach(name ->
-                            object.put(name, withoutCommand(object.path(name).asString(""))));
+                            object.put(name, redactCommand(object.path(name).asString(""))));
         }
-        node.forEach(Visibility::withoutValues);
+        node.forEach(Visibility::redactValues);
     }
 }

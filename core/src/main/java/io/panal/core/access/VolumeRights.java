@@ -29,7 +29,7 @@ public record VolumeRights(Deployer deployer) {
         View view = deployer.view();
         // A task may still mount a volume that its service's new spec lacks.
         Map<Id<Revision>, Task> outdated = new TreeMap<>();
-        for (Task task : VolumeClaims.mounting(reach.volumes(view), view)) {
+        for (Task task : VolumeClaims.tasksMounting(reach.volumes(view), view)) {
             Id<Revision> revision = task.origin().revision();
             if (!view.services().require(task.serviceId()).revision().equals(revision)) {
                 outdated.put(revision, task);
@@ -39,7 +39,7 @@ public record VolumeRights(Deployer deployer) {
                 .allMatch(task -> deployer.refusalToUse(task).isEmpty());
         return findForeign(reach, reach.services(view))
                 .or(() -> mayStopOutdatedTasks ? Optional.empty() : Optional.of("an administrator's task"))
-                .map(foreign -> deployer.onlyAdministrators(
+                .map(foreign -> deployer.adminOnlyMessage(
                         "volume %s for this, because that also reaches %s".formatted(volume.name(), foreign)))
                 .or(() -> refusalOfDerivedNames(List.of(volume.name()), Stacks.of(volume, view)));
     }
@@ -50,7 +50,7 @@ public record VolumeRights(Deployer deployer) {
                 .filter(service -> !TrialRights.isOpenToDeployers(service)
                         && deployer.refusalToUse(service).isPresent())
                 .findFirst()
-                .map(service -> deployer.onlyAdministrators("a check that also starts " + describe(service)));
+                .map(service -> deployer.adminOnlyMessage("a check that also starts " + describe(service)));
     }
 
     /// Authorizes a spec, whose labels and placement count for all volumes that are tied to its own.
@@ -75,7 +75,7 @@ public record VolumeRights(Deployer deployer) {
                 .filter(service -> !direct.contains(service.id()))
                 .toList();
         return findForeign(reach, indirect)
-                .map(foreign -> deployer.onlyAdministrators(
+                .map(foreign -> deployer.adminOnlyMessage(
                         "new mounts, labels, replicas or placement for service %s, whose volumes move together with %s"
                                 .formatted(spec.name(), foreign)))
                 .or(() -> refusalOfDerivedNames(mounted, Stacks.of(spec.labels())));
@@ -131,7 +131,7 @@ public record VolumeRights(Deployer deployer) {
                     .flatMap(template -> names.stream().filter(DerivedNames.matchTemplate(template, service)))
                     .findFirst();
             if (derived.isPresent()) {
-                return Optional.of(deployer.onlyAdministrators(
+                return Optional.of(deployer.adminOnlyMessage(
                         "volume %s, whose name fits a template of %s".formatted(derived.get(), describe(service))));
             }
         }
@@ -141,7 +141,7 @@ public record VolumeRights(Deployer deployer) {
     /// Refuses the name of a copy that a node sets aside, whether or not the copy exists yet.
     Optional<String> refusalOfCopy(String name) {
         return DerivedNames.isCopy(name)
-                ? Optional.of(deployer.onlyAdministrators(
+                ? Optional.of(deployer.adminOnlyMessage(
                         "volume %s, which is named like the copy that a move or restore leaves".formatted(name)))
                 : Optional.empty();
     }

@@ -45,63 +45,63 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
     public List<AgentEffect> on(AgentEvent event, Instant clock) {
         effects.clear();
         if (event instanceof AgentEvent.ClockJumped(Duration by)) {
-            news.leapt(time.clockJumped(by));
+            news.onClockJump(time.onClockJump(by));
         }
         Instant now = time.at(clock);
         switch (event) {
             case AgentEvent.Found(List<AgentEvent.FoundTask> found) -> adopt(found, now);
-            case AgentEvent.SessionOpened(String opened) -> open(opened);
-            case AgentEvent.Ordered(String of, Assignments orders) -> obey(of, orders, now);
+            case AgentEvent.SessionOpened(String opened) -> onSessionOpened(opened);
+            case AgentEvent.Ordered(String of, Assignments orders) -> applyOrders(of, orders, now);
             case AgentEvent.Connected(String of, long made) -> acknowledge(of, made);
-            case AgentEvent.Dismissed _ -> dismiss(now);
+            case AgentEvent.Dismissed _ -> onDismissed(now);
             case AgentEvent.Prepared(
                     Id<Task> id,
                     String container,
                     List<PortConfig> ports,
                     String digest,
                     boolean hasLocalData) ->
-                arrive(
+                updateIfInPhase(
                         id,
                         LocalTask.Phase.PREPARING,
-                        local(id).prepared(container, ports, new LocalTask.PrepareResult(digest, hasLocalData)),
+                        localTask(id).withPreparedContainer(container, ports, new LocalTask.PrepareResult(digest, hasLocalData)),
                         now);
             case AgentEvent.Started(Id<Task> id, long pid) ->
-                arrive(
+                updateIfInPhase(
                         id,
                         LocalTask.Phase.STARTING,
-                        local(id).in(LocalTask.Phase.RUNNING, local(id).containerId(), pid),
+                        localTask(id).withPhase(LocalTask.Phase.RUNNING, localTask(id).containerId(), pid),
                         now);
             case AgentEvent.Warming(Id<Task> id, long pid) ->
-                arrive(
+                updateIfInPhase(
                         id,
                         LocalTask.Phase.STARTING,
-                        local(id).in(LocalTask.Phase.WARMING, local(id).containerId(), pid),
+                        localTask(id).withPhase(LocalTask.Phase.WARMING, localTask(id).containerId(), pid),
                         now);
             case AgentEvent.Healthy(Id<Task> id) ->
-                arrive(id, LocalTask.Phase.WARMING, local(id).in(LocalTask.Phase.RUNNING), now);
+                updateIfInPhase(id, LocalTask.Phase.WARMING, localTask(id).withPhase(LocalTask.Phase.RUNNING), now);
             case AgentEvent.CheckFailed(Id<Task> id, String output) ->
-                arrive(id, LocalTask.Phase.WARMING, local(id).toldFailedCheck(output), now);
-            case AgentEvent.Unhealthy(Id<Task> id, String output) -> condemn(id, output, now);
+                updateIfInPhase(id, LocalTask.Phase.WARMING, localTask(id).withFailedCheckStatus(output), now);
+            case AgentEvent.Unhealthy(Id<Task> id, String output) -> onUnhealthy(id, output, now);
             case AgentEvent.Exited(Id<Task> id, int exitCode, boolean outOfMemory) ->
-                end(id, exitCode, outOfMemory, now);
-            case AgentEvent.Failed(Id<Task> id, TaskStatus.Reason kind, String reason) -> fail(id, kind, reason, now);
+                onExited(id, exitCode, outOfMemory, now);
+            case AgentEvent.Failed(Id<Task> id, TaskStatus.Reason kind, String reason) -> onFailed(id, kind, reason, now);
             case AgentEvent.Pulled(Id<Task> id, TaskStatus.Pull result) -> {
-                if (pulls.end(id, result, now)) {
-                    local(id).status().ifPresent(status -> news.add(id, status));
+                if (pulls.onPullFinished(id, result, now)) {
+                    localTask(id).status().ifPresent(status -> news.add(id, status));
                 }
             }
-            case AgentEvent.Lapsed(Id<Task> id) -> lapse(id, now);
-            case AgentEvent.Removed(Id<Task> id) -> forget(id, now);
+            case AgentEvent.Lapsed(Id<Task> id) -> onLeaseExpired(id, now);
+            case AgentEvent.Removed(Id<Task> id) -> onRemoved(id, now);
             case AgentEvent.ClockJumped _, AgentEvent.Woken _ -> {}
         }
         for (Id<Task> id : List.copyOf(awaitingVolumes)) {
             awaitingVolumes.remove(id);
             if (tasks.containsKey(id)) {
-                update(id, local(id), now);
+                update(id, localTask(id), now);
             }
         }
-        effects.addAll(pulls.take(now));
-        tell(now);
+        effects.addAll(pulls.takeDue(now));
+        sendDueReports(now);
         return List.copyOf(effects);
     }
 
@@ -114,33 +114,33 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
                         .map(time::clockAt);
     }
 
-    private LocalTask local(Id<Task> id) {
+    private LocalTask localTask(Id<Task> id) {
         return tasks.getOrDefault(id, LocalTask.UNKNOWN);
     }
 
     private void adopt(List<AgentEvent.FoundTask> found, Instant now) {
         for (AgentEvent.FoundTask each : found) {
-            LocalTask task = LocalTask.found(each);
+            LocalTask task = LocalTask.fromFoundTask(each);
             if (each.condition() == AgentEvent.FoundTask.Condition.ENDED_WITH_HOST) {
-                task = task.told(now, TaskState.SHUTDOWN, "its host went down", "", each.exitCode());
+                task = task.withStatus(now, TaskState.SHUTDOWN, "its host went down", "", each.exitCode());
             } else if (each.condition() == AgentEvent.FoundTask.Condition.LAPSED) {
-                task = task.told(Fences.lapsed(now), each.exitCode());
+                task = task.withStatus(Fences.leaseExpiredStatus(now), each.exitCode());
             } else if (task.phase() == LocalTask.Phase.ENDED) {
-                task = ended(
+                task = withExitStatus(
                         task, each.exitCode(), each.condition() == AgentEvent.FoundTask.Condition.OUT_OF_MEMORY, now);
             }
             tasks.put(each.task(), task);
         }
     }
 
-    private void open(String opened) {
+    private void onSessionOpened(String opened) {
         session = opened;
         generation = 0;
-        news.forget();
+        news.clear();
         tasks.forEach((id, task) -> task.status().ifPresent(status -> news.add(id, status)));
     }
 
-    private void obey(String of, Assignments orders, Instant now) {
+    private void applyOrders(String of, Assignments orders, Instant now) {
         if (!of.equals(session) || orders.generation() <= generation) {
             return;
         }
@@ -156,16 +156,16 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         TreeSet<Id<Task>> unnamed = new TreeSet<>(tasks.keySet());
         if (!orders.volumes().isEmpty()) {
             // Whether a task may start depends on the new orders of the others.
-            tasks.replaceAll((_, task) -> task.unordered());
-            orders.tasks().forEach(order -> tasks.computeIfPresent(order.task(), (_, task) -> task.ordered(order)));
+            tasks.replaceAll((_, task) -> task.withoutOrder());
+            orders.tasks().forEach(order -> tasks.computeIfPresent(order.task(), (_, task) -> task.withOrder(order)));
         }
         for (Assignment order : orders.tasks()) {
             unnamed.remove(order.task());
-            pulls.order(order.task(), order.pull(), now);
-            update(order.task(), local(order.task()).ordered(order), now);
+            pulls.updateRequest(order.task(), order.pull(), now);
+            update(order.task(), localTask(order.task()).withOrder(order), now);
         }
         for (Id<Task> id : unnamed) {
-            update(id, local(id).unordered(), now);
+            update(id, localTask(id).withoutOrder(), now);
         }
     }
 
@@ -175,73 +175,73 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         }
     }
 
-    private void dismiss(Instant now) {
+    private void onDismissed(Instant now) {
         session = "";
         hasOrders = true;
-        news.forget();
+        news.clear();
         for (Id<Task> id : List.copyOf(tasks.keySet())) {
-            update(id, local(id).unordered(), now);
+            update(id, localTask(id).withoutOrder(), now);
         }
         network = NetworkOrders.NONE;
     }
 
     /// A container may end before the event about its start arrives. Such a late event is ignored.
-    private void arrive(Id<Task> id, LocalTask.Phase from, LocalTask arrived, Instant now) {
-        if (local(id).phase() == from) {
+    private void updateIfInPhase(Id<Task> id, LocalTask.Phase from, LocalTask arrived, Instant now) {
+        if (localTask(id).phase() == from) {
             update(id, arrived, now);
         }
     }
 
-    private void end(Id<Task> id, int exitCode, boolean outOfMemory, Instant now) {
-        LocalTask task = local(id);
+    private void onExited(Id<Task> id, int exitCode, boolean outOfMemory, Instant now) {
+        LocalTask task = localTask(id);
         if (task.phase() != LocalTask.Phase.REMOVING && tasks.containsKey(id)) {
-            update(id, ended(task, exitCode, outOfMemory, now), now);
+            update(id, withExitStatus(task, exitCode, outOfMemory, now), now);
         }
     }
 
-    private void lapse(Id<Task> id, Instant now) {
-        LocalTask task = local(id);
+    private void onLeaseExpired(Id<Task> id, Instant now) {
+        LocalTask task = localTask(id);
         if (task.hasProcess()) {
-            LocalTask over = task.in(LocalTask.Phase.ENDED, task.containerId(), 0);
+            LocalTask over = task.withPhase(LocalTask.Phase.ENDED, task.containerId(), 0);
             // A task that was stopped while it waited for its first lease has lost nothing.
             boolean isWithdrawn = task.phase() == LocalTask.Phase.STARTING && !isDesired(task);
-            update(id, isWithdrawn ? over : over.told(Fences.lapsed(now), KILLED), now);
+            update(id, isWithdrawn ? over : over.withStatus(Fences.leaseExpiredStatus(now), KILLED), now);
         }
     }
 
-    private void condemn(Id<Task> id, String output, Instant now) {
-        LocalTask task = local(id);
+    private void onUnhealthy(Id<Task> id, String output, Instant now) {
+        LocalTask task = localTask(id);
         if (task.phase() == LocalTask.Phase.WARMING
                 || task.phase() == LocalTask.Phase.RUNNING
                 || task.phase() == LocalTask.Phase.UNHEALTHY) {
-            update(id, task.foundUnhealthy(output), now);
+            update(id, task.withUnhealthyPhase(output), now);
         }
     }
 
-    private static LocalTask ended(LocalTask task, int exitCode, boolean outOfMemory, Instant now) {
+    private static LocalTask withExitStatus(LocalTask task, int exitCode, boolean outOfMemory, Instant now) {
         boolean asked = task.phase() == LocalTask.Phase.STOPPING;
-        LocalTask over = task.in(LocalTask.Phase.ENDED, task.containerId(), 0);
+        LocalTask over = task.withPhase(LocalTask.Phase.ENDED, task.containerId(), 0);
         if (asked) {
-            return over.told(
-                    now, TaskState.SHUTDOWN, "shutdown", exitCode == KILLED ? reasonKilled(task) : "", exitCode);
+            return over.withStatus(
+                    now, TaskState.SHUTDOWN, "shutdown", exitCode == KILLED ? gracePeriodError(task) : "", exitCode);
         }
         if (task.phase() == LocalTask.Phase.CONDEMNED) {
             // Swarm reports success if an unhealthy container exits with 0, and then does not restart services
             // that restart on failure. Panal reports a failure.
-            return over.told(now, TaskState.FAILED, "started", unhealthy(task.checkOutput(), exitCode), exitCode);
+            return over.withStatus(now, TaskState.FAILED, "started", unhealthyError(task.checkOutput(), exitCode), exitCode);
         }
         String exit = "task: non-zero exit (%d)".formatted(exitCode);
         if (exitCode != 0 && outOfMemory) {
             TaskStatus failed = TaskStatus.of(now, TaskState.FAILED, "started");
-            return over.told(failed.because(TaskStatus.Reason.OUT_OF_MEMORY, "out of memory (" + exit + ")"), exitCode);
+            return over.withStatus(failed.withError(TaskStatus.Reason.OUT_OF_MEMORY, "out of memory (" + exit + ")"), exitCode);
         }
         return exitCode == 0
-                ? over.told(now, TaskState.COMPLETE, "finished", "", 0)
-                : over.told(now, TaskState.FAILED, "started", exit, exitCode);
+                ? over.withStatus(now, TaskState.COMPLETE, "finished", "", 0)
+                : over.withStatus(now, TaskState.FAILED, "started", exit, exitCode);
     }
 
     /// Empty if its spec wants it to be killed at once.
-    private static String reasonKilled(LocalTask stopped) {
+    private static String gracePeriodError(LocalTask stopped) {
         return stopped.order()
                 .map(TaskRequests::container)
                 .filter(spec -> spec.grace().isPositive() && !spec.stopSignal().matches("(?i)(SIG)?KILL|9"))
@@ -251,14 +251,14 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
     }
 
     /// The check's output comes before Docker's words, because tables show only the beginning of an error.
-    private static String unhealthy(String output, int exitCode) {
+    private static String unhealthyError(String output, int exitCode) {
         String exit = exitCode == 0 ? "" : "task: non-zero exit (%d): ".formatted(exitCode);
         String docker = exit + "dockerexec: unhealthy container";
         return output.isEmpty() ? docker : "unhealthy: %s (%s)".formatted(output, docker);
     }
 
-    private void fail(Id<Task> id, TaskStatus.Reason kind, String reason, Instant now) {
-        LocalTask task = local(id);
+    private void onFailed(Id<Task> id, TaskStatus.Reason kind, String reason, Instant now) {
+        LocalTask task = localTask(id);
         if (!tasks.containsKey(id)) {
             return;
         }
@@ -267,15 +267,15 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         String message = unprepared ? "preparing" : "starting";
         update(
                 id,
-                task.in(LocalTask.Phase.ENDED)
-                        .told(TaskStatus.of(now, state, message).because(kind, reason), 0),
+                task.withPhase(LocalTask.Phase.ENDED)
+                        .withStatus(TaskStatus.of(now, state, message).withError(kind, reason), 0),
                 now);
     }
 
-    private void forget(Id<Task> id, Instant now) {
-        LocalTask task = local(id);
+    private void onRemoved(Id<Task> id, Instant now) {
+        LocalTask task = localTask(id);
         if (task.order().isPresent()) {
-            update(id, task.in(LocalTask.Phase.ENDED, "", 0), now);
+            update(id, task.withPhase(LocalTask.Phase.ENDED, "", 0), now);
         } else {
             tasks.remove(id);
             news.remove(id);
@@ -285,11 +285,11 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
 
     /// Stores a task's new state and asks for its next step.
     private void update(Id<Task> id, LocalTask changed, Instant now) {
-        Optional<TaskStatus> before = local(id).status();
+        Optional<TaskStatus> before = localTask(id).status();
         if (hasOrders && changed.phase() == LocalTask.Phase.STARTING && !isDesired(changed)) {
             effects.add(new AgentEffect.Abandon(id, changed.containerId()));
         }
-        LocalTask next = changed.phase().isBusy() || !hasOrders ? changed : step(id, changed, now);
+        LocalTask next = changed.phase().isBusy() || !hasOrders ? changed : reconcileTask(id, changed, now);
         tasks.put(id, next);
         next.status().filter(status -> !before.equals(Optional.of(status))).ifPresent(status -> news.add(id, status));
     }
@@ -300,83 +300,83 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
                 .isPresent();
     }
 
-    private LocalTask step(Id<Task> id, LocalTask task, Instant now) {
+    private LocalTask reconcileTask(Id<Task> id, LocalTask task, Instant now) {
         if (task.order().isEmpty()) {
-            return takeAway(id, task);
+            return stepTowardsRemoval(id, task);
         }
         Assignment order = task.order().get();
-        return order.desired().compareTo(TaskState.RUNNING) <= 0 && !task.isOver()
-                ? advance(id, task, order, now)
-                : windDown(id, task, order, now);
+        return order.desired().compareTo(TaskState.RUNNING) <= 0 && !task.hasTerminalStatus()
+                ? stepTowardsRunning(id, task, order, now)
+                : stepTowardsShutdown(id, task, order, now);
     }
 
-    private LocalTask advance(Id<Task> id, LocalTask task, Assignment order, Instant now) {
+    private LocalTask stepTowardsRunning(Id<Task> id, LocalTask task, Assignment order, Instant now) {
         return switch (task.phase()) {
             case NOTHING -> {
                 effects.add(new AgentEffect.Prepare(order));
-                yield task.in(LocalTask.Phase.PREPARING).told(now, TaskState.PREPARING, "preparing", "", 0);
+                yield task.withPhase(LocalTask.Phase.PREPARING).withStatus(now, TaskState.PREPARING, "preparing", "", 0);
             }
             case PREPARED -> {
                 if (order.desired().compareTo(TaskState.RUNNING) < 0) {
-                    yield task.told(now, TaskState.READY, "prepared", "", 0);
+                    yield task.withStatus(now, TaskState.READY, "prepared", "", 0);
                 }
                 if (VolumeWriterExclusion.mustWait(order, tasks.values())) {
                     awaitingVolumes.add(id);
-                    yield task.told(now, TaskState.READY, "prepared", "", 0);
+                    yield task.withStatus(now, TaskState.READY, "prepared", "", 0);
                 }
                 effects.add(new AgentEffect.Start(id, task.containerId()));
-                yield task.in(LocalTask.Phase.STARTING).told(now, TaskState.STARTING, "starting", "", 0);
+                yield task.withPhase(LocalTask.Phase.STARTING).withStatus(now, TaskState.STARTING, "starting", "", 0);
             }
-            case RUNNING -> task.told(now, TaskState.RUNNING, "started", "", 0);
-            case WARMING -> task.toldProcess(now);
-            case UNHEALTHY -> stopped(id, task.toldUnhealthy(), order, LocalTask.Phase.CONDEMNED);
+            case RUNNING -> task.withStatus(now, TaskState.RUNNING, "started", "", 0);
+            case WARMING -> task.withProcessStatus(now);
+            case UNHEALTHY -> requestStop(id, task.withUnhealthyStatus(), order, LocalTask.Phase.CONDEMNED);
             case PREPARING, STARTING, STOPPING, CONDEMNED, ENDED, REMOVING -> task;
         };
     }
 
-    private LocalTask windDown(Id<Task> id, LocalTask task, Assignment order, Instant now) {
+    private LocalTask stepTowardsShutdown(Id<Task> id, LocalTask task, Assignment order, Instant now) {
         return switch (task.phase()) {
-            case WARMING, RUNNING, UNHEALTHY -> stopped(id, task, order, LocalTask.Phase.STOPPING);
-            case NOTHING -> task.told(now, TaskState.SHUTDOWN, "shutdown", "", 0);
+            case WARMING, RUNNING, UNHEALTHY -> requestStop(id, task, order, LocalTask.Phase.STOPPING);
+            case NOTHING -> task.withStatus(now, TaskState.SHUTDOWN, "shutdown", "", 0);
             case PREPARED -> {
                 effects.add(new AgentEffect.Remove(id, task.containerId()));
                 // The task keeps its addresses until it is removed.
-                yield task.in(LocalTask.Phase.REMOVING);
+                yield task.withPhase(LocalTask.Phase.REMOVING);
             }
             // A task that never ran ends when it is removed.
-            case ENDED -> task.told(now, TaskState.SHUTDOWN, "shutdown", "", 0);
+            case ENDED -> task.withStatus(now, TaskState.SHUTDOWN, "shutdown", "", 0);
             case PREPARING, STARTING, STOPPING, CONDEMNED, REMOVING -> task;
         };
     }
 
-    private LocalTask stopped(Id<Task> id, LocalTask task, Assignment order, LocalTask.Phase stopping) {
+    private LocalTask requestStop(Id<Task> id, LocalTask task, Assignment order, LocalTask.Phase stopping) {
         ContainerSpec container = order.spec().containerSpec().orElseThrow();
         boolean isRemoved = order.desired() == TaskState.REMOVE;
         effects.add(new AgentEffect.Stop(id, task.containerId(), container.stopSignal(), container.grace(), isRemoved));
-        return task.in(stopping);
+        return task.withPhase(stopping);
     }
 
-    private LocalTask takeAway(Id<Task> id, LocalTask task) {
+    private LocalTask stepTowardsRemoval(Id<Task> id, LocalTask task) {
         return switch (task.phase()) {
             case WARMING, RUNNING, UNHEALTHY -> {
                 effects.add(new AgentEffect.Stop(id, task.containerId(), "", ContainerSpec.DEFAULT_GRACE));
-                yield task.in(LocalTask.Phase.STOPPING);
+                yield task.withPhase(LocalTask.Phase.STOPPING);
             }
             case NOTHING, PREPARED, ENDED -> {
                 effects.add(new AgentEffect.Remove(id, task.containerId()));
-                yield task.in(LocalTask.Phase.REMOVING);
+                yield task.withPhase(LocalTask.Phase.REMOVING);
             }
             case PREPARING, STARTING, STOPPING, CONDEMNED, REMOVING -> task;
         };
     }
 
-    private void tell(Instant now) {
+    private void sendDueReports(Instant now) {
         if (session.isEmpty()) {
             return;
         }
         List<Report> reports = new ArrayList<>();
-        for (Id<Task> id : news.take(now)) {
-            local(id).status().ifPresent(status -> reports.add(new Report(id, status.withPull(pulls.resultOf(id)))));
+        for (Id<Task> id : news.takeDue(now)) {
+            localTask(id).status().ifPresent(status -> reports.add(new Report(id, status.withPull(pulls.resultOf(id)))));
         }
         if (!reports.isEmpty()) {
             effects.add(new AgentEffect.SendReports(session, reports));

@@ -99,12 +99,12 @@ public record Assignment(
     }
 
     /// The same task with these published ports of the node.
-    public Assignment publishing(List<PortConfig> ports) {
+    public Assignment withHostPorts(List<PortConfig> ports) {
         return with(extensions, ports, files);
     }
 
     /// The same task with hooks whose images the node has pulled, under the names in its store.
-    public Assignment hooked(ServiceExtensions.Hooks hooks) {
+    public Assignment withHooks(ServiceExtensions.Hooks hooks) {
         return with(extensions.map(original -> new TaskExtensions(hooks, original.host())), hostPorts, files);
     }
 
@@ -196,7 +196,7 @@ public record Assignment(
 
     public TaskTemplate template(Id<Node> node, Node.Description description) {
         var template = new TaskTemplate(subject(node), service.labels(), node, description);
-        return service.isConfined() ? template.confined() : template;
+        return service.isConfined() ? template.withDeployerBudget() : template;
     }
 
     /// A task's use of a pinned volume.

@@ -27,7 +27,7 @@ public record Difference<T, K extends Comparable<K>>(List<T> put, List<K> gone) 
 
     static <T, K extends Comparable<K>> Difference<T, K> between(List<T> before, List<T> after, Function<T, K> key) {
         Optional<Difference<T, K>> shared =
-                after instanceof SharedList<?, T> list ? list.since(before, key) : Optional.empty();
+                after instanceof SharedList<?, T> list ? list.changesSince(before, key) : Optional.empty();
         if (shared.isPresent()) {
             return shared.get();
         }
@@ -68,7 +68,7 @@ public record Difference<T, K extends Comparable<K>>(List<T> put, List<K> gone) 
     /// Applies the difference to the first list and returns the second one. Copies unchanged ranges as a whole.
     ///
     /// @param previous may already lack removed elements, or contain new ones
-    public List<T> on(List<T> previous, Function<T, K> key) {
+    public List<T> applyTo(List<T> previous, Function<T, K> key) {
         List<T> merged = new ArrayList<>(previous.size() + put.size());
         int taken = 0;
         int fresh = 0;
@@ -77,7 +77,7 @@ public record Difference<T, K extends Comparable<K>>(List<T> put, List<K> gone) 
             boolean isPut = ended == gone.size()
                     || (fresh < put.size() && key.apply(put.get(fresh)).compareTo(gone.get(ended)) < 0);
             K next = isPut ? key.apply(put.get(fresh)) : gone.get(ended);
-            int at = place(next, previous, taken, key);
+            int at = lowerBound(next, previous, taken, key);
             merged.addAll(previous.subList(taken, at));
             taken = at < previous.size() && key.apply(previous.get(at)).equals(next) ? at + 1 : at;
             if (isPut) {
@@ -91,7 +91,7 @@ public record Difference<T, K extends Comparable<K>>(List<T> put, List<K> gone) 
     }
 
     /// The index of the first element whose key is at least `sought`.
-    static <T, K extends Comparable<K>> int place(K sought, List<T> list, int from, Function<T, K> key) {
+    static <T, K extends Comparable<K>> int lowerBound(K sought, List<T> list, int from, Function<T, K> key) {
         int low = from;
         int high = list.size();
         while (low < high) {

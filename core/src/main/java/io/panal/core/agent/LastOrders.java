@@ -28,7 +28,7 @@ public final class LastOrders {
     }
 
     /// At the leader: the message that gives the node these orders.
-    public Downward told(String session, Assignments next) {
+    public Downward encode(String session, Assignments next) {
         Optional<Assignments> previous = last;
         last = Optional.of(next);
         Map<String, String> numbers = new LinkedHashMap<>();
@@ -47,9 +47,9 @@ public final class LastOrders {
     }
 
     /// At the node: the orders in a message.
-    public Assignments heard(Downward.Orders orders) {
+    public Assignments decode(Downward.Orders orders) {
         Assignments whole =
-                orders.assignments().mapTasks(expansion(new SharedSpecs(), orders.sharedSpecs(), orders.files()));
+                orders.assignments().mapTasks(taskExpander(new SharedSpecs(), orders.sharedSpecs(), orders.files()));
         last = Optional.of(whole);
         return whole;
     }
@@ -57,28 +57,28 @@ public final class LastOrders {
     /// At the node: the orders after a message with changes.
     ///
     /// @throws IllegalStateException if the changes do not follow the orders that this node has
-    public Assignments heard(Downward.Changes news) {
-        List<String> files = shared(news.files());
+    public Assignments decode(Downward.Changes news) {
+        List<String> files = internFiles(news.files());
         var specs = new SharedSpecs();
         if (!news.changes().tasks().put().isEmpty()) {
             last.ifPresent(known -> known.tasks().forEach(specs::remember));
         }
-        OrderChanges changes = news.changes().mapTasks(expansion(specs, news.sharedSpecs(), files));
+        OrderChanges changes = news.changes().mapTasks(taskExpander(specs, news.sharedSpecs(), files));
         Assignments previous = last.filter(known -> known.generation() == changes.since())
                 .orElseThrow(() -> new IllegalStateException(
                         "changes of orders that this node does not have: generation " + changes.since()));
-        Assignments next = changes.on(previous);
+        Assignments next = changes.applyTo(previous);
         last = Optional.of(next);
         return next;
     }
 
-    private static UnaryOperator<Assignment> expansion(
+    private static UnaryOperator<Assignment> taskExpander(
             SharedSpecs specs, Map<String, String> references, List<String> files) {
         return task -> specs.restore(task, references).withFiles(number -> files.get(Integer.parseInt(number)));
     }
 
     /// Prefers the copies that earlier tasks have, or tasks that arrive one by one would each keep their own.
-    private List<String> shared(List<String> files) {
+    private List<String> internFiles(List<String> files) {
         if (files.isEmpty()) {
             return files;
         }

@@ -26,9 +26,9 @@ public record LoadReport(
     public static final LoadReport NONE = new LoadReport(Map.of(), Map.of());
 
     public LoadReport {
-        requests = checked(requests);
-        millicores = checked(millicores);
-        connections = connections.map(LoadReport::checked);
+        requests = validateLoads(requests);
+        millicores = validateLoads(millicores);
+        connections = connections.map(LoadReport::validateLoads);
         withAnonymousFiles = List.copyOf(withAnonymousFiles);
     }
 
@@ -36,7 +36,7 @@ public record LoadReport(
         this(requests, millicores, List.of(), Optional.empty(), Optional.empty());
     }
 
-    private static Map<String, Integer> checked(Map<String, Integer> loads) {
+    private static Map<String, Integer> validateLoads(Map<String, Integer> loads) {
         if (loads.containsKey("") || loads.values().stream().anyMatch(load -> load == null || load < 0)) {
             throw new IllegalArgumentException("a load has the id of a service, and is 0 or more");
         }

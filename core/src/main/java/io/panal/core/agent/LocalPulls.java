@@ -19,7 +19,7 @@ final class LocalPulls {
     /// They outlast their requests, because the scheduler reads that of a task that has stopped.
     private final TreeMap<Id<Task>, TaskStatus.Pull> results = new TreeMap<>();
 
-    void order(Id<Task> task, Optional<Assignment.Pull> request, Instant now) {
+    void updateRequest(Id<Task> task, Optional<Assignment.Pull> request, Instant now) {
         if (request.isEmpty()) {
             requests.remove(task);
             starts.remove(task);
@@ -29,7 +29,7 @@ final class LocalPulls {
     }
 
     /// @return whether the leader must be told
-    boolean end(Id<Task> task, TaskStatus.Pull result, Instant now) {
+    boolean onPullFinished(Id<Task> task, TaskStatus.Pull result, Instant now) {
         Assignment.Pull request = requests.get(task);
         if (request == null || !request.id().equals(result.id())) {
             return false;
@@ -55,7 +55,7 @@ final class LocalPulls {
     }
 
     /// The pulls to begin now.
-    List<AgentEffect.Pull> take(Instant now) {
+    List<AgentEffect.Pull> takeDue(Instant now) {
         List<AgentEffect.Pull> due = requests.entrySet().stream()
                 .filter(each -> !starts.getOrDefault(each.getKey(), Instant.MAX).isAfter(now))
                 .map(each -> new AgentEffect.Pull(each.getKey(), each.getValue()))

@@ -55,7 +55,7 @@ record LocalTask(
     static final LocalTask UNKNOWN =
             new LocalTask(Optional.empty(), Phase.NOTHING, "", 0, List.of(), PrepareResult.NONE, Optional.empty(), "");
 
-    static LocalTask found(AgentEvent.FoundTask found) {
+    static LocalTask fromFoundTask(AgentEvent.FoundTask found) {
         Phase phase = switch (found.condition()) {
             case CREATED -> Phase.PREPARED;
             case WARMING -> Phase.WARMING;
@@ -74,36 +74,36 @@ record LocalTask(
                 "");
     }
 
-    LocalTask ordered(Assignment next) {
+    LocalTask withOrder(Assignment next) {
         return new LocalTask(Optional.of(next), phase, containerId, pid, ports, facts, status, checkOutput);
     }
 
-    LocalTask unordered() {
+    LocalTask withoutOrder() {
         return new LocalTask(Optional.empty(), phase, containerId, pid, ports, facts, status, checkOutput);
     }
 
-    LocalTask in(Phase next) {
+    LocalTask withPhase(Phase next) {
         return new LocalTask(order, next, containerId, pid, ports, facts, status, checkOutput);
     }
 
-    LocalTask prepared(String container, List<PortConfig> published, PrepareResult found) {
+    LocalTask withPreparedContainer(String container, List<PortConfig> published, PrepareResult found) {
         return new LocalTask(order, Phase.PREPARED, container, 0, published, found, status, checkOutput);
     }
 
-    LocalTask in(Phase next, String container, long process) {
+    LocalTask withPhase(Phase next, String container, long process) {
         return new LocalTask(order, next, container, process, ports, facts, status, checkOutput);
     }
 
-    LocalTask foundUnhealthy(String output) {
+    LocalTask withUnhealthyPhase(String output) {
         return new LocalTask(order, Phase.UNHEALTHY, containerId, pid, ports, facts, status, output);
     }
 
-    LocalTask told(Instant now, TaskState state, String message, String err, int exitCode) {
-        return told(TaskStatus.of(now, state, message).because(TaskStatus.Reason.OTHER, err), exitCode);
+    LocalTask withStatus(Instant now, TaskState state, String message, String err, int exitCode) {
+        return withStatus(TaskStatus.of(now, state, message).withError(TaskStatus.Reason.OTHER, err), exitCode);
     }
 
     /// A reported state never goes back, and never changes after the task's end.
-    LocalTask told(TaskStatus news, int exitCode) {
+    LocalTask withStatus(TaskStatus news, int exitCode) {
         TaskState state = news.state();
         if (status.filter(last -> last.state().isTerminal() || last.state().compareTo(state) >= 0)
                 .isPresent()) {
@@ -111,42 +111,42 @@ record LocalTask(
         }
         TaskStatus told = news;
         if (!containerId.isEmpty()) {
-            told = told.inContainer(new TaskStatus.ContainerStatus(
+            told = told.withContainer(new TaskStatus.ContainerStatus(
                     containerId, pid, exitCode, facts.imageDigest(), facts.hasLocalData()));
         }
         if (state == TaskState.RUNNING && !ports.isEmpty()) {
-            told = told.publishing(ports);
+            told = told.withPorts(ports);
         }
         return new LocalTask(order, phase, containerId, pid, ports, facts, Optional.of(told), checkOutput);
     }
 
     /// Reports the process of a task that is still starting: services that depend on its start wait for this.
-    LocalTask toldProcess(Instant now) {
+    LocalTask withProcessStatus(Instant now) {
         boolean isUntold = status.filter(last -> last.state() == TaskState.STARTING && !last.hasProcess() && pid > 0)
                 .isPresent();
         return (isUntold
                         ? new LocalTask(order, phase, containerId, pid, ports, facts, Optional.empty(), checkOutput)
                         : this)
-                .told(now, TaskState.STARTING, "starting", "", 0);
+                .withStatus(now, TaskState.STARTING, "starting", "", 0);
     }
 
     /// A program that hangs uses its whole grace period, and must not count as ready meanwhile.
-    LocalTask toldUnhealthy() {
+    LocalTask withUnhealthyStatus() {
         Optional<TaskStatus> told = status.map(last -> last.state() == TaskState.RUNNING
-                ? last.because(TaskStatus.Reason.OTHER, "unhealthy: it is being stopped")
+                ? last.withError(TaskStatus.Reason.OTHER, "unhealthy: it is being stopped")
                 : last);
         return new LocalTask(order, phase, containerId, pid, ports, facts, told, checkOutput);
     }
 
     /// Says why a task is still starting. It is no error, at which clients would give up, and keeps its time.
-    LocalTask toldFailedCheck(String output) {
+    LocalTask withFailedCheckStatus(String output) {
         // A report's message is short, and programs print their errors last.
         String brief = output.length() <= 230
                 ? output
                 : output.substring(0, 100) + "..." + output.substring(output.length() - 127);
         return status.filter(last -> last.state() == TaskState.STARTING && !output.isEmpty())
                 .map(last -> new LocalTask(order, phase, containerId, pid, ports, facts, Optional.empty(), checkOutput)
-                        .told(last.timestamp(), TaskState.STARTING, "its health check fails: " + brief, "", 0))
+                        .withStatus(last.timestamp(), TaskState.STARTING, "its health check fails: " + brief, "", 0))
                 .orElse(this);
     }
 
@@ -158,7 +158,7 @@ record LocalTask(
         };
     }
 
-    boolean isOver() {
+    boolean hasTerminalStatus() {
         return status.filter(last -> last.state().isTerminal()).isPresent();
     }
 }

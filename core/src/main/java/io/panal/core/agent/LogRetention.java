@@ -41,7 +41,7 @@ public record LogRetention(Duration age, long bytes) {
     /// The logs to delete: all that are too old, and then the oldest of whichever stack has the most.
     ///
     /// @param lackingBytes so much must go in any case, because the disk is full
-    public <T extends Log> List<T> surplus(Collection<T> logs, long lackingBytes, Instant now) {
+    public <T extends Log> List<T> selectForDeletion(Collection<T> logs, long lackingBytes, Instant now) {
         List<T> surplus = new ArrayList<>();
         Map<String, Deque<T>> stacks = new TreeMap<>();
         Map<String, Long> shares = new TreeMap<>();

@@ -60,9 +60,9 @@ public record NetworkOrders(
     ///
     /// @param thumbprint see [io.panal.core.model.Issuer]; empty if there is none yet
     /// @param certificates the certificates, in the order of their hosts
-    /// @param closed see [io.panal.core.route.Routes#closed]
+    /// @param closed see [io.panal.core.route.Routes#blockedRoutes]
     /// @param tokens the tokens of the open HTTP-01 challenges
-    /// @param settings see [HttpsSettings#ofProxies]
+    /// @param settings see [HttpsSettings#proxySubset]
     public record Https(
             String thumbprint,
             List<ServedCertificate> certificates,
@@ -117,7 +117,7 @@ public record NetworkOrders(
             named = List.copyOf(named);
         }
 
-        Overlay with(List<Peer> others, List<BalancedService> balanced) {
+        Overlay withPeersAndServices(List<Peer> others, List<BalancedService> balanced) {
             return new Overlay(
                     id, name, vxlanId, subnets, mtu, ingress, internal, sealing, nodeCidr, others, balanced, named);
         }

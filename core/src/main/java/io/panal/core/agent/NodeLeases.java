@@ -36,7 +36,7 @@ public final class NodeLeases {
     /// @param fence the number of the task's fence
     /// @param isGranted whether the leader has granted it to this daemon; only then may the task start
     public record Lease(long fence, Duration end, boolean isGranted) {
-        public boolean isOver(Duration now) {
+        public boolean isExpired(Duration now) {
             return end.compareTo(now) <= 0;
         }
     }
@@ -60,7 +60,7 @@ public final class NodeLeases {
     /// A task that runs already gets one lease unasked: the leader counts only from the first request.
     ///
     /// @return whether a request should follow at once
-    public boolean ordered(List<Assignment> orders, Duration now) {
+    public boolean onOrders(List<Assignment> orders, Duration now) {
         boolean isNews = false;
         ordered.clear();
         for (Assignment order : orders) {
@@ -85,7 +85,7 @@ public final class NodeLeases {
                 .toList();
         // The leader may count the usual lease again only when the host has given the extended one up.
         boolean isExtended = stoppingSince.isPresent()
-                || leases.values().stream().anyMatch(lease -> !lease.isOver(now.plus(Fences.LEASE)));
+                || leases.values().stream().anyMatch(lease -> !lease.isExpired(now.plus(Fences.LEASE)));
         return holders.isEmpty() ? Optional.empty() : Optional.of(new LeaseRequest(now, holders, isExtended));
     }
 
@@ -99,7 +99,7 @@ public final class NodeLeases {
         return hasLastGrant || leases.isEmpty();
     }
 
-    public void granted(LeaseGrant grant) {
+    public void onGrant(LeaseGrant grant) {
         hasLastGrant |= stoppingSince
                 .filter(since -> !grant.extended().isEmpty() || since.compareTo(grant.sentAt()) < 0)
                 .isPresent();
@@ -117,40 +117,40 @@ public final class NodeLeases {
     }
 
     /// Whether a task whose start has begun may go on. Its fence may have come meanwhile, and have no grant yet.
-    public boolean mayAct(Id<Task> task, Duration now) {
+    public boolean mayContinueStart(Id<Task> task, Duration now) {
         Lease lease = leases.get(task);
-        return lease == null ? !over.contains(task) : !lease.isOver(now);
+        return lease == null ? !over.contains(task) : !lease.isExpired(now);
     }
 
-    public Permission toStart(Id<Task> task, Duration now) {
+    public Permission startPermission(Id<Task> task, Duration now) {
         Lease lease = leases.get(task);
         if (lease == null) {
             return over.contains(task) ? Permission.REFUSED : Permission.GIVEN;
         }
-        if (lease.isGranted() && !lease.isOver(now)) {
+        if (lease.isGranted() && !lease.isExpired(now)) {
             return Permission.GIVEN;
         }
-        boolean mayCome = ordered.containsKey(task) ? ordered.get(task) == TaskState.RUNNING : !lease.isOver(now);
+        boolean mayCome = ordered.containsKey(task) ? ordered.get(task) == TaskState.RUNNING : !lease.isExpired(now);
         return mayCome ? Permission.AWAITED : Permission.REFUSED;
     }
 
     /// The tasks whose leases have ended, and which the leader no longer fences.
-    public List<Id<Task>> abandoned(Duration now) {
+    public List<Id<Task>> findAbandonedTasks(Duration now) {
         return leases.entrySet().stream()
-                .filter(lease -> lease.getValue().isOver(now) && !ordered.containsKey(lease.getKey()))
+                .filter(lease -> lease.getValue().isExpired(now) && !ordered.containsKey(lease.getKey()))
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
     /// The task has no process any more.
-    public void ended(Id<Task> task) {
+    public void onTaskExited(Id<Task> task) {
         if (leases.remove(task) != null) {
             over.add(task);
         }
     }
 
     /// Nothing of the task is left on the host.
-    public void removed(Id<Task> task) {
+    public void onTaskRemoved(Id<Task> task) {
         leases.remove(task);
         over.remove(task);
     }

@@ -79,15 +79,15 @@ public record OrderChanges(
             return at < 0 ? Optional.empty() : Optional.of(in.services().get(at));
         }
 
-        private List<BalancedService> servicesAfter(Overlay before) {
+        private List<BalancedService> applyToServices(Overlay before) {
             List<BalancedService> put = services.put().stream()
                     .map(service -> Optional.ofNullable(
                                     backends.get(service.id().value()))
-                            .map(change -> service.withBackends(change.on(
+                            .map(change -> service.withBackends(change.applyTo(
                                     find(service, before).orElseThrow().backends(), Backend::task)))
                             .orElse(service))
                     .toList();
-            return new Difference<>(put, services.gone()).on(before.services(), BalancedService::id);
+            return new Difference<>(put, services.gone()).applyTo(before.services(), BalancedService::id);
         }
 
         private boolean isEmpty() {
@@ -103,18 +103,18 @@ public record OrderChanges(
         List<Overlay> settings = new ArrayList<>();
         for (Overlay overlay : changed.put()) {
             int at = Collections.binarySearch(had, overlay, Comparator.comparing(Overlay::id));
-            Overlay before = at < 0 ? bare(overlay) : had.get(at);
+            Overlay before = at < 0 ? withoutPeersAndServices(overlay) : had.get(at);
             Members members = Members.between(before, overlay);
             if (!members.isEmpty()) {
                 overlays.add(members);
             }
-            if (at < 0 || !bare(before).equals(bare(overlay))) {
-                settings.add(bare(overlay));
+            if (at < 0 || !withoutPeersAndServices(before).equals(withoutPeersAndServices(overlay))) {
+                settings.add(withoutPeersAndServices(overlay));
             }
         }
         return new OrderChanges(
                 previous.generation(),
-                with(next, List.of(), List.of(), new NetworkLists(List.of(), List.of(), List.of(), List.of()))
+                withLists(next, List.of(), List.of(), new NetworkLists(List.of(), List.of(), List.of(), List.of()))
                         .withChecklist(
                                 next.checklist().equals(previous.checklist()) ? Optional.empty() : next.checklist()),
                 Difference.between(previous.tasks(), next.tasks(), Assignment::task),
@@ -137,51 +137,51 @@ public record OrderChanges(
     }
 
     /// Applies the changes to the previous orders.
-    Assignments on(Assignments previous) {
-        Map<Id<Network>, Overlay> carried = overlays(previous);
+    Assignments applyTo(Assignments previous) {
+        Map<Id<Network>, Overlay> carried = overlaysById(previous);
         Map<Id<Network>, Members> changed = new TreeMap<>();
         overlays.forEach(members -> changed.put(members.network(), members));
         List<Overlay> next = new ArrayList<>();
-        for (Overlay overlay : settings.orElseThrow().on(previous.network().overlays(), Overlay::id)) {
+        for (Overlay overlay : settings.orElseThrow().applyTo(previous.network().overlays(), Overlay::id)) {
             Overlay before = carried.getOrDefault(overlay.id(), overlay);
             Members members = changed.get(overlay.id());
             next.add(
                     members == null
-                            ? overlay.with(before.peers(), before.services())
-                            : overlay.with(
-                                    members.peers().on(before.peers(), Peer::ip), members.servicesAfter(before)));
+                            ? overlay.withPeersAndServices(before.peers(), before.services())
+                            : overlay.withPeersAndServices(
+                                    members.peers().applyTo(before.peers(), Peer::ip), members.applyToServices(before)));
         }
         NetworkLists lists = new NetworkLists(
                 next,
-                known.on(previous.network().known(), Network::id),
+                known.applyTo(previous.network().known(), Network::id),
                 nodes.isEmpty()
                         ? previous.network().nodes()
-                        : nodes.on(previous.network().nodes(), Function.identity()),
+                        : nodes.applyTo(previous.network().nodes(), Function.identity()),
                 certificates
                         .map(difference ->
-                                difference.on(previous.network().https().certificates(), ServedCertificate::host))
+                                difference.applyTo(previous.network().https().certificates(), ServedCertificate::host))
                         .orElse(previous.network().https().certificates()));
-        return with(
+        return withLists(
                 rest.withChecklist(rest.checklist().or(previous::checklist)),
-                tasks.on(previous.tasks(), Assignment::task),
-                volumes.on(previous.volumes(), VolumeOrder::key),
+                tasks.applyTo(previous.tasks(), Assignment::task),
+                volumes.applyTo(previous.volumes(), VolumeOrder::key),
                 lists);
     }
 
-    private static Map<Id<Network>, Overlay> overlays(Assignments orders) {
+    private static Map<Id<Network>, Overlay> overlaysById(Assignments orders) {
         Map<Id<Network>, Overlay> overlays = new TreeMap<>();
         orders.network().overlays().forEach(overlay -> overlays.put(overlay.id(), overlay));
         return overlays;
     }
 
-    private static Overlay bare(Overlay overlay) {
-        return overlay.with(List.of(), List.of());
+    private static Overlay withoutPeersAndServices(Overlay overlay) {
+        return overlay.withPeersAndServices(List.of(), List.of());
     }
 
     /// The lists of [NetworkOrders] that are sent as differences.
     private record NetworkLists(List<Overlay> overlays, List<Network> known, List<String> nodes, List<ServedCertificate> certificates) {}
 
-    private static Assignments with(
+    private static Assignments withLists(
             Assignments orders, List<Assignment> tasks, List<VolumeOrder> volumes, NetworkLists lists) {
         NetworkOrders network = orders.network();
         return new Assignments(

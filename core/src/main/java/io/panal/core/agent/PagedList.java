@@ -35,7 +35,7 @@ public final class PagedList<T> {
     }
 
     /// An empty list.
-    public static <T> PagedList<T> by(Function<T, String> key) {
+    public static <T> PagedList<T> empty(Function<T, String> key) {
         return new PagedList<>(key, List.of());
     }
 
@@ -46,7 +46,7 @@ public final class PagedList<T> {
     /// The next version; this one itself if nothing changes.
     ///
     /// @param changes the new element for each key; empty removes it
-    public PagedList<T> with(NavigableMap<String, Optional<T>> changes) {
+    public PagedList<T> withChanges(NavigableMap<String, Optional<T>> changes) {
         List<List<T>> next = new ArrayList<>(pages.size() + 1);
         boolean isChanged = false;
         int taken = 0;
@@ -56,11 +56,11 @@ public final class PagedList<T> {
             boolean isLast = at + 1 >= pages.size();
             String end = isLast ? left.lastKey() : firstKey(at + 1);
             List<T> edited = Difference.of(changes.subMap(left.firstKey(), true, end, isLast))
-                    .on(page, key);
+                    .applyTo(page, key);
             if (!edited.equals(page)) {
                 isChanged = true;
                 next.addAll(pages.subList(taken, at));
-                split(edited, next);
+                splitIntoPages(edited, next);
                 taken = Math.min(at + 1, pages.size());
             }
             left = changes.tailMap(end, !isLast);
@@ -71,7 +71,7 @@ public final class PagedList<T> {
 
     Optional<T> find(String sought) {
         List<T> page = pages.isEmpty() ? List.of() : pages.get(pageOf(sought));
-        int at = Difference.place(sought, page, 0, key);
+        int at = Difference.lowerBound(sought, page, 0, key);
         return at < page.size() && key.apply(page.get(at)).equals(sought)
                 ? Optional.of(page.get(at))
                 : Optional.empty();
@@ -96,7 +96,7 @@ public final class PagedList<T> {
         return low;
     }
 
-    private static <T> void split(List<T> elements, List<List<T>> into) {
+    private static <T> void splitIntoPages(List<T> elements, List<List<T>> into) {
         for (int from = 0; from < elements.size(); ) {
             int to = elements.size() - from < 2 * PAGE ? elements.size() : from + PAGE;
             into.add(List.copyOf(elements.subList(from, to)));
@@ -105,18 +105,18 @@ public final class PagedList<T> {
     }
 
     /// The differences from any other list with the same keys, in their order.
-    List<Change<T>> since(PagedList<T> previous) {
+    List<Change<T>> changesSince(PagedList<T> previous) {
         if (previous.version.equals(version)) {
             return List.of();
         }
         if (!previous.version.equals(last.version())) {
-            last = new Comparison<>(previous.version, compared(previous));
+            last = new Comparison<>(previous.version, diffPages(previous));
         }
         return last.changes();
     }
 
     @SuppressWarnings("ReferenceEquality") // shared pages are the same object
-    private List<Change<T>> compared(PagedList<T> previous) {
+    private List<Change<T>> diffPages(PagedList<T> previous) {
         List<T> before = new ArrayList<>();
         List<T> after = new ArrayList<>();
         int old = 0;
@@ -133,11 +133,11 @@ public final class PagedList<T> {
         }
         previous.pages.subList(old, previous.pages.size()).forEach(before::addAll);
         pages.subList(next, pages.size()).forEach(after::addAll);
-        return compared(before, after);
+        return diffElements(before, after);
     }
 
     @SuppressWarnings("ReferenceEquality") // most elements are the same object
-    private List<Change<T>> compared(List<T> before, List<T> after) {
+    private List<Change<T>> diffElements(List<T> before, List<T> after) {
         List<Change<T>> changes = new ArrayList<>();
         int old = 0;
         int next = 0;

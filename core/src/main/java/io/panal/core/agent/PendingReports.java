@@ -26,7 +26,7 @@ final class PendingReports {
 
     /// @param urgent whether to use the shortest interval, regardless of starting tasks
     private record Due(Instant at, boolean urgent) {
-        Due with(Due other) {
+        Due merge(Due other) {
             return new Due(at.isBefore(other.at) ? at : other.at, urgent || other.urgent);
         }
     }
@@ -36,17 +36,17 @@ final class PendingReports {
     private Instant lastTold = Instant.EPOCH;
 
     void add(Id<Task> task, TaskStatus status) {
-        boolean step = isStep(status.state());
+        boolean step = isTransient(status.state());
         if (step) {
             onTheirWay.add(task);
         } else {
             onTheirWay.remove(task);
         }
         Instant at = step ? status.timestamp().plus(STEP_LASTS) : status.timestamp();
-        untold.merge(task, new Due(at, status.state().isTerminal()), Due::with);
+        untold.merge(task, new Due(at, status.state().isTerminal()), Due::merge);
     }
 
-    private static boolean isStep(TaskState state) {
+    private static boolean isTransient(TaskState state) {
         return state == TaskState.PREPARING || state == TaskState.STARTING;
     }
 
@@ -56,37 +56,37 @@ final class PendingReports {
     }
 
     /// Forgets everything, for a new session.
-    void forget() {
+    void clear() {
         untold.clear();
         onTheirWay.clear();
         lastTold = Instant.EPOCH;
     }
 
     /// Adjusts all times after a jump of the agent's time.
-    void leapt(Duration by) {
+    void onClockJump(Duration by) {
         untold.replaceAll((_, due) -> new Due(due.at().plus(by), due.urgent()));
         lastTold = lastTold.plus(by);
     }
 
-    /// When [#take] will return something; empty if there is nothing to report.
+    /// When [#takeDue] will return something; empty if there is nothing to report.
     Optional<Instant> dueAt() {
-        return untold.values().stream().map(this::earliest).min(Instant::compareTo);
+        return untold.values().stream().map(this::earliestSendTime).min(Instant::compareTo);
     }
 
-    private Instant earliest(Due due) {
-        Instant spaced = lastTold.plus(due.urgent() ? SPACING : spacing());
+    private Instant earliestSendTime(Due due) {
+        Instant spaced = lastTold.plus(due.urgent() ? SPACING : batchInterval());
         return due.at().isBefore(spaced) ? spaced : due.at();
     }
 
-    private Duration spacing() {
+    private Duration batchInterval() {
         Duration desired = SPACING_FOR_EACH.multipliedBy(onTheirWay.size());
         Duration most = desired.compareTo(LARGEST_SPACING) < 0 ? desired : LARGEST_SPACING;
         return most.compareTo(SPACING) < 0 ? SPACING : most;
     }
 
     /// The tasks to report now.
-    List<Id<Task>> take(Instant now) {
-        if (untold.values().stream().allMatch(due -> earliest(due).isAfter(now))) {
+    List<Id<Task>> takeDue(Instant now) {
+        if (untold.values().stream().allMatch(due -> earliestSendTime(due).isAfter(now))) {
             return List.of();
         }
         List<Id<Task>> taken = untold.entrySet().stream()

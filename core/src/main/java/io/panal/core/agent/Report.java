@@ -31,7 +31,7 @@ public record Report(Id<Task> task, TaskStatus status) {
         if (bytes(status.portStatus().ports()) > PORTS_BYTES_MAX) {
             throw new IllegalArgumentException("a report has more ports than the log can store");
         }
-        status = status.told(
+        status = status.withMessageAndError(
                 Printable.lines(status.message(), MESSAGE_CHARACTERS_MAX),
                 Printable.lines(status.err(), ERROR_CHARACTERS_MAX));
         status = status.containerStatus()
@@ -41,7 +41,7 @@ public record Report(Id<Task> task, TaskStatus status) {
                         container.exitCode(),
                         Printable.lines(container.imageDigest(), DIGEST_CHARACTERS_MAX),
                         container.hasLocalData()))
-                .map(status::inContainer)
+                .map(status::withContainer)
                 .orElse(status);
         if (status.pull().isPresent()) {
             TaskStatus.Pull said = status.pull().get();

@@ -29,7 +29,7 @@ public final class SharedList<S, T> extends AbstractList<T> {
         return list instanceof SharedList<?, ?> ? list : List.copyOf(list);
     }
 
-    private List<T> all() {
+    private List<T> materialize() {
         if (all.isEmpty()) {
             all = Optional.of(
                     pages.stream().flatMap(each -> part.apply(each).stream()).toList());
@@ -43,12 +43,12 @@ public final class SharedList<S, T> extends AbstractList<T> {
 
     @Override
     public T get(int index) {
-        return all().get(index);
+        return materialize().get(index);
     }
 
     @Override
     public int size() {
-        return all().size();
+        return materialize().size();
     }
 
     @SuppressWarnings("unchecked") // equal functions take the same elements
@@ -59,11 +59,11 @@ public final class SharedList<S, T> extends AbstractList<T> {
     }
 
     /// @return empty if the former list is of another kind, so that all elements must be compared
-    <K extends Comparable<K>> Optional<Difference<T, K>> since(List<T> previous, Function<T, K> key) {
+    <K extends Comparable<K>> Optional<Difference<T, K>> changesSince(List<T> previous, Function<T, K> key) {
         return pagesOf(previous).map(known -> {
             List<T> put = new ArrayList<>();
             List<K> gone = new ArrayList<>();
-            for (PagedList.Change<S> change : pages.since(known)) {
+            for (PagedList.Change<S> change : pages.changesSince(known)) {
                 Optional<T> before = change.before().flatMap(part);
                 Optional<T> after = change.after().flatMap(part);
                 if (after.isEmpty()) {
@@ -80,9 +80,9 @@ public final class SharedList<S, T> extends AbstractList<T> {
     public boolean equals(Object other) {
         Optional<PagedList<S>> known = pagesOf(other);
         if (known.isEmpty()) {
-            return all().equals(other);
+            return materialize().equals(other);
         }
-        for (PagedList.Change<S> change : pages.since(known.get())) {
+        for (PagedList.Change<S> change : pages.changesSince(known.get())) {
             if (!change.before().flatMap(part).equals(change.after().flatMap(part))) {
                 return false;
             }
@@ -92,6 +92,6 @@ public final class SharedList<S, T> extends AbstractList<T> {
 
     @Override
     public int hashCode() {
-        return all().hashCode();
+        return materialize().hashCode();
     }
 }

@@ -62,9 +62,9 @@ public final class TaskRequests {
         order.extensions().ifPresent(extensions -> host.setAll((ObjectNode) Codec.JSON.tree(extensions.host())));
         ArrayNode mounts = host.putArray("Mounts");
         for (ContainerSpec.Mount mount : spec.mounts()) {
-            mounts.add(mount(mount, template));
+            mounts.add(expandMount(mount, template));
         }
-        addRights(host, spec);
+        addSecurityOptions(host, spec);
         if (order.service().isConfined()
                 && spec.capabilityAdd().stream().noneMatch(name -> name.matches("(?i)(CAP_)?(NET_RAW|ALL)"))) {
             host.withArrayProperty("CapDrop").add("CAP_NET_RAW");
@@ -75,7 +75,7 @@ public final class TaskRequests {
                 host,
                 "LogConfig",
                 order.spec().logDriver().map(log -> new HostConfig.LogConfig(log.name(), log.options())));
-        return bound(request);
+        return toCreateRequest(request);
     }
 
     /// The request for the container of a `pre_start` hook: the task's with another command, and without mounts and
@@ -101,7 +101,7 @@ public final class TaskRequests {
                 .setAll((ObjectNode) Codec.JSON.tree(taskHost))
                 .put("Privileged", hook.privileged() || taskHost.rights().privileged())
                 .remove(List.of("Mounts", "PortBindings"));
-        return bound(request);
+        return toCreateRequest(request);
     }
 
     /// The request for a trial of a backup: the task's program and limits, but nothing by which it could reach others.
@@ -133,12 +133,12 @@ public final class TaskRequests {
                 if (!restored.contains(mount.source())) {
                     mounts.addObject().put("Type", "volume").put("Target", mount.target());
                 }
-            } else if (!mount.isBind() || (mount.readOnly() && !SystemPaths.contain(mount.source()))) {
+            } else if (!mount.isBind() || (mount.readOnly() && !SystemPaths.isSystemPath(mount.source()))) {
                 mounts.add(Codec.JSON.tree(mount));
             }
         }
         request.set("HostConfig", host);
-        return bound(request);
+        return toCreateRequest(request);
     }
 
     /// @throws IllegalArgumentException if the task has none
@@ -148,7 +148,7 @@ public final class TaskRequests {
                 .orElseThrow(() -> new IllegalArgumentException("the task has no container spec"));
     }
 
-    private static void addRights(ObjectNode host, ContainerSpec spec) {
+    private static void addSecurityOptions(ObjectNode host, ContainerSpec spec) {
         host.put("ReadonlyRootfs", spec.readOnly()).put("OomScoreAdj", spec.oomScoreAdj());
         set(host, "Init", spec.init());
         set(host, "GroupAdd", spec.groups());
@@ -225,7 +225,7 @@ public final class TaskRequests {
     }
 
     /// Managers check only the source, so other texts that are not valid templates stay as they are.
-    private static ObjectNode mount(ContainerSpec.Mount mount, TaskTemplate template) {
+    private static ObjectNode expandMount(ContainerSpec.Mount mount, TaskTemplate template) {
         ObjectNode json = ((ObjectNode) Codec.JSON.tree(mount))
                 .put("Type", mount.type().isEmpty() ? "bind" : mount.type())
                 .put("Source", expand(template, mount.source()))
@@ -252,7 +252,7 @@ public final class TaskRequests {
         object.set(field, Codec.JSON.tree(value));
     }
 
-    private static CreateContainer bound(ObjectNode request) {
+    private static CreateContainer toCreateRequest(ObjectNode request) {
         request.putObject("NetworkingConfig");
         if (request.path("Entrypoint").isEmpty()) {
             // In a spec, an empty list means the image's own.

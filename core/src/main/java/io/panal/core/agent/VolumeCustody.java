@@ -43,7 +43,7 @@ public final class VolumeCustody {
     public static Step next(VolumeOrder order, LocalState held) {
         boolean isOld = held.epoch() > 0 && held.epoch() < order.epoch();
         return switch (order.role()) {
-            case VolumeOrder.Own ownership -> asOwner(ownership, order.epoch(), held);
+            case VolumeOrder.Own ownership -> nextAsOwner(ownership, order.epoch(), held);
             case VolumeOrder.Hold _ -> {
                 if (!isOld) {
                     yield held.epoch() == 0 ? Step.RELEASED : Step.NOTHING;
@@ -58,7 +58,7 @@ public final class VolumeCustody {
         };
     }
 
-    private static Step asOwner(VolumeOrder.Own ownership, long epoch, LocalState held) {
+    private static Step nextAsOwner(VolumeOrder.Own ownership, long epoch, LocalState held) {
         if (ownership.state() == Volume.State.REMOVING) {
             return held.epoch() > 0 ? Step.DELETE : Step.GONE;
         }

@@ -16,7 +16,7 @@ import java.util.Optional;
 public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> labels, long epoch, Role role) {
     public VolumeOrder {
         // Nodes make paths of it.
-        if (!VolumeUse.isName(name)) {
+        if (!VolumeUse.isValidName(name)) {
             throw new IllegalArgumentException("no name for a volume: " + name);
         }
     }

@@ -71,14 +71,14 @@ public record VolumeReports(
     /// @param notice what must still happen before the data is whole; empty if nothing
     public record Kept(long ownEpoch, long sizeBytes, String notice) implements OrderStatus {
         public Kept {
-            notice = cut(notice);
+            notice = truncate(notice);
         }
     }
 
     /// The owner cannot follow its order yet.
     public record Waiting(String why) implements OrderStatus {
         public Waiting {
-            why = cut(why);
+            why = truncate(why);
         }
     }
 
@@ -114,7 +114,7 @@ public record VolumeReports(
         public RoundDone {
             Objects.requireNonNull(capturedAfter, "a report of a round needs its moment");
             Objects.requireNonNull(pause, "a report of a round needs its pause");
-            notice = cut(notice);
+            notice = truncate(notice);
         }
 
         public RoundDone withNotice(String next) {
@@ -127,7 +127,7 @@ public record VolumeReports(
     /// @param isFull whether the standby's node lacks room
     public record RoundFailed(String standby, long round, String reason, boolean isFull) implements OrderStatus {
         public RoundFailed {
-            reason = reason.isBlank() ? "the node gave no reason" : cut(reason);
+            reason = reason.isBlank() ? "the node gave no reason" : truncate(reason);
         }
     }
 
@@ -139,19 +139,19 @@ public record VolumeReports(
     /// @param sizeBytes the size of its files; empty for a check
     public record Saved(String run, String snapshot, String warning, Optional<Long> sizeBytes) implements OrderStatus {
         public Saved {
-            snapshot = cut(snapshot);
-            warning = cut(warning);
+            snapshot = truncate(snapshot);
+            warning = truncate(warning);
         }
     }
 
     /// @param work the id of a transfer or a backup
     public record Failed(String work, String why) implements OrderStatus {
         public Failed {
-            why = why.isBlank() ? "the node gave no reason" : cut(why);
+            why = why.isBlank() ? "the node gave no reason" : truncate(why);
         }
     }
 
-    private static String cut(String text) {
+    private static String truncate(String text) {
         return Printable.line(text, TEXT_CHARACTERS_MAX);
     }
 }

@@ -15,13 +15,13 @@ final class VolumeWriterExclusion {
 
     static boolean mustWait(Assignment order, Collection<LocalTask> all) {
         return order.volumes().stream().anyMatch(Assignment.Claim::isWritable)
-                && all.stream().anyMatch(other -> other.hasProcess() && precedes(other.order(), order));
+                && all.stream().anyMatch(other -> other.hasProcess() && mustStopBefore(other.order(), order));
     }
 
     /// Tasks of different services may share a volume while both are wanted.
     ///
     /// @param other empty if the orders no longer contain it, so that its mounts are unknown
-    private static boolean precedes(Optional<Assignment> other, Assignment order) {
+    private static boolean mustStopBefore(Optional<Assignment> other, Assignment order) {
         if (other.isEmpty()) {
             return true;
         }
@@ -34,11 +34,11 @@ final class VolumeWriterExclusion {
                         .anyMatch(needed -> needed.name().equals(claim.name())));
         // The order of a task whose service was removed names no volumes.
         boolean sharesSource = old.volumes().isEmpty()
-                && sources(old).anyMatch(source -> sources(order).anyMatch(source::equals) || source.contains("{{"));
+                && volumeSources(old).anyMatch(source -> volumeSources(order).anyMatch(source::equals) || source.contains("{{"));
         return (isSibling && sharesName) || (isStopping && (sharesName || sharesSource));
     }
 
-    private static Stream<String> sources(Assignment order) {
+    private static Stream<String> volumeSources(Assignment order) {
         return order.spec().mounts().stream()
                 .filter(mount ->
                         mount.type().equals("volume") && !mount.source().isEmpty())

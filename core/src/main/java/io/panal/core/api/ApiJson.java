@@ -39,19 +39,19 @@ public final class ApiJson {
 
     private ApiJson() {}
 
-    private static ObjectNode base(Stored<?> object) {
+    private static ObjectNode metadataJson(Stored<?> object) {
         Meta meta = object.meta();
         ObjectNode node = JSON.objectNode();
         node.put("ID", object.id().value());
         node.putObject("Version").put("Index", meta.version().index());
-        node.put("CreatedAt", Codec.text(meta.createdAt()));
-        node.put("UpdatedAt", Codec.text(meta.updatedAt()));
+        node.put("CreatedAt", Codec.formatInstant(meta.createdAt()));
+        node.put("UpdatedAt", Codec.formatInstant(meta.updatedAt()));
         return node;
     }
 
     /// @param defaults whether to replace missing values by their defaults
     static ObjectNode service(View view, Service service, boolean defaults) {
-        ObjectNode node = base(service);
+        ObjectNode node = metadataJson(service);
         node.set("Spec", defaults ? ServiceSpecJson.withDefaults(service.spec()) : Codec.JSON.tree(service.spec()));
         service.previousSpec().ifPresent(spec -> node.set("PreviousSpec", Codec.JSON.tree(spec)));
         ObjectNode endpoint = (ObjectNode) Codec.JSON.tree(service.endpoint());
@@ -63,10 +63,10 @@ public final class ApiJson {
         }
         node.set("Endpoint", endpoint);
         service.deployment().flatMap(Deployment::author).ifPresent(author -> node.put("UpdatedBy", author.name()));
-        service.updateStatus().ifPresent(status -> node.set("UpdateStatus", without("IsHeld", status)));
+        service.updateStatus().ifPresent(status -> node.set("UpdateStatus", jsonWithoutField("IsHeld", status)));
         for (BudgetWaits.Wait wait : BudgetWaits.of(service, view)) {
             node.withArrayProperty("Waits").add(wait.sentence());
-            if (wait.work() == BudgetWaits.DisruptionKind.UPDATE && node.path("UpdateStatus") instanceof ObjectNode status) {
+            if (wait.kind() == BudgetWaits.DisruptionKind.UPDATE && node.path("UpdateStatus") instanceof ObjectNode status) {
                 status.put("Message", service.updateStatus().orElseThrow().message() + "; " + wait.sentence());
             }
         }
@@ -75,13 +75,13 @@ public final class ApiJson {
         }
         service.jobStatus().ifPresent(status -> {
             ObjectNode job = node.putObject("JobStatus");
-            job.set("JobIteration", iteration(status.jobIteration()));
+            job.set("JobIteration", jobIterationJson(status.jobIteration()));
             status.lastExecution().ifPresent(at -> job.set("LastExecution", Codec.JSON.tree(at)));
         });
         return node;
     }
 
-    private static ObjectNode iteration(long index) {
+    private static ObjectNode jobIterationJson(long index) {
         ObjectNode node = JSON.objectNode();
         if (index > 0) {
             node.put("Index", index);
@@ -94,20 +94,20 @@ public final class ApiJson {
     static ObjectNode serviceStatus(View view, Service service) {
         Slots.Count count = view.countOf(service.id());
         ObjectNode node = JSON.objectNode();
-        node.put("RunningTasks", count.running() - stranded(view, service));
-        node.put("DesiredTasks", desired(service.spec().mode(), count.live()));
+        node.put("RunningTasks", count.running() - countPinnedTasksOnDownNodes(view, service));
+        node.put("DesiredTasks", desiredTaskCount(service.spec().mode(), count.live()));
         node.put(
                 "CompletedTasks",
-                service.jobStatus().map(job -> completed(view, service, job)).orElse(0L));
+                service.jobStatus().map(job -> countCompletedTasks(view, service, job)).orElse(0L));
         if (count.live() > count.running()
                 || service.updateStatus().filter(Service.UpdateStatus::isHeld).isPresent()) {
-            Dependencies.awaited(service, view).ifPresent(awaited -> node.put("WaitsFor", awaited.service()));
+            Dependencies.findUnmet(service, view).ifPresent(awaited -> node.put("WaitsFor", awaited.service()));
         }
         return node;
     }
 
     /// Nothing replaces a pinned task whose node is down, so `1/1` would hide that the service is gone.
-    private static long stranded(View view, Service service) {
+    private static long countPinnedTasksOnDownNodes(View view, Service service) {
         if (VolumeUse.of(service, service.spec().taskTemplate(), 1).stream().noneMatch(VolumeUse::isPinned)) {
             return 0;
         }
@@ -120,14 +120,14 @@ public final class ApiJson {
                 .count();
     }
 
-    private static long completed(View view, Service service, Service.JobStatus job) {
+    private static long countCompletedTasks(View view, Service service, Service.JobStatus job) {
         return view.tasksOf(service.id()).stream()
                 .filter(task -> task.status().state() == TaskState.COMPLETE
                         && task.origin().jobIteration() == job.jobIteration())
                 .count();
     }
 
-    private static long desired(ServiceSpec.Mode mode, long live) {
+    private static long desiredTaskCount(ServiceSpec.Mode mode, long live) {
         return switch (mode) {
             case ServiceSpec.Mode.Replicated replicated -> replicated.count();
             case ServiceSpec.Mode.ReplicatedJob job ->
@@ -143,12 +143,12 @@ public final class ApiJson {
     }
 
     /// The task's name: `web.1.ID`, or `web.NODE.ID` for a global service.
-    public static String name(View view, Task task) {
+    public static String taskName(View view, Task task) {
         String service = view.services()
                 .find(task.serviceId())
                 .map(parent -> parent.spec().name())
                 .orElse(task.serviceId().value());
-        return "%s.%s.%s".formatted(service, task.place(), task.id());
+        return "%s.%s.%s".formatted(service, task.slotName(), task.id());
     }
 
     static ObjectNode task(View view, Task task) {
@@ -156,11 +156,11 @@ public final class ApiJson {
     }
 
     /// Why tasks still run on a drained node, by their ids. The stock client shows only a task's error.
-    private static ObjectNode waitingTasks(View view, Id<Service> service) {
+    private static ObjectNode drainWaitsByTask(View view, Id<Service> service) {
         ObjectNode node = JSON.objectNode();
         view.services().find(service).stream()
                 .flatMap(found -> BudgetWaits.of(found, view).stream())
-                .filter(wait -> wait.work() == BudgetWaits.DisruptionKind.DRAIN)
+                .filter(wait -> wait.kind() == BudgetWaits.DisruptionKind.DRAIN)
                 .forEach(wait -> node.put(
                         wait.task().id().value(), "waits for " + wait.awaited().phrase()));
         return node;
@@ -173,20 +173,20 @@ public final class ApiJson {
     }
 
     private static ObjectNode task(View view, Task task, Map<Id<?>, ObjectNode> shared) {
-        ObjectNode node = base(task);
+        ObjectNode node = metadataJson(task);
         node.putObject("Labels");
         view.revisions()
                 .find(task.origin().revision())
                 .ifPresent(revision -> node.set(
-                        "Spec", shared.computeIfAbsent(revision.id(), _ -> without("Runtime", revision.spec()))));
+                        "Spec", shared.computeIfAbsent(revision.id(), _ -> jsonWithoutField("Runtime", revision.spec()))));
         node.put("ServiceID", task.serviceId().value());
         if (task.origin().slot() > 0) {
             node.put("Slot", task.origin().slot());
         }
         task.nodeId().ifPresent(id -> node.put("NodeID", id.value()));
-        node.set("Status", without("Reason", task.status().withPull(Optional.empty())));
-        omitNoPorts(node.path("Status"));
-        JsonNode wait = shared.computeIfAbsent(task.serviceId(), _ -> waitingTasks(view, task.serviceId()))
+        node.set("Status", jsonWithoutField("Reason", task.status().withPull(Optional.empty())));
+        removeEmptyPorts(node.path("Status"));
+        JsonNode wait = shared.computeIfAbsent(task.serviceId(), _ -> drainWaitsByTask(view, task.serviceId()))
                 .path(task.id().value());
         if (!wait.isMissingNode() && node.path("Status") instanceof ObjectNode status) {
             status.set("Err", wait);
@@ -200,7 +200,7 @@ public final class ApiJson {
             // Docker has no such field.
             ObjectNode loop =
                     node.putObject("CrashLoop").put("Count", task.pace().crashes());
-            task.pace().startAfter().ifPresent(at -> loop.put("StartAfter", Codec.text(at)));
+            task.pace().startAfter().ifPresent(at -> loop.put("StartAfter", Codec.formatInstant(at)));
         }
         if (!task.networksAttachments().isEmpty()) {
             ArrayNode attachments = node.putArray("NetworksAttachments");
@@ -209,15 +209,15 @@ public final class ApiJson {
         view.services()
                 .find(task.serviceId())
                 .flatMap(Service::jobStatus)
-                .ifPresent(_ -> node.set("JobIteration", iteration(task.origin().jobIteration())));
+                .ifPresent(_ -> node.set("JobIteration", jobIterationJson(task.origin().jobIteration())));
         return node;
     }
 
-    private static ObjectNode without(String field, Record value) {
+    private static ObjectNode jsonWithoutField(String field, Record value) {
         return ((ObjectNode) Codec.JSON.tree(value)).without(field);
     }
 
-    private static void omitNoPorts(JsonNode status) {
+    private static void removeEmptyPorts(JsonNode status) {
         if (status.path("PortStatus") instanceof ObjectNode ports
                 && ports.path("Ports").isEmpty()) {
             ports.remove("Ports");
@@ -238,11 +238,11 @@ public final class ApiJson {
     }
 
     private static ObjectNode attachedNetwork(Network network) {
-        ObjectNode node = base(network);
+        ObjectNode node = metadataJson(network);
         ObjectNode spec = node.putObject("Spec");
         spec.put("Name", network.spec().name());
         spec.set("Labels", Codec.JSON.tree(network.spec().labels()));
-        if (network.isOfNode()) {
+        if (network.isNodeLocal()) {
             String driver = network.spec().driver();
             spec.putObject("DriverConfiguration").put("Name", driver);
             spec.put("Scope", "swarm");
@@ -273,7 +273,7 @@ public final class ApiJson {
     private static final String VXLAN_OPTION = "com.docker.network.driver.overlay.vxlanid_list";
 
     static ObjectNode node(Node stored, SwarmStanding.Manager standing) {
-        ObjectNode node = base(stored);
+        ObjectNode node = metadataJson(stored);
         node.set("Spec", Codec.JSON.tree(stored.spec()));
         node.set(
                 "Description",
@@ -288,7 +288,7 @@ public final class ApiJson {
         if (node.path("Description") instanceof ObjectNode said) {
             said.remove(List.of("HostSubnets", "HostAddresses"));
         }
-        node.set("Status", without("Reason", stored.status()).without("StopAnnouncedAt"));
+        node.set("Status", jsonWithoutField("Reason", stored.status()).without("StopAnnouncedAt"));
         addMembership(node, stored);
         if (stored.managerAddress().isPresent() && stored.membership().hasVote()) {
             ObjectNode manager = node.putObject("ManagerStatus");
@@ -311,7 +311,7 @@ public final class ApiJson {
             node.withObjectProperty("Status")
                     .put("Message", stored.conditions().getFirst().cause());
         }
-        String waitsFor = stored.waitsFor();
+        String waitsFor = stored.roleChangeBlocker();
         Optional<Instant> end = stored.membership().report().flatMap(Membership.Report::certificateEnd);
         if (waitsFor.isEmpty() && !(stored.isDown() && end.isPresent())) {
             return;
@@ -319,7 +319,7 @@ public final class ApiJson {
         ObjectNode membership = node.putObject("Membership")
                 .put("Phase", stored.membership().phase().name().toLowerCase(Locale.ROOT))
                 .put("WaitsFor", waitsFor);
-        end.ifPresent(at -> membership.put("CertificateEnd", Codec.text(at)));
+        end.ifPresent(at -> membership.put("CertificateEnd", Codec.formatInstant(at)));
         if (stored.status().message().isEmpty()) {
             node.withObjectProperty("Status").put("Message", waitsFor);
         }
@@ -331,7 +331,7 @@ public final class ApiJson {
         ObjectNode node = JSON.objectNode();
         node.put("Name", spec.name());
         node.put("Id", network.id().value());
-        node.put("Created", Codec.text(network.meta().createdAt()));
+        node.put("Created", Codec.formatInstant(network.meta().createdAt()));
         node.put("Scope", "swarm");
         node.put("Driver", spec.driver().isEmpty() ? "overlay" : spec.driver());
         node.put("EnableIPv4", true);
@@ -363,7 +363,7 @@ public final class ApiJson {
     }
 
     static ObjectNode secret(Secret secret) {
-        ObjectNode node = base(secret);
+        ObjectNode node = metadataJson(secret);
         ObjectNode spec = (ObjectNode) Codec.JSON.tree(secret.spec());
         spec.remove("Data");
         node.set("Spec", spec);
@@ -372,20 +372,20 @@ public final class ApiJson {
     }
 
     static ObjectNode config(Config config) {
-        ObjectNode node = base(config);
+        ObjectNode node = metadataJson(config);
         node.set("Spec", Codec.JSON.tree(config.spec()));
         return node;
     }
 
     /// The swarm as `info` shows it, and `GET /swarm` with the join tokens.
     public static ObjectNode cluster(Cluster cluster) {
-        ObjectNode node = base(cluster);
+        ObjectNode node = metadataJson(cluster);
         ObjectNode spec = (ObjectNode) Codec.JSON.tree(cluster.spec());
         if (spec.path("CAConfig").path("ExternalCAs").isEmpty() && spec.path("CAConfig") instanceof ObjectNode ca) {
             ca.remove("ExternalCAs");
         }
         node.set("Spec", spec);
-        node.set("TLSInfo", Codec.JSON.tree(cluster.authority().desired()));
+        node.set("TLSInfo", Codec.JSON.tree(cluster.authority().desiredTlsInfo()));
         cluster.backups().last().ifPresent(last -> node.set("LastBackup", Codec.JSON.tree(last)));
         node.put("RootRotationInProgress", cluster.authority().rotation().isPresent());
         Cluster.Addressing addressing = cluster.addressing();
@@ -411,13 +411,13 @@ public final class ApiJson {
         return array;
     }
 
-    static JsonNode pair(String name, String value) {
+    static JsonNode singleFieldObject(String name, String value) {
         return Codec.JSON.tree(Map.of(name, value));
     }
 
     /// A rejected task has never run, so it has not crashed.
     private static boolean followsRejection(View view, Task task) {
-        return view.tasksIn(task.serviceId(), task.origin().slot(), task.isGlobal() ? task.place() : "").stream()
+        return view.tasksIn(task.serviceId(), task.origin().slot(), task.isGlobal() ? task.slotName() : "").stream()
                 .filter(Task::isEnded)
                 .max(Comparator.comparing(ended -> ended.meta().createdAt()))
                 .filter(last -> last.status().state() == TaskState.REJECTED)

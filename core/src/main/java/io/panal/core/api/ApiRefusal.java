@@ -23,7 +23,7 @@ public final class ApiRefusal extends RuntimeException {
     }
 
     /// @param kind service, node, task, network, secret or config
-    static ApiRefusal missing(String kind, String name) {
+    static ApiRefusal notFound(String kind, String name) {
         return new ApiRefusal(404, "%s %s not found".formatted(kind, name));
     }
 
@@ -42,6 +42,6 @@ public final class ApiRefusal extends RuntimeException {
     }
 
     ApiResult.HttpResult response() {
-        return ApiResult.HttpResult.refused(status, message());
+        return ApiResult.HttpResult.error(status, message());
     }
 }

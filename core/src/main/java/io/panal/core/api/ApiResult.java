@@ -27,7 +27,7 @@ public sealed interface ApiResult {
         }
 
         /// An error response in Docker's format.
-        public static HttpResult refused(int status, String message) {
+        public static HttpResult error(int status, String message) {
             return json(status, Map.of("message", message));
         }
     }
@@ -38,7 +38,7 @@ public sealed interface ApiResult {
     /// @param elements can be read once
     record StreamedList(Stream<? extends JsonNode> elements) implements ApiResult {
         /// The whole response at once.
-        public HttpResult collected() {
+        public HttpResult collect() {
             return HttpResult.json(200, elements.toList());
         }
     }
@@ -48,23 +48,23 @@ public sealed interface ApiResult {
     /// @param response gets the present time
     record Costly(Function<Instant, HttpResult> response) implements ApiResult {}
 
-    /// The leader must carry out a command. [#outcome] converts its answer to a response.
+    /// The leader must carry out a command. [#toHttpResult] converts its answer to a response.
     ///
     /// @param done creates the response after the command is committed
     record Submit(Command command, Function<Response.Done, HttpResult> done) implements ApiResult {
         /// Converts a command's answer to a response. This is the only place that does so.
-        public HttpResult outcome(Response response) {
+        public HttpResult toHttpResult(Response response) {
             return switch (response) {
                 case Response.Done committed -> done.apply(committed);
-                case Response.Missing(String reason) -> HttpResult.refused(404, reason);
-                case Response.Conflict(String reason) -> HttpResult.refused(409, reason);
-                case Response.NameTaken(String reason) -> HttpResult.refused(409, reason);
-                case Response.Denied(String reason) -> HttpResult.refused(403, reason);
-                case Response.Refused(String reason) -> HttpResult.refused(400, reason);
-                case Response.OutOfSequence(String reason) -> HttpResult.refused(500, reason);
-                case Response.Unsupported(String reason) -> HttpResult.refused(501, reason);
+                case Response.Missing(String reason) -> HttpResult.error(404, reason);
+                case Response.Conflict(String reason) -> HttpResult.error(409, reason);
+                case Response.NameTaken(String reason) -> HttpResult.error(409, reason);
+                case Response.Denied(String reason) -> HttpResult.error(403, reason);
+                case Response.Refused(String reason) -> HttpResult.error(400, reason);
+                case Response.OutOfSequence(String reason) -> HttpResult.error(500, reason);
+                case Response.Unsupported(String reason) -> HttpResult.error(501, reason);
                 case Response.Unavailable(String reason) ->
-                    HttpResult.refused(response.equals(Responses.THROTTLED) ? 429 : 500, reason);
+                    HttpResult.error(response.equals(Responses.THROTTLED) ? 429 : 500, reason);
             };
         }
     }

@@ -11,16 +11,16 @@ final class Bodies {
     /// Reads the body as a JSON object that matches the record.
     ///
     /// @throws ApiRefusal 400 if it is not JSON or does not match
-    static ObjectNode object(ApiRequest request, Class<? extends Record> type) {
-        return fitted(request, type).tree();
+    static ObjectNode parseObject(ApiRequest request, Class<? extends Record> type) {
+        return parseWithWarnings(request, type).tree();
     }
 
-    /// Like [#object], for requests whose answers have warnings.
-    static JsonShape.ValidatedBody fitted(ApiRequest request, Class<? extends Record> type) {
+    /// Like [#parseObject], for requests whose answers have warnings.
+    static JsonShape.ValidatedBody parseWithWarnings(ApiRequest request, Class<? extends Record> type) {
         if (request.body().isBlank()) {
             throw new ApiRefusal(400, "got EOF while reading request body");
         }
-        return fitted(request.body(), type, "");
+        return parseWithWarnings(request.body(), type, "");
     }
 
     /// Converts a JSON tree to a record.
@@ -33,7 +33,7 @@ final class Bodies {
     }
 
     /// The parameter `version`: the version of the object on which an update is based.
-    static long version(ApiRequest request, String kind) {
+    static long parseVersion(ApiRequest request, String kind) {
         String text = request.query().text("version");
         if (text.isEmpty() || text.length() > 18 || !text.chars().allMatch(c -> c >= '0' && c <= '9')) {
             throw new ApiRefusal(
@@ -45,10 +45,10 @@ final class Bodies {
     }
 
     /// @param prefix begins the message about a syntax error
-    static JsonShape.ValidatedBody fitted(String text, Class<? extends Record> type, String prefix) {
-        SyntaxErrors.of(text).ifPresent(wrong -> {
+    static JsonShape.ValidatedBody parseWithWarnings(String text, Class<? extends Record> type, String prefix) {
+        SyntaxErrors.find(text).ifPresent(wrong -> {
             throw new ApiRefusal(400, prefix + wrong);
         });
-        return JsonShape.fit(FieldNames.parse(text), type);
+        return JsonShape.validate(FieldNames.parse(text), type);
     }
 }

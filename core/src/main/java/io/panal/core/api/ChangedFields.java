@@ -27,13 +27,13 @@ public record ChangedFields(String object, String stack, List<String> fields) {
     public static ChangedFields of(Command command, View view) {
         return switch (command) {
             case Command.CreateService create ->
-                created(create.spec().name(), create.spec().labels());
+                ofCreation(create.spec().name(), create.spec().labels());
             case Command.CreateNetwork create ->
-                created(create.spec().name(), create.spec().labels());
+                ofCreation(create.spec().name(), create.spec().labels());
             case Command.CreateSecret create ->
-                created(create.spec().name(), create.spec().labels());
+                ofCreation(create.spec().name(), create.spec().labels());
             case Command.CreateConfig create ->
-                created(create.spec().name(), create.spec().labels());
+                ofCreation(create.spec().name(), create.spec().labels());
             case Command.UpdateService update -> {
                 Optional<Service> service = view.services().find(update.id());
                 ServiceSpec next = update.rollback()
@@ -66,28 +66,28 @@ public record ChangedFields(String object, String stack, List<String> fields) {
                                 .find(update.id())
                                 .map(config -> Map.of("Labels", config.spec().labels())),
                         Map.of("Labels", update.labels()));
-            case Command _ -> created("", Map.of());
+            case Command _ -> ofCreation("", Map.of());
         };
     }
 
-    private static ChangedFields created(String name, Map<String, String> labels) {
+    private static ChangedFields ofCreation(String name, Map<String, String> labels) {
         return new ChangedFields(name, Stacks.of(labels), List.of());
     }
 
     private static ChangedFields between(Optional<?> previous, Object next) {
         List<String> fields = new ArrayList<>();
-        previous.ifPresent(old -> compare("", Codec.JSON.tree(old), Codec.JSON.tree(next), fields));
+        previous.ifPresent(old -> collectChangedPaths("", Codec.JSON.tree(old), Codec.JSON.tree(next), fields));
         return new ChangedFields("", "", fields);
     }
 
-    private static void compare(String path, JsonNode previous, JsonNode next, List<String> fields) {
+    private static void collectChangedPaths(String path, JsonNode previous, JsonNode next, List<String> fields) {
         if (previous.equals(next)) {
             return;
         }
         if ((previous.isObject() || next.isObject()) && !MAPS.matcher(path).matches()) {
             Stream.concat(previous.propertyNames().stream(), next.propertyNames().stream())
                     .distinct()
-                    .forEach(name -> compare(
+                    .forEach(name -> collectChangedPaths(
                             path.isEmpty() ? name : path + "." + name, previous.path(name), next.path(name), fields));
         } else {
             fields.add(path);

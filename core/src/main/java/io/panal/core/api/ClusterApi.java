@@ -52,43 +52,43 @@ public final class ClusterApi {
             return operation
                             .filter(matched -> matched.place() == Operation.Place.CLUSTER)
                             .isPresent()
-                    ? HttpResult.refused(503, standing.refusal().orElseThrow())
+                    ? HttpResult.error(503, standing.refusal().orElseThrow())
                     : new ApiResult.ForHost();
         }
         try {
-            return answered(
+            return dispatch(
                     operation.get(),
                     operation.get().match(asked).orElseThrow(),
                     new RequestContext(request, view, manager, freshName, keys, visibility));
         } catch (ApiRefusal refusal) {
             return refusal.response();
         } catch (Codec.Malformed malformed) {
-            return HttpResult.refused(400, String.valueOf(malformed.getMessage()));
+            return HttpResult.error(400, String.valueOf(malformed.getMessage()));
         }
     }
 
-    private ApiResult answered(Operation operation, String name, RequestContext ask) {
+    private ApiResult dispatch(Operation operation, String name, RequestContext ask) {
         View view = ask.view();
         Query query = ask.query();
         return switch (operation) {
-            case SWARM_INSPECT -> HttpResult.json(200, ApiJson.clusterWithTokens(SwarmCalls.cluster(ask)));
+            case SWARM_INSPECT -> HttpResult.json(200, ApiJson.clusterWithTokens(SwarmCalls.requireCluster(ask)));
             case SWARM_UNLOCK_KEY ->
                 HttpResult.json(
                         200,
-                        ApiJson.pair(
-                                "UnlockKey", SwarmCalls.cluster(ask).unlockKey().orElse("")));
+                        ApiJson.singleFieldObject(
+                                "UnlockKey", SwarmCalls.requireCluster(ask).unlockKey().orElse("")));
             case SWARM_UPDATE -> SwarmCalls.update(ask);
             case NODE_LIST -> NodeCalls.list(ask);
             case NODE_INSPECT -> NodeCalls.inspect(ask, name);
             case NODE_UPDATE -> NodeCalls.update(ask, name);
             case NODE_REMOVE -> NodeCalls.remove(ask, name);
             case NODE_WHAT_IF -> WhatIfCalls.forecast(ask, name);
-            case REBALANCE_BEGIN -> withoutResponse(new Command.RebalanceServices(RebalanceCalls.named(ask)));
-            case REBALANCE_PLAN -> RebalanceCalls.proposal(ask);
+            case REBALANCE_BEGIN -> submitWithNoContent(new Command.RebalanceServices(RebalanceCalls.requestedServices(ask)));
+            case REBALANCE_PLAN -> RebalanceCalls.previewPlan(ask);
             case REBALANCE_LIST -> RebalanceCalls.list(ask);
             case USER_LIST -> UserCalls.list(ask);
             case USER_CREATE -> UserCalls.create(ask, name);
-            case USER_INSPECT -> HttpResult.json(200, UserCalls.shown(UserCalls.require(ask, name)));
+            case USER_INSPECT -> HttpResult.json(200, UserCalls.toJson(UserCalls.require(ask, name)));
             case USER_UPDATE -> UserCalls.update(ask, name);
             case USER_REMOVE -> UserCalls.remove(ask, name);
             case SERVICE_LIST -> ServiceCalls.list(ask);
@@ -97,32 +97,32 @@ public final class ClusterApi {
             case SERVICE_INSPECT -> ServiceCalls.inspect(ask, name);
             case SERVICE_UPDATE -> ServiceCalls.update(ask, name);
             case SERVICE_REMOVE -> ServiceCalls.remove(ask, name);
-            case SERVICE_NODES -> ServiceNodeCalls.nodes(ask, name);
-            case STACK_RELEASES -> StackCalls.releases(ask, name);
+            case SERVICE_NODES -> ServiceNodeCalls.listNodeSuitability(ask, name);
+            case STACK_RELEASES -> StackCalls.listReleases(ask, name);
             case STACK_ROLLBACK -> StackCalls.rollBack(ask, name);
             case TASK_LIST -> TaskCalls.list(ask);
             case TASK_INSPECT -> HttpResult.json(200, ApiJson.task(view, Lookup.task(view, name)));
-            case SECRET_LIST -> SecretCalls.secrets(ask);
+            case SECRET_LIST -> SecretCalls.listSecrets(ask);
             case SECRET_CREATE -> SecretCalls.createSecret(ask);
             case SECRET_INSPECT -> HttpResult.json(200, ApiJson.secret(Lookup.secret(view, name)));
             case SECRET_UPDATE -> SecretCalls.updateSecret(ask, name);
             case SECRET_REMOVE ->
-                withoutResponse(new Command.RemoveSecret(
+                submitWithNoContent(new Command.RemoveSecret(
                         Lookup.secretOrPruned(view, name).id(),
                         query.first("deployment").isPresent()));
-            case CONFIG_LIST -> SecretCalls.configs(ask);
+            case CONFIG_LIST -> SecretCalls.listConfigs(ask);
             case CONFIG_CREATE -> SecretCalls.createConfig(ask);
             case CONFIG_INSPECT -> HttpResult.json(200, ApiJson.config(Lookup.config(view, name)));
             case CONFIG_UPDATE -> SecretCalls.updateConfig(ask, name);
             case CONFIG_REMOVE ->
-                withoutResponse(new Command.RemoveConfig(
+                submitWithNoContent(new Command.RemoveConfig(
                         Lookup.configOrPruned(view, name).id(),
                         query.first("deployment").isPresent()));
             case NETWORK_LIST -> ClusterNetworkCalls.list(ask);
             case NETWORK_CREATE -> ClusterNetworkCalls.create(ask);
             case NETWORK_INSPECT -> HttpResult.json(200, ApiJson.network(Lookup.network(view, name)));
             case NETWORK_REMOVE ->
-                withoutResponse(
+                submitWithNoContent(
                         new Command.RemoveNetwork(Lookup.network(view, name).id()));
             case VOLUME_LIST -> PinnedVolumeCalls.list(ask);
             case VOLUME_INSPECT -> PinnedVolumeCalls.inspect(view, name);
@@ -145,21 +145,21 @@ public final class ClusterApi {
             case VOLUME_CANCEL -> PinnedVolumeCalls.submit(name, new VolumeRequest.Cancel());
             case VOLUME_TAKEOVER ->
                 PinnedVolumeCalls.submit(
-                        name, new VolumeRequest.TakeOver(freshName.get(), Bodies.version(ask.request(), "volume")));
+                        name, new VolumeRequest.TakeOver(freshName.get(), Bodies.parseVersion(ask.request(), "volume")));
             case VOLUME_FORGET ->
-                PinnedVolumeCalls.submit(name, new VolumeRequest.Forget(Bodies.version(ask.request(), "volume")));
+                PinnedVolumeCalls.submit(name, new VolumeRequest.Forget(Bodies.parseVersion(ask.request(), "volume")));
             case DECISION_LIST -> DecisionCalls.list(ask);
             case ADDRESS_LIST ->
                 new ApiResult.StreamedList(AddressStatus.all(view).stream().map(Codec.JSON::tree));
             case ROUTE_LIST ->
                 new ApiResult.StreamedList(RouteStatus.all(view).stream().map(Codec.JSON::tree));
-            case ROUTE_AUTHORITY -> RouteCalls.authority(view);
-            case ROUTE_RENEW -> RouteCalls.renew(name.toLowerCase(Locale.ROOT), view);
+            case ROUTE_AUTHORITY -> RouteCalls.caCertificate(view);
+            case ROUTE_RENEW -> RouteCalls.renewCertificate(name.toLowerCase(Locale.ROOT), view);
             case Operation other -> throw new IllegalStateException("the cluster does not respond " + other);
         };
     }
 
-    private static ApiResult withoutResponse(Command command) {
+    private static ApiResult submitWithNoContent(Command command) {
         return new ApiResult.Submit(command, _ -> HttpResult.empty(204));
     }
 }

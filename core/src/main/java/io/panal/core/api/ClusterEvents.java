@@ -43,8 +43,8 @@ public final class ClusterEvents {
             switch (change) {
                 case Change.Put(Task _) -> {}
                 case Change.Put(Stored<?> object) -> {
-                    Optional<Stored<?>> old = put(previous, before, object);
-                    told(object, old)
+                    Optional<Stored<?>> old = replaceVersion(previous, before, object);
+                    eventAttributes(object, old)
                             .ifPresent(attributes -> events.add(new ClusterEvent(
                                     Kind.of(object).name(),
                                     action(object, old),
@@ -54,9 +54,9 @@ public final class ClusterEvents {
                                     Stacks.of(object, before))));
                 }
                 case Change.Delete(String kind, String id) -> {
-                    Optional<Stored<?>> old = take(previous, before, Kind.of(kind), id);
+                    Optional<Stored<?>> old = takePreviousVersion(previous, before, Kind.of(kind), id);
                     old.filter(object -> !(object instanceof Network network && network.departing()))
-                            .flatMap(object -> told(object, Optional.empty()))
+                            .flatMap(object -> eventAttributes(object, Optional.empty()))
                             .ifPresent(attributes -> events.add(new ClusterEvent(
                                     kind, "remove", id, attributes, batch.at(), Stacks.of(old.orElseThrow(), before))));
                 }
@@ -109,14 +109,14 @@ public final class ClusterEvents {
         return isRemoved ? "remove" : old.isPresent() ? "update" : "create";
     }
 
-    private static Optional<Stored<?>> put(Map<String, Stored<?>> previous, View before, Stored<?> object) {
+    private static Optional<Stored<?>> replaceVersion(Map<String, Stored<?>> previous, View before, Stored<?> object) {
         Kind<?> kind = Kind.of(object);
-        Optional<Stored<?>> old = take(previous, before, kind, object.id().value());
+        Optional<Stored<?>> old = takePreviousVersion(previous, before, kind, object.id().value());
         previous.put(kind.name() + "/" + object.id(), object);
         return old;
     }
 
-    private static Optional<Stored<?>> take(Map<String, Stored<?>> previous, View before, Kind<?> kind, String id) {
+    private static Optional<Stored<?>> takePreviousVersion(Map<String, Stored<?>> previous, View before, Kind<?> kind, String id) {
         Stored<?> changed = previous.remove(kind.name() + "/" + id);
         return changed != null ? Optional.of(changed) : find(before, kind, id);
     }
@@ -126,7 +126,7 @@ public final class ClusterEvents {
     }
 
     /// The event's attributes; empty if there is no event.
-    private static Optional<Map<String, String>> told(Stored<?> object, Optional<Stored<?>> old) {
+    private static Optional<Map<String, String>> eventAttributes(Stored<?> object, Optional<Stored<?>> old) {
         Map<String, String> told = new TreeMap<>();
         switch (object) {
             case Cluster _, Revision _, Task _, Guest _, Certificate _, Issuer _, User _, UserAuthority _, Volume _ -> {
@@ -134,11 +134,11 @@ public final class ClusterEvents {
             }
             case Node node -> {
                 told.put("name", node.hostname());
-                old.ifPresent(previous -> compare(told, (Node) previous, node));
+                old.ifPresent(previous -> addChangeAttributes(told, (Node) previous, node));
             }
             case Service service -> {
                 told.put("name", service.spec().name());
-                old.ifPresent(previous -> compare(told, (Service) previous, service));
+                old.ifPresent(previous -> addChangeAttributes(told, (Service) previous, service));
             }
             case Network network -> {
                 if (old.filter(previous -> isUnchanged((Network) previous, network))
@@ -160,18 +160,18 @@ public final class ClusterEvents {
                 && old.departing() == network.departing();
     }
 
-    private static void compare(Map<String, String> told, Node old, Node node) {
-        pair(told, "state", old.status().state().word(), node.status().state().word());
-        pair(
+    private static void addChangeAttributes(Map<String, String> told, Node old, Node node) {
+        addIfChanged(told, "state", old.status().state().word(), node.status().state().word());
+        addIfChanged(
                 told,
                 "availability",
                 old.spec().availability().word(),
                 node.spec().availability().word());
-        pair(told, "role", old.spec().role().word(), node.spec().role().word());
+        addIfChanged(told, "role", old.spec().role().word(), node.spec().role().word());
     }
 
-    private static void compare(Map<String, String> told, Service old, Service service) {
-        pair(told, "replicas", replicas(old), replicas(service));
+    private static void addChangeAttributes(Map<String, String> told, Service old, Service service) {
+        addIfChanged(told, "replicas", replicas(old), replicas(service));
         if (service.spec().replicas() != old.spec().replicas()) {
             service.scaling()
                     .filter(scaling ->
@@ -179,10 +179,10 @@ public final class ClusterEvents {
                     .ifPresent(scaling ->
                             told.put("reason", scaling.steps().getLast().reason()));
         }
-        pair(told, "image", image(old), image(service));
+        addIfChanged(told, "image", image(old), image(service));
         // If the next change of a service clears an update's status, this is not a new state of the update.
         if (service.updateStatus().isPresent()) {
-            pair(told, "updatestate", updateState(old), updateState(service));
+            addIfChanged(told, "updatestate", updateState(old), updateState(service));
         }
     }
 
@@ -200,7 +200,7 @@ public final class ClusterEvents {
         return service.updateStatus().map(status -> status.state().word()).orElse("");
     }
 
-    private static void pair(Map<String, String> told, String what, String old, String now) {
+    private static void addIfChanged(Map<String, String> told, String what, String old, String now) {
         if (!old.equals(now)) {
             if (!old.isEmpty()) {
                 told.put(what + ".old", old);

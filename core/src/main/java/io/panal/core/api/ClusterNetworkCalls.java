@@ -29,22 +29,22 @@ public final class ClusterNetworkCalls {
     private ClusterNetworkCalls() {}
 
     static ApiResult list(RequestContext ask) {
-        Filters filters = filters(ask.query());
+        Filters filters = parseFilters(ask.query());
         return new ApiResult.StreamedList(ask.view().networks().all().stream()
-                .filter(network -> isShown(network, ask.view(), filters))
+                .filter(network -> isListed(network, ask.view(), filters))
                 .map(ApiJson::network)
-                .filter(network -> fits(network, filters)));
+                .filter(network -> matchesFilters(network, filters)));
     }
 
     /// Whether lists contain the network. They contain neither representatives of the nodes' own networks nor
     /// removed networks.
-    public static boolean isShown(Network network) {
+    public static boolean isListed(Network network) {
         return !network.isPredefined() && !network.departing();
     }
 
     /// Whether a list with these filters contains the network. Only checks the filter `dangling`.
-    public static boolean isShown(Network network, View view, Filters filters) {
-        return isShown(network) && (filters.all("dangling").isEmpty() || isAsAsked(filters, !isUsed(network, view)));
+    public static boolean isListed(Network network, View view, Filters filters) {
+        return isListed(network) && (filters.all("dangling").isEmpty() || matchesDangling(filters, !isUsed(network, view)));
     }
 
     private static boolean isUsed(Network network, View view) {
@@ -57,7 +57,7 @@ public final class ClusterNetworkCalls {
     }
 
     /// Whether the filter `dangling` allows a network that is unused, or in use.
-    public static boolean isAsAsked(Filters filters, boolean dangling) {
+    public static boolean matchesDangling(Filters filters, boolean dangling) {
         List<String> asked = filters.all("dangling");
         return asked.isEmpty() || dangling == TRUE.contains(asked.getFirst());
     }
@@ -65,7 +65,7 @@ public final class ClusterNetworkCalls {
     /// The filters of `GET /networks`.
     ///
     /// @throws ApiRefusal for an invalid value, because otherwise the list would just be empty
-    public static Filters filters(Query query) {
+    public static Filters parseFilters(Query query) {
         Filters filters = Filters.of(query, FILTERS);
         for (String type : filters.all("type")) {
             if (!TYPES.contains(type)) {
@@ -81,16 +81,16 @@ public final class ClusterNetworkCalls {
     }
 
     /// Whether a network, in the API's format, matches the filters.
-    public static boolean fits(ObjectNode network, Filters filters) {
+    public static boolean matchesFilters(ObjectNode network, Filters filters) {
         String name = network.path("Name").asString("");
         boolean builtIn = List.of("bridge", "host", "none").contains(name);
         Map<String, String> labels = labels(network.path("Labels"));
-        return filters.prefix("id", network.path("Id").asString(""))
-                && filters.pattern("name", name)
-                && filters.exact("driver", network.path("Driver").asString(""))
-                && filters.exact("scope", network.path("Scope").asString(""))
-                && filters.exact("type", builtIn ? "builtin" : "custom")
-                && filters.labels("label", labels);
+        return filters.matchesPrefix("id", network.path("Id").asString(""))
+                && filters.matchesPattern("name", name)
+                && filters.matchesExactly("driver", network.path("Driver").asString(""))
+                && filters.matchesExactly("scope", network.path("Scope").asString(""))
+                && filters.matchesExactly("type", builtIn ? "builtin" : "custom")
+                && filters.matchesLabels("label", labels);
     }
 
     private static Map<String, String> labels(JsonNode tree) {
@@ -109,7 +109,7 @@ public final class ClusterNetworkCalls {
     /// Returns the warnings about options.
     ///
     /// @throws ApiRefusal for an option that Docker honours and Panal does not
-    static List<String> checked(OptionKeys keys, Map<String, String> options) {
+    static List<String> validateOptions(OptionKeys keys, Map<String, String> options) {
         Optional<String> refusal = keys.refusal(options);
         if (refusal.isPresent()) {
             throw new ApiRefusal(400, refusal.get());
@@ -118,10 +118,10 @@ public final class ClusterNetworkCalls {
     }
 
     static ApiResult create(RequestContext ask) {
-        JsonShape.ValidatedBody body = Bodies.fitted(ask.request(), CreateNetwork.class);
+        JsonShape.ValidatedBody body = Bodies.parseWithWarnings(ask.request(), CreateNetwork.class);
         ObjectNode tree = body.tree();
         if (!isForSwarm(tree) && ask.visibility().isEmpty()) {
-            return ask.notMine();
+            return ask.deferToHost();
         }
         Network.NetworkSpec spec = Bodies.bind(tree, Network.NetworkSpec.class);
         if (ask.view().networkNamed(spec.name()).isPresent()) {
@@ -129,8 +129,8 @@ public final class ClusterNetworkCalls {
         }
         ServiceRules.checkName(spec.name());
         List<String> warnings = new ArrayList<>(body.warnings());
-        warnings.addAll(checked(OptionKeys.OVERLAY, spec.options()));
-        warnings.addAll(checked(
+        warnings.addAll(validateOptions(OptionKeys.OVERLAY, spec.options()));
+        warnings.addAll(validateOptions(
                 OptionKeys.IPAM_OF_SWARM, spec.ipam().map(Network.Ipam::options).orElse(Map.of())));
         var id = new Id<Network>(ask.freshName().get());
         return new Submit(new Command.CreateNetwork(id, spec), done -> {

@@ -58,7 +58,7 @@ final class DecisionCalls {
                 .toList();
         if (!stack.isEmpty()
                 && entries.isEmpty()
-                && ask.view().servicesOfStack(stack).stream().noneMatch(ask::sees)) {
+                && ask.view().servicesOfStack(stack).stream().noneMatch(ask::isVisible)) {
             throw new ApiRefusal(
                     404, "stack %s has no services and no events: `panal stack ls` lists the stacks".formatted(stack));
         }

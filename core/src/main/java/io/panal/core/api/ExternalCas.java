@@ -17,14 +17,14 @@ public final class ExternalCas {
     private ExternalCas() {}
 
     /// Returns the root certificate of a new swarm's external CA; empty if the swarm signs certificates itself.
-    public static Optional<String> firstRoot(Cluster.ClusterSpec spec, SigningCa given) {
+    public static Optional<String> initialRootCertificate(Cluster.ClusterSpec spec, SigningCa given) {
         given.check(spec);
         List<ExternalCa> externals = spec.caConfig().externalCas();
         if (externals.isEmpty()) {
             return Optional.empty();
         }
-        checkForm(externals);
-        checkExpiry(Cluster.ClusterSpec.DEFAULT, spec);
+        validateEndpoints(externals);
+        requireUnchangedExpiry(Cluster.ClusterSpec.DEFAULT, spec);
         if (!given.key().isEmpty()) {
             throw ApiRefusal.invalid(
                     "a new swarm takes a signing CA key or an external CA, not both: create it with the key, then run docker swarm update --external-ca ...");
@@ -39,7 +39,7 @@ public final class ExternalCas {
         return Optional.of(root);
     }
 
-    static void checkForm(List<ExternalCa> externals) {
+    static void validateEndpoints(List<ExternalCa> externals) {
         if (externals.size() > SERVERS_MAX) {
             throw ApiRefusal.invalid("a swarm can have at most %d external CAs".formatted(SERVERS_MAX));
         }
@@ -62,32 +62,32 @@ public final class ExternalCas {
     /// Returns the settings to store, in which each external CA names its root.
     ///
     /// Asks only servers that change, so that users can change other settings while the CA is down.
-    static Cluster.ClusterSpec settled(
+    static Cluster.ClusterSpec resolveAndValidate(
             Cluster cluster, Cluster.ClusterSpec spec, Optional<Cluster.Rotation> rotation, KeyMaker keys) {
-        Cluster.RootCa next = rotation.map(cluster.authority()::rotating).orElse(cluster.authority());
+        Cluster.RootCa next = rotation.map(cluster.authority()::startRotation).orElse(cluster.authority());
         List<ExternalCa> previous = cluster.spec().caConfig().externalCas();
-        List<ExternalCa> externals = matched(spec.caConfig().externalCas(), previous, next);
+        List<ExternalCa> externals = assignRoots(spec.caConfig().externalCas(), previous, next);
         List<String> urls = ExternalCa.urls(externals, next.signingRoot());
         if (urls.isEmpty() && !next.hasSigningKey()) {
-            throw noSigner();
+            throw noSignerError();
         }
         if (!urls.isEmpty()) {
-            checkExpiry(cluster.spec(), spec);
+            requireUnchangedExpiry(cluster.spec(), spec);
             boolean losesKey = rotation.isPresent() && !next.hasSigningKey();
             if (losesKey || !urls.equals(ExternalCa.urls(previous, next.signingRoot()))) {
-                keys.tryOut(next, externals);
+                keys.testExternalCas(next, externals);
             }
         }
-        return spec.signedBy(externals);
+        return spec.withExternalCas(externals);
     }
 
-    static ApiRefusal noSigner() {
+    static ApiRefusal noSignerError() {
         return ApiRefusal.invalid(
                 "the signing CA cert needs its key or an external CA that signs with it: use docker swarm ca --rotate --ca-cert FILE with --ca-key or --external-ca");
     }
 
     /// Clients send back the servers that they have read, so those of a cancelled rotation are no error.
-    private static List<ExternalCa> matched(
+    private static List<ExternalCa> assignRoots(
             List<ExternalCa> asked, List<ExternalCa> previous, Cluster.RootCa authority) {
         var matched = new ArrayList<ExternalCa>();
         for (ExternalCa external : asked) {
@@ -99,12 +99,12 @@ public final class ExternalCas {
                         "the cacert of the external CA %s is not the swarm's root: to change the root, run docker swarm ca --rotate --ca-cert FILE --external-ca ..."
                                 .formatted(external.url()));
             }
-            root.map(external::signingFor).ifPresent(matched::add);
+            root.map(external::withRoot).ifPresent(matched::add);
         }
         return matched;
     }
 
-    private static void checkExpiry(Cluster.ClusterSpec previous, Cluster.ClusterSpec next) {
+    private static void requireUnchangedExpiry(Cluster.ClusterSpec previous, Cluster.ClusterSpec next) {
         if (!next.caConfig().nodeCertExpiry().equals(previous.caConfig().nodeCertExpiry())) {
             throw ApiRefusal.invalid(
                     "the external CA decides when certificates expire: set the expiry in its signing profile instead of --cert-expiry");
@@ -112,11 +112,11 @@ public final class ExternalCas {
     }
 
     private static boolean isSame(String certificate, String other) {
-        return bare(certificate).equals(bare(other));
+        return normalizePem(certificate).equals(normalizePem(other));
     }
 
     /// PEM files may begin with a description, and differ in their line ends.
-    private static String bare(String pem) {
+    private static String normalizePem(String pem) {
         return pem.substring(Math.max(0, pem.indexOf(BEGIN))).replaceAll("\\s", "");
     }
 }

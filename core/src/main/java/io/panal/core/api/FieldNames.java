@@ -19,23 +19,23 @@ public final class FieldNames {
 
     private FieldNames() {}
 
-    /// Parses a body in which [SyntaxErrors] has found nothing. Repeated fields count as in [#add].
+    /// Parses a body in which [SyntaxErrors] has found nothing. Repeated fields count as in [#mergeField].
     ///
     /// @throws ApiRefusal 400 if a value exceeds the parser's limits
     public static JsonNode parse(String text) {
         try (JsonParser parser = VALUES.createParser(text.getBytes(StandardCharsets.UTF_8))) {
             parser.nextToken();
-            return value(parser);
+            return parseValue(parser);
         } catch (JacksonException malformed) {
             throw new ApiRefusal(400, "invalid JSON: " + malformed.getOriginalMessage());
         }
     }
 
-    private static JsonNode value(JsonParser parser) {
+    private static JsonNode parseValue(JsonParser parser) {
         if (parser.hasToken(JsonToken.START_ARRAY)) {
             var list = JsonNodeFactory.instance.arrayNode();
             while (parser.nextToken() != JsonToken.END_ARRAY) {
-                list.add(value(parser));
+                list.add(parseValue(parser));
             }
             return list;
         }
@@ -45,17 +45,17 @@ public final class FieldNames {
         ObjectNode object = JsonNodeFactory.instance.objectNode();
         for (String name = parser.nextName(); name != null; name = parser.nextName()) {
             parser.nextToken();
-            add(object, name, value(parser));
+            mergeField(object, name, parseValue(parser));
         }
         return object;
     }
 
     /// Sets a field that the object may have already, as Go does: two objects are joined, and `null` leaves a text,
     /// number or boolean as it is. So a second `HostConfig` does not lift the limits of the first.
-    static void add(ObjectNode object, String name, JsonNode later) {
+    static void mergeField(ObjectNode object, String name, JsonNode later) {
         JsonNode earlier = object.path(name);
         if (earlier instanceof ObjectNode joined && later.isObject()) {
-            later.properties().forEach(field -> add(joined, field.getKey(), field.getValue()));
+            later.properties().forEach(field -> mergeField(joined, field.getKey(), field.getValue()));
         } else if (!later.isNull() || earlier.isMissingNode() || earlier.isContainer()) {
             object.set(name, later);
         }
@@ -64,14 +64,14 @@ public final class FieldNames {
     /// Returns the tree with the record's spelling of names, at every depth. Unknown fields stay in it.
     ///
     /// @throws ApiRefusal 400 if it does not match the record
-    public static ObjectNode spelled(JsonNode tree, Class<? extends Record> type) {
-        return JsonShape.fit(tree, type).tree();
+    public static ObjectNode normalize(JsonNode tree, Class<? extends Record> type) {
+        return JsonShape.validate(tree, type).tree();
     }
 
     /// Returns an object whose own fields are found by their names in any case; empty if the tree is no object.
-    public static ObjectNode caseless(JsonNode tree) {
+    public static ObjectNode caseInsensitive(JsonNode tree) {
         var object = new ObjectNode(JsonNodeFactory.instance, new TreeMap<>(String.CASE_INSENSITIVE_ORDER));
-        tree.properties().forEach(field -> add(object, field.getKey(), field.getValue()));
+        tree.properties().forEach(field -> mergeField(object, field.getKey(), field.getValue()));
         return object;
     }
 }

@@ -48,15 +48,15 @@ public record Filters(Map<String, List<String>> values) {
             return NONE;
         }
         Map<String, List<String>> values = new TreeMap<>();
-        for (Map.Entry<String, JsonNode> entry : parsed(text).properties()) {
-            values.put(entry.getKey(), requested(entry.getValue()));
+        for (Map.Entry<String, JsonNode> entry : parseJson(text).properties()) {
+            values.put(entry.getKey(), enabledValues(entry.getValue()));
         }
         return new Filters(values);
     }
 
     /// The error message gives no details, as in Docker.
-    private static JsonNode parsed(String text) {
-        JsonNode parsed = SyntaxErrors.of(text).isPresent()
+    private static JsonNode parseJson(String text) {
+        JsonNode parsed = SyntaxErrors.find(text).isPresent()
                 ? NullNode.getInstance()
                 : Codec.JSON.parse(text.getBytes(StandardCharsets.UTF_8));
         if (!parsed.isObject() || !parsed.valueStream().allMatch(Filters::isFlagsOrList)) {
@@ -71,7 +71,7 @@ public record Filters(Map<String, List<String>> values) {
                 || (requested.isArray() && requested.valueStream().allMatch(JsonNode::isString));
     }
 
-    private static List<String> requested(JsonNode node) {
+    private static List<String> enabledValues(JsonNode node) {
         List<String> requested = new ArrayList<>();
         if (node.isArray()) {
             node.forEach(value -> requested.add(value.asString()));
@@ -102,24 +102,24 @@ public record Filters(Map<String, List<String>> values) {
     }
 
     /// Whether one of the key's values equals `text`.
-    public boolean exact(String key, String text) {
+    public boolean matchesExactly(String key, String text) {
         return all(key).isEmpty() || all(key).contains(text);
     }
 
     /// Whether `text` begins with one of the key's values, as swarmkit compares ids and names.
-    public boolean prefix(String key, String text) {
+    public boolean matchesPrefix(String key, String text) {
         return all(key).isEmpty() || all(key).stream().anyMatch(text::startsWith);
     }
 
     /// Whether one of the key's values, a regular expression, matches a part of `text`. An invalid expression is
     /// compared as plain text.
-    public boolean pattern(String key, String text) {
+    public boolean matchesPattern(String key, String text) {
         return all(key).isEmpty()
-                || all(key).stream().anyMatch(requested -> requested.equals(text) || isFound(requested, text));
+                || all(key).stream().anyMatch(requested -> requested.equals(text) || containsMatch(requested, text));
     }
 
-    /// Returns whether the filters that [#pattern] reads take little time on any name: they have no groups or counted
-    /// repetitions, and few other quantifiers.
+    /// Returns whether the filters that [#matchesPattern] reads take little time on any name: they have no groups
+    /// or counted repetitions, and few other quantifiers.
     public boolean hasOnlySimplePatterns() {
         String patterns = String.join("", all("name")) + String.join("", all("id"));
         return !patterns.contains("(")
@@ -127,7 +127,7 @@ public record Filters(Map<String, List<String>> values) {
                 && patterns.chars().filter(letter -> "*+?".indexOf(letter) >= 0).count() <= SIMPLE_QUANTIFIERS_MAX;
     }
 
-    private static boolean isFound(String pattern, String text) {
+    private static boolean containsMatch(String pattern, String text) {
         try {
             return Pattern.compile(pattern).matcher(text).find();
         } catch (PatternSyntaxException _) {
@@ -136,7 +136,7 @@ public record Filters(Map<String, List<String>> values) {
     }
 
     /// Whether the labels contain all of the key's values, `name` or `name=value`.
-    public boolean labels(String key, Map<String, String> labels) {
+    public boolean matchesLabels(String key, Map<String, String> labels) {
         return all(key).stream().allMatch(requested -> {
             int equals = requested.indexOf('=');
             String name = equals < 0 ? requested : requested.substring(0, equals);

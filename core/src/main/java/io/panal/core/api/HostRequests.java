@@ -30,7 +30,7 @@ public final class HostRequests {
     /// @param text an empty text counts as `{}`
     /// @throws ApiRefusal 400 if it is not JSON, a value has the wrong type, or a field is not supported
     public static <T extends Record> ParsedBody<T> read(String text, Class<T> type) {
-        JsonShape.ValidatedBody read = fit(text, type);
+        JsonShape.ValidatedBody read = parseBody(text, type);
         return new ParsedBody<>(Codec.JSON.bind(read.tree(), type), read.warnings());
     }
 
@@ -38,11 +38,11 @@ public final class HostRequests {
     ///
     /// @param minor the minor number of the API's version 1
     /// @throws ApiRefusal see [#read]
-    public static ParsedBody<CreateContainer> creation(String text, int minor) {
+    public static ParsedBody<CreateContainer> readContainerCreate(String text, int minor) {
         if (text.isBlank()) {
             throw new ApiRefusal(400, "invalid JSON: got EOF while reading request body");
         }
-        JsonShape.ValidatedBody read = fit(text, CreateContainer.class);
+        JsonShape.ValidatedBody read = parseBody(text, CreateContainer.class);
         ObjectNode fitted = read.tree();
         for (String part : List.of(HOST, NETWORKING)) {
             if (!fitted.path(part).isObject()) {
@@ -55,7 +55,7 @@ public final class HostRequests {
         }
         List<String> warnings = new ArrayList<>(read.warnings());
         warnings.addAll(OlderVersions.warnings(fitted, minor));
-        OlderVersions.adapt(fitted, minor);
+        OlderVersions.adaptCreate(fitted, minor);
         CreateContainer body = Codec.JSON.bind(fitted, CreateContainer.class);
         if (!body.config().labels().containsKey(COMPOSE_PROJECT)) {
             checkLabels(body.config().labels());
@@ -78,8 +78,8 @@ public final class HostRequests {
     ///
     /// @param minor the minor number of the API's version 1
     /// @throws ApiRefusal see [#read]
-    public static ParsedBody<UpdateContainer> update(String text, int minor) {
-        JsonShape.ValidatedBody read = fit(text, UpdateContainer.class);
+    public static ParsedBody<UpdateContainer> readContainerUpdate(String text, int minor) {
+        JsonShape.ValidatedBody read = parseBody(text, UpdateContainer.class);
         OlderVersions.adaptUpdate(read.tree(), minor);
         return new ParsedBody<>(Codec.JSON.bind(read.tree(), UpdateContainer.class), read.warnings());
     }
@@ -88,8 +88,8 @@ public final class HostRequests {
     ///
     /// @param minor the minor number of the API's version 1
     /// @throws ApiRefusal see [#read]
-    public static ParsedBody<CreateNetwork> network(String text, int minor) {
-        JsonShape.ValidatedBody read = fit(text, CreateNetwork.class);
+    public static ParsedBody<CreateNetwork> readNetworkCreate(String text, int minor) {
+        JsonShape.ValidatedBody read = parseBody(text, CreateNetwork.class);
         OlderVersions.adaptNetwork(read.tree(), minor);
         CreateNetwork body = Codec.JSON.bind(read.tree(), CreateNetwork.class);
         checkLabels(body.labels());
@@ -97,11 +97,11 @@ public final class HostRequests {
     }
 
     /// Reads a part of a body that does not come directly from a client, or that was checked before.
-    public static <T extends Record> T part(JsonNode tree, Class<T> type) {
+    public static <T extends Record> T readTrustedPart(JsonNode tree, Class<T> type) {
         return Codec.JSON.bind(tree.isObject() ? tree : JsonNodeFactory.instance.objectNode(), type);
     }
 
-    private static JsonShape.ValidatedBody fit(String text, Class<? extends Record> type) {
-        return Bodies.fitted(text.isBlank() ? "{}" : text, type, "invalid JSON: ");
+    private static JsonShape.ValidatedBody parseBody(String text, Class<? extends Record> type) {
+        return Bodies.parseWithWarnings(text.isBlank() ? "{}" : text, type, "invalid JSON: ");
     }
 }

@@ -15,41 +15,41 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// The settings of `swarm init`, which change the defaults or, with `--force-new-cluster`, the swarm's own.
 ///
-/// @param spec JSON of a part of the swarm's spec; never store one that [#namesAuthority], as it may contain a key
+/// @param spec JSON of a part of the swarm's spec; never store one that [#specifiesCa], as it may contain a key
 /// @param availability the availability of this node; empty for no change
 public record InitSettings(String spec, Optional<Node.Availability> availability) {
     public static final InitSettings NONE = new InitSettings("{}", Optional.empty());
 
     /// @throws Codec.Malformed if the result is no spec
-    public Cluster.ClusterSpec appliedTo(Cluster.ClusterSpec base) {
+    public Cluster.ClusterSpec applyTo(Cluster.ClusterSpec base) {
         ObjectNode whole = (ObjectNode) Codec.JSON.tree(base);
-        overlay(whole, asked());
+        mergeNonZero(whole, parseSpec());
         return Codec.JSON.bind(whole, Cluster.ClusterSpec.class);
     }
 
-    private ObjectNode asked() {
+    private ObjectNode parseSpec() {
         return Codec.JSON.read(spec.getBytes(StandardCharsets.UTF_8), ObjectNode.class);
     }
 
     public SigningCa signingCa() {
-        return SigningCa.of(asked());
+        return SigningCa.of(parseSpec());
     }
 
     /// Whether they say who signs certificates, which only a new swarm can be told in this way.
-    public boolean namesAuthority() {
+    public boolean specifiesCa() {
         return !signingCa().equals(new SigningCa("", ""))
-                || !appliedTo(Cluster.ClusterSpec.DEFAULT)
+                || !applyTo(Cluster.ClusterSpec.DEFAULT)
                         .caConfig()
                         .externalCas()
                         .isEmpty();
     }
 
     /// Clients send a spec full of zeros if the user gave no options; only other values count.
-    private static void overlay(ObjectNode whole, ObjectNode asked) {
+    private static void mergeNonZero(ObjectNode whole, ObjectNode asked) {
         asked.properties().forEach(entry -> {
             JsonNode value = entry.getValue();
             if (value instanceof ObjectNode inner && whole.path(entry.getKey()) instanceof ObjectNode previous) {
-                overlay(previous, inner);
+                mergeNonZero(previous, inner);
             } else if (!List.of("null", "0", "false", "\"\"", "[]").contains(value.toString())) {
                 whole.set(entry.getKey(), value);
             }
@@ -60,7 +60,7 @@ public record InitSettings(String spec, Optional<Node.Availability> availability
     public List<Command> commands(View view, Id<Node> self, KeyMaker keys) {
         List<Command> commands = new ArrayList<>();
         Cluster cluster = view.cluster().orElseThrow();
-        Cluster.ClusterSpec desired = appliedTo(cluster.spec());
+        Cluster.ClusterSpec desired = applyTo(cluster.spec());
         if (!desired.equals(cluster.spec())) {
             var fresh = new Command.FreshKeys(
                     new Cluster.JoinTokens("", ""),

@@ -40,7 +40,7 @@ final class JsonShape {
     /// @param warnings warnings for the client, about fields that have a value and no effect
     record ValidatedBody(ObjectNode tree, List<String> warnings) {
         /// Drops the warning about a field of the body that repeats a parameter, which does have an effect.
-        ValidatedBody besideParameter(String name) {
+        ValidatedBody withoutWarningFor(String name) {
             return new ValidatedBody(
                     tree,
                     warnings.stream()
@@ -56,8 +56,8 @@ final class JsonShape {
     /// @param unsigned whether a number must be at least 0
     /// @param warnings collects those of the whole body
     private record FieldPosition(String struct, String path, boolean unsigned, Set<String> warnings) {
-        FieldPosition in(Class<?> record, String name, boolean isUnsigned) {
-            return new FieldPosition(isOfHost() ? struct : structOf(record), below(name), isUnsigned, warnings);
+        FieldPosition child(Class<?> record, String name, boolean isUnsigned) {
+            return new FieldPosition(isHostRequest() ? struct : structOf(record), childPath(name), isUnsigned, warnings);
         }
 
         void warn(String name, String reason) {
@@ -67,7 +67,7 @@ final class JsonShape {
         }
 
         /// Newer parts of Docker name the struct for the whole body in error messages.
-        private boolean isOfHost() {
+        private boolean isHostRequest() {
             return struct.contains(".");
         }
 
@@ -76,11 +76,11 @@ final class JsonShape {
             return record.equals(ServiceSpec.Mode.Replicated.class) ? "ReplicatedService" : record.getSimpleName();
         }
 
-        String below(String name) {
+        String childPath(String name) {
             return path.isEmpty() ? name : path + "." + name;
         }
 
-        ApiRefusal refused(String found, Type expected) {
+        ApiRefusal typeMismatchError(String found, Type expected) {
             String type = goType(expected, unsigned);
             String place = path.isEmpty()
                     ? "Go value"
@@ -88,7 +88,7 @@ final class JsonShape {
             return new ApiRefusal(
                     400,
                     "%sjson: cannot unmarshal %s into %s of type %s"
-                            .formatted(isOfHost() ? "invalid JSON: " : "", found, place, type));
+                            .formatted(isHostRequest() ? "invalid JSON: " : "", found, place, type));
         }
     }
 
@@ -98,59 +98,59 @@ final class JsonShape {
     ///
     /// @throws ApiRefusal 400, in Go's words, if a value has the wrong type; 400 for a field that Docker
     ///     honours and Panal does not
-    static ValidatedBody fit(JsonNode tree, Class<? extends Record> type) {
+    static ValidatedBody validate(JsonNode tree, Class<? extends Record> type) {
         GoName name = type.getAnnotation(GoName.class);
         var place = new FieldPosition(name == null ? "" : name.value(), "", false, new LinkedHashSet<>());
-        ObjectNode fitted = tree.isNull() ? JsonNodeFactory.instance.objectNode() : record(tree, type, place);
+        ObjectNode fitted = tree.isNull() ? JsonNodeFactory.instance.objectNode() : validateRecord(tree, type, place);
         return new ValidatedBody(fitted, List.copyOf(place.warnings()));
     }
 
     /// Matches the value of a parameter. Unknown fields stay in it.
     ///
-    /// @throws ApiRefusal see [#fit(JsonNode, Class)]
-    static JsonNode fit(JsonNode tree, Type type) {
-        return value(tree, type, new FieldPosition("", "", false, new LinkedHashSet<>()));
+    /// @throws ApiRefusal see [#validate(JsonNode, Class)]
+    static JsonNode validate(JsonNode tree, Type type) {
+        return validateValue(tree, type, new FieldPosition("", "", false, new LinkedHashSet<>()));
     }
 
-    private static JsonNode value(JsonNode tree, Type type, FieldPosition place) {
+    private static JsonNode validateValue(JsonNode tree, Type type, FieldPosition place) {
         if (tree.isNull()) {
             return tree;
         }
         return switch (type) {
-            case ParameterizedType generic -> generic(tree, generic, place);
-            case Class<?> plain -> plain(tree, plain, place);
+            case ParameterizedType generic -> validateGeneric(tree, generic, place);
+            case Class<?> plain -> validateNonGeneric(tree, plain, place);
             default -> tree;
         };
     }
 
-    private static JsonNode generic(JsonNode tree, ParameterizedType type, FieldPosition place) {
+    private static JsonNode validateGeneric(JsonNode tree, ParameterizedType type, FieldPosition place) {
         Type inner = type.getActualTypeArguments()[type.getActualTypeArguments().length - 1];
         if (type.getRawType() == Optional.class) {
-            return value(tree, inner, place);
+            return validateValue(tree, inner, place);
         }
         if (type.getRawType() == List.class) {
             require(tree.isArray(), tree, type, place);
             var fitted = JsonNodeFactory.instance.arrayNode();
-            tree.forEach(element -> fitted.add(element(element, inner, place)));
+            tree.forEach(element -> fitted.add(validateElement(element, inner, place)));
             return fitted;
         }
         if (type.getRawType() == Map.class) {
             require(tree.isObject(), tree, type, place);
             ObjectNode fitted = JsonNodeFactory.instance.objectNode();
-            tree.properties().forEach(entry -> fitted.set(entry.getKey(), element(entry.getValue(), inner, place)));
+            tree.properties().forEach(entry -> fitted.set(entry.getKey(), validateElement(entry.getValue(), inner, place)));
             return fitted;
         }
-        return plain(tree, (Class<?>) type.getRawType(), place);
+        return validateNonGeneric(tree, (Class<?>) type.getRawType(), place);
     }
 
     /// Among the elements of a list or map, `null` stands for a record without settings.
-    private static JsonNode element(JsonNode tree, Type type, FieldPosition place) {
+    private static JsonNode validateElement(JsonNode tree, Type type, FieldPosition place) {
         return tree.isNull() && type instanceof Class<?> plain && plain.isRecord()
                 ? JsonNodeFactory.instance.objectNode()
-                : value(tree, type, place);
+                : validateValue(tree, type, place);
     }
 
-    private static JsonNode plain(JsonNode tree, Class<?> type, FieldPosition place) {
+    private static JsonNode validateNonGeneric(JsonNode tree, Class<?> type, FieldPosition place) {
         if (type == String.class || type == Id.class || type.isEnum()) {
             require(tree.isString(), tree, type, place);
         } else if (type == boolean.class || type == Boolean.class) {
@@ -162,24 +162,24 @@ final class JsonShape {
                 || type == long.class
                 || type == Long.class
                 || type == Duration.class) {
-            whole(tree, type, place);
+            validateInteger(tree, type, place);
         } else if (type.isRecord()) {
-            return record(tree, type, place);
+            return validateRecord(tree, type, place);
         } else if (type.isSealed()) {
-            return oneOf(tree, type, place);
+            return validateOneOf(tree, type, place);
         }
         return tree;
     }
 
-    private static void whole(JsonNode tree, Class<?> type, FieldPosition place) {
+    private static void validateInteger(JsonNode tree, Class<?> type, FieldPosition place) {
         require(tree.isNumber(), tree, type, place);
         boolean held = (type == int.class || type == Integer.class) ? tree.canConvertToInt() : tree.canConvertToLong();
         if (!tree.isIntegralNumber() || !held || (place.unsigned() && tree.asLong() < 0)) {
-            throw place.refused("number " + tree.asString(), type);
+            throw place.typeMismatchError("number " + tree.asString(), type);
         }
     }
 
-    private static ObjectNode record(JsonNode tree, Class<?> type, FieldPosition place) {
+    private static ObjectNode validateRecord(JsonNode tree, Class<?> type, FieldPosition place) {
         require(tree.isObject(), tree, type, place);
         RecordFields fields = RecordFields.of(type);
         ObjectNode fitted = JsonNodeFactory.instance.objectNode();
@@ -187,12 +187,12 @@ final class JsonShape {
             Optional<RecordComponent> component = fields.component(entry.getKey());
             Refused refused = fields.refused().get(entry.getKey());
             if (refused != null && !BlankFields.isBlank(entry.getValue())) {
-                refuse(refused, entry.getValue());
+                rejectUnlessDefault(refused, entry.getValue());
             }
             if (component.isPresent()) {
-                FieldNames.add(fitted, Codec.nameOf(component.get()), held(entry.getValue(), component.get(), place));
+                FieldNames.mergeField(fitted, Codec.nameOf(component.get()), validateComponent(entry.getValue(), component.get(), place));
             } else {
-                passOver(entry.getKey(), entry.getValue(), fields, place);
+                warnAboutIgnoredField(entry.getKey(), entry.getValue(), fields, place);
                 fitted.set(entry.getKey(), entry.getValue());
             }
         }
@@ -200,44 +200,44 @@ final class JsonShape {
     }
 
     /// Decides about a field for which the record has no component (docs/decisions/unknown-fields.md).
-    private static void passOver(String name, JsonNode value, RecordFields fields, FieldPosition place) {
+    private static void warnAboutIgnoredField(String name, JsonNode value, RecordFields fields, FieldPosition place) {
         if (BlankFields.isBlank(value) || fields.refused().containsKey(name)) {
             return;
         }
         Ignored ignored = fields.ignored().get(name);
         if (ignored == null) {
             place.warn(
-                    place.below(name),
-                    fields.holder(name)
-                            .map(holder -> "it belongs in " + place.below(holder))
+                    place.childPath(name),
+                    fields.findParentField(name)
+                            .map(holder -> "it belongs in " + place.childPath(holder))
                             .orElse("this request has no such field"));
         } else if (!ignored.option().isEmpty()) {
             place.warn(ignored.option(), ignored.because());
         }
     }
 
-    private static void refuse(Refused refused, JsonNode value) {
+    private static void rejectUnlessDefault(Refused refused, JsonNode value) {
         String word = value.isValueNode() && !value.isBoolean() ? value.asString("") : "";
-        if (!List.of(refused.usual()).contains(word)) {
+        if (!List.of(refused.acceptedValues()).contains(word)) {
             String whole = word.isEmpty() ? refused.option() : refused.option() + " " + word;
             throw new ApiRefusal(400, "%s is not supported: %s".formatted(whole, refused.instead()));
         }
     }
 
-    private static JsonNode held(JsonNode tree, RecordComponent component, FieldPosition place) {
+    private static JsonNode validateComponent(JsonNode tree, RecordComponent component, FieldPosition place) {
         boolean unsigned = component.isAnnotationPresent(Unsigned.class);
         JsonFormat form = component.getAccessor().getAnnotation(JsonFormat.class);
         boolean isAloneToo = form != null && List.of(form.with()).contains(Feature.ACCEPT_SINGLE_VALUE_AS_ARRAY);
-        return value(
+        return validateValue(
                 isAloneToo && tree.isString()
                         ? JsonNodeFactory.instance.arrayNode().add(tree)
                         : tree,
                 component.getGenericType(),
-                place.in(component.getDeclaringRecord(), Codec.nameOf(component), unsigned));
+                place.child(component.getDeclaringRecord(), Codec.nameOf(component), unsigned));
     }
 
     /// Reads an object whose only field names the kind of its value. Other fields stay in it.
-    private static JsonNode oneOf(JsonNode tree, Class<?> type, FieldPosition place) {
+    private static JsonNode validateOneOf(JsonNode tree, Class<?> type, FieldPosition place) {
         require(tree.isObject(), tree, type, place);
         Map<String, Class<?>> kinds = new TreeMap<>();
         for (Class<?> kind : type.getPermittedSubclasses()) {
@@ -245,19 +245,19 @@ final class JsonShape {
         }
         ObjectNode fitted = JsonNodeFactory.instance.objectNode();
         tree.properties().forEach(entry -> {
-            String name = spelled(entry.getKey(), kinds.keySet());
+            String name = canonicalSpelling(entry.getKey(), kinds.keySet());
             Class<?> kind = kinds.get(name);
             if (kind == null) {
-                passOver(name, entry.getValue(), RecordFields.NONE, place);
+                warnAboutIgnoredField(name, entry.getValue(), RecordFields.NONE, place);
                 fitted.set(name, entry.getValue());
             } else {
-                FieldNames.add(fitted, name, value(entry.getValue(), kind, place.in(type, name, false)));
+                FieldNames.mergeField(fitted, name, validateValue(entry.getValue(), kind, place.child(type, name, false)));
             }
         });
         return fitted;
     }
 
-    private static String spelled(String key, Iterable<String> names) {
+    private static String canonicalSpelling(String key, Iterable<String> names) {
         for (String name : names) {
             if (name.equalsIgnoreCase(key)) {
                 return name;
@@ -268,11 +268,11 @@ final class JsonShape {
 
     private static void require(boolean fits, JsonNode tree, Type expected, FieldPosition place) {
         if (!fits) {
-            throw place.refused(kind(tree), expected);
+            throw place.typeMismatchError(jsonTypeName(tree), expected);
         }
     }
 
-    static String kind(JsonNode tree) {
+    static String jsonTypeName(JsonNode tree) {
         return switch (tree.getNodeType()) {
             case ARRAY -> "array";
             case STRING -> "string";

@@ -13,12 +13,12 @@ public interface KeyMaker {
     /// @param key PEM of its key; empty if `certificate` is empty, or if only an external CA has the key
     /// @param externals may sign for the present root if the swarm lacks its key
     /// @throws ApiRefusal if they cannot be read or do not match
-    Cluster.Rotation rotation(Cluster.RootCa present, String certificate, String key, List<ExternalCa> externals);
+    Cluster.Rotation prepareRotation(Cluster.RootCa present, String certificate, String key, List<ExternalCa> externals);
 
     /// Has a trial certificate signed, so that the swarm never begins to depend on servers that do not work.
     ///
     /// @throws ApiRefusal if no server of the signing root returns a usable certificate
-    default void tryOut(Cluster.RootCa authority, List<ExternalCa> externals) {
+    default void testExternalCas(Cluster.RootCa authority, List<ExternalCa> externals) {
         throw ApiRefusal.invalid("a simulated swarm cannot reach an external CA");
     }
 

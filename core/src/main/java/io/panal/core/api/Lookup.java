@@ -62,9 +62,9 @@ public final class Lookup {
                 .filter(id -> !id.isEmpty())
                 .flatMap(id -> view.tasks().find(new Id<>(id)))
                 .filter(task -> task.id().value().equals(name)
-                        || ApiJson.name(view, task).equals(name));
+                        || ApiJson.taskName(view, task).equals(name));
         return named.orElseGet(() ->
-                only("task", name, name.isEmpty() ? List.of() : view.tasks().beginningWith(name)));
+                requireSingleMatch("task", name, name.isEmpty() ? List.of() : view.tasks().findByIdPrefix(name)));
     }
 
     static Secret secret(View view, String name) {
@@ -78,25 +78,25 @@ public final class Lookup {
     /// Finds a secret, or else one that a stack's history keeps.
     static Secret secretOrPruned(View view, String name) {
         List<Secret> live =
-                candidates(view.secrets(), name, secret -> secret.spec().name());
-        return only("secret", name, live.isEmpty() ? findPruned(Secret.class, name, view) : live);
+                findMatches(view.secrets(), name, secret -> secret.spec().name());
+        return requireSingleMatch("secret", name, live.isEmpty() ? findPruned(Secret.class, name, view) : live);
     }
 
     /// Finds a config, or else one that a stack's history keeps.
     static Config configOrPruned(View view, String name) {
         List<Config> live =
-                candidates(view.configs(), name, config -> config.spec().name());
-        return only("config", name, live.isEmpty() ? findPruned(Config.class, name, view) : live);
+                findMatches(view.configs(), name, config -> config.spec().name());
+        return requireSingleMatch("config", name, live.isEmpty() ? findPruned(Config.class, name, view) : live);
     }
 
     static Network network(View view, String name) {
-        return networkCalled(view, name).orElseThrow(() -> ApiRefusal.missing("network", name));
+        return findNetwork(view, name).orElseThrow(() -> ApiRefusal.notFound("network", name));
     }
 
     /// Finds a network of the swarm by its id, its name or the beginning of its id; empty if there is none, or
     /// more than one.
-    public static Optional<Network> networkCalled(View view, String name) {
-        List<Network> found = candidates(
+    public static Optional<Network> findNetwork(View view, String name) {
+        List<Network> found = findMatches(
                         view.networks(), name, network -> network.spec().name())
                 .stream()
                 .filter(network -> !network.departing())
@@ -106,12 +106,12 @@ public final class Lookup {
 
     private static <T extends Stored<T>> T require(
             String kind, Table<T> table, String name, Function<T, String> nameOf) {
-        return only(kind, name, candidates(table, name, nameOf));
+        return requireSingleMatch(kind, name, findMatches(table, name, nameOf));
     }
 
-    private static <T> T only(String kind, String name, Collection<T> found) {
+    private static <T> T requireSingleMatch(String kind, String name, Collection<T> found) {
         if (found.isEmpty()) {
-            throw ApiRefusal.missing(kind, name);
+            throw ApiRefusal.notFound(kind, name);
         }
         if (found.size() > 1) {
             throw new ApiRefusal(400, "%s %s is ambiguous (%d matches found)".formatted(kind, name, found.size()));
@@ -119,7 +119,7 @@ public final class Lookup {
         return found.iterator().next();
     }
 
-    private static <T extends Stored<T>> List<T> candidates(Table<T> table, String name, Function<T, String> nameOf) {
+    private static <T extends Stored<T>> List<T> findMatches(Table<T> table, String name, Function<T, String> nameOf) {
         if (name.isEmpty()) {
             return List.of();
         }
@@ -130,7 +130,7 @@ public final class Lookup {
         List<T> named = table.all().stream()
                 .filter(object -> nameOf.apply(object).equals(name))
                 .toList();
-        return named.isEmpty() ? List.copyOf(table.beginningWith(name)) : named;
+        return named.isEmpty() ? List.copyOf(table.findByIdPrefix(name)) : named;
     }
 
     /// Returns one match for each stack, because a removal deletes all files of that name from its history.

@@ -17,10 +17,10 @@ final class NodeCalls {
 
     static ApiResult list(RequestContext ask) {
         Filters filters = Filters.of(ask.query(), FILTERS);
-        refuseOthers(filters, "role", List.of("manager", "worker"));
-        refuseOthers(filters, "membership", List.of("accepted", "pending"));
+        validateFilterValues(filters, "role", List.of("manager", "worker"));
+        validateFilterValues(filters, "membership", List.of("accepted", "pending"));
         return new ApiResult.StreamedList(ask.view().nodes().all().stream()
-                .filter(node -> fits(node, filters))
+                .filter(node -> matchesFilters(node, filters))
                 .map(node -> ApiJson.node(node, ask.standing())));
     }
 
@@ -29,12 +29,12 @@ final class NodeCalls {
         Node node = Lookup.node(ask.view(), name);
         boolean hasMembers = ask.view().tasksOn(node.id()).stream()
                 .flatMap(task -> ask.view().services().find(task.serviceId()).stream())
-                .anyMatch(service -> service.spec().maxUnavailable().isPresent() && ask.sees(service));
+                .anyMatch(service -> service.spec().maxUnavailable().isPresent() && ask.isVisible(service));
         var shown = ApiJson.node(node, ask.standing());
         return ApiResult.HttpResult.json(200, hasMembers ? shown.put("HasMembers", true) : shown);
     }
 
-    private static void refuseOthers(Filters filters, String key, List<String> words) {
+    private static void validateFilterValues(Filters filters, String key, List<String> words) {
         for (String value : filters.all(key)) {
             if (!words.contains(value)) {
                 throw new ApiRefusal(400, "Invalid %s filter: '%s'".formatted(key, value));
@@ -42,29 +42,29 @@ final class NodeCalls {
         }
     }
 
-    private static boolean fits(Node node, Filters filters) {
+    private static boolean matchesFilters(Node node, Filters filters) {
         Map<String, String> engine = node.description()
                 .map(description -> description.engine().labels())
                 .orElse(Map.of());
-        return filters.prefix("id", node.id().value())
-                && filters.prefix("name", node.hostname())
-                && filters.labels("label", engine)
-                && filters.labels("node.label", node.spec().labels())
-                && filters.exact("role", node.spec().role().word())
-                && filters.exact("membership", "accepted");
+        return filters.matchesPrefix("id", node.id().value())
+                && filters.matchesPrefix("name", node.hostname())
+                && filters.matchesLabels("label", engine)
+                && filters.matchesLabels("node.label", node.spec().labels())
+                && filters.matchesExactly("role", node.spec().role().word())
+                && filters.matchesExactly("membership", "accepted");
     }
 
     static ApiResult update(RequestContext ask, String name) {
-        ObjectNode tree = Bodies.object(ask.request(), Node.NodeSpec.class);
-        long version = Bodies.version(ask.request(), "node");
-        word(tree, "Role", List.of("worker", "manager"));
-        word(tree, "Availability", List.of("active", "pause", "drain"));
+        ObjectNode tree = Bodies.parseObject(ask.request(), Node.NodeSpec.class);
+        long version = Bodies.parseVersion(ask.request(), "node");
+        normalizeEnumField(tree, "Role", List.of("worker", "manager"));
+        normalizeEnumField(tree, "Availability", List.of("active", "pause", "drain"));
         Node node = Lookup.node(ask.view(), name);
         Node.NodeSpec spec = Bodies.bind(tree, Node.NodeSpec.class);
         return new Submit(new Command.UpdateNode(node.id(), version, spec), _ -> HttpResult.empty(200));
     }
 
-    private static void word(ObjectNode tree, String key, List<String> words) {
+    private static void normalizeEnumField(ObjectNode tree, String key, List<String> words) {
         String word = tree.path(key).asString("");
         if (!words.contains(word.toLowerCase(Locale.ROOT))) {
             throw new ApiRefusal(400, "invalid %s: \"%s\"".formatted(key, word));

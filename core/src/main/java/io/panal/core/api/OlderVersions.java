@@ -20,7 +20,7 @@ final class OlderVersions {
     /// @param body  of `POST /containers/create`, as [JsonShape] returns it, with all its parts
     /// @param minor the minor number of the API's version 1
     /// @throws ApiRefusal 400 for values that the client's version does not have
-    static void adapt(ObjectNode body, int minor) {
+    static void adaptCreate(ObjectNode body, int minor) {
         ObjectNode host = (ObjectNode) body.path("HostConfig");
         if (minor < 25) {
             // The client removes the container itself.
@@ -43,7 +43,7 @@ final class OlderVersions {
         if (minor < 44) {
             adaptNetworks(body);
         } else {
-            refuseTwoMacs(body);
+            rejectConflictingMacs(body);
         }
         if (minor < 48) {
             // All gateways had the same priority.
@@ -53,7 +53,7 @@ final class OlderVersions {
         }
     }
 
-    /// The warnings for a client with this version. Must be called before [#adapt].
+    /// The warnings for a client with this version. Must be called before [#adaptCreate].
     static List<String> warnings(ObjectNode body, int minor) {
         List<String> warnings = new ArrayList<>();
         if (minor >= 44 && !body.path("MacAddress").asString("").isEmpty()) {
@@ -101,7 +101,7 @@ final class OlderVersions {
         }
     }
 
-    private static void refuseTwoMacs(ObjectNode body) {
+    private static void rejectConflictingMacs(ObjectNode body) {
         String network = body.path("HostConfig").path("NetworkMode").asString("");
         JsonNode endpoint =
                 body.path("NetworkingConfig").path("EndpointsConfig").path(network);

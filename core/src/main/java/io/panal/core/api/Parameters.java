@@ -28,24 +28,24 @@ public final class Parameters {
     /// @throws ApiRefusal 400 for a value of the wrong type, in dockerd's words
     public static <T extends Record> T read(Query query, Class<T> type, int minor) {
         ObjectNode tree = JSON.objectNode();
-        add(tree, query, type, minor);
+        addComponentValues(tree, query, type, minor);
         return Codec.JSON.bind(tree, type);
     }
 
-    private static void add(ObjectNode tree, Query query, Class<?> type, int minor) {
+    private static void addComponentValues(ObjectNode tree, Query query, Class<?> type, int minor) {
         for (RecordComponent component : type.getRecordComponents()) {
             Parameter annotation = component.getAnnotation(Parameter.class);
             String name = nameOf(component);
             if (component.getAccessor().isAnnotationPresent(JsonUnwrapped.class)) {
-                add(tree, query, component.getType(), minor);
-            } else if (isGiven(query, name, component.getGenericType(), annotation)
+                addComponentValues(tree, query, component.getType(), minor);
+            } else if (hasValue(query, name, component.getGenericType(), annotation)
                     && (annotation == null || (minor >= annotation.since() && minor <= annotation.until()))) {
-                tree.set(Codec.nameOf(component), value(query, name, component.getGenericType(), annotation));
+                tree.set(Codec.nameOf(component), parseValue(query, name, component.getGenericType(), annotation));
             }
         }
     }
 
-    private static boolean isGiven(Query query, String name, Type type, @Nullable Parameter annotation) {
+    private static boolean hasValue(Query query, String name, Type type, @Nullable Parameter annotation) {
         return isRepeated(type, annotation)
                 ? query.all(name).stream().anyMatch(text -> !text.isEmpty())
                 : !query.text(name).isEmpty();
@@ -57,28 +57,28 @@ public final class Parameters {
         return annotation == null || annotation.value().isEmpty() ? component.getName() : annotation.value();
     }
 
-    private static JsonNode value(Query query, String name, Type type, @Nullable Parameter annotation) {
+    private static JsonNode parseValue(Query query, String name, Type type, @Nullable Parameter annotation) {
         if (type == String.class) {
             return JSON.stringNode(query.text(name));
         }
         if (type == boolean.class) {
             return JSON.booleanNode(query.isSet(name));
         }
-        String wrong = annotation == null || annotation.wrong().isEmpty() ? "" : annotation.wrong() + ": ";
+        String wrong = annotation == null || annotation.errorPrefix().isEmpty() ? "" : annotation.errorPrefix() + ": ";
         if (type == long.class) {
-            return number(query.text(name), wrong);
+            return parseNumber(query.text(name), wrong);
         }
         if (type instanceof ParameterizedType list && isRepeated(type, annotation)) {
             ArrayNode all = JSON.arrayNode();
             for (String text : query.all(name)) {
                 Type inner = list.getActualTypeArguments()[0];
                 if (!text.isEmpty()) {
-                    all.add(inner == String.class ? JSON.stringNode(text) : document(text, inner, wrong));
+                    all.add(inner == String.class ? JSON.stringNode(text) : parseJson(text, inner, wrong));
                 }
             }
             return all;
         }
-        return document(query.text(name), type, wrong);
+        return parseJson(query.text(name), type, wrong);
     }
 
     /// Lists of texts and platforms have a parameter for each element; other lists are one JSON document.
@@ -89,7 +89,7 @@ public final class Parameters {
                 && List.<Type>of(String.class, PlatformSpec.class).contains(list.getActualTypeArguments()[0]);
     }
 
-    private static JsonNode number(String text, String wrong) {
+    private static JsonNode parseNumber(String text, String wrong) {
         try {
             return JSON.numberNode(Long.parseLong(text));
         } catch (NumberFormatException _) {
@@ -97,13 +97,13 @@ public final class Parameters {
         }
     }
 
-    private static JsonNode document(String text, Type type, String wrong) {
-        Optional<String> mistake = SyntaxErrors.of(text);
+    private static JsonNode parseJson(String text, Type type, String wrong) {
+        Optional<String> mistake = SyntaxErrors.find(text);
         if (mistake.isPresent()) {
             throw new ApiRefusal(400, wrong + mistake.get());
         }
         try {
-            return JsonShape.fit(Codec.JSON.parse(text.getBytes(StandardCharsets.UTF_8)), type);
+            return JsonShape.validate(Codec.JSON.parse(text.getBytes(StandardCharsets.UTF_8)), type);
         } catch (Codec.Malformed malformed) {
             throw new ApiRefusal(400, wrong + malformed.getMessage());
         } catch (ApiRefusal misfit) {
@@ -114,9 +114,9 @@ public final class Parameters {
     /// Reads a flag for which dockerd accepts only certain values.
     ///
     /// @throws ApiRefusal 400 for any other value
-    public static boolean isYes(String name, String text) {
+    public static boolean parseStrictBoolean(String name, String text) {
         return Booleans.parse(text)
                 .orElseThrow(() -> ApiRefusal.invalid(
-                        "invalid value for %s: %s: %s".formatted(name, text, Booleans.refusal(text))));
+                        "invalid value for %s: %s: %s".formatted(name, text, Booleans.parseError(text))));
     }
 }

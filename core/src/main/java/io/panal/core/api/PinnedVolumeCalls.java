@@ -41,13 +41,13 @@ final class PinnedVolumeCalls {
         View view = ask.view();
         Map<String, ObjectNode> standbys = new TreeMap<>();
         return new ApiResult.StreamedList(view.volumes().all().stream()
-                .filter(ask::sees)
+                .filter(ask::isVisible)
                 .sorted(Comparator.comparing(Volume::name))
-                .map(volume -> shown(volume, view, standbys)));
+                .map(volume -> toJson(volume, view, standbys)));
     }
 
     static ApiResult inspect(View view, String name) {
-        return ApiResult.HttpResult.json(200, shown(require(view, name), view, new TreeMap<>()));
+        return ApiResult.HttpResult.json(200, toJson(require(view, name), view, new TreeMap<>()));
     }
 
     private static Volume require(View view, String name) {
@@ -65,7 +65,7 @@ final class PinnedVolumeCalls {
     /// says why the data cannot be read, and `Notice` what the owner waits for.
     ///
     /// @param standbys the standbys that this response has described, by the first volume of each group
-    private static ObjectNode shown(Volume volume, View view, Map<String, ObjectNode> standbys) {
+    private static ObjectNode toJson(Volume volume, View view, Map<String, ObjectNode> standbys) {
         ObjectNode node = JsonNodeFactory.instance
                 .objectNode()
                 .put("ID", volume.id().value())
@@ -76,7 +76,7 @@ final class PinnedVolumeCalls {
                 .put("State", state(volume, view))
                 .put(
                         "Problem",
-                        VolumeWaits.unreachable(volume, view)
+                        VolumeWaits.explainUnreachable(volume, view)
                                 .or(() -> volume.transfer().isEmpty()
                                         ? VolumeWaits.explainFailedDisk(volume, view)
                                         : Optional.empty())
@@ -106,9 +106,9 @@ final class PinnedVolumeCalls {
                         .put("ID", run.id())
                         .put("IsCheck", run.check().isPresent())
                         .set("StartedAt", Codec.JSON.tree(run.startedAt())));
-        volume.transfers().last().ifPresent(last -> node.set("LastTransfer", shown(last, "NodeID")));
-        volume.backups().last().ifPresent(last -> node.set("LastBackup", shown(last, "Snapshot")));
-        volume.backups().lastGood().ifPresent(last -> node.set("LastGoodBackup", shown(last, "Snapshot")));
+        volume.transfers().last().ifPresent(last -> node.set("LastTransfer", toJson(last, "NodeID")));
+        volume.backups().last().ifPresent(last -> node.set("LastBackup", toJson(last, "Snapshot")));
+        volume.backups().lastGood().ifPresent(last -> node.set("LastGoodBackup", toJson(last, "Snapshot")));
         volume.backups()
                 .settledUntil()
                 .flatMap(until -> VolumeSettings.of(volume).schedule().flatMap(cron -> cron.next(until)))
@@ -116,11 +116,11 @@ final class PinnedVolumeCalls {
         volume.backups()
                 .checks()
                 .flatMap(Volume.Checks::last)
-                .ifPresent(last -> node.set("LastCheck", shown(last, "Snapshot")));
+                .ifPresent(last -> node.set("LastCheck", toJson(last, "Snapshot")));
         volume.backups()
                 .checks()
                 .flatMap(Volume.Checks::lastGood)
-                .ifPresent(last -> node.set("LastGoodCheck", shown(last, "Snapshot")));
+                .ifPresent(last -> node.set("LastGoodCheck", toJson(last, "Snapshot")));
         VolumeSettings.backupDueAt(volume).ifPresent(due -> node.set("BackupDueAt", Codec.JSON.tree(due)));
         StandbyGroup.of(volume, view)
                 .ifPresent(group -> node.set(
@@ -145,8 +145,8 @@ final class PinnedVolumeCalls {
                 .put("IntervalSeconds", group.interval().toSeconds())
                 .put("IsAutomatic", group.isAutomatic())
                 .put("IsCopying", group.isRunning())
-                .put("IsFenced", Failovers.unfenced(group, view).isEmpty())
-                .put("Refusal", Failovers.refusal(group.origin(), view).orElse(""))
+                .put("IsFenced", Failovers.findUnfencedWriter(group, view).isEmpty())
+                .put("Refusal", Failovers.validateManualFailover(group.origin(), view).orElse(""))
                 .put("Obstacle", Failovers.obstacle(group, view).orElse(""))
                 .put(
                         "Error",
@@ -202,7 +202,7 @@ final class PinnedVolumeCalls {
                 services.stream().map(service -> service.spec().name()).sorted().toList());
     }
 
-    private static ObjectNode shown(Volume.Outcome outcome, String result) {
+    private static ObjectNode toJson(Volume.Outcome outcome, String result) {
         return JsonNodeFactory.instance
                 .objectNode()
                 .put("ID", outcome.id())
@@ -210,7 +210,7 @@ final class PinnedVolumeCalls {
                 .put("IsCancelled", outcome.ending() == Volume.Ending.CANCELLED)
                 .put(
                         "IsNearlyEmpty",
-                        outcome.size().filter(Volume.Size::isNearlyNothing).isPresent())
+                        outcome.size().filter(Volume.Size::isSuspiciouslySmall).isPresent())
                 .put(result, result.equals("Snapshot") ? "%.8s".formatted(outcome.result()) : outcome.result())
                 .put("Warning", outcome.warning())
                 .set("At", Codec.JSON.tree(outcome.at()));

@@ -24,7 +24,7 @@ import tools.jackson.databind.node.ObjectNode;
 final class RebalanceCalls {
     private RebalanceCalls() {}
 
-    static List<Id<Service>> named(RequestContext ask) {
+    static List<Id<Service>> requestedServices(RequestContext ask) {
         return Stream.of(ask.query().text("services").split(","))
                 .filter(name -> !name.isEmpty())
                 .map(name -> Lookup.service(ask.view(), name).id())
@@ -32,24 +32,24 @@ final class RebalanceCalls {
     }
 
     static ApiResult list(RequestContext ask) {
-        List<Id<Service>> named = named(ask);
+        List<Id<Service>> named = requestedServices(ask);
         return new ApiResult.StreamedList(ask.view().services().all().stream()
                 .filter(service -> named.isEmpty() || named.contains(service.id()))
                 .flatMap(service ->
-                        service.rebalance().map(rebalance -> progress(service, rebalance, ask.view())).stream()));
+                        service.rebalance().map(rebalance -> progressJson(service, rebalance, ask.view())).stream()));
     }
 
-    static ApiResult proposal(RequestContext ask) {
-        return HttpResult.json(200, plan(Rebalancer.propose(named(ask), ask.view()), ask.view()));
+    static ApiResult previewPlan(RequestContext ask) {
+        return HttpResult.json(200, planJson(Rebalancer.propose(requestedServices(ask), ask.view()), ask.view()));
     }
 
-    private static ObjectNode plan(Rebalancer.Proposal proposal, View view) {
+    private static ObjectNode planJson(Rebalancer.Proposal proposal, View view) {
         ObjectNode node = JsonNodeFactory.instance.objectNode();
         ArrayNode moves = node.putArray("Moves");
         proposal.moves()
                 .byService()
                 .forEach((id, ofService) ->
-                        ofService.forEach(move -> moves.add(move(view.services().require(id), move, view))));
+                        ofService.forEach(move -> moves.add(moveJson(view.services().require(id), move, view))));
         ArrayNode staying = node.putArray("Staying");
         proposal.staying()
                 .forEach((id, reason) -> staying.addObject()
@@ -58,7 +58,7 @@ final class RebalanceCalls {
         return node.put("Partial", proposal.moves().isPartial());
     }
 
-    private static ObjectNode move(Service service, Rebalance.Move move, View view) {
+    private static ObjectNode moveJson(Service service, Rebalance.Move move, View view) {
         return JsonNodeFactory.instance
                 .objectNode()
                 .put("Task", service.spec().name() + "." + move.slot())
@@ -70,21 +70,21 @@ final class RebalanceCalls {
         return view.nodes().find(node).map(Node::hostname).orElse(node.value());
     }
 
-    private static ObjectNode progress(Service service, Rebalance rebalance, View view) {
+    private static ObjectNode progressJson(Service service, Rebalance rebalance, View view) {
         ObjectNode node = JsonNodeFactory.instance
                 .objectNode()
                 .put("Service", service.spec().name())
-                .put("StartedAt", Codec.text(rebalance.startedAt()))
+                .put("StartedAt", Codec.formatInstant(rebalance.startedAt()))
                 .put("UnderWay", rebalance.isUnderWay())
                 .put("Message", rebalance.message());
         ArrayNode moves = node.putArray("Moves");
         List<BudgetWaits.Wait> waits = BudgetWaits.of(service, view);
         for (Rebalance.Move move : rebalance.moves()) {
             Optional<Task> fresh = view.tasksIn(service.id(), move.slot(), "").stream()
-                    .filter(rebalance::isLater)
+                    .filter(rebalance::isCreatedSinceStart)
                     .max(Comparator.comparing(task -> task.meta().createdAt()));
-            String state = fresh.map(task -> state(task, move)).orElse(rebalance.isUnderWay() ? "waiting" : "stayed");
-            ObjectNode told = move(service, move, view).put("State", state);
+            String state = fresh.map(task -> moveState(task, move)).orElse(rebalance.isUnderWay() ? "waiting" : "stayed");
+            ObjectNode told = moveJson(service, move, view).put("State", state);
             waits.stream()
                     .filter(wait -> wait.task().id().equals(move.task()))
                     .forEach(wait -> told.put("WaitsFor", wait.awaited().phrase()));
@@ -94,7 +94,7 @@ final class RebalanceCalls {
         return node;
     }
 
-    private static String state(Task fresh, Rebalance.Move move) {
+    private static String moveState(Task fresh, Rebalance.Move move) {
         if (!fresh.isLive()) {
             return "failed";
         }

@@ -11,18 +11,18 @@ import java.util.TreeMap;
 
 /// The fields of a body that is read as a record, by name. Names are not case-sensitive.
 ///
-/// @param held    components of the record, or of records embedded in it
+/// @param components    components of the record, or of records embedded in it
 /// @param ignored fields that are accepted without effect
 /// @param refused fields that Docker honours and Panal does not
-record RecordFields(Map<String, RecordComponent> held, Map<String, Ignored> ignored, Map<String, Refused> refused) {
+record RecordFields(Map<String, RecordComponent> components, Map<String, Ignored> ignored, Map<String, Refused> refused) {
     static final RecordFields NONE = new RecordFields(Map.of(), Map.of(), Map.of());
 
     /// Reflection on a record costs more than reading a body into it.
     private static final ClassValue<RecordFields> KNOWN = new ClassValue<>() {
         @Override
         protected RecordFields computeValue(Class<?> type) {
-            var fields = new RecordFields(empty(), empty(), empty());
-            fields.add(type);
+            var fields = new RecordFields(newCaseInsensitiveMap(), newCaseInsensitiveMap(), newCaseInsensitiveMap());
+            fields.addFieldsOf(type);
             return fields;
         }
     };
@@ -32,16 +32,16 @@ record RecordFields(Map<String, RecordComponent> held, Map<String, Ignored> igno
         return KNOWN.get(type);
     }
 
-    private static <V> Map<String, V> empty() {
+    private static <V> Map<String, V> newCaseInsensitiveMap() {
         return new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     }
 
-    private void add(Class<?> type) {
+    private void addFieldsOf(Class<?> type) {
         for (RecordComponent component : type.getRecordComponents()) {
             if (component.getAccessor().isAnnotationPresent(JsonUnwrapped.class)) {
-                add(component.getType());
+                addFieldsOf(component.getType());
             } else {
-                held.put(Codec.nameOf(component), component);
+                components.put(Codec.nameOf(component), component);
             }
         }
         for (Ignored each : type.getAnnotationsByType(Ignored.class)) {
@@ -55,14 +55,14 @@ record RecordFields(Map<String, RecordComponent> held, Map<String, Ignored> igno
     }
 
     Optional<RecordComponent> component(String name) {
-        return Optional.ofNullable(held.get(name));
+        return Optional.ofNullable(components.get(name));
     }
 
     /// The field whose own record has a field of this name, such as `HostConfig` for `Dns`.
-    Optional<String> holder(String name) {
-        return held.entrySet().stream()
+    Optional<String> findParentField(String name) {
+        return components.entrySet().stream()
                 .filter(field -> field.getValue().getType().isRecord()
-                        && of(field.getValue().getType()).held().containsKey(name))
+                        && of(field.getValue().getType()).components().containsKey(name))
                 .map(Map.Entry::getKey)
                 .findFirst();
     }

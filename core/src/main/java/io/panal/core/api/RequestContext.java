@@ -18,15 +18,15 @@ record RequestContext(
         KeyMaker keys,
         Optional<Visibility> visibility) {
     /// Spares a long list the work for objects that the gate would drop.
-    boolean sees(Stored<?> object) {
-        return visibility.isEmpty() || visibility.get().sees(object);
+    boolean isVisible(Stored<?> object) {
+        return visibility.isEmpty() || visibility.get().isVisible(object);
     }
 
     Query query() {
         return request.query();
     }
 
-    ApiResult notMine() {
+    ApiResult deferToHost() {
         return new ApiResult.ForHost();
     }
 }

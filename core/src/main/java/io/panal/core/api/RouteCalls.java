@@ -16,27 +16,27 @@ import java.util.Map;
 final class RouteCalls {
     private RouteCalls() {}
 
-    static ApiResult authority(View view) {
+    static ApiResult caCertificate(View view) {
         return view.issuer()
                 .map(issuer -> ApiResult.HttpResult.json(200, Map.of("Certificate", issuer.rootCertificate())))
                 .orElseGet(
-                        () -> ApiResult.HttpResult.refused(404, "the swarm creates its CA with its first route"));
+                        () -> ApiResult.HttpResult.error(404, "the swarm creates its CA with its first route"));
     }
 
-    static ApiResult renew(String host, View view) {
+    static ApiResult renewCertificate(String host, View view) {
         return switch (Routes.hosts(view).get(host)) {
-            case null -> ApiResult.HttpResult.refused(404, "no route has the host name " + Printable.line(host, 253));
-            case CertificateSource.None(String reason) -> ApiResult.HttpResult.refused(409, reason);
+            case null -> ApiResult.HttpResult.error(404, "no route has the host name " + Printable.line(host, 253));
+            case CertificateSource.None(String reason) -> ApiResult.HttpResult.error(409, reason);
             case CertificateSource.UserSupplied _ ->
-                ApiResult.HttpResult.refused(
+                ApiResult.HttpResult.error(
                         409,
                         "%s has your own certificate: create a new secret, and name it in the label %s"
                                 .formatted(host, Label.HTTPS_CERTIFICATE));
             case CertificateSource.PrivateCa _, CertificateSource.Acme _ -> {
                 Certificate present =
-                        view.certificates().find(new Id<>(host)).orElseGet(() -> Certificate.requested(host));
+                        view.certificates().find(new Id<>(host)).orElseGet(() -> Certificate.forHost(host));
                 yield new ApiResult.Submit(
-                        new Command.StoreCertificates(List.of(present.dueAtOnce()), List.of()),
+                        new Command.StoreCertificates(List.of(present.withImmediateRenewal()), List.of()),
                         _ -> ApiResult.HttpResult.empty(204));
             }
         };

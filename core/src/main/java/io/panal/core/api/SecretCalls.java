@@ -25,36 +25,36 @@ final class SecretCalls {
 
     private SecretCalls() {}
 
-    static ApiResult secrets(RequestContext ask) {
+    static ApiResult listSecrets(RequestContext ask) {
         Filters filters = Filters.of(ask.query(), FILTERS);
         Stream<Secret> listed = filters.flag("pruned").orElse(false)
                 ? PrunedFile.all(Secret.class, ask.view())
                 : ask.view().secrets().all().stream();
-        return new ApiResult.StreamedList(listed.filter(secret -> ask.sees(secret)
-                        && fits(secret.id(), secret.spec().name(), secret.spec().labels(), filters))
+        return new ApiResult.StreamedList(listed.filter(secret -> ask.isVisible(secret)
+                        && matchesFilters(secret.id(), secret.spec().name(), secret.spec().labels(), filters))
                 .map(ApiJson::secret));
     }
 
-    static ApiResult configs(RequestContext ask) {
+    static ApiResult listConfigs(RequestContext ask) {
         Filters filters = Filters.of(ask.query(), FILTERS);
         Stream<Config> listed = filters.flag("pruned").orElse(false)
                 ? PrunedFile.all(Config.class, ask.view())
                 : ask.view().configs().all().stream();
-        return new ApiResult.StreamedList(listed.filter(config -> ask.sees(config)
-                        && fits(config.id(), config.spec().name(), config.spec().labels(), filters))
+        return new ApiResult.StreamedList(listed.filter(config -> ask.isVisible(config)
+                        && matchesFilters(config.id(), config.spec().name(), config.spec().labels(), filters))
                 .map(ApiJson::config));
     }
 
-    private static boolean fits(Id<?> id, String name, Map<String, String> labels, Filters filters) {
-        return filters.prefix("id", id.value())
-                && filters.prefix("name", name)
-                && filters.exact("names", name)
-                && filters.labels("label", labels);
+    private static boolean matchesFilters(Id<?> id, String name, Map<String, String> labels, Filters filters) {
+        return filters.matchesPrefix("id", id.value())
+                && filters.matchesPrefix("name", name)
+                && filters.matchesExactly("names", name)
+                && filters.matchesLabels("label", labels);
     }
 
     static ApiResult createSecret(RequestContext ask) {
         Secret.SecretSpec spec =
-                Bodies.bind(Bodies.object(ask.request(), Secret.SecretSpec.class), Secret.SecretSpec.class);
+                Bodies.bind(Bodies.parseObject(ask.request(), Secret.SecretSpec.class), Secret.SecretSpec.class);
         checkName(spec.name());
         int length = decodedLength(spec.data());
         if (spec.driver().isPresent() && length > 0) {
@@ -70,12 +70,12 @@ final class SecretCalls {
         checkTemplate(spec.templating(), spec.data());
         var id = new Id<Secret>(ask.freshName().get());
         return new Submit(
-                new Command.CreateSecret(id, spec), done -> HttpResult.json(201, ApiJson.pair("ID", done.id())));
+                new Command.CreateSecret(id, spec), done -> HttpResult.json(201, ApiJson.singleFieldObject("ID", done.id())));
     }
 
     static ApiResult createConfig(RequestContext ask) {
         Config.ConfigSpec spec =
-                Bodies.bind(Bodies.object(ask.request(), Config.ConfigSpec.class), Config.ConfigSpec.class);
+                Bodies.bind(Bodies.parseObject(ask.request(), Config.ConfigSpec.class), Config.ConfigSpec.class);
         checkName(spec.name());
         int length = decodedLength(spec.data());
         if (length == 0 || length >= CONFIG_BYTES) {
@@ -85,29 +85,29 @@ final class SecretCalls {
         checkTemplate(spec.templating(), spec.data());
         var id = new Id<Config>(ask.freshName().get());
         return new Submit(
-                new Command.CreateConfig(id, spec), done -> HttpResult.json(201, ApiJson.pair("ID", done.id())));
+                new Command.CreateConfig(id, spec), done -> HttpResult.json(201, ApiJson.singleFieldObject("ID", done.id())));
     }
 
     static ApiResult updateSecret(RequestContext ask, String name) {
         Secret.SecretSpec spec =
-                Bodies.bind(Bodies.object(ask.request(), Secret.SecretSpec.class), Secret.SecretSpec.class);
-        long version = Bodies.version(ask.request(), "secret");
+                Bodies.bind(Bodies.parseObject(ask.request(), Secret.SecretSpec.class), Secret.SecretSpec.class);
+        long version = Bodies.parseVersion(ask.request(), "secret");
         Secret secret = Lookup.secret(ask.view(), name);
-        refuseOtherThanLabels(secret.spec().name(), secret.spec().data(), spec.name(), spec.data());
+        requireOnlyLabelChanges(secret.spec().name(), secret.spec().data(), spec.name(), spec.data());
         return new Submit(new Command.UpdateSecret(secret.id(), version, spec.labels()), _ -> HttpResult.empty(200));
     }
 
     static ApiResult updateConfig(RequestContext ask, String name) {
         Config.ConfigSpec spec =
-                Bodies.bind(Bodies.object(ask.request(), Config.ConfigSpec.class), Config.ConfigSpec.class);
-        long version = Bodies.version(ask.request(), "config");
+                Bodies.bind(Bodies.parseObject(ask.request(), Config.ConfigSpec.class), Config.ConfigSpec.class);
+        long version = Bodies.parseVersion(ask.request(), "config");
         Config config = Lookup.config(ask.view(), name);
-        refuseOtherThanLabels(config.spec().name(), config.spec().data(), spec.name(), spec.data());
+        requireOnlyLabelChanges(config.spec().name(), config.spec().data(), spec.name(), spec.data());
         return new Submit(new Command.UpdateConfig(config.id(), version, spec.labels()), _ -> HttpResult.empty(200));
     }
 
     /// If the content is missing, it counts as unchanged, because the API never shows it.
-    private static void refuseOtherThanLabels(String name, String data, String newName, String newData) {
+    private static void requireOnlyLabelChanges(String name, String data, String newName, String newData) {
         if (!name.equals(newName) || (!newData.isEmpty() && !data.equals(newData))) {
             throw ApiRefusal.invalid("only updates to Labels are allowed");
         }
@@ -133,7 +133,7 @@ final class SecretCalls {
             throw ApiRefusal.invalid(
                     "unrecognized template driver %s: the only one is %s".formatted(driver, FileTemplate.DRIVER));
         }
-        FileTemplate.unknown(data).ifPresent(placeholder -> {
+        FileTemplate.findUnsupportedPlaceholder(data).ifPresent(placeholder -> {
             throw ApiRefusal.invalid(("%s is not known in a template: use .Service, .Node and .Task, "
                             + "env \"NAME\", secret \"NAME\" and config \"NAME\"")
                     .formatted(placeholder));

@@ -35,7 +35,7 @@ final class ServiceCalls {
         boolean defaults = ask.query().isSet("insertDefaults");
         boolean status = ask.query().isSet("status");
         return new ApiResult.StreamedList(ask.view().services().all().stream()
-                .filter(service -> ask.sees(service) && fits(service, filters))
+                .filter(service -> ask.isVisible(service) && matchesFilters(service, filters))
                 .map(service -> {
                     ObjectNode node = ApiJson.service(ask.view(), service, defaults);
                     if (status) {
@@ -45,7 +45,7 @@ final class ServiceCalls {
                 }));
     }
 
-    private static boolean fits(Service service, Filters filters) {
+    private static boolean matchesFilters(Service service, Filters filters) {
         ServiceSpec spec = service.spec();
         String mode = switch (spec.mode()) {
             case ServiceSpec.Mode.Replicated _ -> "replicated";
@@ -53,11 +53,11 @@ final class ServiceCalls {
             case ServiceSpec.Mode.ReplicatedJob _ -> "replicated-job";
             case ServiceSpec.Mode.GlobalJob _ -> "global-job";
         };
-        return filters.prefix("id", service.id().value())
-                && filters.prefix("name", spec.name())
-                && filters.labels("label", spec.labels())
-                && filters.exact("mode", mode)
-                && filters.exact("runtime", "container");
+        return filters.matchesPrefix("id", service.id().value())
+                && filters.matchesPrefix("name", spec.name())
+                && filters.matchesLabels("label", spec.labels())
+                && filters.matchesExactly("mode", mode)
+                && filters.matchesExactly("runtime", "container");
     }
 
     static HttpResult inspect(RequestContext ask, String name) {
@@ -69,49 +69,49 @@ final class ServiceCalls {
     /// Tells a deployer beforehand what the leader would deny. The spec names only objects that exist.
     static HttpResult check(RequestContext ask) {
         ServiceSpec spec = ServiceSpecJson.read(
-                resolved(ask, Bodies.fitted(ask.request(), ServiceSpec.class).tree()));
+                resolveNetworkIds(ask, Bodies.parseWithWarnings(ask.request(), ServiceSpec.class).tree()));
         ServiceRules.check(spec);
         var none = new UnclaimedVolumes();
         return ask.visibility()
                 .map(visibility -> new Deployer(visibility.user(), ask.view()))
                 .flatMap(deployer -> ask.view()
                         .serviceNamed(spec.name())
-                        .filter(ask::sees)
+                        .filter(ask::isVisible)
                         .map(service -> deployer.refusalToChange(service, spec, none))
                         .orElseGet(() -> deployer.refusalToCreate(
                                 new Id<>(ask.freshName().get()), spec, none)))
-                .map(reason -> HttpResult.refused(403, reason))
+                .map(reason -> HttpResult.error(403, reason))
                 .orElseGet(() -> HttpResult.json(200, Map.of()));
     }
 
     static ApiResult create(RequestContext ask) {
-        JsonShape.ValidatedBody body = Bodies.fitted(ask.request(), ServiceSpec.class);
-        ServiceSpec spec = ServiceSpecJson.read(resolved(ask, body.tree()));
+        JsonShape.ValidatedBody body = Bodies.parseWithWarnings(ask.request(), ServiceSpec.class);
+        ServiceSpec spec = ServiceSpecJson.read(resolveNetworkIds(ask, body.tree()));
         ServiceRules.check(spec);
         List<String> warnings = warnings(body, spec, List.of());
         var id = new Id<Service>(ask.freshName().get());
         return new Submit(
-                new Command.CreateService(id, spec, ask.request().registryAuth()).withDeployment(deployment(ask)),
-                done -> created(done.id(), joined(warnings, done)));
+                new Command.CreateService(id, spec, ask.request().registryAuth()).withDeployment(parseDeployment(ask)),
+                done -> creationResponse(done.id(), withLeaderWarnings(warnings, done)));
     }
 
     /// `panal stack deploy` names its run in `deployment`, and in `companions` and `neighbours` the file's services
     /// that share a volume with this one. For the stock client, the daemon fills in the first.
-    private static Deployment deployment(RequestContext ask) {
+    private static Deployment parseDeployment(RequestContext ask) {
         return new Deployment(
                 Printable.line(ask.query().text("deployment"), 64),
-                names(ask, "companions"),
-                names(ask, "neighbours"),
+                commaSeparatedParameter(ask, "companions"),
+                commaSeparatedParameter(ask, "neighbours"),
                 ask.query().first("companions").isPresent());
     }
 
-    private static List<String> names(RequestContext ask, String key) {
+    private static List<String> commaSeparatedParameter(RequestContext ask, String key) {
         return Stream.of(ask.query().text(key).split(","))
                 .filter(name -> !name.isEmpty())
                 .toList();
     }
 
-    static HttpResult created(String id, List<String> warnings) {
+    static HttpResult creationResponse(String id, List<String> warnings) {
         ObjectNode node = JsonNodeFactory.instance.objectNode();
         node.put("ID", id);
         if (!warnings.isEmpty()) {
@@ -122,14 +122,14 @@ final class ServiceCalls {
 
     static ApiResult update(RequestContext ask, String name) {
         // dockerode sends its one object both as the query and as the body.
-        JsonShape.ValidatedBody body = Bodies.fitted(ask.request(), ServiceSpec.class).besideParameter("version");
-        long version = Bodies.version(ask.request(), "service");
+        JsonShape.ValidatedBody body = Bodies.parseWithWarnings(ask.request(), ServiceSpec.class).withoutWarningFor("version");
+        long version = Bodies.parseVersion(ask.request(), "service");
         String rollback = ask.query().text("rollback").toLowerCase(Locale.ROOT);
         if (!rollback.isEmpty() && !rollback.equals("previous") && !rollback.equals("none")) {
             throw new ApiRefusal(400, "unrecognized rollback option " + rollback);
         }
         Service service = Lookup.service(ask.view(), name);
-        ServiceSpec spec = ServiceSpecJson.read(resolved(ask, body.tree()));
+        ServiceSpec spec = ServiceSpecJson.read(resolveNetworkIds(ask, body.tree()));
         ServiceRules.check(spec);
         List<String> warnings = warnings(body, spec, service.spec().desiredNetworks());
         return new Submit(
@@ -139,14 +139,14 @@ final class ServiceCalls {
                                 spec,
                                 rollback.equals("previous"),
                                 ask.request().registryAuth())
-                        .withDeployment(deployment(ask))
+                        .withDeployment(parseDeployment(ask))
                         // `service update` always says where the registry's login comes from.
                         .withScale(ask.query().text("registryAuthFrom").isEmpty()
                                 && ask.request().registryAuth().isEmpty()),
-                done -> updated(joined(warnings, done)));
+                done -> updateResponse(withLeaderWarnings(warnings, done)));
     }
 
-    static HttpResult updated(List<String> warnings) {
+    static HttpResult updateResponse(List<String> warnings) {
         ObjectNode node = JsonNodeFactory.instance.objectNode();
         node.set("Warnings", warnings.isEmpty() ? JsonNodeFactory.instance.nullNode() : Codec.JSON.tree(warnings));
         return HttpResult.json(200, node);
@@ -156,7 +156,7 @@ final class ServiceCalls {
         Service service = Lookup.service(ask.view(), name);
         return new Submit(
                 new Command.RemoveService(
-                        service.id(), ask.query().first("deployment").map(_ -> deployment(ask))),
+                        service.id(), ask.query().first("deployment").map(_ -> parseDeployment(ask))),
                 _ -> HttpResult.empty(200));
     }
 
@@ -170,18 +170,18 @@ final class ServiceCalls {
             if (stored.stream().anyMatch(known -> known.driverOpts().equals(target.driverOpts()))) {
                 OptionKeys.ATTACHMENT.refusal(target.driverOpts()).ifPresent(warnings::add);
             } else {
-                warnings.addAll(ClusterNetworkCalls.checked(OptionKeys.ATTACHMENT, target.driverOpts()));
+                warnings.addAll(ClusterNetworkCalls.validateOptions(OptionKeys.ATTACHMENT, target.driverOpts()));
             }
         }
         return warnings;
     }
 
-    private static List<String> joined(List<String> warnings, Response.Done done) {
+    private static List<String> withLeaderWarnings(List<String> warnings, Response.Done done) {
         return Stream.concat(warnings.stream(), done.warnings().stream()).toList();
     }
 
     /// Replaces the names of networks by their ids.
-    private static ObjectNode resolved(RequestContext ask, ObjectNode tree) {
+    private static ObjectNode resolveNetworkIds(RequestContext ask, ObjectNode tree) {
         for (JsonNode networks :
                 List.of(tree.path("Networks"), tree.path("TaskTemplate").path("Networks"))) {
             for (JsonNode network : networks) {

@@ -10,15 +10,15 @@ import tools.jackson.databind.node.ObjectNode;
 final class ServiceNodeCalls {
     private ServiceNodeCalls() {}
 
-    static ApiResult nodes(RequestContext ask, String name) {
+    static ApiResult listNodeSuitability(RequestContext ask, String name) {
         return HttpResult.json(
                 200,
                 ApiJson.list(NodeSuitability.of(Lookup.service(ask.view(), name), ask.view()).stream()
-                        .map(suitability -> portrait(ask, suitability))
+                        .map(suitability -> toJson(ask, suitability))
                         .toList()));
     }
 
-    private static ObjectNode portrait(RequestContext ask, NodeSuitability.NodeVerdict suitability) {
+    private static ObjectNode toJson(RequestContext ask, NodeSuitability.NodeVerdict suitability) {
         ObjectNode node = JsonNodeFactory.instance.objectNode();
         node.put("ID", suitability.node().value());
         node.put("Hostname", ask.view().nodes().require(suitability.node()).hostname());

@@ -77,8 +77,8 @@ public final class ServiceRules {
 
     private static void checkTask(TaskSpec task) {
         task.resources().ifPresent(resources -> {
-            resources.limits().ifPresent(limit -> checkAmounts(limit.nanoCpus(), limit.memoryBytes()));
-            resources.reservations().ifPresent(kept -> checkAmounts(kept.nanoCpus(), kept.memoryBytes()));
+            resources.limits().ifPresent(limit -> checkMinimumResources(limit.nanoCpus(), limit.memoryBytes()));
+            resources.reservations().ifPresent(kept -> checkMinimumResources(kept.nanoCpus(), kept.memoryBytes()));
             checkSwap(resources);
         });
         task.restartPolicy().ifPresent(policy -> {
@@ -89,10 +89,10 @@ public final class ServiceRules {
         task.containerSpec().ifPresent(ServiceRules::checkContainer);
     }
 
-    private static void checkAmounts(long nanoCpus, long memoryBytes) {
+    private static void checkMinimumResources(long nanoCpus, long memoryBytes) {
         if (nanoCpus != 0 && nanoCpus < LEAST_CPU) {
             throw ApiRefusal.invalid(
-                    "invalid cpu value %s: Must be at least 0.001".formatted(shortest(nanoCpus / 1e9)));
+                    "invalid cpu value %s: Must be at least 0.001".formatted(formatDecimal(nanoCpus / 1e9)));
         }
         if (memoryBytes != 0 && memoryBytes < LEAST_MEMORY) {
             throw ApiRefusal.invalid("invalid memory value %d: Must be at least 4MiB".formatted(memoryBytes));
@@ -116,7 +116,7 @@ public final class ServiceRules {
         }
     }
 
-    private static String shortest(double value) {
+    private static String formatDecimal(double value) {
         return new BigDecimal(String.format(Locale.ROOT, "%.6g", value))
                 .stripTrailingZeros()
                 .toPlainString();
@@ -133,11 +133,11 @@ public final class ServiceRules {
         try {
             var _ = Constraint.parse(constraint);
         } catch (Constraint.Malformed malformed) {
-            throw unknown(String.valueOf(malformed.getMessage()));
+            throw unknownRpcError(String.valueOf(malformed.getMessage()));
         }
     }
 
-    private static ApiRefusal unknown(String reason) {
+    private static ApiRefusal unknownRpcError(String reason) {
         return new ApiRefusal(500, "Unknown", reason);
     }
 
@@ -193,11 +193,11 @@ public final class ServiceRules {
 
     /// Every node would reject a task with an unknown placeholder, again and again.
     private static void checkTemplates(ContainerSpec container, Map<String, String> labels) {
-        TaskTemplate template = TaskTemplate.ofAny(labels);
+        TaskTemplate template = TaskTemplate.forValidation(labels);
         if (template.expand(container.hostname()).isEmpty()) {
             throw ApiRefusal.invalid("expanding hostname failed: %s; %s".formatted(container.hostname(), PLACEHOLDERS));
         }
-        if (template.hostname(container.hostname()).isEmpty()) {
+        if (template.expandHostname(container.hostname()).isEmpty()) {
             throw ApiRefusal.invalid("the hostname has more than 253 characters, or its template needs too much work");
         }
         for (String variable : container.env()) {
@@ -208,15 +208,15 @@ public final class ServiceRules {
     }
 
     private static void checkHealth(ContainerSpec.HealthConfig health) {
-        checkLeast("Interval", health.interval());
-        checkLeast("Timeout", health.timeout());
+        checkHealthDuration("Interval", health.interval());
+        checkHealthDuration("Timeout", health.timeout());
         if (health.retries() < 0) {
             throw ApiRefusal.invalid("ContainerSpec: Retries in HealthConfig cannot be negative");
         }
-        checkLeast("StartPeriod", health.startPeriod());
+        checkHealthDuration("StartPeriod", health.startPeriod());
     }
 
-    private static void checkLeast(String what, Optional<Duration> duration) {
+    private static void checkHealthDuration(String what, Optional<Duration> duration) {
         if (duration.filter(given -> !given.isZero() && given.compareTo(Duration.ofMillis(1)) < 0)
                 .isPresent()) {
             throw ApiRefusal.invalid("ContainerSpec: %s in HealthConfig cannot be less than 1ms".formatted(what));
@@ -254,7 +254,7 @@ public final class ServiceRules {
     }
 
     private static void checkAddress(PortConfig port) {
-        port.writtenAddress().ifPresent(written -> {
+        port.explicitAddress().ifPresent(written -> {
             String address = PortAddresses.canonical(written)
                     .orElseThrow(() ->
                             ApiRefusal.invalid("EndpointSpec: the text after @ in the port's name \"%s\" is not %s"

@@ -19,72 +19,72 @@ final class ServiceSpecJson {
 
     /// Checks the values in a client's JSON, adds Docker's defaults, and reads it.
     static ServiceSpec read(ObjectNode tree) {
-        ObjectNode task = child(tree, "TaskTemplate").orElseThrow(ServiceSpecJson::mismatched);
+        ObjectNode task = child(tree, "TaskTemplate").orElseThrow(ServiceSpecJson::runtimeMismatchError);
         String runtime = task.path("Runtime").asString("");
         if (!runtime.isEmpty() && !runtime.equals("container")) {
             throw new ApiRefusal(
                     501, "rpc error: code = Unimplemented desc = RuntimeSpec: unimplemented runtime in service spec");
         }
-        ObjectNode container = child(task, "ContainerSpec").orElseThrow(ServiceSpecJson::mismatched);
+        ObjectNode container = child(task, "ContainerSpec").orElseThrow(ServiceSpecJson::runtimeMismatchError);
         task.put("Runtime", "container");
         if (container.path("Isolation").asString("").isEmpty()) {
             container.put("Isolation", "default");
         }
-        checkWords(tree, task, container);
-        settleMode(tree);
+        checkEnumFields(tree, task, container);
+        normalizeMode(tree);
         dropDefaultUpdateOfJob(tree);
-        child(tree, "EndpointSpec").ifPresent(endpoint -> absent(endpoint, "Mode", "vip"));
+        child(tree, "EndpointSpec").ifPresent(endpoint -> putIfAbsent(endpoint, "Mode", "vip"));
         return Bodies.bind(tree, ServiceSpec.class);
     }
 
-    private static ApiRefusal mismatched() {
+    private static ApiRefusal runtimeMismatchError() {
         return new ApiRefusal(400, "mismatched Runtime and *Spec fields");
     }
 
-    private static void checkWords(ObjectNode tree, ObjectNode task, ObjectNode container) {
+    private static void checkEnumFields(ObjectNode tree, ObjectNode task, ObjectNode container) {
         for (JsonNode mount : container.path("Mounts")) {
             // Docker reads a missing type as the first of its list.
             String type = mount.path("Type").asString("").toLowerCase(Locale.ROOT);
             if (type.isEmpty() || MOUNT_TYPES.contains(type)) {
                 ((ObjectNode) mount).put("Type", type.isEmpty() ? "bind" : type);
             }
-            word(mount, "Type", MOUNT_TYPES, "invalid MountType: \"%s\"");
+            checkEnumField(mount, "Type", MOUNT_TYPES, "invalid MountType: \"%s\"");
         }
-        word(
+        checkEnumField(
                 task.path("RestartPolicy"),
                 "Condition",
                 List.of("none", "on-failure", "any"),
                 "invalid RestartCondition: \"%s\"");
         for (String update : List.of("UpdateConfig", "RollbackConfig")) {
-            word(
+            checkEnumField(
                     tree.path(update),
                     "FailureAction",
                     List.of("pause", "continue", "rollback"),
                     "unrecognized update failure action %s");
-            word(tree.path(update), "Order", List.of("stop-first", "start-first"), "unrecognized update order %s");
+            checkEnumField(tree.path(update), "Order", List.of("stop-first", "start-first"), "unrecognized update order %s");
         }
         JsonNode endpoint = tree.path("EndpointSpec");
-        word(endpoint, "Mode", List.of("vip", "dnsrr"), "invalid ResolutionMode: \"%s\"");
+        checkEnumField(endpoint, "Mode", List.of("vip", "dnsrr"), "invalid ResolutionMode: \"%s\"");
         for (JsonNode port : endpoint.path("Ports")) {
-            caseless(port, "Protocol", List.of("tcp", "udp", "sctp"), "invalid protocol: \"%s\"");
-            caseless(port, "PublishMode", List.of("ingress", "host"), "invalid PublishMode: \"%s\"");
+            checkEnumFieldIgnoringCase(port, "Protocol", List.of("tcp", "udp", "sctp"), "invalid protocol: \"%s\"");
+            checkEnumFieldIgnoringCase(port, "PublishMode", List.of("ingress", "host"), "invalid PublishMode: \"%s\"");
         }
     }
 
-    private static void word(JsonNode node, String key, List<String> words, String refusal) {
+    private static void checkEnumField(JsonNode node, String key, List<String> words, String refusal) {
         String word = node.path(key).asString("");
         if (!word.isEmpty() && !words.contains(word)) {
             throw new ApiRefusal(400, refusal.formatted(word));
         }
     }
 
-    private static void caseless(JsonNode node, String key, List<String> words, String refusal) {
+    private static void checkEnumFieldIgnoringCase(JsonNode node, String key, List<String> words, String refusal) {
         if (!words.contains(node.path(key).asString("").toLowerCase(Locale.ROOT))) {
-            word(node, key, words, refusal);
+            checkEnumField(node, key, words, refusal);
         }
     }
 
-    private static void settleMode(ObjectNode tree) {
+    private static void normalizeMode(ObjectNode tree) {
         ObjectNode mode = child(tree, "Mode").orElseGet(() -> tree.putObject("Mode"));
         mode.retain("Replicated", "Global", "ReplicatedJob", "GlobalJob");
         mode.properties().stream()
@@ -98,11 +98,11 @@ final class ServiceSpecJson {
         if (mode.isEmpty()) {
             mode.putObject("Replicated");
         }
-        child(mode, "Replicated").ifPresent(replicated -> absent(replicated, "Replicas", 1));
+        child(mode, "Replicated").ifPresent(replicated -> putIfAbsent(replicated, "Replicas", 1));
         // Docker's clients expect both fields.
         child(mode, "ReplicatedJob").ifPresent(job -> {
-            absent(job, "MaxConcurrent", 1);
-            absent(job, "TotalCompletions", job.path("MaxConcurrent"));
+            putIfAbsent(job, "MaxConcurrent", 1);
+            putIfAbsent(job, "TotalCompletions", job.path("MaxConcurrent"));
         });
     }
 
@@ -121,11 +121,11 @@ final class ServiceSpecJson {
         return tree.path(key) instanceof ObjectNode found ? Optional.of(found) : Optional.empty();
     }
 
-    private static ObjectNode grown(ObjectNode tree, String key) {
+    private static ObjectNode ensureChild(ObjectNode tree, String key) {
         return child(tree, key).orElseGet(() -> tree.putObject(key));
     }
 
-    private static void absent(ObjectNode tree, String key, Object value) {
+    private static void putIfAbsent(ObjectNode tree, String key, Object value) {
         if (tree.path(key).isMissingNode() || tree.path(key).isNull()) {
             tree.set(key, Codec.JSON.tree(value));
         }
@@ -134,22 +134,22 @@ final class ServiceSpecJson {
     /// The spec with defaults for missing values (`insertDefaults=true`).
     static ObjectNode withDefaults(ServiceSpec spec) {
         ObjectNode tree = (ObjectNode) Codec.JSON.tree(spec);
-        ObjectNode task = grown(tree, "TaskTemplate");
-        ObjectNode container = grown(task, "ContainerSpec");
-        absent(container, "StopGracePeriod", Duration.ofSeconds(10));
-        absent(container, "DNSConfig", Map.of());
-        absent(task, "Resources", Map.of());
-        absent(task, "Placement", Map.of());
-        fill(grown(task, "RestartPolicy"), Codec.JSON.tree(TaskSpec.DEFAULT_RESTART));
-        fill(grown(tree, "UpdateConfig"), Codec.JSON.tree(ServiceSpec.DEFAULT_UPDATE));
-        fill(grown(tree, "RollbackConfig"), Codec.JSON.tree(ServiceSpec.DEFAULT_UPDATE));
+        ObjectNode task = ensureChild(tree, "TaskTemplate");
+        ObjectNode container = ensureChild(task, "ContainerSpec");
+        putIfAbsent(container, "StopGracePeriod", Duration.ofSeconds(10));
+        putIfAbsent(container, "DNSConfig", Map.of());
+        putIfAbsent(task, "Resources", Map.of());
+        putIfAbsent(task, "Placement", Map.of());
+        fillDefaults(ensureChild(task, "RestartPolicy"), Codec.JSON.tree(TaskSpec.DEFAULT_RESTART));
+        fillDefaults(ensureChild(tree, "UpdateConfig"), Codec.JSON.tree(ServiceSpec.DEFAULT_UPDATE));
+        fillDefaults(ensureChild(tree, "RollbackConfig"), Codec.JSON.tree(ServiceSpec.DEFAULT_UPDATE));
         // Defaults were added at the end. Reading the tree restores Docker's order of fields.
         return (ObjectNode) Codec.JSON.tree(Codec.JSON.bind(tree, ServiceSpec.class));
     }
 
-    private static void fill(ObjectNode tree, JsonNode defaults) {
+    private static void fillDefaults(ObjectNode tree, JsonNode defaults) {
         for (Map.Entry<String, JsonNode> entry : defaults.properties()) {
-            absent(tree, entry.getKey(), entry.getValue());
+            putIfAbsent(tree, entry.getKey(), entry.getValue());
         }
     }
 }

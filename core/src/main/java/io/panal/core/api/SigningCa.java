@@ -12,7 +12,7 @@ import tools.jackson.databind.node.ObjectNode;
 public record SigningCa(String certificate, String key) {
     /// @param spec the spec as the client has sent it
     static SigningCa of(JsonNode spec) {
-        ObjectNode authority = FieldNames.caseless(spec.path("CAConfig"));
+        ObjectNode authority = FieldNames.caseInsensitive(spec.path("CAConfig"));
         return new SigningCa(
                 authority.path("SigningCACert").asString(""),
                 authority.path("SigningCAKey").asString(""));
@@ -26,7 +26,7 @@ public record SigningCa(String certificate, String key) {
         if (key.isEmpty()
                 && !certificate.isEmpty()
                 && spec.caConfig().externalCas().isEmpty()) {
-            throw ExternalCas.noSigner();
+            throw ExternalCas.noSignerError();
         }
     }
 

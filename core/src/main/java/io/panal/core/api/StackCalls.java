@@ -36,20 +36,20 @@ final class StackCalls {
             Map<String, String> images,
             List<String> changed) {}
 
-    static ApiResult releases(RequestContext ask, String stack) {
-        StackHistory history = history(ask, stack);
+    static ApiResult listReleases(RequestContext ask, String stack) {
+        StackHistory history = requireVisibleHistory(ask, stack);
         List<ReleaseJson> shown = new ArrayList<>();
         Map<String, ServiceSpec> previous = Map.of();
         for (StackRelease release : history.releases().reversed()) {
             Map<String, ServiceSpec> specs = new TreeMap<>();
             history.members(release).forEach(member -> specs.put(member.spec().name(), member.spec()));
-            shown.addFirst(shown(release, specs, previous));
+            shown.addFirst(toJson(release, specs, previous));
             previous = specs;
         }
         return HttpResult.json(200, new HistoryResponse(stack, shown));
     }
 
-    private static ReleaseJson shown(
+    private static ReleaseJson toJson(
             StackRelease release, Map<String, ServiceSpec> specs, Map<String, ServiceSpec> previous) {
         Map<String, String> images = new TreeMap<>();
         specs.forEach((name, spec) ->
@@ -70,10 +70,10 @@ final class StackCalls {
     }
 
     static ApiResult rollBack(RequestContext ask, String stack) {
-        StackHistory history = history(ask, stack);
+        StackHistory history = requireVisibleHistory(ask, stack);
         String requested = ask.query().text("release");
         Optional<StackRelease> target = requested.isEmpty()
-                ? history.previous()
+                ? history.defaultRollbackTarget()
                 : history.releases().stream()
                         .filter(release -> requested.equals(Integer.toString(release.number())))
                         .findFirst();
@@ -89,10 +89,10 @@ final class StackCalls {
                 done -> HttpResult.json(200, new RollbackResponse(number, done.warnings())));
     }
 
-    private static StackHistory history(RequestContext ask, String stack) {
+    private static StackHistory requireVisibleHistory(RequestContext ask, String stack) {
         var history = new StackHistory(stack, ask.view());
         if (history.releases().isEmpty()
-                || ask.visibility().filter(user -> !user.rights().views(stack)).isPresent()) {
+                || ask.visibility().filter(user -> !user.rights().canView(stack)).isPresent()) {
             throw new ApiRefusal(404, "stack %s has no recorded release".formatted(stack));
         }
         return history;

@@ -15,18 +15,18 @@ final class SwarmCalls {
 
     private SwarmCalls() {}
 
-    static Cluster cluster(RequestContext ask) {
-        return ask.view().cluster().orElseThrow(() -> ApiRefusal.missing("cluster", "default"));
+    static Cluster requireCluster(RequestContext ask) {
+        return ask.view().cluster().orElseThrow(() -> ApiRefusal.notFound("cluster", "default"));
     }
 
     static ApiResult update(RequestContext ask) {
-        ObjectNode tree = Bodies.object(ask.request(), Cluster.ClusterSpec.class);
-        long version = Bodies.version(ask.request(), "swarm");
+        ObjectNode tree = Bodies.parseObject(ask.request(), Cluster.ClusterSpec.class);
+        long version = Bodies.parseVersion(ask.request(), "swarm");
         String name = tree.path("Name").asString("");
         if (!name.isEmpty() && !name.equals("default")) {
             throw ApiRefusal.invalid("swarm spec must be named \"default\"");
         }
-        Cluster cluster = cluster(ask);
+        Cluster cluster = requireCluster(ask);
         // Fields that the client omits stay the same.
         ObjectNode whole = (ObjectNode) ApiJson.cluster(cluster).path("Spec");
         merge(whole, tree);
@@ -37,34 +37,34 @@ final class SwarmCalls {
                 .isPresent()) {
             throw ApiRefusal.invalid("minimum certificate expiry time is: 1h0m0s");
         }
-        spec.allowed().stream()
+        spec.allowedHostAccess().stream()
                 .filter(subject -> !TaskExtensions.SUBJECTS.contains(subject))
                 .findFirst()
                 .ifPresent(unknown -> {
                     throw ApiRefusal.invalid("services cannot be allowed \"%s\": choose from %s"
                             .formatted(unknown, String.join(", ", TaskExtensions.SUBJECTS)));
                 });
-        ExternalCas.checkForm(spec.caConfig().externalCas());
-        Optional<Cluster.Rotation> rotation = rotation(ask, cluster, spec, SigningCa.of(tree));
-        Cluster.ClusterSpec settled = ExternalCas.settled(cluster, spec, rotation, ask.keys());
+        ExternalCas.validateEndpoints(spec.caConfig().externalCas());
+        Optional<Cluster.Rotation> rotation = caRotationIfRequested(ask, cluster, spec, SigningCa.of(tree));
+        Cluster.ClusterSpec settled = ExternalCas.resolveAndValidate(cluster, spec, rotation, ask.keys());
         Cluster.JoinTokens present = cluster.authority().joinTokens();
         var fresh = new Command.FreshKeys(
                 new Cluster.JoinTokens(
-                        ask.query().isSet("rotateWorkerToken") ? rotated(present.worker(), ask) : "",
-                        ask.query().isSet("rotateManagerToken") ? rotated(present.manager(), ask) : ""),
+                        ask.query().isSet("rotateWorkerToken") ? rotateToken(present.worker(), ask) : "",
+                        ask.query().isSet("rotateManagerToken") ? rotateToken(present.manager(), ask) : ""),
                 rotation,
-                unlockKey(ask, cluster, spec));
+                newUnlockKeyIfNeeded(ask, cluster, spec));
         return new Submit(new Command.UpdateCluster(version, settled, fresh), _ -> HttpResult.empty(200));
     }
 
-    private static Optional<Cluster.Rotation> rotation(
+    private static Optional<Cluster.Rotation> caRotationIfRequested(
             RequestContext ask, Cluster cluster, Cluster.ClusterSpec spec, SigningCa given) {
         given.check(spec);
         boolean isForced =
                 spec.caConfig().forceRotate() != cluster.spec().caConfig().forceRotate();
         return isForced || !given.certificate().isEmpty()
                 ? Optional.of(ask.keys()
-                        .rotation(
+                        .prepareRotation(
                                 cluster.authority(),
                                 given.certificate(),
                                 given.key(),
@@ -72,7 +72,7 @@ final class SwarmCalls {
                 : Optional.empty();
     }
 
-    private static Optional<String> unlockKey(RequestContext ask, Cluster cluster, Cluster.ClusterSpec spec) {
+    private static Optional<String> newUnlockKeyIfNeeded(RequestContext ask, Cluster cluster, Cluster.ClusterSpec spec) {
         boolean isAsked = ask.query().isSet("rotateManagerUnlockKey")
                 || cluster.unlockKey().isEmpty();
         return spec.encryptionConfig().autoLockManagers() && isAsked
@@ -94,7 +94,7 @@ final class SwarmCalls {
 
     /// The new token keeps the digest of the swarm's CA certificate. Its last part, 25 characters of base 36, is
     /// the secret.
-    private static String rotated(String token, RequestContext ask) {
+    private static String rotateToken(String token, RequestContext ask) {
         return token.substring(0, token.lastIndexOf('-') + 1) + ask.freshName().get();
     }
 }

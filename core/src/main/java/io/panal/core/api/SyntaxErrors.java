@@ -20,129 +20,129 @@ public final class SyntaxErrors {
     }
 
     /// Returns the error; empty if the text is one valid JSON value.
-    public static Optional<String> of(String text) {
+    public static Optional<String> find(String text) {
         if (text.isBlank()) {
             return Optional.of("EOF");
         }
         try {
             var scanner = new SyntaxErrors(text);
-            scanner.value("looking for beginning of value", 0);
+            scanner.scanValue("looking for beginning of value", 0);
             return scanner.isAtEnd() ? Optional.empty() : Optional.of("unexpected content after JSON");
         } catch (SyntaxException wrong) {
             return Optional.of(String.valueOf(wrong.getMessage()));
         }
     }
 
-    private void value(String context, int depth) {
-        char first = next();
+    private void scanValue(String context, int depth) {
+        char first = nextNonSpace();
         if (depth > 500) {
             throw new SyntaxException("exceeded max depth");
         }
         switch (first) {
-            case '{' -> object(depth);
-            case '[' -> array(depth);
-            case '"' -> string();
-            case 't' -> literal("true");
-            case 'f' -> literal("false");
-            case 'n' -> literal("null");
-            case '-', '0', '1', '2', '3', '4', '5', '6', '7', '8', '9' -> number(first);
-            default -> throw wrong(first, context);
+            case '{' -> scanObject(depth);
+            case '[' -> scanArray(depth);
+            case '"' -> scanString();
+            case 't' -> scanLiteral("true");
+            case 'f' -> scanLiteral("false");
+            case 'n' -> scanLiteral("null");
+            case '-', '0', '1', '2', '3', '4', '5', '6', '7', '8', '9' -> scanNumber(first);
+            default -> throw invalidCharacter(first, context);
         }
     }
 
-    private void object(int depth) {
-        char head = next();
+    private void scanObject(int depth) {
+        char head = nextNonSpace();
         while (head != '}') {
             if (head != '"') {
-                throw wrong(head, "looking for beginning of object key string");
+                throw invalidCharacter(head, "looking for beginning of object key string");
             }
-            string();
+            scanString();
             expect(':', "after object key");
-            value("looking for beginning of value", depth + 1);
-            head = next();
+            scanValue("looking for beginning of value", depth + 1);
+            head = nextNonSpace();
             if (head == ',') {
-                head = next();
+                head = nextNonSpace();
                 if (head == '}') {
-                    throw wrong(head, "looking for beginning of object key string");
+                    throw invalidCharacter(head, "looking for beginning of object key string");
                 }
             } else if (head != '}') {
-                throw wrong(head, "after object key:value pair");
+                throw invalidCharacter(head, "after object key:value pair");
             }
         }
     }
 
-    private void array(int depth) {
-        if (next() == ']') {
+    private void scanArray(int depth) {
+        if (nextNonSpace() == ']') {
             return;
         }
         at--;
         while (true) {
-            value("looking for beginning of value", depth + 1);
-            char separator = next();
+            scanValue("looking for beginning of value", depth + 1);
+            char separator = nextNonSpace();
             if (separator == ']') {
                 return;
             }
             if (separator != ',') {
-                throw wrong(separator, "after array element");
+                throw invalidCharacter(separator, "after array element");
             }
         }
     }
 
-    private void string() {
+    private void scanString() {
         while (true) {
-            char c = raw();
+            char c = nextCharacter();
             if (c == '"') {
                 return;
             }
             if (c < ' ') {
-                throw wrong(c, "in string literal");
+                throw invalidCharacter(c, "in string literal");
             }
             if (c == '\\') {
-                char escaped = raw();
+                char escaped = nextCharacter();
                 if ("\"\\/bfnrtu".indexOf(escaped) < 0) {
-                    throw wrong(escaped, "in string escape code");
+                    throw invalidCharacter(escaped, "in string escape code");
                 }
             }
         }
     }
 
-    private void literal(String word) {
+    private void scanLiteral(String word) {
         for (int i = 1; i < word.length(); i++) {
-            char c = raw();
+            char c = nextCharacter();
             if (c != word.charAt(i)) {
-                throw wrong(c, "in literal %s (expecting '%s')".formatted(word, word.charAt(i)));
+                throw invalidCharacter(c, "in literal %s (expecting '%s')".formatted(word, word.charAt(i)));
             }
         }
     }
 
     /// @param first the number's first character, which was already read
-    private void number(char first) {
-        char head = first == '-' ? digit("in numeric literal") : first;
+    private void scanNumber(char first) {
+        char head = first == '-' ? expectDigit("in numeric literal") : first;
         if (head != '0') {
-            digits();
+            skipDigits();
         }
         if (isNext(".")) {
             at++;
-            char _ = digit("after decimal point in numeric literal");
-            digits();
+            char _ = expectDigit("after decimal point in numeric literal");
+            skipDigits();
         }
         if (isNext("eE")) {
             at++;
             at += isNext("+-") ? 1 : 0;
-            char _ = digit("in exponent of numeric literal");
-            digits();
+            char _ = expectDigit("in exponent of numeric literal");
+            skipDigits();
         }
     }
 
-    private char digit(String context) {
-        char c = raw();
+    private char expectDigit(String context) {
+        char c = nextCharacter();
         if (c < '0' || c > '9') {
-            throw wrong(c, context);
+            throw invalidCharacter(c, context);
         }
         return c;
     }
 
-    private void digits() {
+    private void skipDigits() {
         while (isNext("0123456789")) {
             at++;
         }
@@ -153,9 +153,9 @@ public final class SyntaxErrors {
     }
 
     private void expect(char expected, String context) {
-        char c = next();
+        char c = nextNonSpace();
         if (c != expected) {
-            throw wrong(c, context);
+            throw invalidCharacter(c, context);
         }
     }
 
@@ -170,24 +170,24 @@ public final class SyntaxErrors {
         }
     }
 
-    private char next() {
+    private char nextNonSpace() {
         skipSpace();
-        return raw();
+        return nextCharacter();
     }
 
-    private char raw() {
+    private char nextCharacter() {
         if (at >= text.length()) {
             throw new SyntaxException("unexpected EOF");
         }
         return text.charAt(at++);
     }
 
-    private static SyntaxException wrong(char c, String context) {
-        return new SyntaxException("invalid character %s %s".formatted(quoted(c), context));
+    private static SyntaxException invalidCharacter(char c, String context) {
+        return new SyntaxException("invalid character %s %s".formatted(quote(c), context));
     }
 
     /// Quotes an unexpected character like Go's `encoding/json`.
-    private static String quoted(char c) {
+    private static String quote(char c) {
         return switch (c) {
             case '\'' -> "'\\''";
             case '\n' -> "'\\n'";

@@ -28,7 +28,7 @@ final class TaskCalls {
     private TaskCalls() {}
 
     static ApiResult list(RequestContext ask) {
-        Filters filters = identified(ask, Filters.of(ask.query(), FILTERS));
+        Filters filters = resolveFilterNames(ask, Filters.of(ask.query(), FILTERS));
         for (String state : filters.all("desired-state")) {
             if (!STATES.contains(state)) {
                 throw new ApiRefusal(400, "Invalid desired-state filter: '%s'".formatted(state));
@@ -36,49 +36,49 @@ final class TaskCalls {
         }
         return new ApiResult.StreamedList(ApiJson.tasks(
                 ask.view(),
-                candidates(ask.view(), filters).filter(task -> ask.sees(task) && fits(ask.view(), task, filters))));
+                candidates(ask.view(), filters).filter(task -> ask.isVisible(task) && matchesFilters(ask.view(), task, filters))));
     }
 
     /// Uses an index where a filter allows it, because the client's progress display asks five times a second.
     /// Returns tasks in the order of their ids.
     private static Stream<Task> candidates(View view, Filters filters) {
         if (!filters.all("service").isEmpty()) {
-            return merged(filters.all("service").stream().map(id -> view.tasksOf(new Id<>(id))));
+            return unionById(filters.all("service").stream().map(id -> view.tasksOf(new Id<>(id))));
         }
         if (!filters.all("node").isEmpty()) {
-            return merged(filters.all("node").stream().map(id -> view.tasksOn(new Id<>(id))));
+            return unionById(filters.all("node").stream().map(id -> view.tasksOn(new Id<>(id))));
         }
         if (!filters.all("id").isEmpty()) {
-            return merged(filters.all("id").stream().map(view.tasks()::beginningWith));
+            return unionById(filters.all("id").stream().map(view.tasks()::findByIdPrefix));
         }
         if (!filters.all("label").isEmpty()) {
             // The tasks of a removed service have labels of their own.
-            return merged(view.servicesWithTasks()
+            return unionById(view.servicesWithTasks()
                     .filter(id -> view.services()
                             .find(id)
                             .map(service ->
-                                    filters.labels("label", service.spec().labels()))
+                                    filters.matchesLabels("label", service.spec().labels()))
                             .orElse(true))
                     .map(view::tasksOf));
         }
         return view.tasks().all().stream();
     }
 
-    private static Stream<Task> merged(Stream<Collection<Task>> groups) {
+    private static Stream<Task> unionById(Stream<Collection<Task>> groups) {
         NavigableSet<Task> all = new TreeSet<>(Comparator.comparing(Task::id));
         groups.forEach(all::addAll);
         return all.stream();
     }
 
     /// Replaces the names of services and nodes by their ids.
-    private static Filters identified(RequestContext ask, Filters filters) {
+    private static Filters resolveFilterNames(RequestContext ask, Filters filters) {
         Map<String, List<String>> values = new TreeMap<>(filters.values());
         values.computeIfPresent(
                 "service",
                 (_, names) -> names.stream()
                         .map(name -> Optional.of(Lookup.service(ask.view(), name))
-                                .filter(ask::sees)
-                                .orElseThrow(() -> ApiRefusal.missing("service", name))
+                                .filter(ask::isVisible)
+                                .orElseThrow(() -> ApiRefusal.notFound("service", name))
                                 .id()
                                 .value())
                         .toList());
@@ -97,15 +97,15 @@ final class TaskCalls {
         return new Filters(values);
     }
 
-    private static boolean fits(View view, Task task, Filters filters) {
-        return filters.exact("service", task.serviceId().value())
-                && filters.exact("node", task.nodeId().map(Object::toString).orElse(""))
-                && filters.exact("desired-state", task.desiredState().word())
-                && filters.prefix("id", task.id().value())
-                && filters.exact("runtime", "container")
-                && (filters.all("name").isEmpty() || filters.prefix("name", ApiJson.name(view, task)))
-                && (filters.all("label").isEmpty() || filters.labels("label", labels(view, task)))
-                && isOfSpecAsked(view, task, filters.all("_up-to-date"));
+    private static boolean matchesFilters(View view, Task task, Filters filters) {
+        return filters.matchesExactly("service", task.serviceId().value())
+                && filters.matchesExactly("node", task.nodeId().map(Object::toString).orElse(""))
+                && filters.matchesExactly("desired-state", task.desiredState().word())
+                && filters.matchesPrefix("id", task.id().value())
+                && filters.matchesExactly("runtime", "container")
+                && (filters.all("name").isEmpty() || filters.matchesPrefix("name", ApiJson.taskName(view, task)))
+                && (filters.all("label").isEmpty() || filters.matchesLabels("label", labels(view, task)))
+                && matchesUpToDateFilter(view, task, filters.all("_up-to-date"));
     }
 
     /// The labels of the task's service. If the service was removed, the labels of its containers: `docker stack
@@ -120,13 +120,13 @@ final class TaskCalls {
 
     /// An undocumented filter for the client's progress display: selects only tasks that match the service's
     /// present spec.
-    private static boolean isOfSpecAsked(View view, Task task, List<String> asked) {
+    private static boolean matchesUpToDateFilter(View view, Task task, List<String> asked) {
         if (asked.isEmpty()) {
             return true;
         }
         boolean current = view.services()
                 .find(task.serviceId())
-                .filter(service -> !new OutdatedTasks(view, service).is(task))
+                .filter(service -> !new OutdatedTasks(view, service).isOutdated(task))
                 .isPresent();
         return asked.contains(String.valueOf(current));
     }

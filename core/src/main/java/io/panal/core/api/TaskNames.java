@@ -33,23 +33,23 @@ public final class TaskNames {
 
     public static Optional<Found> find(View view, String name) {
         List<String> parts = List.of(name.split("\\.", -1));
-        return parts.size() == 1 ? byId(view, name) : byName(view, parts);
+        return parts.size() == 1 ? findById(view, name) : findByName(view, parts);
     }
 
-    private static Optional<Found> byName(View view, List<String> parts) {
+    private static Optional<Found> findByName(View view, List<String> parts) {
         if (parts.size() > 3) {
             return Optional.empty();
         }
         String task = parts.size() == 3 ? parts.get(2) : "";
         return view.serviceNamed(parts.get(0))
-                .flatMap(service -> best(
+                .flatMap(service -> bestMatch(
                         view.tasksOf(service.id()),
-                        each -> isPlace(each, parts.get(1))
+                        each -> matchesSlotOrNode(each, parts.get(1))
                                 && each.id().toString().startsWith(task)));
     }
 
     /// @param place a slot, or the id of a global service's node
-    private static boolean isPlace(Task task, String place) {
+    private static boolean matchesSlotOrNode(Task task, String place) {
         return task.origin().slot() == Task.Origin.GLOBAL
                 ? !place.isEmpty()
                         && task.nodeId()
@@ -59,32 +59,32 @@ public final class TaskNames {
                 : Integer.toString(task.origin().slot()).equals(place);
     }
 
-    private static Optional<Found> byId(View view, String id) {
+    private static Optional<Found> findById(View view, String id) {
         if (id.length() < SHORTEST_ID) {
             return Optional.empty();
         }
-        Optional<Found> task = best(view.tasks().beginningWith(id), _ -> true);
+        Optional<Found> task = bestMatch(view.tasks().findByIdPrefix(id), _ -> true);
         if (task.isPresent() || !CONTAINER_ID.matcher(id).matches()) {
             return task;
         }
         List<Task> claiming = view.tasks().all().stream()
-                .filter(each -> container(each)
+                .filter(each -> validContainerId(each)
                         .filter(containerId -> containerId.startsWith(id))
                         .isPresent())
                 .toList();
         // Nodes report these ids, and a compromised one may claim another's container to get its input.
-        return claiming.size() == 1 ? best(claiming, _ -> true) : Optional.empty();
+        return claiming.size() == 1 ? bestMatch(claiming, _ -> true) : Optional.empty();
     }
 
-    private static Optional<Found> best(Collection<Task> tasks, Predicate<Task> matches) {
+    private static Optional<Found> bestMatch(Collection<Task> tasks, Predicate<Task> matches) {
         return tasks.stream()
-                .filter(task -> task.nodeId().isPresent() && container(task).isPresent())
+                .filter(task -> task.nodeId().isPresent() && validContainerId(task).isPresent())
                 .filter(matches)
                 .max(BEST)
-                .map(task -> new Found(task, container(task).orElseThrow()));
+                .map(task -> new Found(task, validContainerId(task).orElseThrow()));
     }
 
-    private static Optional<String> container(Task task) {
+    private static Optional<String> validContainerId(Task task) {
         return task.status()
                 .containerId()
                 .filter(id ->

@@ -24,7 +24,7 @@ public final class UserCalls {
 
     private record Body(Optional<User.Rights> rights, Optional<User.Key> key) {}
 
-    public static ObjectNode shown(User user) {
+    public static ObjectNode toJson(User user) {
         ObjectNode node = JsonNodeFactory.instance
                 .objectNode()
                 .put("ID", user.id().value())
@@ -45,29 +45,29 @@ public final class UserCalls {
         return new ApiResult.StreamedList(ask.view().users().all().stream()
                 .filter(user -> !user.isRemoved())
                 .sorted(Comparator.comparing(User::name))
-                .map(UserCalls::shown));
+                .map(UserCalls::toJson));
     }
 
     static User require(RequestContext ask, String name) {
-        return ask.view().userNamed(name).orElseThrow(() -> ApiRefusal.missing("user", name));
+        return ask.view().userNamed(name).orElseThrow(() -> ApiRefusal.notFound("user", name));
     }
 
     static ApiResult create(RequestContext ask, String name) {
-        check(List.of(name), "[a-z0-9][a-z0-9_.-]{0,63}", "name for a user: use lower-case letters, digits and _.-");
-        return put(read(ask, new Id<>(ask.freshName().get()), Meta.UNSTAMPED, name), 0);
+        requireAllMatch(List.of(name), "[a-z0-9][a-z0-9_.-]{0,63}", "name for a user: use lower-case letters, digits and _.-");
+        return submitUser(parseUser(ask, new Id<>(ask.freshName().get()), Meta.UNSTAMPED, name), 0);
     }
 
     static ApiResult update(RequestContext ask, String name) {
         User user = require(ask, name);
-        return put(read(ask, user.id(), user.meta(), name), Bodies.version(ask.request(), "user"));
+        return submitUser(parseUser(ask, user.id(), user.meta(), name), Bodies.parseVersion(ask.request(), "user"));
     }
 
     static ApiResult remove(RequestContext ask, String name) {
         User user = require(ask, name);
-        return put(user.removed(), user.meta().version().index());
+        return submitUser(user.markRemoved(), user.meta().version().index());
     }
 
-    private static ApiResult put(User user, long version) {
+    private static ApiResult submitUser(User user, long version) {
         return new ApiResult.Submit(
                 new Command.PutUser(user, version),
                 done -> ApiResult.HttpResult.json(
@@ -78,22 +78,22 @@ public final class UserCalls {
                                 .set("Warnings", Codec.JSON.tree(done.warnings()))));
     }
 
-    private static User read(RequestContext ask, Id<User> id, Meta meta, String name) {
-        Body body = Codec.JSON.readWhole(ask.request().body().getBytes(UTF_8), Body.class);
+    private static User parseUser(RequestContext ask, Id<User> id, Meta meta, String name) {
+        Body body = Codec.JSON.readStrict(ask.request().body().getBytes(UTF_8), Body.class);
         User.Rights rights = body.rights().orElseThrow(() -> new ApiRefusal(400, "a user needs Rights"));
         User.Key key = body.key()
                 .filter(given -> given.expiresAt() != null)
                 .orElseThrow(() -> new ApiRefusal(400, "a user needs a Key that expires"));
         User.Grants grants = rights.grants();
-        check(List.of(key.fingerprint()), "[0-9a-f]{64}", "fingerprint");
-        Stream.of(rights.view(), rights.deploy()).forEach(names -> check(names, NAME, "name of a stack"));
+        requireAllMatch(List.of(key.fingerprint()), "[0-9a-f]{64}", "fingerprint");
+        Stream.of(rights.view(), rights.deploy()).forEach(names -> requireAllMatch(names, NAME, "name of a stack"));
         Stream.of(grants.networks(), grants.secrets(), grants.repositories())
-                .forEach(names -> check(names, NAME, "name of a network or a secret"));
-        check(
+                .forEach(names -> requireAllMatch(names, NAME, "name of a network or a secret"));
+        requireAllMatch(
                 grants.names(),
                 "(\\*\\.)?[a-z0-9][a-z0-9.-]{0,252}",
                 "host name, such as shop.example.com or *.example.com");
-        check(grants.ports(), "[1-9][0-9]{0,3}|[1-6][0-9]{4}", "port");
+        requireAllMatch(grants.ports(), "[1-9][0-9]{0,3}|[1-6][0-9]{4}", "port");
         if (rights.nanoCpus() < 0 || rights.memoryBytes() < 0) {
             throw new ApiRefusal(400, "a quota cannot be negative: write 0 for none");
         }
@@ -103,7 +103,7 @@ public final class UserCalls {
                     "no task fits into a quota of %d bytes: write at least 4M, with a unit"
                             .formatted(rights.memoryBytes()));
         }
-        check(
+        requireAllMatch(
                 grants.features().orElse(List.of()),
                 String.join("|", Grant.words()),
                 "grant: choose from " + String.join(", ", Grant.words()));
@@ -118,7 +118,7 @@ public final class UserCalls {
         return new User(id, meta, name, rights.withFeatures(features), key, false);
     }
 
-    private static void check(List<String> values, String pattern, String what) {
+    private static void requireAllMatch(List<String> values, String pattern, String what) {
         if (values.size() > LIST_MAX) {
             throw new ApiRefusal(400, "a user's lists have at most %d entries".formatted(LIST_MAX));
         }

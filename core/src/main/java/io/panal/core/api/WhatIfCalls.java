@@ -22,7 +22,7 @@ final class WhatIfCalls {
         return new ApiResult.Costly(now -> {
             var forecast = new Forecast(Forecast.of(node, isDrain, ask.view(), now).consequences().stream()
                     .filter(consequence -> !isBrief || consequence.severity() != Severity.NOTE)
-                    .flatMap(consequence -> visible(consequence, ask).stream())
+                    .flatMap(consequence -> filterForUser(consequence, ask).stream())
                     .toList());
             return ApiResult.HttpResult.json(
                     200,
@@ -36,17 +36,17 @@ final class WhatIfCalls {
     }
 
     /// Each user may list the managers and the addresses.
-    private static Optional<Consequence> visible(Consequence consequence, RequestContext ask) {
+    private static Optional<Consequence> filterForUser(Consequence consequence, RequestContext ask) {
         if (ask.visibility().isEmpty()) {
             return Optional.of(consequence);
         }
         Problem.Subject object = consequence.object();
         if (List.of("service", "volume").contains(object.type())) {
-            return ask.view().find(object.type(), object.id()).filter(ask::sees).map(_ -> consequence);
+            return ask.view().find(object.type(), object.id()).filter(ask::isVisible).map(_ -> consequence);
         }
         return consequence.kind() == Consequence.Kind.REGISTRY_LOST
                 ? Optional.empty()
                 : Optional.of(
-                        consequence.cure().isEmpty() ? consequence : consequence.withCure("ask an administrator"));
+                        consequence.cure().isEmpty() ? consequence : consequence.withRemedy("ask an administrator"));
     }
 }

@@ -16,14 +16,14 @@ final class ApiNamingStrategy extends PropertyNamingStrategies.NamingBase {
         for (int end = 1; end <= component.length(); end++) {
             if (end == component.length() || Character.isUpperCase(component.charAt(end))) {
                 String word = Character.toUpperCase(component.charAt(start)) + component.substring(start + 1, end);
-                spelled.append(inCapitals(word));
+                spelled.append(capitalizeAcronym(word));
                 start = end;
             }
         }
         return spelled.toString();
     }
 
-    private static String inCapitals(String word) {
+    private static String capitalizeAcronym(String word) {
         return switch (word) {
             case "Id", "Os", "Tty", "Uid", "Gid", "Pid", "Tls" -> word.toUpperCase(Locale.ROOT);
             case "Cpus" -> "CPUs";

@@ -54,13 +54,13 @@ import tools.jackson.dataformat.smile.SmileWriteFeature;
 public final class Codec {
     /// The Engine API's JSON; as in Docker, names are not case-sensitive.
     public static final Codec JSON =
-            new Codec(configured(JsonMapper.builder().enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_PROPERTIES)));
+            new Codec(buildMapper(JsonMapper.builder().enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_PROPERTIES)));
 
     /// The compact binary format, with the same field names.
     ///
     /// Half of a surrogate pair, which JSON can express and UTF-8 cannot, becomes U+FFFD, as in Docker.
     public static final Codec BINARY =
-            new Codec(configured(SmileMapper.builder().enable(SmileWriteFeature.LENIENT_UTF_ENCODING)));
+            new Codec(buildMapper(SmileMapper.builder().enable(SmileWriteFeature.LENIENT_UTF_ENCODING)));
 
     /// The most memory that a worker's message may take as objects: enough for reports about 8,000 tasks.
     public static final int MEMORY_BYTES_MAX = 16 << 20;
@@ -92,7 +92,7 @@ public final class Codec {
                 .build();
     }
 
-    private static <M extends ObjectMapper, B extends MapperBuilder<M, B>> M configured(B builder) {
+    private static <M extends ObjectMapper, B extends MapperBuilder<M, B>> M buildMapper(B builder) {
         JsonSetter.Value empties = JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY, Nulls.AS_EMPTY);
         return builder.propertyNamingStrategy(new ApiNamingStrategy())
                 .changeDefaultPropertyInclusion(
@@ -124,8 +124,8 @@ public final class Codec {
     }
 
     /// An instant in both formats: like Go's `time.RFC3339Nano`, without zeros at the end of the fraction.
-    public static String text(Instant moment) {
-        return InstantTexts.text(moment);
+    public static String formatInstant(Instant moment) {
+        return InstantTexts.format(moment);
     }
 
     /// The field name of a record's component in both formats.
@@ -230,7 +230,7 @@ public final class Codec {
     /// Reads text that a person wrote, and rejects unknown fields.
     ///
     /// @throws Malformed if the bytes do not contain such a record, or contain fields that it does not have
-    public <T> T readWhole(byte[] bytes, Class<T> type) {
+    public <T> T readStrict(byte[] bytes, Class<T> type) {
         try {
             return mapper.readerFor(type)
                     .with(
@@ -244,13 +244,13 @@ public final class Codec {
                     refused.getCause() instanceof IllegalArgumentException invalid ? invalid.getMessage() : null;
             throw new Malformed(reason == null ? refused.getOriginalMessage() : reason, refused);
         } catch (MismatchedInputException other) {
-            throw new Malformed("%s has a value of the wrong type".formatted(place(other)), other);
+            throw new Malformed("%s has a value of the wrong type".formatted(describeErrorPath(other)), other);
         } catch (JacksonException malformed) {
             throw new Malformed(malformed);
         }
     }
 
-    private static String place(JacksonException where) {
+    private static String describeErrorPath(JacksonException where) {
         String names = where.getPath().stream()
                 .map(JacksonException.Reference::getPropertyName)
                 .filter(Objects::nonNull)
@@ -353,7 +353,7 @@ public final class Codec {
 
         @Override
         public void serialize(Instant value, JsonGenerator out, SerializationContext context) {
-            out.writeString(text(value));
+            out.writeString(formatInstant(value));
         }
     }
 

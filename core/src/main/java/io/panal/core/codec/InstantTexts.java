@@ -18,19 +18,19 @@ final class InstantTexts {
 
     private InstantTexts() {}
 
-    static String text(Instant moment) {
+    static String format(Instant moment) {
         if (moment.isBefore(FIRST) || moment.isAfter(LAST)) {
             return moment.toString();
         }
         LocalDateTime time = LocalDateTime.ofEpochSecond(moment.getEpochSecond(), 0, ZoneOffset.UTC);
         char[] text = (FORM + "Z").toCharArray();
-        put(time.getYear(), text, 4);
-        put(time.getMonthValue(), text, 7);
-        put(time.getDayOfMonth(), text, 10);
-        put(time.getHour(), text, 13);
-        put(time.getMinute(), text, 16);
-        put(time.getSecond(), text, POINT);
-        put(moment.getNano(), text, FORM.length());
+        putDigits(time.getYear(), text, 4);
+        putDigits(time.getMonthValue(), text, 7);
+        putDigits(time.getDayOfMonth(), text, 10);
+        putDigits(time.getHour(), text, 13);
+        putDigits(time.getMinute(), text, 16);
+        putDigits(time.getSecond(), text, POINT);
+        putDigits(moment.getNano(), text, FORM.length());
         int end = moment.getNano() == 0 ? POINT : FORM.length();
         while (end > POINT && text[end - 1] == '0') {
             end--;
@@ -39,7 +39,7 @@ final class InstantTexts {
         return new String(text, 0, end + 1);
     }
 
-    private static void put(int number, char[] text, int end) {
+    private static void putDigits(int number, char[] text, int end) {
         for (int rest = number, at = end - 1; rest > 0; rest /= 10, at--) {
             text[at] = (char) ('0' + rest % 10);
         }
@@ -47,21 +47,21 @@ final class InstantTexts {
 
     /// @throws DateTimeException if the text is no time of RFC 3339
     static Instant parse(String text) {
-        if (!isUsual(text)) {
+        if (!matchesUtcTemplate(text)) {
             return OffsetDateTime.parse(text).toInstant();
         }
         return LocalDateTime.of(
-                        number(text, 0, 4),
-                        number(text, 5, 7),
-                        number(text, 8, 10),
-                        number(text, 11, 13),
-                        number(text, 14, 16),
-                        number(text, 17, POINT),
-                        number(text, POINT + 1, FORM.length()))
+                        parseDigits(text, 0, 4),
+                        parseDigits(text, 5, 7),
+                        parseDigits(text, 8, 10),
+                        parseDigits(text, 11, 13),
+                        parseDigits(text, 14, 16),
+                        parseDigits(text, 17, POINT),
+                        parseDigits(text, POINT + 1, FORM.length()))
                 .toInstant(ZoneOffset.UTC);
     }
 
-    private static boolean isUsual(String text) {
+    private static boolean matchesUtcTemplate(String text) {
         int end = text.length() - 1;
         boolean isUsual = end >= POINT && end <= FORM.length() && text.charAt(end) == 'Z';
         for (int at = 0; isUsual && at < end; at++) {
@@ -72,7 +72,7 @@ final class InstantTexts {
     }
 
     /// Missing digits of the fraction count as zeros.
-    private static int number(String text, int from, int to) {
+    private static int parseDigits(String text, int from, int to) {
         int number = 0;
         for (int at = from; at < to; at++) {
             number = number * 10 + (at < text.length() - 1 ? text.charAt(at) - '0' : 0);

@@ -16,7 +16,7 @@ public final class JsonTrees {
     /// `Long`, `BigInteger`, `Double` or `Boolean`. Null stands for JSON's null, and for the end of the input.
     ///
     /// @throws tools.jackson.core.JacksonException if the input is not JSON
-    public static @Nullable Object value(JsonParser parser) {
+    public static @Nullable Object readValue(JsonParser parser) {
         JsonToken token = parser.currentToken();
         if (token == null) {
             return null;
@@ -27,19 +27,19 @@ public final class JsonTrees {
                 while (parser.nextToken() != JsonToken.END_OBJECT) {
                     String name = parser.currentName();
                     parser.nextToken();
-                    map.put(name, value(parser));
+                    map.put(name, readValue(parser));
                 }
                 yield map;
             }
             case START_ARRAY -> {
                 List<@Nullable Object> list = new ArrayList<>();
                 while (parser.nextToken() != JsonToken.END_ARRAY) {
-                    list.add(value(parser));
+                    list.add(readValue(parser));
                 }
                 yield list;
             }
             case VALUE_STRING -> parser.getString();
-            case VALUE_NUMBER_INT -> number(parser);
+            case VALUE_NUMBER_INT -> readInteger(parser);
             case VALUE_NUMBER_FLOAT -> parser.getDoubleValue();
             case VALUE_TRUE -> true;
             case VALUE_FALSE -> false;
@@ -49,7 +49,7 @@ public final class JsonTrees {
         };
     }
 
-    private static Object number(JsonParser parser) {
+    private static Object readInteger(JsonParser parser) {
         return switch (parser.getNumberType()) {
             case INT, LONG -> parser.getLongValue();
             case BIG_INTEGER, FLOAT, DOUBLE, BIG_DECIMAL -> parser.getBigIntegerValue();

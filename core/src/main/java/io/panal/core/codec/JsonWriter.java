@@ -21,32 +21,32 @@ public final class JsonWriter {
     }
 
     public String write(@Nullable Object value) {
-        value(value);
+        writeValue(value);
         return out.toString();
     }
 
-    private void value(@Nullable Object value) {
+    private void writeValue(@Nullable Object value) {
         if (value instanceof Map<?, ?> map) {
-            object(map);
+            writeObject(map);
             return;
         }
         if (value instanceof Collection<?> list) {
-            array(list);
+            writeArray(list);
             return;
         }
         if (value instanceof Double number) {
-            out.append(decimal(number));
+            out.append(formatDouble(number));
             return;
         }
         boolean plain = value == null || value instanceof Number || value instanceof Boolean;
         if (plain) {
             out.append(value);
         } else {
-            string(String.valueOf(value));
+            writeString(String.valueOf(value));
         }
     }
 
-    private void object(Map<?, ?> map) {
+    private void writeObject(Map<?, ?> map) {
         if (map.isEmpty()) {
             out.append("{}");
             return;
@@ -55,18 +55,18 @@ public final class JsonWriter {
         depth++;
         boolean first = true;
         for (Map.Entry<?, ?> entry : map.entrySet()) {
-            separate(first);
+            writeSeparator(first);
             first = false;
-            string(String.valueOf(entry.getKey()));
+            writeString(String.valueOf(entry.getKey()));
             out.append(indentation.isEmpty() ? ":" : ": ");
-            value(entry.getValue());
+            writeValue(entry.getValue());
         }
         depth--;
-        line();
+        writeLineBreak();
         out.append('}');
     }
 
-    private void array(Collection<?> list) {
+    private void writeArray(Collection<?> list) {
         if (list.isEmpty()) {
             out.append("[]");
             return;
@@ -75,29 +75,29 @@ public final class JsonWriter {
         depth++;
         boolean first = true;
         for (Object element : list) {
-            separate(first);
+            writeSeparator(first);
             first = false;
-            value(element);
+            writeValue(element);
         }
         depth--;
-        line();
+        writeLineBreak();
         out.append(']');
     }
 
-    private void separate(boolean first) {
+    private void writeSeparator(boolean first) {
         if (!first) {
             out.append(',');
         }
-        line();
+        writeLineBreak();
     }
 
-    private void line() {
+    private void writeLineBreak() {
         if (!indentation.isEmpty()) {
             out.append('\n').repeat(indentation, depth);
         }
     }
 
-    private static String decimal(double number) {
+    private static String formatDouble(double number) {
         double size = Math.abs(number);
         if (size != 0 && (size < 1e-6 || size >= 1e21)) {
             return Double.toString(number)
@@ -108,15 +108,15 @@ public final class JsonWriter {
         return new BigDecimal(Double.toString(number)).stripTrailingZeros().toPlainString();
     }
 
-    private void string(String text) {
+    private void writeString(String text) {
         out.append('"');
         for (int i = 0; i < text.length(); i++) {
-            character(text.charAt(i));
+            writeEscaped(text.charAt(i));
         }
         out.append('"');
     }
 
-    private void character(char c) {
+    private void writeEscaped(char c) {
         switch (c) {
             case '"' -> out.append("\\\"");
             case '\\' -> out.append("\\\\");

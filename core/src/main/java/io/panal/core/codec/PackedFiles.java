@@ -55,18 +55,18 @@ public record PackedFiles(List<Entry> entries) {
     public PackedFiles {
         entries = List.copyOf(entries);
         if (entries.isEmpty() || entries.size() > MOST_ENTRIES) {
-            throw damaged("they have %d entries".formatted(entries.size()));
+            throw corruptionError("they have %d entries".formatted(entries.size()));
         }
         Map<String, Kind> seen = new TreeMap<>();
         for (Entry entry : entries) {
-            boolean fits = seen.isEmpty() ? entry.path().isEmpty() && entry.kind() != Kind.LINK : isBelow(entry, seen);
+            boolean fits = seen.isEmpty() ? entry.path().isEmpty() && entry.kind() != Kind.LINK : isValidChild(entry, seen);
             if (!fits || (entry.mode() & ~PERMISSIONS) != 0 || seen.put(entry.path(), entry.kind()) != null) {
-                throw damaged("the entry \"%s\" is not allowed".formatted(entry.path()));
+                throw corruptionError("the entry \"%s\" is not allowed".formatted(entry.path()));
             }
         }
     }
 
-    private static boolean isBelow(Entry entry, Map<String, Kind> seen) {
+    private static boolean isValidChild(Entry entry, Map<String, Kind> seen) {
         int slash = entry.path().lastIndexOf('/');
         String name = entry.path().substring(slash + 1);
         return slash != 0
@@ -75,7 +75,7 @@ public record PackedFiles(List<Entry> entries) {
                 && seen.get(entry.path().substring(0, Math.max(0, slash))) == Kind.DIRECTORY;
     }
 
-    private static IllegalArgumentException damaged(String reason) {
+    private static IllegalArgumentException corruptionError(String reason) {
         return new IllegalArgumentException("the packed files of a config or secret are damaged: " + reason);
     }
 
@@ -94,30 +94,30 @@ public record PackedFiles(List<Entry> entries) {
         try {
             while (in.hasRemaining()) {
                 entries.add(new Entry(
-                        new String(piece(in), UTF_8),
-                        kind(in.get()),
+                        new String(readLengthPrefixed(in), UTF_8),
+                        decodeKind(in.get()),
                         in.getInt(),
                         new Owner(in.getInt(), in.getInt()),
-                        piece(in)));
+                        readLengthPrefixed(in)));
             }
         } catch (BufferUnderflowException _) {
-            throw damaged("they end too early");
+            throw corruptionError("they end too early");
         }
         return Optional.of(new PackedFiles(entries));
     }
 
-    private static Kind kind(byte letter) {
+    private static Kind decodeKind(byte letter) {
         return Arrays.stream(Kind.values())
-                .filter(kind -> letter(kind) == letter)
+                .filter(kind -> encodeKind(kind) == letter)
                 .findFirst()
-                .orElseThrow(() -> damaged("an entry has an unknown type"));
+                .orElseThrow(() -> corruptionError("an entry has an unknown type"));
     }
 
-    private static byte letter(Kind kind) {
+    private static byte encodeKind(Kind kind) {
         return (byte) kind.name().charAt(0);
     }
 
-    private static byte[] piece(ByteBuffer in) {
+    private static byte[] readLengthPrefixed(ByteBuffer in) {
         int length = in.getInt();
         if (length < 0 || length > in.remaining()) {
             throw new BufferUnderflowException();
@@ -127,20 +127,20 @@ public record PackedFiles(List<Entry> entries) {
         return piece;
     }
 
-    public byte[] packed() {
+    public byte[] serialize() {
         ByteBuffer out = ByteBuffer.allocate(
                 BEGINNING.length + entries.stream().mapToInt(Entry::bytes).sum());
         out.put(BEGINNING);
         for (Entry entry : entries) {
             byte[] path = entry.path().getBytes(UTF_8);
-            out.putInt(path.length).put(path).put(letter(entry.kind())).putInt(entry.mode());
+            out.putInt(path.length).put(path).put(encodeKind(entry.kind())).putInt(entry.mode());
             out.putInt(entry.owner().user()).putInt(entry.owner().group());
             out.putInt(entry.content().length).put(entry.content());
         }
         return out.array();
     }
 
-    public Entry top() {
+    public Entry root() {
         return entries.getFirst();
     }
 }

@@ -24,7 +24,7 @@ public final class Release {
     private static final ClassValue<Boolean> MAY_BE_NEWER = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> type) {
-            return mayBeNewer(type, new LinkedHashSet<>());
+            return hasSinceAnnotation(type, new LinkedHashSet<>());
         }
     };
 
@@ -43,7 +43,7 @@ public final class Release {
     /// @return empty if every release can
     public static Optional<String> neededBy(Object value) {
         Set<String> marks = new LinkedHashSet<>();
-        collectMarks(value, marks);
+        collectSinceVersions(value, marks);
         return marks.stream().max(Comparator.comparing(Version::parse));
     }
 
@@ -65,7 +65,7 @@ public final class Release {
     ///
     /// @param needed the oldest release that can read it; empty if all can
     /// @throws IllegalStateException if this program is older
-    public static void mustRead(String needed) {
+    public static void requireAtLeast(String needed) {
         if (isOlder(CURRENT, needed)) {
             throw new IllegalStateException(
                     "the swarm uses features of Panal %s, but this is %s: install %s or later on this node"
@@ -73,30 +73,30 @@ public final class Release {
         }
     }
 
-    private static void collectMarks(Object value, Set<String> marks) {
+    private static void collectSinceVersions(Object value, Set<String> marks) {
         if (value instanceof Optional<?> optional) {
-            optional.ifPresent(element -> collectMarks(element, marks));
+            optional.ifPresent(element -> collectSinceVersions(element, marks));
         } else if (value instanceof Collection<?> elements) {
-            elements.forEach(element -> collectMarks(element, marks));
+            elements.forEach(element -> collectSinceVersions(element, marks));
         } else if (value instanceof Map<?, ?> map) {
-            collectMarks(map.values(), marks);
+            collectSinceVersions(map.values(), marks);
         } else if (value instanceof Record record && MAY_BE_NEWER.get(record.getClass())) {
             Optional.ofNullable(record.getClass().getAnnotation(Since.class))
                     .map(Since::value)
                     .ifPresent(marks::add);
             for (RecordComponent component : COMPONENTS.get(record.getClass())) {
-                valueOf(component, record).ifPresent(held -> {
+                nonDefaultValue(component, record).ifPresent(held -> {
                     Optional.ofNullable(component.getAnnotation(Since.class))
                             .map(Since::value)
                             .ifPresent(marks::add);
-                    collectMarks(held, marks);
+                    collectSinceVersions(held, marks);
                 });
             }
         }
     }
 
     /// @return empty if the value is the default that an older release assumes
-    private static Optional<Object> valueOf(RecordComponent component, Record record) {
+    private static Optional<Object> nonDefaultValue(RecordComponent component, Record record) {
         try {
             component.getAccessor().trySetAccessible();
             return Optional.ofNullable(component.getAccessor().invoke(record)).filter(value -> !isEmpty(value));
@@ -117,22 +117,22 @@ public final class Release {
         };
     }
 
-    private static boolean mayBeNewer(Type type, Set<Type> seen) {
+    private static boolean hasSinceAnnotation(Type type, Set<Type> seen) {
         return switch (type) {
             case ParameterizedType generic ->
-                mayBeNewer(generic.getRawType(), seen)
+                hasSinceAnnotation(generic.getRawType(), seen)
                         || Arrays.stream(generic.getActualTypeArguments())
-                                .anyMatch(argument -> mayBeNewer(argument, seen));
+                                .anyMatch(argument -> hasSinceAnnotation(argument, seen));
             case Class<?> known
             when seen.add(known) ->
                 known.isAnnotationPresent(Since.class)
                         || Stream.ofNullable(known.getPermittedSubclasses())
                                 .flatMap(Arrays::stream)
-                                .anyMatch(one -> mayBeNewer(one, seen))
+                                .anyMatch(one -> hasSinceAnnotation(one, seen))
                         || Stream.ofNullable(known.getRecordComponents())
                                 .flatMap(Arrays::stream)
                                 .anyMatch(part -> part.isAnnotationPresent(Since.class)
-                                        || mayBeNewer(part.getGenericType(), seen));
+                                        || hasSinceAnnotation(part.getGenericType(), seen));
             default -> false;
         };
     }

@@ -80,7 +80,7 @@ public final class DecisionHistory {
     }
 
     /// Adds entries. Each replaces an earlier state of its series.
-    public DecisionHistory with(List<DecisionEntry> entries) {
+    public DecisionHistory withEntries(List<DecisionEntry> entries) {
         DecisionHistory next = this;
         for (DecisionEntry entry : entries) {
             next = next.withEntry(entry);

@@ -35,54 +35,54 @@ public final class DecisionTexts {
     public static DecisionSummary summarize(Decision decision) {
         return switch (decision) {
             case Decision.NodeDown(String node, String reason) ->
-                new Builder(Category.NODE, Subject.ofNode(node), "down").warn(reason);
+                new Builder(Category.NODE, Subject.ofNode(node), "down").buildWarning(reason);
             case Decision.NodeBack(String node) ->
-                new Builder(Category.NODE, Subject.ofNode(node), "back").inform("it has connected again");
+                new Builder(Category.NODE, Subject.ofNode(node), "back").buildInfo("it has connected again");
             case Decision.AddressMove(String address, String from, String to, AddressReason reason) ->
                 new Builder(Category.NODE, Subject.ofAddress(address), "moved")
-                        .between(from, to)
-                        .inform(reason.sentence());
+                        .withFromAndTo(from, to)
+                        .buildInfo(reason.sentence());
             case Decision.Replacement replacement ->
                 new Builder(Category.ROUTINE, subjectOf(replacement.service()), "tasks replaced")
-                        .with("node", replacement.node())
-                        .inform(replacement.reason().sentence());
+                        .withDetail("node", replacement.node())
+                        .buildInfo(replacement.reason().sentence());
             case Decision.Scale(Service service, long from, long to, String reason) ->
                 new Builder(Category.ROUTINE, subjectOf(service), "scaled")
-                        .between(from, to)
-                        .inform(reason);
+                        .withFromAndTo(from, to)
+                        .buildInfo(reason);
             case Decision.Rollback(Service service, String reason, String _, Decision.Initiator by) ->
                 new Builder(Category.CHANGE, subjectOf(service), "rolled back")
-                        .by(by)
+                        .withInitiator(by)
                         .build(reason, by == Decision.Initiator.LEADER);
             case Decision.StackRollback(String stack, int release) ->
                 new Builder(Category.CHANGE, new Subject("stack", stack, stack), "rolled back")
-                        .with("release", release)
-                        .inform(Decision.USER_REQUEST);
+                        .withDetail("release", release)
+                        .buildInfo(Decision.USER_REQUEST);
             case Decision.UpdatePause(Service service, boolean isRollback, String reason, String _) ->
                 new Builder(Category.CHANGE, subjectOf(service), isRollback ? "rollback paused" : "update paused")
-                        .warn(reason);
+                        .buildWarning(reason);
             case Decision.RebalanceStart(Service service, int tasks, Decision.Initiator by) ->
                 new Builder(Category.CHANGE, subjectOf(service), "rebalancing")
-                        .with("tasks", tasks)
-                        .inform(by == Decision.Initiator.USER ? Decision.USER_REQUEST : "its members share a node");
+                        .withDetail("tasks", tasks)
+                        .buildInfo(by == Decision.Initiator.USER ? Decision.USER_REQUEST : "its members share a node");
             case Decision.Move move ->
                 new Builder(Category.CHANGE, subjectOf(move.volume()), "moved")
-                        .between(move.from(), move.to())
-                        .inform(move.reason().sentence());
+                        .withFromAndTo(move.from(), move.to())
+                        .buildInfo(move.reason().sentence());
             case Decision.Failover failover ->
                 new Builder(Category.FAILOVER, subjectOf(failover.volume()), "failed over")
-                        .between(failover.from(), failover.to())
-                        .by(failover.by())
-                        .with("loss", formatLoss(failover.loss()))
-                        .warn(failover.reason().sentence());
+                        .withFromAndTo(failover.from(), failover.to())
+                        .withInitiator(failover.by())
+                        .withDetail("loss", formatLoss(failover.loss()))
+                        .buildWarning(failover.reason().sentence());
             case Decision.FailoverUndone undone ->
                 new Builder(Category.FAILOVER, subjectOf(undone.volume()), "failover undone")
-                        .between(undone.from(), undone.to())
-                        .inform(undone.reason().sentence());
+                        .withFromAndTo(undone.from(), undone.to())
+                        .buildInfo(undone.reason().sentence());
             case Decision.FailoverPostponed(Volume volume, String node, String reason) ->
                 new Builder(Category.POSTPONEMENT, subjectOf(volume), "failover postponed")
-                        .with("node", node)
-                        .warn(reason);
+                        .withDetail("node", node)
+                        .buildWarning(reason);
         };
     }
 
@@ -124,26 +124,26 @@ public final class DecisionTexts {
             this.action = action;
         }
 
-        Builder with(String key, Object detail) {
+        Builder withDetail(String key, Object detail) {
             if (!detail.toString().isEmpty()) {
                 details.put(key, Printable.line(detail.toString(), DecisionSummary.CHARACTERS_MAX));
             }
             return this;
         }
 
-        Builder between(Object from, Object to) {
-            return with("from", from).with("to", to);
+        Builder withFromAndTo(Object from, Object to) {
+            return withDetail("from", from).withDetail("to", to);
         }
 
-        Builder by(Decision.Initiator initiator) {
-            return with("by", initiator.name().toLowerCase(Locale.ROOT));
+        Builder withInitiator(Decision.Initiator initiator) {
+            return withDetail("by", initiator.name().toLowerCase(Locale.ROOT));
         }
 
-        DecisionSummary inform(String reason) {
+        DecisionSummary buildInfo(String reason) {
             return build(reason, false);
         }
 
-        DecisionSummary warn(String reason) {
+        DecisionSummary buildWarning(String reason) {
             return build(reason, true);
         }
 

@@ -54,7 +54,7 @@ public final class ExpansionBudget {
                         .orElse(0L);
         boolean isExceeded = bytes + ofOthers > FileTemplate.SWARM_BYTES_MAX
                 && bytes
-                        > previous.map(service -> readTemplateBytes(service, view))
+                        > previous.map(service -> storedTemplateBytes(service, view))
                                 .orElse(0L);
         return isExceeded
                 ? Optional.of("the swarm cannot take %s: use smaller templates, or fewer replicas"
@@ -64,7 +64,7 @@ public final class ExpansionBudget {
 
     /// What a deployer's stack would have beyond its share; empty if it fits.
     public static Optional<String> excessOfStack(ServiceSpec spec, String stack, View view) {
-        TaskTemplate template = TaskTemplate.ofAny(spec.labels()).confined();
+        TaskTemplate template = TaskTemplate.forValidation(spec.labels()).withDeployerBudget();
         if (spec.taskTemplate().containerSpec().stream()
                 .flatMap(container -> container.env().stream())
                 .anyMatch(variable -> template.expand(variable).isEmpty())) {
@@ -78,17 +78,17 @@ public final class ExpansionBudget {
         TaskFileSizes files = TaskFileSizes.measure(spec.taskTemplate(), spec.labels(), view);
         Optional<Service> previous = view.serviceNamed(spec.name());
         Collection<Service> services = view.servicesOfStack(stack);
-        if (sumIfGrowing(
+        if (totalIfGrowing(
                         measureTemplates(spec, files, view),
                         previous,
                         services,
-                        service -> readTemplateBytes(service, view))
+                        service -> storedTemplateBytes(service, view))
                 > STACK_BYTES_MAX) {
             return Optional.of(describeTemplates(STACK_BYTES_MAX));
         }
         ToLongFunction<Service> storedCopies =
                 service -> measureCopies(service.spec(), view.footprints().filesOf(service.revision()), view);
-        return sumIfGrowing(measureCopies(spec, files, view), previous, services, storedCopies) > STACK_FILES_BYTES_MAX
+        return totalIfGrowing(measureCopies(spec, files, view), previous, services, storedCopies) > STACK_FILES_BYTES_MAX
                 ? Optional.of("more than %d MiB of secrets and configs for all tasks together"
                         .formatted(STACK_FILES_BYTES_MAX >> 20))
                 : Optional.empty();
@@ -114,7 +114,7 @@ public final class ExpansionBudget {
 
     /// Returns the sum to which the services would grow; 0 if the change adds nothing, so that a service beyond a
     /// budget can be scaled down.
-    private static long sumIfGrowing(
+    private static long totalIfGrowing(
             long bytes, Optional<Service> previous, Collection<Service> services, ToLongFunction<Service> stored) {
         long growth =
                 bytes == 0 ? 0 : bytes - previous.stream().mapToLong(stored).sum();
@@ -125,7 +125,7 @@ public final class ExpansionBudget {
     /// count until they are replaced.
     private static long measureCopies(ServiceSpec spec, TaskFileSizes files, View view) {
         return spec.peakTasks(view.nodes().size()) * files.copiedBytes()
-                + sumOverTasks(
+                + totalOverLiveTasks(
                         spec,
                         view,
                         revision -> Math.max(
@@ -136,7 +136,7 @@ public final class ExpansionBudget {
     private static long measureTemplates(ServiceSpec spec, TaskFileSizes files, View view) {
         return Math.max(
                 Footprints.measureTemplates(spec, files, view.nodes().size()),
-                sumOverTasks(
+                totalOverLiveTasks(
                         spec,
                         view,
                         revision -> view.footprints().filesOf(revision.id()).templateBytes() == 0
@@ -145,17 +145,17 @@ public final class ExpansionBudget {
                                         .templateBytes()));
     }
 
-    private static long readTemplateBytes(Service service, View view) {
+    private static long storedTemplateBytes(Service service, View view) {
         return Math.max(
                 view.footprints().of(service).templateBytesOn(view.nodes().size()),
-                sumOverTasks(
+                totalOverLiveTasks(
                         service.spec(),
                         view,
                         revision -> view.footprints().filesOf(revision.id()).templateBytes()));
     }
 
     /// Adds up a size over the live tasks of the stored service with this spec's name.
-    private static long sumOverTasks(ServiceSpec spec, View view, ToLongFunction<Revision> bytesOfTask) {
+    private static long totalOverLiveTasks(ServiceSpec spec, View view, ToLongFunction<Revision> bytesOfTask) {
         long sum = 0;
         for (Revision revision : view.serviceNamed(spec.name())
                 .map(stored -> view.revisionsOf(stored.id()))

@@ -51,7 +51,7 @@ public final class TaskPayloads {
         long left = bytesMax;
         for (StoredFile reference :
                 references.stream().filter(StoredFile::isTemplate).toList()) {
-            Optional<String> file = template.filled(reference.data(), left);
+            Optional<String> file = template.expand(reference.data(), left);
             if (file.isEmpty()) {
                 return Optional.empty();
             }

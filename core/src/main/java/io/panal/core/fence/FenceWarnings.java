@@ -24,22 +24,22 @@ public final class FenceWarnings {
 
     public static Optional<String> of(ServiceSpec spec, View view, UnclaimedVolumes unclaimed) {
         if (spec.isFenced()) {
-            return Optional.of(price(spec, view));
+            return Optional.of(quorumWarning(spec, view));
         }
-        return unfenced(
+        return findDoubleWriterRisk(
                         spec,
                         mount -> hasSharedOptions(mount)
                                 || (mount.type().equals("volume")
                                         && VolumeUse.driverOptions(mount).isEmpty()
                                         && unclaimed.isShared(mount.source(), view)))
-                .map(FenceWarnings::withCure);
+                .map(FenceWarnings::withRemedy);
     }
 
     /// For the host's paths that a service binds, which only a host can judge.
     ///
     /// @param typeOf gives the type of the file system on which an absolute path lies
     public static Optional<String> ofBinds(ServiceSpec spec, UnaryOperator<String> typeOf) {
-        return unfenced(
+        return findDoubleWriterRisk(
                         spec,
                         mount -> (mount.type().equals("bind")
                                         ? Optional.of(mount.source())
@@ -49,10 +49,10 @@ public final class FenceWarnings {
                                                 .matcher(typeOf.apply(path))
                                                 .matches())
                                 .isPresent())
-                .map(FenceWarnings::withCure);
+                .map(FenceWarnings::withRemedy);
     }
 
-    public static String price(ServiceSpec spec, View view) {
+    public static String quorumWarning(ServiceSpec spec, View view) {
         boolean isStartFirst = spec.updateConfig()
                 .filter(update -> update.order() == ServiceSpec.Order.START_FIRST)
                 .isPresent();
@@ -67,14 +67,14 @@ public final class FenceWarnings {
                         isStartFirst ? ". It is updated stop-first, not start-first" : "");
     }
 
-    private static String withCure(String danger) {
+    private static String withRemedy(String danger) {
         return "%s. Give the service the label %s=true, or false if two writers do no harm"
                 .formatted(danger, Label.FENCE.key());
     }
 
     /// The danger, if the only task of a service without the label writes to shared storage, and can change its
     /// node.
-    public static Optional<String> unfenced(ServiceSpec spec, Predicate<ContainerSpec.Mount> isShared) {
+    public static Optional<String> findDoubleWriterRisk(ServiceSpec spec, Predicate<ContainerSpec.Mount> isShared) {
         if (spec.replicas() != 1
                 || spec.mounts().isEmpty()
                 || spec.isFenced()
@@ -86,7 +86,7 @@ public final class FenceWarnings {
             return Optional.empty();
         }
         return spec.mounts().stream()
-                .filter(mount -> !mount.readOnly() && !VolumeUse.allowsWriters(mount.volumeLabels()))
+                .filter(mount -> !mount.readOnly() && !VolumeUse.allowsManyWriters(mount.volumeLabels()))
                 .filter(mount ->
                         !VolumeUse.driverOptions(mount).getOrDefault("o", "").matches("(.*,)?ro(,.*)?"))
                 .filter(isShared)

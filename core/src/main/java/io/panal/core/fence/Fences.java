@@ -44,7 +44,7 @@ public final class Fences {
 
     /// Returns whether all managers and these nodes know extended leases and handovers.
     public static boolean supportsHandovers(View view, List<Id<Node>> nodes) {
-        return Stream.concat(view.logHolders().stream(), nodes.stream().flatMap(id -> view.nodes().find(id).stream()))
+        return Stream.concat(view.nodesWithRaftLog().stream(), nodes.stream().flatMap(id -> view.nodes().find(id).stream()))
                 .noneMatch(node -> Release.isOlder(node.release(), HANDOVER_RELEASE));
     }
 
@@ -54,22 +54,22 @@ public final class Fences {
     }
 
     /// Whether the task is fenced, and certainly acts no more.
-    public static boolean isSilenced(Task task, View view) {
+    public static boolean isCertainlyStopped(Task task, View view) {
         Task stored = view.tasks().find(task.id()).orElse(task);
         return stored.isLeased() && stored.isEnded();
     }
 
     /// The status of a task whose lease has ended. It has not failed, so it uses up no attempt to restart.
-    public static TaskStatus lapsed(Instant now) {
+    public static TaskStatus leaseExpiredStatus(Instant now) {
         return TaskStatus.of(now, TaskState.SHUTDOWN, "shutdown")
-                .because(
+                .withError(
                         TaskStatus.Reason.LEASE_ENDED,
                         "ended by its fence: its node had no leader with a quorum for %d s"
                                 .formatted(LEASE.toSeconds()));
     }
 
     /// Whether the node's release knows fences.
-    public static boolean isKnownTo(Node node) {
+    public static boolean isSupportedBy(Node node) {
         return node.description()
                 .filter(said -> Release.isOlder(said.engine().engineVersion(), RELEASE))
                 .isEmpty();
@@ -84,7 +84,7 @@ public final class Fences {
         // The only task of a service may have had another slot before.
         String name = spec.get().name();
         Collection<Task> others =
-                spec.get().replicas() == 1 ? view.tasksFencedAs(name) : view.tasksFencedAs(name, waiting);
+                spec.get().replicas() == 1 ? view.fencedTasksOfService(name) : view.fencedTasksInSlot(name, waiting);
         return others.stream()
                 .filter(other -> other.isLeased() || spec.get().isFenced())
                 .findFirst();

@@ -34,10 +34,10 @@ final class AddressProblems {
     private final List<Node> living;
     private final List<Node> holders;
 
-    /// @param what its cause lacks the address
+    /// @param condition its cause lacks the address
     /// @param witnesses it is a problem when these nodes have not changed for `grace`
     /// @param culprit the node whose own problem explains it
-    private record Fault(Condition what, List<Node> witnesses, Duration grace, Optional<Node> culprit) {}
+    private record Fault(Condition condition, List<Node> witnesses, Duration grace, Optional<Node> culprit) {}
 
     AddressProblems(MovingAddress address, View view) {
         this.address = address;
@@ -45,7 +45,7 @@ final class AddressProblems {
         group = AddressCandidates.group(address, view);
         candidates = AddressCandidates.of(address, view);
         living = candidates.stream().filter(node -> !node.isDown()).toList();
-        holders = holders();
+        holders = findHolders();
     }
 
     static List<Problem> of(Observation seen) {
@@ -55,15 +55,15 @@ final class AddressProblems {
     }
 
     /// The newest last. A node without a daemon still holds the address if another one hears it.
-    private List<Node> holders() {
+    private List<Node> findHolders() {
         List<Node> claiming = group.stream()
-                .filter(node -> state(node).heldSince().isPresent())
-                .sorted(Comparator.comparing(node -> state(node).heldSince().orElseThrow()))
+                .filter(node -> reportedState(node).heldSince().isPresent())
+                .sorted(Comparator.comparing(node -> reportedState(node).heldSince().orElseThrow()))
                 .toList();
         List<Node> ready = claiming.stream()
                 .filter(node -> node.status().state() == Node.State.READY)
                 .toList();
-        if (!ready.isEmpty() || living.stream().noneMatch(node -> state(node).isReady())) {
+        if (!ready.isEmpty() || living.stream().noneMatch(node -> reportedState(node).isReady())) {
             return ready;
         }
         return Stream.concat(claiming.reversed().stream(), group.stream().filter(Node::isDown))
@@ -71,7 +71,7 @@ final class AddressProblems {
                 .toList();
     }
 
-    private AddressReport.State state(Node node) {
+    private AddressReport.State reportedState(Node node) {
         return node.addressReport()
                 .stateOf(address.address())
                 .orElseGet(() -> new AddressReport.State(address.address(), Optional.empty(), false, ""));
@@ -80,18 +80,18 @@ final class AddressProblems {
     AddressStatus status() {
         Optional<Node> holder = holders.reversed().stream().findFirst();
         boolean isStarting = living.stream()
-                .map(this::state)
+                .map(this::reportedState)
                 .anyMatch(state -> !state.isReady() && state.error().isEmpty());
-        String faults = faults().stream().map(fault -> fault.what().cause()).collect(Collectors.joining("; "));
+        String faults = faults().stream().map(fault -> fault.condition().cause()).collect(Collectors.joining("; "));
         String well = isStarting ? "starting" : "ok";
         return new AddressStatus(
                 address.address(),
                 holder.map(Node::hostname).orElse(""),
-                holder.flatMap(node -> state(node).heldSince()),
+                holder.flatMap(node -> reportedState(node).heldSince()),
                 living.stream().map(Node::hostname).sorted().toList(),
                 address.constraints(),
                 address.hook(),
-                !isStarting && holders.size() == 1 && state(holders.getFirst()).isReady(),
+                !isStarting && holders.size() == 1 && reportedState(holders.getFirst()).isReady(),
                 faults.isEmpty() ? well : faults);
     }
 
@@ -107,9 +107,9 @@ final class AddressProblems {
                     .reduce(cluster.meta().updatedAt(), BinaryOperator.maxBy(Comparator.naturalOrder()));
             if (fault.grace().isZero() || seen.hasLasted(since, fault.grace())) {
                 String cause = "address %s: %s"
-                        .formatted(address.address(), fault.what().cause());
-                found.add(Problem.of(object, fault.what().withCause(cause).withSince(seen.dated(since)))
-                        .following(fault.culprit()));
+                        .formatted(address.address(), fault.condition().cause());
+                found.add(Problem.of(object, fault.condition().withCause(cause).withSince(seen.toWallClock(since)))
+                        .withRootCause(fault.culprit()));
             }
         }
         return found;
@@ -123,7 +123,7 @@ final class AddressProblems {
                 Kind.NETWORKS,
                 "hook",
                 workers.isEmpty() ? Condition.Severity.NOTE : Condition.Severity.WARNING,
-                seen.dated(cluster.meta().updatedAt()),
+                seen.toWallClock(cluster.meta().updatedAt()),
                 "address %s: workers get its hook's secret%s"
                         .formatted(
                                 address.address(),
@@ -137,7 +137,7 @@ final class AddressProblems {
         if (holders.isEmpty()) {
             Condition none = living.isEmpty()
                     ? Condition.critical(
-                            Kind.NETWORKS, "no holder, because no node that is up is a candidate", moreCandidates(lost))
+                            Kind.NETWORKS, "no holder, because no node that is up is a candidate", addCandidateRemedy(lost))
                     : Condition.critical(
                             Kind.NETWORKS,
                             "no holder among " + names(living),
@@ -163,17 +163,17 @@ final class AddressProblems {
             found.add(new Fault(several.withSubject("holders"), holders, heartbeat.multipliedBy(4), Optional.empty()));
         }
         living.stream()
-                .filter(node -> !state(node).error().isEmpty())
-                .map(this::failure)
+                .filter(node -> !reportedState(node).error().isEmpty())
+                .map(this::nodeErrorFault)
                 .forEach(found::add);
         living.stream().flatMap(this::blockedPorts).forEach(found::add);
         // Several holders see each other's MACs.
         if (holders.size() == 1) {
-            conflict(holders.getFirst()).ifPresent(found::add);
+            findAddressConflict(holders.getFirst()).ifPresent(found::add);
         }
         if (living.size() == 1) {
             Condition single = Condition.warning(
-                    Kind.NETWORKS, "a single candidate, so it is lost with " + names(living), moreCandidates(lost));
+                    Kind.NETWORKS, "a single candidate, so it is lost with " + names(living), addCandidateRemedy(lost));
             found.add(new Fault(single.withSubject("candidates"), group, Duration.ZERO, lost));
         }
         return found;
@@ -181,9 +181,9 @@ final class AddressProblems {
 
     /// Leaves port 80 out if all candidates close it, as an operator does who serves only HTTPS.
     private Stream<Fault> blockedPorts(Node node) {
-        return state(node).blockedPorts().stream()
+        return reportedState(node).blockedPorts().stream()
                 .filter(blocked -> blocked.isHttps()
-                        || !living.stream().allMatch(other -> state(other).blocks(blocked.port())))
+                        || !living.stream().allMatch(other -> reportedState(other).blocks(blocked.port())))
                 .map(blocked -> {
                     String cause = "on %s, %s".formatted(node.hostname(), blocked.describe());
                     String remedy = "on that node, find the rule with `nft list ruleset`, and let the port pass";
@@ -198,17 +198,17 @@ final class AddressProblems {
                 });
     }
 
-    private Optional<Fault> conflict(Node holder) {
+    private Optional<Fault> findAddressConflict(Node holder) {
         String remedy =
                 "that host gets some of the clients: remove the address there, and keep your DHCP server from giving it away";
-        return state(holder)
+        return reportedState(holder)
                 .describeConflict()
                 .map(cause -> Condition.critical(Kind.NETWORKS, cause, remedy).withSubject("conflict"))
                 .map(what -> new Fault(what, List.of(holder), Duration.ZERO, Optional.empty()));
     }
 
-    private Fault failure(Node node) {
-        String cause = "on %s, %s".formatted(node.hostname(), state(node).error());
+    private Fault nodeErrorFault(Node node) {
+        String cause = "on %s, %s".formatted(node.hostname(), reportedState(node).error());
         String cure = Remedy.REMOVE_PROXY_CAUSE.text();
         Condition what = holders.contains(node)
                 ? Condition.critical(Kind.NETWORKS, cause, cure)
@@ -216,7 +216,7 @@ final class AddressProblems {
         return new Fault(what.withSubject(node.id().value()), List.of(node), GRACE, Optional.empty());
     }
 
-    private String moreCandidates(Optional<Node> lost) {
+    private String addCandidateRemedy(Optional<Node> lost) {
         String constraints =
                 address.constraints().isEmpty() ? "" : " that meets " + String.join(" and ", address.constraints());
         return lost.map(node -> "start node " + node.hostname())
@@ -229,6 +229,6 @@ final class AddressProblems {
     }
 
     private static String names(List<Node> nodes) {
-        return Problems.some(nodes.stream().map(Node::hostname).toList());
+        return Problems.summarizeNames(nodes.stream().map(Node::hostname).toList());
     }
 }

@@ -44,7 +44,7 @@ public record AlertMessage(
     }
 
     /// The same problems, as ended.
-    public AlertMessage ended() {
+    public AlertMessage asResolved() {
         return new AlertMessage(List.of(), firing, lasting, consequences);
     }
 
@@ -68,65 +68,65 @@ public record AlertMessage(
     /// @return JSON, whose texts are shortened until it fits; empty for a ping
     public byte[] body(AlertFormat format, Id<Cluster> swarm, Instant now) {
         for (int characters = BYTES_MAX; ; characters = characters * 3 / 4) {
-            byte[] body = shortened(characters).body(format, swarm, now, characters);
+            byte[] body = withTruncatedStrings(characters).body(format, swarm, now, characters);
             if (body.length <= BYTES_MAX || characters == 0) {
                 return body;
             }
         }
     }
 
-    private AlertMessage shortened(int characters) {
+    private AlertMessage withTruncatedStrings(int characters) {
         UnaryOperator<List<Problem>> cut = all ->
-                all.stream().map(problem -> problem.shortened(characters)).toList();
+                all.stream().map(problem -> problem.truncate(characters)).toList();
         return new AlertMessage(cut.apply(firing), cut.apply(resolved), cut.apply(lasting), consequences);
     }
 
     private byte[] body(AlertFormat format, Id<Cluster> swarm, Instant now, int characters) {
         return switch (format) {
-            case JSON -> Codec.JSON.write(plain(swarm, characters / NAME_CHARACTERS));
+            case JSON -> Codec.JSON.write(toGenericJson(swarm, characters / NAME_CHARACTERS));
             case SLACK ->
                 Codec.JSON.write(Map.of(
                         "text",
-                        text(swarm).replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;")));
-            case ALERTMANAGER -> Codec.JSON.write(alerts(swarm, now));
+                        toPlainText(swarm).replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;")));
+            case ALERTMANAGER -> Codec.JSON.write(toAlertmanagerJson(swarm, now));
             case PING -> new byte[0];
         };
     }
 
-    private ObjectNode plain(Id<Cluster> swarm, int affectedMax) {
+    private ObjectNode toGenericJson(Id<Cluster> swarm, int affectedMax) {
         ObjectNode body = JsonNodeFactory.instance
                 .objectNode()
                 .put("Swarm", swarm.value())
-                .put("Text", text(swarm));
+                .put("Text", toPlainText(swarm));
         ArrayNode list = body.putArray("Firing");
         firing.forEach(problem -> list.add(((ObjectNode) Codec.JSON.tree(problem))
                 .set(
                         "Affects",
                         Codec.JSON.tree(
-                                affected(problem).stream().limit(affectedMax).toList()))));
+                                affectedObjectNames(problem).stream().limit(affectedMax).toList()))));
         ArrayNode ends = body.putArray("Resolved");
         resolved.forEach(problem -> ends.add(Codec.JSON.tree(problem)));
         return body;
     }
 
-    private List<String> affected(Problem cause) {
+    private List<String> affectedObjectNames(Problem cause) {
         return consequences.stream()
                 .filter(problem -> problem.follows().equals(cause.object().id())
                         && !problem.object().equals(cause.object()))
                 .map(problem -> problem.kind() == Kind.QUORUM
                         ? "quorum"
-                        : problem.object().shown())
+                        : problem.object().displayName())
                 .distinct()
                 .toList();
     }
 
     private String summary(Problem problem) {
-        List<String> affected = affected(problem);
+        List<String> affected = affectedObjectNames(problem);
         return problem.cause()
-                + (affected.isEmpty() ? "" : " (affects %s)".formatted(Printable.line(Problems.some(affected), 200)));
+                + (affected.isEmpty() ? "" : " (affects %s)".formatted(Printable.line(Problems.summarizeNames(affected), 200)));
     }
 
-    private String text(Id<Cluster> swarm) {
+    private String toPlainText(Id<Cluster> swarm) {
         List<String> lines = new ArrayList<>();
         firing.forEach(problem ->
                 lines.add("%s: %s\nRemedy: %s".formatted(problem.severity(), summary(problem), problem.cure())));
@@ -136,7 +136,7 @@ public record AlertMessage(
 
     /// An alert that is not repeated ends by itself, and Alertmanager then calls it resolved. That must not follow
     /// from a swarm that has lost its leader for a while.
-    private ArrayNode alerts(Id<Cluster> swarm, Instant now) {
+    private ArrayNode toAlertmanagerJson(Id<Cluster> swarm, Instant now) {
         ArrayNode alerts = JsonNodeFactory.instance.arrayNode();
         for (Problem problem : problems()) {
             Duration life = problem.severity() == Severity.NOTE
@@ -159,7 +159,7 @@ public record AlertMessage(
                     .put("alertname", "Panal" + Character.toUpperCase(word.charAt(0)) + word.substring(1))
                     .put("severity", problem.severity().word())
                     .put("swarm", swarm.value())
-                    .put("object", problem.object().shown())
+                    .put("object", problem.object().displayName())
                     .put("problem", problem.id());
             alert.putObject("annotations").put("summary", summary(problem)).put("description", problem.cure());
         }

@@ -60,27 +60,28 @@ public final class AlertPlan {
 
     public AlertPlan(Receiver receiver, Duration now) {
         began = now;
-        receiver.sent().problems().forEach(problem -> open.put(problem.id(), problem));
-        error = receiver.sent().error();
-        deliveredAt = receiver.sent().deliveredAt();
+        receiver.sentAlerts().problems().forEach(problem -> open.put(problem.id(), problem));
+        error = receiver.sentAlerts().error();
+        deliveredAt = receiver.sentAlerts().deliveredAt();
     }
 
-    /// The most urgent message that is due. Report its fate to [#sent] or [#failed] before the next call.
+    /// The most urgent message that is due. Report its fate to [#onDelivered] or [#onDeliveryFailed] before the
+    /// next call.
     public Optional<AlertMessage> next(Receiver receiver, List<Problem> problems, Duration now) {
         List<Problem> real = problems.stream()
                 .filter(problem -> problem.severity() != Severity.NOTE
                         && !problem.object().id().equals(receiver.secret().id().value()))
                 .toList();
-        List<Problem> causes = limited(causes(real));
-        note(real, causes, now);
-        List<Problem> worse = worsened(causes, now);
-        if (!error.isEmpty() && !hasPassed(RETRY_DELAY, now)) {
+        List<Problem> causes = limitWarnings(rootCauses(real));
+        updateSeenTimes(real, causes, now);
+        List<Problem> worse = findEscalations(causes, now);
+        if (!error.isEmpty() && !hasElapsedSinceAttempt(RETRY_DELAY, now)) {
             return Optional.empty();
         }
         if (receiver.format() == AlertFormat.PING) {
             boolean isStuck = real.stream()
                     .anyMatch(problem -> problem.kind() == Kind.LEADER && problem.severity() == Severity.CRITICAL);
-            boolean isDue = !error.isEmpty() || hasPassed(receiver.period(), now);
+            boolean isDue = !error.isEmpty() || hasElapsedSinceAttempt(receiver.period(), now);
             return isDue && !isStuck ? Optional.of(AlertMessage.EMPTY) : Optional.empty();
         }
         Stream<Problem> fresh = causes.stream()
@@ -103,25 +104,25 @@ public final class AlertPlan {
                     lastSeen.getOrDefault(problem.id(), began.plus(settling).minus(RESOLVE_DELAY));
             Duration age = now.minus(sentAt.getOrDefault(problem.id(), began.minus(REPEAT_INTERVAL)));
             if (now.minus(seenAt).compareTo(RESOLVE_DELAY) >= 0) {
-                due.add(new AlertMessage(List.of(), List.of(asEnded(problem, problems)), List.of(), consequences));
+                due.add(new AlertMessage(List.of(), List.of(asResolved(problem, problems)), List.of(), consequences));
             } else if (receiver.format() == AlertFormat.ALERTMANAGER && age.compareTo(REPEAT_INTERVAL) >= 0) {
                 repetitions.add(new AlertMessage(List.of(), List.of(), List.of(problem), consequences));
             }
         }
-        repetitions.sort(Comparator.comparing(part -> sentAt.getOrDefault(id(part), began)));
+        repetitions.sort(Comparator.comparing(part -> sentAt.getOrDefault(problemId(part), began)));
         due.addAll(repetitions);
-        return packed(due, receiver.format());
+        return combineParts(due, receiver.format());
     }
 
     /// Joins the first parts, as many as fit. Those that were refused come last, alone and in turns.
     ///
     /// @param parts each about one problem
-    private Optional<AlertMessage> packed(List<AlertMessage> parts, AlertFormat format) {
-        refusedAt.keySet().retainAll(parts.stream().map(AlertPlan::id).collect(Collectors.toCollection(TreeSet::new)));
+    private Optional<AlertMessage> combineParts(List<AlertMessage> parts, AlertFormat format) {
+        refusedAt.keySet().retainAll(parts.stream().map(AlertPlan::problemId).collect(Collectors.toCollection(TreeSet::new)));
         List<AlertMessage> untried =
-                parts.stream().filter(part -> !refusedAt.containsKey(id(part))).toList();
+                parts.stream().filter(part -> !refusedAt.containsKey(problemId(part))).toList();
         if (untried.isEmpty()) {
-            return parts.stream().min(Comparator.comparing(part -> refusedAt.getOrDefault(id(part), began)));
+            return parts.stream().min(Comparator.comparing(part -> refusedAt.getOrDefault(problemId(part), began)));
         }
         AlertMessage message = untried.getFirst();
         for (int at = 1; at < untried.size() && message.plus(untried.get(at)).fits(format); at++) {
@@ -130,12 +131,12 @@ public final class AlertPlan {
         return Optional.of(message);
     }
 
-    private static String id(AlertMessage part) {
+    private static String problemId(AlertMessage part) {
         return part.problems().getFirst().id();
     }
 
     /// Replaces the warnings that find no room by one that counts them.
-    private List<Problem> limited(List<Problem> causes) {
+    private List<Problem> limitWarnings(List<Problem> causes) {
         Problem rest = Problem.of(Problem.Subject.SWARM, Condition.warning(Kind.ALERTS, "", "see `panal doctor`"));
         long warnings = open.values().stream()
                 .filter(problem ->
@@ -159,7 +160,7 @@ public final class AlertPlan {
     }
 
     /// The problems that were sent as warnings, and have been critical for a while. The way back is no news.
-    private List<Problem> worsened(List<Problem> causes, Duration now) {
+    private List<Problem> findEscalations(List<Problem> causes, Duration now) {
         List<Problem> worse = causes.stream()
                 .filter(problem -> problem.severity() == Severity.CRITICAL
                         && open.getOrDefault(problem.id(), problem).severity() == Severity.WARNING)
@@ -173,14 +174,14 @@ public final class AlertPlan {
     }
 
     /// A dead node that is drained has not come back.
-    private static Problem asEnded(Problem sent, List<Problem> listed) {
+    private static Problem asResolved(Problem sent, List<Problem> listed) {
         return listed.stream().anyMatch(note -> note.id().equals(sent.id()))
                 ? sent.withCause(sent.cause() + " (still so, but now only a note)")
                 : sent;
     }
 
     /// The problems, without those that another problem of the list explains.
-    private static List<Problem> causes(List<Problem> all) {
+    private static List<Problem> rootCauses(List<Problem> all) {
         Map<String, Instant> named = new TreeMap<>();
         all.stream()
                 .filter(problem -> problem.follows().isEmpty())
@@ -196,7 +197,7 @@ public final class AlertPlan {
                 .toList();
     }
 
-    private void note(List<Problem> all, List<Problem> causes, Duration now) {
+    private void updateSeenTimes(List<Problem> all, List<Problem> causes, Duration now) {
         for (Problem problem : all) {
             if (open.containsKey(problem.id())) {
                 lastSeen.put(problem.id(), now);
@@ -219,12 +220,12 @@ public final class AlertPlan {
         firstSeen.keySet().retainAll(lastSeen.keySet());
     }
 
-    private boolean hasPassed(Duration time, Duration now) {
+    private boolean hasElapsedSinceAttempt(Duration time, Duration now) {
         return triedAt.filter(at -> now.minus(at).compareTo(time) < 0).isEmpty();
     }
 
     /// @param clock the time of day
-    public void sent(AlertMessage message, Instant clock, Duration now) {
+    public void onDelivered(AlertMessage message, Instant clock, Duration now) {
         message.firing().forEach(problem -> open.put(problem.id(), problem));
         message.resolved().forEach(problem -> {
             open.remove(problem.id());
@@ -242,7 +243,7 @@ public final class AlertPlan {
         triedAt = Optional.of(now);
     }
 
-    public void failed(AlertMessage message, Failure failure, Duration now) {
+    public void onDeliveryFailed(AlertMessage message, Failure failure, Duration now) {
         if (failure.isRefusal()) {
             message.problems().forEach(problem -> refusedAt.put(problem.id(), now));
         }

@@ -13,27 +13,27 @@ import java.util.Map;
 public final class ConditionHistory {
     private static final Duration REWORD_INTERVAL = Duration.ofMinutes(1);
 
-    private record Entry(Condition condition, Duration began, Duration worded) {}
+    private record Entry(Condition condition, Duration firstSeenAt, Duration updatedAt) {}
 
     private Map<String, Entry> entries = Map.of();
 
     /// @param uptime monotonic
     /// @return the conditions that have lasted for their kind's time, each with its beginning
-    public List<Condition> after(List<Condition> found, Instant now, Duration uptime) {
+    public List<Condition> update(List<Condition> found, Instant now, Duration uptime) {
         Map<String, Entry> next = new LinkedHashMap<>();
         for (Condition fresh : found) {
             Entry known = entries.getOrDefault(fresh.key(), new Entry(fresh.withSince(now), uptime, uptime));
             boolean isAlike = isAlike(known.condition(), fresh)
-                    && uptime.minus(known.worded()).compareTo(REWORD_INTERVAL) < 0;
+                    && uptime.minus(known.updatedAt()).compareTo(REWORD_INTERVAL) < 0;
             next.putIfAbsent(
                     fresh.key(),
                     isAlike
                             ? known
-                            : new Entry(fresh.withSince(known.condition().since()), known.began(), uptime));
+                            : new Entry(fresh.withSince(known.condition().since()), known.firstSeenAt(), uptime));
         }
         entries = next;
         return next.values().stream()
-                .filter(entry -> uptime.minus(entry.began()).compareTo(delay(entry.condition())) >= 0)
+                .filter(entry -> uptime.minus(entry.firstSeenAt()).compareTo(reportDelay(entry.condition())) >= 0)
                 .map(Entry::condition)
                 .toList();
     }
@@ -50,7 +50,7 @@ public final class ConditionHistory {
     }
 
     /// Tunnels, proxies and programs take a moment after each change.
-    private static Duration delay(Condition condition) {
+    private static Duration reportDelay(Condition condition) {
         return switch (condition.kind()) {
             case PEERS, NETWORKS -> Duration.ofSeconds(7);
             case ROUTES -> Duration.ofSeconds(12);

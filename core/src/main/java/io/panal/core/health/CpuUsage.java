@@ -27,7 +27,7 @@ public record CpuUsage(double capacity, double idleCores, Share host, Share cont
     /// @param waiting the part of the time in which some process has waited, also at a limit
     /// @param limited the part of the time in which its own limit was used up
     public record Share(double cores, double waiting, double limited) {
-        public boolean isHeldBack() {
+        public boolean isThrottled() {
             return limited >= NEARLY_ALWAYS;
         }
     }
@@ -51,20 +51,20 @@ public record CpuUsage(double capacity, double idleCores, Share host, Share cont
                         .filter(share -> share.limited() < MOSTLY)
                         .mapToDouble(Share::waiting)
                         .sum());
-        if (host.isHeldBack() || (isSaturated() && waiting >= NEARLY_ALWAYS)) {
-            found.add(shortage());
+        if (host.isThrottled() || (isSaturated() && waiting >= NEARLY_ALWAYS)) {
+            found.add(diagnoseShortage());
         }
         tenants.stream()
                 .filter(tenant ->
-                        tenant.share().isHeldBack() && !tenant.service().isEmpty())
-                .forEach(tenant -> found.add(heldBack(tenant)));
+                        tenant.share().isThrottled() && !tenant.service().isEmpty())
+                .forEach(tenant -> found.add(throttlingCondition(tenant)));
         return found;
     }
 
     /// Why the daemon is slow, if it is: then it counts that any process waits, not only a container's.
     public Optional<Condition> causeOfDelays() {
         return host.limited() >= MOSTLY || (isSaturated() && host.waiting() >= NEARLY_ALWAYS)
-                ? Optional.of(shortage())
+                ? Optional.of(diagnoseShortage())
                 : Optional.empty();
     }
 
@@ -72,55 +72,55 @@ public record CpuUsage(double capacity, double idleCores, Share host, Share cont
         return idleCores < capacity * (1 - NEARLY_ALWAYS) || host.limited() >= MOSTLY;
     }
 
-    private Condition shortage() {
+    private Condition diagnoseShortage() {
         boolean isStarvedByOthers = host.limited() < MOSTLY && host.cores() < capacity * 0.75;
         String supply = host.limited() >= MOSTLY
-                ? "this machine is held at its limit of %s cores".formatted(cores(capacity))
+                ? "this machine is held at its limit of %s cores".formatted(formatCores(capacity))
                 : isStarvedByOthers
                         ? "this machine gets %s of its %s cores, which it shares with others"
-                                .formatted(cores(host.cores()), cores(capacity))
-                        : "its %s cores are busy".formatted(cores(capacity));
+                                .formatted(formatCores(host.cores()), formatCores(capacity))
+                        : "its %s cores are busy".formatted(formatCores(capacity));
         Map<String, List<ContainerUsage>> owners = new TreeMap<>();
         tenants.forEach(tenant -> owners.computeIfAbsent(
                         tenant.service().isEmpty() ? "container " + tenant.name() : "service " + tenant.service(),
                         _ -> new ArrayList<>())
                 .add(tenant));
-        var largest = owners.entrySet().stream().max(Comparator.comparingDouble(owner -> used(owner.getValue())));
+        var largest = owners.entrySet().stream().max(Comparator.comparingDouble(owner -> totalCores(owner.getValue())));
         if (largest.isPresent() && containers.cores() >= host.cores() / 3) {
             List<ContainerUsage> hogs = largest.get().getValue();
             ContainerUsage hog = hogs.getFirst();
             // What a server gets on a starved host says nothing about what it needs, and the limit would stay.
             boolean isVictim = isStarvedByOthers && hogs.stream().anyMatch(ContainerUsage::isServer);
-            if (isVictim || used(hogs) / hogs.size() < HOG_CORES_MIN) {
-                return shortage(supply, Remedy.ADD_PROCESSORS.text());
+            if (isVictim || totalCores(hogs) / hogs.size() < HOG_CORES_MIN) {
+                return shortageWarning(supply, Remedy.ADD_PROCESSORS.text());
             }
             // A power of two keeps the cure the same while the figures vary.
-            String limit = cores(powerOfTwo(used(hogs) / hogs.size() * 0.7));
-            return shortage(
-                    "%s; %s uses the most, %s".formatted(supply, largest.get().getKey(), cores(used(hogs))),
+            String limit = formatCores(floorToPowerOfTwo(totalCores(hogs) / hogs.size() * 0.7));
+            return shortageWarning(
+                    "%s; %s uses the most, %s".formatted(supply, largest.get().getKey(), formatCores(totalCores(hogs))),
                     hog.service().isEmpty()
                             ? Remedy.LIMIT_CONTAINER_CPU.text(limit, hog.name())
                             : Remedy.LIMIT_SERVICE_CPU.text(limit, hog.service()));
         }
         return host.limited() >= MOSTLY || host.cores() < capacity * MOSTLY
-                ? shortage(supply, Remedy.ADD_PROCESSORS.text())
-                : shortage(
+                ? shortageWarning(supply, Remedy.ADD_PROCESSORS.text())
+                : shortageWarning(
                         "%s; programs outside containers use %s"
-                                .formatted(supply, cores(host.cores() - containers.cores())),
+                                .formatted(supply, formatCores(host.cores() - containers.cores())),
                         Remedy.FIND_PROGRAMS.text());
     }
 
-    private static Condition shortage(String cause, String cure) {
+    private static Condition shortageWarning(String cause, String cure) {
         return Condition.warning(Kind.PROCESSES, "tasks wait for CPU time: " + cause, cure)
                 .withSubject(Condition.STALL);
     }
 
-    private Condition heldBack(ContainerUsage tenant) {
+    private Condition throttlingCondition(ContainerUsage tenant) {
         String cause = "a task waits for CPU time at its own limit of about %s cores"
-                .formatted(cores(tenant.share().cores()));
+                .formatted(formatCores(tenant.share().cores()));
         String cure = Remedy.RAISE_SERVICE_CPU.text(
-                cores(Math.min(
-                        capacity, Math.max(1, powerOfTwo(3 * tenant.share().cores())))),
+                formatCores(Math.min(
+                        capacity, Math.max(1, floorToPowerOfTwo(3 * tenant.share().cores())))),
                 tenant.service());
         return (tenant.isServer()
                         ? Condition.warning(Kind.SERVICES, cause, cure)
@@ -128,15 +128,15 @@ public record CpuUsage(double capacity, double idleCores, Share host, Share cont
                 .aboutService(tenant.service(), "processor");
     }
 
-    private static double used(List<ContainerUsage> tenants) {
+    private static double totalCores(List<ContainerUsage> tenants) {
         return tenants.stream().mapToDouble(tenant -> tenant.share().cores()).sum();
     }
 
-    private static double powerOfTwo(double most) {
+    private static double floorToPowerOfTwo(double most) {
         return Math.scalb(1.0, Math.getExponent(most));
     }
 
-    private static String cores(double count) {
+    private static String formatCores(double count) {
         return String.format(Locale.ROOT, "%.2f", count).replaceFirst("\\.?0{1,2}$", "");
     }
 }

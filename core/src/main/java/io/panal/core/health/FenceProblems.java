@@ -32,10 +32,10 @@ final class FenceProblems {
         List<Problem> found = new ArrayList<>();
         for (Service service : seen.view().services().all()) {
             (service.spec().isFenced()
-                            ? unconfirmed(service, seen)
-                                    .or(() -> lapsed(service, seen))
-                                    .or(() -> price(service, seen))
-                            : missing(service, seen))
+                            ? findUnconfirmedFence(service, seen)
+                                    .or(() -> findRecentLeaseExpiry(service, seen))
+                                    .or(() -> quorumNote(service, seen))
+                            : findMissingFence(service, seen))
                     .ifPresent(condition ->
                             found.add(Problem.of(Problem.Subject.of(service), condition.withSubject("fence"))));
         }
@@ -43,11 +43,11 @@ final class FenceProblems {
     }
 
     /// The stock client shows no warning for the services that a stack creates.
-    private static Optional<Condition> missing(Service service, Observation seen) {
+    private static Optional<Condition> findMissingFence(Service service, Observation seen) {
         if (seen.view().nodes().size() < 2) {
             return Optional.empty();
         }
-        return FenceWarnings.unfenced(service.spec(), FenceWarnings::hasSharedOptions)
+        return FenceWarnings.findDoubleWriterRisk(service.spec(), FenceWarnings::hasSharedOptions)
                 .map(danger -> Condition.note(
                                 Kind.SERVICES,
                                 danger,
@@ -55,26 +55,26 @@ final class FenceProblems {
                                         .formatted(
                                                 Label.FENCE.key(),
                                                 service.spec().name()))
-                        .withSince(seen.dated(service.meta().createdAt())));
+                        .withSince(seen.toWallClock(service.meta().createdAt())));
     }
 
     /// The stock client has not shown this warning either.
-    private static Optional<Condition> price(Service service, Observation seen) {
+    private static Optional<Condition> quorumNote(Service service, Observation seen) {
         if (!service.spec().labels().containsKey(Deployment.STACK)
                 || seen.hasLasted(service.meta().createdAt(), NOTE_RETENTION)) {
             return Optional.empty();
         }
         return Optional.of(Condition.note(
                         Kind.SERVICES,
-                        FenceWarnings.price(service.spec(), seen.view()),
+                        FenceWarnings.quorumWarning(service.spec(), seen.view()),
                         "keep a majority of the managers running; this note goes after an hour")
-                .withSince(seen.dated(service.meta().createdAt())));
+                .withSince(seen.toWallClock(service.meta().createdAt())));
     }
 
-    private static Optional<Condition> unconfirmed(Service service, Observation seen) {
+    private static Optional<Condition> findUnconfirmedFence(Service service, Observation seen) {
         View view = seen.view();
         Optional<Task> task = Stream.concat(
-                        view.tasksFencedAs(service.spec().name()).stream(),
+                        view.fencedTasksOfService(service.spec().name()).stream(),
                         view.tasksOf(service.id()).stream().filter(Task::isLive))
                 .filter(other -> other.isAssigned()
                         && !other.isLeased()
@@ -91,12 +91,12 @@ final class FenceProblems {
                                                 .formatted(node.id())
                                         : "upgrade that node and all managers to Panal %s; if they run it, read that node's log"
                                                 .formatted(Fences.RELEASE))
-                        .withSince(seen.dated(task.orElseThrow().meta().updatedAt())));
+                        .withSince(seen.toWallClock(task.orElseThrow().meta().updatedAt())));
     }
 
-    private static Optional<Condition> lapsed(Service service, Observation seen) {
+    private static Optional<Condition> findRecentLeaseExpiry(Service service, Observation seen) {
         return seen.view().tasksOf(service.id()).stream()
-                .filter(task -> task.status().is(TaskStatus.Reason.LEASE_ENDED)
+                .filter(task -> task.status().hasReason(TaskStatus.Reason.LEASE_ENDED)
                         && !seen.hasLasted(task.status().timestamp(), NOTE_RETENTION))
                 .max(Comparator.comparing(task -> task.status().timestamp()))
                 .map(task -> Condition.note(
@@ -110,6 +110,6 @@ final class FenceProblems {
                                                         .orElse("its node"),
                                                 Fences.LEASE.toSeconds()),
                                 "if that node was not lost, check its daemon, its network and the managers; this note goes after an hour")
-                        .withSince(seen.dated(task.status().timestamp())));
+                        .withSince(seen.toWallClock(task.status().timestamp())));
     }
 }

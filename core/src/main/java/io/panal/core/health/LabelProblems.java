@@ -51,7 +51,7 @@ final class LabelProblems {
         for (Mounts.User user : view.mounts().usersOf(volume)) {
             Service service = view.services().require(user.service());
             for (VolumeUse use : user.uses()) {
-                Optional<LabelError> unsaved = unsaved(use, user, view);
+                Optional<LabelError> unsaved = findIneffectiveBackupSchedule(use, user, view);
                 if (unsaved.isPresent()) {
                     return Optional.of(problem(service, unsaved.get(), seen));
                 }
@@ -61,17 +61,17 @@ final class LabelProblems {
                 }
             }
         }
-        return LabelErrors.conflict(uses).map(error -> {
+        return LabelErrors.findConflict(uses).map(error -> {
             List<String> names = services.stream()
                     .map(service -> service.spec().name())
                     .distinct()
                     .toList();
-            return problem(services.getLast(), error.in(error.part() + " of " + Problems.some(names)), seen);
+            return problem(services.getLast(), error.withPart(error.part() + " of " + Problems.summarizeNames(names)), seen);
         });
     }
 
     /// Only a node can tell that it has a volume of this name with a file system of its own, which is never pinned.
-    private static Optional<LabelError> unsaved(VolumeUse use, Mounts.User user, View view) {
+    private static Optional<LabelError> findIneffectiveBackupSchedule(VolumeUse use, Mounts.User user, View view) {
         boolean isUnsaved = view.volumeNamed(use.name()).isEmpty()
                 && VolumeSettings.of(use.labels()).schedule().isPresent()
                 && VolumeClaims.pinnedTo(use.name(), user, view).stream()
@@ -94,7 +94,7 @@ final class LabelProblems {
         Condition wrong = Condition.warning(
                         Condition.Kind.LABELS, name + ": " + error.message(), "correct the label, or remove it")
                 .withSubject(name + "/" + error.part())
-                .withSince(seen.dated(object.meta().updatedAt()));
+                .withSince(seen.toWallClock(object.meta().updatedAt()));
         return Problem.of(
                 object instanceof Service service ? Problem.Subject.of(service) : Problem.Subject.SWARM, wrong);
     }

@@ -16,11 +16,11 @@ public final class LostLeader {
     ///
     /// @param managers the other managers that have a vote, by name, with the answers of their ports
     public static Condition of(Map<String, Candidacy.ProbeResult> managers) {
-        List<String> silent = named(managers, Candidacy.ProbeResult.SILENT);
-        List<String> closed = named(managers, Candidacy.ProbeResult.REFUSES);
+        List<String> silent = namesWithResponse(managers, Candidacy.ProbeResult.SILENT);
+        List<String> closed = namesWithResponse(managers, Candidacy.ProbeResult.REFUSES);
         String cause = "this manager finds no leader, so it knows nothing of the swarm"
-                + (silent.isEmpty() ? "" : "; no response comes from " + Problems.some(silent))
-                + (closed.isEmpty() ? "" : "; no manager listens on " + Problems.some(closed));
+                + (silent.isEmpty() ? "" : "; no response comes from " + Problems.summarizeNames(silent))
+                + (closed.isEmpty() ? "" : "; no manager listens on " + Problems.summarizeNames(closed));
         int majority = (managers.size() + 1) / 2 + 1;
         if (managers.size() + 1 - silent.size() - closed.size() >= majority) {
             return Condition.critical(
@@ -40,7 +40,7 @@ public final class LostLeader {
                                         : " Only if they are off for good, run `docker swarm init --force-new-cluster` here"));
     }
 
-    private static List<String> named(Map<String, Candidacy.ProbeResult> all, Candidacy.ProbeResult desired) {
+    private static List<String> namesWithResponse(Map<String, Candidacy.ProbeResult> all, Candidacy.ProbeResult desired) {
         return all.keySet().stream().filter(name -> all.get(name) == desired).toList();
     }
 }

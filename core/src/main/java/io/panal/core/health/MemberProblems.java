@@ -31,27 +31,27 @@ final class MemberProblems {
         return seen.view().services().all().stream()
                 .filter(service -> service.spec().maxUnavailable().isPresent())
                 .flatMap(
-                        service -> Stream.concat(lastingWait(service, seen).stream(), majority(service, seen).stream()))
+                        service -> Stream.concat(findLongBudgetWait(service, seen).stream(), findMajorityOnOneNode(service, seen).stream()))
                 .toList();
     }
 
-    private static Optional<Problem> lastingWait(Service service, Observation seen) {
+    private static Optional<Problem> findLongBudgetWait(Service service, Observation seen) {
         return BudgetWaits.at(seen.now().plus(seen.ahead()), service, seen.view()).stream()
                 .filter(wait -> isLasting(wait, service, seen))
-                .min(Comparator.comparing(Wait::work))
+                .min(Comparator.comparing(Wait::kind))
                 .map(wait -> problem(wait, service, seen));
     }
 
     /// Backups wait for each other by design; one that is overdue is its volume's problem. A drain gets no grace,
     /// because its user is about to switch the node off.
     private static boolean isLasting(Wait wait, Service service, Observation seen) {
-        return wait.awaited().isPassing()
-                ? wait.work() != DisruptionKind.BACKUP
-                        && seen.hasLasted(since(wait, service), START_GRACE.plus(DisruptionBudget.monitor(service)))
-                : wait.work() == DisruptionKind.DRAIN || seen.hasLasted(since(wait, service), GRACE);
+        return wait.awaited().isTransient()
+                ? wait.kind() != DisruptionKind.BACKUP
+                        && seen.hasLasted(waitStart(wait, service), START_GRACE.plus(DisruptionBudget.monitorPeriod(service)))
+                : wait.kind() == DisruptionKind.DRAIN || seen.hasLasted(waitStart(wait, service), GRACE);
     }
 
-    private static Instant since(Wait wait, Service service) {
+    private static Instant waitStart(Wait wait, Service service) {
         return Collections.max(
                 List.of(wait.since(), wait.awaited().since(), service.meta().updatedAt()));
     }
@@ -61,25 +61,25 @@ final class MemberProblems {
         int raised = service.spec().maxUnavailable().orElseThrow() + 1;
         int members = Members.of(service, seen.view()).size();
         String condition = 2 * raised >= members ? "needs no majority of its members" : "may lose one more";
-        String otherwise = wait.work() == DisruptionKind.BACKUP
+        String otherwise = wait.kind() == DisruptionKind.BACKUP
                 ? "a backup by %s needs no pause".formatted(Label.BACKUP_DUMP)
                 : "only if the service %s, run `docker service update -d --label-add %s=%d %s`, and set it back later"
                         .formatted(condition, Label.MAX_UNAVAILABLE, raised, name);
         Condition what = Condition.warning(
                 Condition.Kind.SERVICES,
                 "service %s: %s".formatted(name, wait.sentence()),
-                (wait.work() == DisruptionKind.DRAIN ? "leave the drained node running, and " : "") + "bring that task back; "
+                (wait.kind() == DisruptionKind.DRAIN ? "leave the drained node running, and " : "") + "bring that task back; "
                         + otherwise);
         return Problem.of(
                         Problem.Subject.of(service),
-                        what.withSubject("budget").withSince(seen.dated(since(wait, service))))
-                .following(wait.awaited().node().filter(NodeProblems::isMissed));
+                        what.withSubject("budget").withSince(seen.toWallClock(waitStart(wait, service))))
+                .withRootCause(wait.awaited().node().filter(NodeProblems::isUnexpectedlyDown));
     }
 
-    private static Optional<Problem> majority(Service service, Observation seen) {
+    private static Optional<Problem> findMajorityOnOneNode(Service service, Observation seen) {
         View view = seen.view();
         long replicas = service.spec().replicas();
-        var crowded = Members.byNode(service, view).entrySet().stream()
+        var crowded = Members.countByNode(service, view).entrySet().stream()
                 .filter(node -> replicas > 1 && 2L * node.getValue() > replicas)
                 .findFirst();
         if (crowded.isEmpty() || service.rebalanceUnderWay().isPresent()) {
@@ -102,6 +102,6 @@ final class MemberProblems {
                 ? Condition.note(Condition.Kind.SERVICES, cause, cure)
                 : Condition.warning(Condition.Kind.SERVICES, cause, cure);
         return Optional.of(Problem.of(
-                Problem.Subject.of(service), what.withSubject("majority").withSince(seen.dated(since))));
+                Problem.Subject.of(service), what.withSubject("majority").withSince(seen.toWallClock(since))));
     }
 }

@@ -58,7 +58,7 @@ final class MemoryProblems {
     private static Instant findLastChange(String stack, Observation observation) {
         return Stream.<Kind<?>>of(Kind.SERVICE, Kind.SECRET, Kind.CONFIG, Kind.USER)
                 .<Stored<?>>flatMap(kind -> observation.view().inStack(kind, stack).stream())
-                .map(object -> observation.dated(object.meta().createdAt()))
+                .map(object -> observation.toWallClock(object.meta().createdAt()))
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
     }

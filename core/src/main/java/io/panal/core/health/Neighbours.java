@@ -32,12 +32,12 @@ public final class Neighbours {
 
     /// This object, if no node has changed.
     @SuppressWarnings("ReferenceEquality") // an unchanged table is the same object
-    public Neighbours of(View view) {
+    public Neighbours withView(View view) {
         return view.nodes() == nodes ? this : new Neighbours(view);
     }
 
     /// @param source the address from which the node's session comes
-    public Surroundings around(Node node, String source, Duration clockAhead) {
+    public Surroundings surroundingsOf(Node node, String source, Duration clockAhead) {
         int at = Collections.binarySearch(ring, node, Comparator.comparing(Node::id));
         IntStream steps = at < 0 ? IntStream.empty() : IntStream.rangeClosed(-EACH_WAY, EACH_WAY);
         List<Surroundings.Peer> peers = steps.map(step -> Math.floorMod(at + step, ring.size()))

@@ -22,7 +22,7 @@ final class NodeProblems {
 
     static List<Problem> of(Observation seen) {
         List<Problem> found = new ArrayList<>();
-        Optional<Problem> leadersClock = leadersClock(seen);
+        Optional<Problem> leadersClock = findLeaderClockSkew(seen);
         leadersClock.ifPresent(found::add);
         for (Node node : seen.view().nodes().all()) {
             var object = Problem.Subject.of(node);
@@ -35,13 +35,13 @@ final class NodeProblems {
                     found.add(Problem.reportedBy(object, condition));
                 }
             }
-            standing(node, seen)
+            findStateCondition(node, seen)
                     .ifPresent(what -> found.add(Problem.of(
                                     object,
-                                    what.withSince(seen.dated(node.meta().updatedAt())))
-                            .following(Optional.of(node).filter(NodeProblems::hasFullDisk))));
+                                    what.withSince(seen.toWallClock(node.meta().updatedAt())))
+                            .withRootCause(Optional.of(node).filter(NodeProblems::hasFullDisk))));
         }
-        quorum(seen).ifPresent(found::add);
+        findQuorumRisk(seen).ifPresent(found::add);
         return found;
     }
 
@@ -68,16 +68,16 @@ final class NodeProblems {
     }
 
     /// Whether a node is down, and not on purpose: a worker is drained before it is switched off.
-    static boolean isMissed(Node node) {
+    static boolean isUnexpectedlyDown(Node node) {
         return node.isDown()
                 && (node.actsAsManager()
                         || (node.spec().availability() != Node.Availability.DRAIN
-                                && !node.status().is(Node.Reason.LEFT)));
+                                && !node.status().hasReason(Node.Reason.LEFT)));
     }
 
-    private static Optional<Condition> standing(Node node, Observation seen) {
+    private static Optional<Condition> findStateCondition(Node node, Observation seen) {
         if (node.status().state() == Node.State.READY) {
-            return ofReady(node, seen);
+            return findRoleCondition(node, seen);
         }
         if (!node.isDown() && !seen.hasLasted(node.meta().updatedAt(), RESTART_GRACE)) {
             return Optional.empty();
@@ -91,15 +91,15 @@ final class NodeProblems {
                         Problem.Subject.of(node).name(),
                         node.status().state().word(),
                         message.isEmpty() ? "" : ": " + message);
-        String cure = cureOfAbsent(node, seen);
+        String cure = remedyForAbsentNode(node, seen);
         return Optional.of(
-                node.isDown() && !isMissed(node)
+                node.isDown() && !isUnexpectedlyDown(node)
                         ? Condition.note(Kind.NODES, cause, cure)
                         : Condition.critical(Kind.NODES, cause, cure));
     }
 
     /// A node with volumes is never offered for removal, because nobody has checked that it is lost for good.
-    private static String cureOfAbsent(Node node, Observation seen) {
+    private static String remedyForAbsentNode(Node node, Observation seen) {
         boolean hasExpired = node.membership()
                 .report()
                 .flatMap(Membership.Report::certificateEnd)
@@ -113,54 +113,54 @@ final class NodeProblems {
             return start + ". It has volumes: if it is lost for good, see \"Recover from a lost node\" in the manual";
         }
         String removal = (node.isManager() ? "docker node demote %1$s && " : "") + "docker node rm %1$s";
-        return (node.status().is(Node.Reason.LEFT) ? "run" : start + ". If it is lost for good, run")
+        return (node.status().hasReason(Node.Reason.LEFT) ? "run" : start + ". If it is lost for good, run")
                 + " `%s`".formatted(removal.formatted(node.id()));
     }
 
-    private static Optional<Condition> ofReady(Node node, Observation seen) {
+    private static Optional<Condition> findRoleCondition(Node node, Observation seen) {
         String name = node.hostname();
         String cure = hasFullDisk(node)
                 ? "free or repair its disk; it then goes on by itself"
                 : "run `panal doctor` on " + name;
-        if (lacksVote(node, seen)) {
-            String reason = node.waitsFor().isEmpty()
+        if (isUnreachableVoter(node, seen)) {
+            String reason = node.roleChangeBlocker().isEmpty()
                     ? "it does not respond to the leader at "
                             + node.managerAddress().orElse("")
-                    : node.waitsFor();
+                    : node.roleChangeBlocker();
             return Optional.of(Condition.critical(
                     Kind.NODES,
-                    "manager %s %s not vote: %s".formatted(name, givesReason(node) ? "runs, but does" : "does", reason),
+                    "manager %s %s not vote: %s".formatted(name, reportsMembershipProblem(node) ? "runs, but does" : "does", reason),
                     cure));
         }
-        if (!node.waitsFor().isEmpty()
-                && (givesReason(node) || seen.hasLasted(node.meta().updatedAt(), ROLE_CHANGE_GRACE))) {
-            return Optional.of(Condition.warning(Kind.NODES, "node %s: %s".formatted(name, node.waitsFor()), cure));
+        if (!node.roleChangeBlocker().isEmpty()
+                && (reportsMembershipProblem(node) || seen.hasLasted(node.meta().updatedAt(), ROLE_CHANGE_GRACE))) {
+            return Optional.of(Condition.warning(Kind.NODES, "node %s: %s".formatted(name, node.roleChangeBlocker()), cure));
         }
         return Optional.empty();
     }
 
-    private static boolean givesReason(Node node) {
+    private static boolean reportsMembershipProblem(Node node) {
         return node.membership()
                 .report()
                 .filter(report -> !report.problem().isEmpty())
                 .isPresent();
     }
 
-    private static boolean lacksVote(Node node, Observation seen) {
+    private static boolean isUnreachableVoter(Node node, Observation seen) {
         return node.membership().hasVote()
                 && !node.membership().reachable()
                 && (node.isDown()
-                        || givesReason(node)
+                        || reportsMembershipProblem(node)
                         || !node.conditions().isEmpty()
                         || seen.hasLasted(node.meta().updatedAt(), RESTART_GRACE));
     }
 
-    private static Optional<Problem> quorum(Observation seen) {
-        List<Node> voters = seen.view().logHolders().stream()
+    private static Optional<Problem> findQuorumRisk(Observation seen) {
+        List<Node> voters = seen.view().nodesWithRaftLog().stream()
                 .filter(node -> node.membership().hasVote())
                 .toList();
         List<Node> silent =
-                voters.stream().filter(node -> lacksVote(node, seen)).toList();
+                voters.stream().filter(node -> isUnreachableVoter(node, seen)).toList();
         int answering = voters.size() - silent.size();
         if (!silent.isEmpty()) {
             String risk = answering > voters.size() / 2 + 1 ? "" : ": if one more fails, the swarm cannot be changed";
@@ -168,11 +168,11 @@ final class NodeProblems {
                     Kind.QUORUM,
                     "only %d of %d managers respond%s".formatted(answering, voters.size(), risk),
                     "repair "
-                            + Problems.some(silent.stream().map(Node::hostname).toList()));
+                            + Problems.summarizeNames(silent.stream().map(Node::hostname).toList()));
             return Optional.of(Problem.of(
                             Problem.Subject.SWARM,
-                            few.withSince(seen.dated(silent.getFirst().meta().updatedAt())))
-                    .following(Optional.of(silent.getFirst())));
+                            few.withSince(seen.toWallClock(silent.getFirst().meta().updatedAt())))
+                    .withRootCause(Optional.of(silent.getFirst())));
         }
         if (voters.size() != 2 || seen.view().managers().size() != 2) {
             return Optional.empty();
@@ -183,11 +183,11 @@ final class NodeProblems {
                 "add a third one with `docker node promote NODE`, or demote one");
         return Optional.of(Problem.of(
                 Problem.Subject.SWARM,
-                two.withSince(seen.dated(voters.getLast().meta().updatedAt()))));
+                two.withSince(seen.toWallClock(voters.getLast().meta().updatedAt()))));
     }
 
     /// Nodes compare their clocks with the leader's. If most of them differ, the leader's is the wrong one.
-    private static Optional<Problem> leadersClock(Observation seen) {
+    private static Optional<Problem> findLeaderClockSkew(Observation seen) {
         List<Node> ready = seen.view().nodes().all().stream()
                 .filter(node -> node.status().state() == Node.State.READY)
                 .toList();

@@ -27,7 +27,7 @@ public record Observation(
     }
 
     /// What the clock showed at a time stamp of the state.
-    Instant dated(Instant stamp) {
+    Instant toWallClock(Instant stamp) {
         Instant then = stamp.minus(ahead);
         return then.isAfter(now) ? now : then;
     }

@@ -42,7 +42,7 @@ final class Outages {
     /// The time stamp of an outage's beginning.
     ///
     /// @return empty in its first 30 s, and for a job, a command that has done its work, and a service that sleeps
-    static Optional<Instant> since(Service service, Observation seen) {
+    static Optional<Instant> findOutageStart(Service service, Observation seen) {
         View view = seen.view();
         if (service.jobStatus().isPresent() || hasReadyTask(service, view)) {
             return Optional.empty();

@@ -41,7 +41,7 @@ final class PeerProblems {
         }
         List<Node> suspects = broken.keySet().stream()
                 .map(view.nodes()::require)
-                .sorted(Comparator.comparing((Node node) -> ownCause(node).isEmpty())
+                .sorted(Comparator.comparing((Node node) -> selfReportedCause(node).isEmpty())
                         .thenComparingInt(node ->
                                 -broken.getOrDefault(node.id(), Map.of()).size())
                         .thenComparing(Node::isManager))
@@ -51,28 +51,28 @@ final class PeerProblems {
         for (Node node : suspects) {
             Map<Id<Node>, Condition> links = new TreeMap<>(broken.getOrDefault(node.id(), Map.of()));
             links.keySet().removeIf(blamed::contains);
-            if (!links.isEmpty() || ownCause(node).isPresent()) {
+            if (!links.isEmpty() || selfReportedCause(node).isPresent()) {
                 blamed.add(node.id());
-                found.put(Problem.Subject.of(node), ownCause(node).orElseGet(() -> cutOff(links, view)));
+                found.put(Problem.Subject.of(node), selfReportedCause(node).orElseGet(() -> packetLossCondition(links, view)));
             }
         }
         return found;
     }
 
     /// A node that knows why it reaches nobody says so without a subject.
-    private static Optional<Condition> ownCause(Node node) {
+    private static Optional<Condition> selfReportedCause(Node node) {
         return node.conditions().stream()
                 .filter(condition ->
                         condition.kind() == Kind.PEERS && condition.subject().isEmpty())
                 .findFirst();
     }
 
-    private static Condition cutOff(Map<Id<Node>, Condition> links, View view) {
+    private static Condition packetLossCondition(Map<Id<Node>, Condition> links, View view) {
         Condition first = Collections.min(links.values(), Comparator.comparing(Condition::since));
         List<String> others = links.keySet().stream()
                 .map(id -> view.nodes().require(id).hostname())
                 .toList();
-        String cause = "packets of overlay networks are lost between it and " + Problems.some(others);
+        String cause = "packets of overlay networks are lost between it and " + Problems.summarizeNames(others);
         return Condition.critical(Kind.PEERS, cause, first.cure()).withSince(first.since());
     }
 }

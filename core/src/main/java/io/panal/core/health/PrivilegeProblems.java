@@ -23,7 +23,7 @@ final class PrivilegeProblems {
                                 Condition.Kind.SERVICES,
                                 "privileged",
                                 Condition.Severity.NOTE,
-                                observation.dated(service.meta().createdAt()),
+                                observation.toWallClock(service.meta().createdAt()),
                                 "service %s is privileged, and its stack has deployers, who may reach its node through it"
                                         .formatted(service.spec().name()),
                                 "move it to a stack without deployers, or accept this with its label %s=true"

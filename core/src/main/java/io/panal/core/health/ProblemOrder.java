@@ -21,7 +21,7 @@ final class ProblemOrder {
 
     /// The causes, the worst first, each followed by its effects. An effect whose cause is not listed counts as
     /// one.
-    static List<Problem> arranged(Collection<Problem> found) {
+    static List<Problem> groupByRootCause(Collection<Problem> found) {
         List<Problem> sorted = found.stream().sorted(ORDER).toList();
         Map<String, Problem> worstOfObject = new TreeMap<>();
         for (Problem problem : sorted) {
@@ -36,12 +36,12 @@ final class ProblemOrder {
         List<Problem> causes = new ArrayList<>();
         Map<String, List<Problem>> effects = new TreeMap<>();
         for (Problem problem : sorted) {
-            Problem cause = firstCause(problem, worstOfObject);
+            Problem cause = findRootCause(problem, worstOfObject);
             if (cause.equals(problem)) {
-                causes.add(problem.following(""));
+                causes.add(problem.withRootCause(""));
             } else {
                 effects.computeIfAbsent(cause.id(), _ -> new ArrayList<>())
-                        .add(problem.following(cause.object().id()));
+                        .add(problem.withRootCause(cause.object().id()));
             }
         }
         List<Problem> arranged = new ArrayList<>();
@@ -53,7 +53,7 @@ final class ProblemOrder {
     }
 
     /// A lesser problem explains no worse one: its alert would hide the other's.
-    private static Problem firstCause(Problem problem, Map<String, Problem> worstOfObject) {
+    private static Problem findRootCause(Problem problem, Map<String, Problem> worstOfObject) {
         Problem cause = problem;
         for (int step = 0; step < CHAIN_MAX; step++) {
             Problem next = worstOfObject.get(cause.follows());

@@ -38,29 +38,29 @@ public final class Problems {
 
     /// The problems of a swarm. Reads every node, task and volume once.
     public static List<Problem> of(Observation seen) {
-        List<Problem> all = new ArrayList<>(checked(Kind.NODES, NodeProblems::of, seen));
-        all.addAll(checked(Kind.PEERS, Problems::peers, seen));
-        all.addAll(checked(Kind.SERVICES, ServiceProblems::of, seen));
-        all.addAll(checked(Kind.SERVICES, ReleaseProblems::of, seen));
-        all.addAll(checked(Kind.SERVICES, FenceProblems::of, seen));
-        all.addAll(checked(Kind.SERVICES, MemoryProblems::of, seen));
-        all.addAll(checked(Kind.SERVICES, PrivilegeProblems::of, seen));
-        all.addAll(checked(Kind.SERVICES, MemberProblems::of, seen));
-        all.addAll(checked(Kind.VOLUMES, VolumeProblems::of, seen));
-        all.addAll(checked(Kind.VOLUMES, StandbyProblems::of, seen));
-        all.addAll(checked(Kind.LABELS, LabelProblems::of, seen));
-        all.addAll(checked(Kind.NETWORKS, AddressProblems::of, seen));
-        all.addAll(checked(Kind.ROUTES, Problems::routes, seen));
-        all.addAll(checked(Kind.ROUTES, TrafficStatus::problems, seen));
-        seen.view().cluster().ifPresent(cluster -> all.addAll(swarm(cluster, seen)));
+        List<Problem> all = new ArrayList<>(runCheck(Kind.NODES, NodeProblems::of, seen));
+        all.addAll(runCheck(Kind.PEERS, Problems::findPeerProblems, seen));
+        all.addAll(runCheck(Kind.SERVICES, ServiceProblems::of, seen));
+        all.addAll(runCheck(Kind.SERVICES, ReleaseProblems::of, seen));
+        all.addAll(runCheck(Kind.SERVICES, FenceProblems::of, seen));
+        all.addAll(runCheck(Kind.SERVICES, MemoryProblems::of, seen));
+        all.addAll(runCheck(Kind.SERVICES, PrivilegeProblems::of, seen));
+        all.addAll(runCheck(Kind.SERVICES, MemberProblems::of, seen));
+        all.addAll(runCheck(Kind.VOLUMES, VolumeProblems::of, seen));
+        all.addAll(runCheck(Kind.VOLUMES, StandbyProblems::of, seen));
+        all.addAll(runCheck(Kind.LABELS, LabelProblems::of, seen));
+        all.addAll(runCheck(Kind.NETWORKS, AddressProblems::of, seen));
+        all.addAll(runCheck(Kind.ROUTES, Problems::findRouteProblems, seen));
+        all.addAll(runCheck(Kind.ROUTES, TrafficStatus::findFailingRoutes, seen));
+        seen.view().cluster().ifPresent(cluster -> all.addAll(findSwarmProblems(cluster, seen)));
         seen.view()
                 .alertSecrets()
-                .forEach(secret -> new Receiver(secret).problem(seen).ifPresent(all::add));
-        return sorted(all);
+                .forEach(secret -> new Receiver(secret).findDeliveryProblem(seen).ifPresent(all::add));
+        return deduplicateAndSort(all);
     }
 
     /// Deployers and workers write what a check reads, so its failure must end neither the daemon nor the alerts.
-    private static List<Problem> checked(Kind kind, Function<Observation, List<Problem>> check, Observation seen) {
+    private static List<Problem> runCheck(Kind kind, Function<Observation, List<Problem>> check, Observation seen) {
         try {
             return check.apply(seen);
         } catch (RuntimeException | StackOverflowError failure) {
@@ -71,7 +71,7 @@ public final class Problems {
         }
     }
 
-    private static List<Problem> peers(Observation seen) {
+    private static List<Problem> findPeerProblems(Observation seen) {
         return PeerProblems.of(seen.view()).entrySet().stream()
                 .map(found -> Problem.reportedBy(found.getKey(), found.getValue()))
                 .toList();
@@ -82,7 +82,7 @@ public final class Problems {
         boolean isCutOff = conditions.stream()
                 .anyMatch(condition ->
                         condition.kind() == Kind.PEERS && condition.subject().isEmpty());
-        return sorted(conditions.stream()
+        return deduplicateAndSort(conditions.stream()
                 .filter(condition -> !isCutOff
                         || condition.kind() != Kind.PEERS
                         || condition.subject().isEmpty())
@@ -91,7 +91,7 @@ public final class Problems {
     }
 
     /// Adds what a manager observes at this moment, which a stuck leader or a full disk keeps out of the state.
-    public static List<Problem> with(List<Problem> ofSwarm, Problem.Subject node, List<Condition> conditions) {
+    public static List<Problem> withLocalConditions(List<Problem> ofSwarm, Problem.Subject node, List<Condition> conditions) {
         // For these kinds, the leader has compared several sources.
         List<Kind> judged = List.of(Kind.PEERS, Kind.CLOCK, Kind.NODES, Kind.ROUTES, Kind.SERVICES);
         List<Condition> fresh = conditions.stream()
@@ -99,28 +99,28 @@ public final class Problems {
                 .toList();
         Stream<Problem> others = ofSwarm.stream()
                 .filter(stored -> !stored.object().id().equals(node.id()) || judged.contains(stored.kind()));
-        return sorted(Stream.concat(ofNode(node, fresh).stream(), others).toList());
+        return deduplicateAndSort(Stream.concat(ofNode(node, fresh).stream(), others).toList());
     }
 
     /// Why nodes are cut off from the data path, by their ids.
-    public static Map<String, String> cutOff(View view) {
+    public static Map<String, String> dataPathFailures(View view) {
         Map<String, String> causes = new TreeMap<>();
         PeerProblems.of(view).forEach((node, condition) -> causes.put(node.id(), condition.cause()));
         return causes;
     }
 
-    private static List<Problem> sorted(List<Problem> found) {
+    private static List<Problem> deduplicateAndSort(List<Problem> found) {
         Map<String, Problem> byId = new LinkedHashMap<>();
         found.forEach(problem -> byId.putIfAbsent(problem.id(), problem));
         List.copyOf(byId.values()).stream()
                 .filter(problem -> problem.kind() == Kind.DAEMON || problem.kind() == Kind.LEADER)
                 .filter(problem -> problem.severity() == Severity.CRITICAL)
-                .forEach(slow -> blameHost(slow, byId));
-        return ProblemOrder.arranged(byId.values());
+                .forEach(slow -> attributeToHostStall(slow, byId));
+        return ProblemOrder.groupByRootCause(byId.values());
     }
 
     /// A daemon is slow if its host waits for a disk or for processors, and that is then as severe.
-    private static void blameHost(Problem slow, Map<String, Problem> byId) {
+    private static void attributeToHostStall(Problem slow, Map<String, Problem> byId) {
         Stream.of(Kind.DISK, Kind.PROCESSES)
                 .map(kind ->
                         Problem.of(slow.object(), Condition.note(kind, "", "").withSubject(Condition.STALL)))
@@ -128,12 +128,12 @@ public final class Problems {
                 .findFirst()
                 .ifPresent(stall -> {
                     byId.put(stall.id(), stall.withSeverity(slow.severity()));
-                    byId.put(slow.id(), slow.following(slow.object().id()));
+                    byId.put(slow.id(), slow.withRootCause(slow.object().id()));
                 });
     }
 
     /// The most severe problems, and a note that counts the others. Alerts need the whole list.
-    public static List<Problem> limited(List<Problem> all) {
+    public static List<Problem> truncate(List<Problem> all) {
         if (all.size() <= LISTED_MAX) {
             return all;
         }
@@ -151,7 +151,7 @@ public final class Problems {
                 .toList();
     }
 
-    private static List<Problem> routes(Observation seen) {
+    private static List<Problem> findRouteProblems(Observation seen) {
         List<Problem> found = new ArrayList<>();
         Map<String, Condition> closedPorts = new TreeMap<>();
         seen.view().nodes().all().stream()
@@ -167,14 +167,14 @@ public final class Problems {
                             ? ""
                             : "; for a certificate, `panal route renew %s` then skips the wait".formatted(name));
             boolean isServed = route.end().filter(seen.now()::isBefore).isPresent();
-            route.trouble(seen.now())
+            route.findProblem(seen.now())
                     .ifPresent(reason -> found.add(Problem.of(
                             object,
                             new Condition(
                                     Kind.ROUTES,
                                     "certificate/" + name,
                                     isServed ? Severity.WARNING : Severity.CRITICAL,
-                                    seen.dated(service.meta().updatedAt()),
+                                    seen.toWallClock(service.meta().updatedAt()),
                                     "%s (service %s): %s".formatted(name, route.service(), reason),
                                     cure))));
             Optional.ofNullable(closedPorts.get(route.name()))
@@ -183,31 +183,31 @@ public final class Problems {
         return found;
     }
 
-    private static List<Problem> swarm(Cluster cluster, Observation seen) {
+    private static List<Problem> findSwarmProblems(Cluster cluster, Observation seen) {
         List<Condition> found = new ArrayList<>();
         Instant changed = cluster.meta().updatedAt();
-        stateBackup(cluster, seen)
+        describeStateBackupProblem(cluster, seen)
                 .ifPresent(cause -> found.add(
                         Condition.warning(Kind.BACKUP, cause, "remove the cause, and run `panal swarm backup`")));
         if (seen.hasLasted(changed, Duration.ofMinutes(2))) {
             cluster.authority().rotation().ifPresent(next -> {
                 Stream<Node> late = seen.view().nodes().all().stream()
                         .filter(node -> node.description()
-                                .filter(said -> said.tlsInfo().isIssuedAs(next.tlsInfo()))
+                                .filter(said -> said.tlsInfo().hasSameIssuerAs(next.tlsInfo()))
                                 .isEmpty());
                 found.add(Condition.warning(
                         Kind.CERTIFICATES,
                         "the change of the root certificate waits for "
-                                + some(late.map(Node::hostname).toList()),
+                                + summarizeNames(late.map(Node::hostname).toList()),
                         "start these nodes, or remove them"));
             });
         }
         return found.stream()
-                .map(what -> Problem.of(Problem.Subject.SWARM, what.withSince(seen.dated(changed))))
+                .map(what -> Problem.of(Problem.Subject.SWARM, what.withSince(seen.toWallClock(changed))))
                 .toList();
     }
 
-    private static Optional<String> stateBackup(Cluster cluster, Observation seen) {
+    private static Optional<String> describeStateBackupProblem(Cluster cluster, Observation seen) {
         Optional<SwarmBackupState.Attempt> last = cluster.backups().last();
         if (last.isPresent() && !last.get().error().isEmpty()) {
             return Optional.of(
@@ -221,7 +221,7 @@ public final class Problems {
     }
 
     /// For the leader, which can read the swarm's root certificate.
-    public static Optional<Condition> ofRoot(Instant end, Instant now) {
+    public static Optional<Condition> checkRootExpiry(Instant end, Instant now) {
         return end.isAfter(now.plus(LEAST_LIFE_OF_ROOT))
                 ? Optional.empty()
                 : Optional.of(Condition.warning(
@@ -232,7 +232,7 @@ public final class Problems {
     }
 
     /// The first few names: `a, b, c and 4 more`.
-    public static String some(Collection<String> names) {
+    public static String summarizeNames(Collection<String> names) {
         String first = names.stream().sorted().limit(3).collect(Collectors.joining(", "));
         return names.size() <= 3 ? first : "%s and %d more".formatted(first, names.size() - 3);
     }

@@ -34,7 +34,7 @@ public record Receiver(Secret secret) {
         return settings().find(Label.ALERT_PERIOD).orElse(format().defaultPeriod());
     }
 
-    public SentAlerts sent() {
+    public SentAlerts sentAlerts() {
         return secret.alerts().orElse(SentAlerts.NONE);
     }
 
@@ -42,16 +42,16 @@ public record Receiver(Secret secret) {
         return Settings.of(secret.spec().labels(), LabelPlace.SECRET);
     }
 
-    Optional<Problem> problem(Observation seen) {
-        if (sent().error().isEmpty()) {
+    Optional<Problem> findDeliveryProblem(Observation seen) {
+        if (sentAlerts().error().isEmpty()) {
             return Optional.empty();
         }
         Condition failing = Condition.warning(
                 Kind.ALERTS,
-                "alerts do not reach %s: %s".formatted(name(), sent().error()),
+                "alerts do not reach %s: %s".formatted(name(), sentAlerts().error()),
                 "repair the receiver, and run `panal alert test %s`".formatted(name()));
         return Optional.of(Problem.of(
                 new Problem.Subject("alert", secret.id().value(), name()),
-                failing.withSince(seen.dated(secret.meta().updatedAt()))));
+                failing.withSince(seen.toWallClock(secret.meta().updatedAt()))));
     }
 }

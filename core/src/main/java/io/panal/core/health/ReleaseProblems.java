@@ -46,7 +46,7 @@ final class ReleaseProblems {
                 .orElse("");
         String subject = release.map(bad -> "release %d of stack %s".formatted(bad.number(), history.stack()))
                 .orElse("its update");
-        String cure = release.isPresent() && history.previous().isPresent()
+        String cure = release.isPresent() && history.defaultRollbackTarget().isPresent()
                 ? "deploy a corrected version, or return the whole stack with `panal stack rollback %s`"
                         .formatted(history.stack())
                 : "deploy a corrected version, or keep this one with `docker service update %s`".formatted(name);
@@ -60,6 +60,6 @@ final class ReleaseProblems {
                                 "service %s: %s was rolled back%s".formatted(name, subject, reason),
                                 cure)
                         .withSubject("rollback")
-                        .withSince(seen.dated(since)));
+                        .withSince(seen.toWallClock(since)));
     }
 }

@@ -27,7 +27,7 @@ public record ScaleStatus(
     public static Optional<ScaleStatus> of(Service service, LoadHistory measured, Observation seen) {
         LoadHistory history = service.spec().replicas() == 0 ? measured.asleepUntil(seen.now()) : measured;
         List<Scaling.Step> steps = service.scaling().orElse(Scaling.NONE).steps().stream()
-                .map(step -> new Scaling.Step(seen.dated(step.at()), step.count(), step.reason()))
+                .map(step -> new Scaling.Step(seen.toWallClock(step.at()), step.count(), step.reason()))
                 .toList();
         return service.spec()
                 .scalePolicy()

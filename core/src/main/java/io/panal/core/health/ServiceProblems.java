@@ -59,7 +59,7 @@ final class ServiceProblems {
     private ServiceProblems(Observation seen) {
         this.seen = seen;
         view = seen.view();
-        missed = view.nodes().all().stream().filter(NodeProblems::isMissed).toList();
+        missed = view.nodes().all().stream().filter(NodeProblems::isUnexpectedlyDown).toList();
     }
 
     static List<Problem> of(Observation seen) {
@@ -69,12 +69,12 @@ final class ServiceProblems {
                 .services()
                 .all()
                 .forEach(service ->
-                        rules.quarantined(service).or(() -> rules.of(service)).ifPresent(found::add));
-        seen.view().nodes().all().forEach(node -> rules.unstopped(node).ifPresent(found::add));
+                        rules.findQuarantine(service).or(() -> rules.diagnose(service)).ifPresent(found::add));
+        seen.view().nodes().all().forEach(node -> rules.findOverdueStop(node).ifPresent(found::add));
         return found;
     }
 
-    private Optional<Problem> quarantined(Service service) {
+    private Optional<Problem> findQuarantine(Service service) {
         String name = service.spec().name();
         return Optional.ofNullable(seen.quarantined().get(service.id()))
                 .map(failure -> Problem.of(
@@ -85,32 +85,32 @@ final class ServiceProblems {
                                                 .formatted(name, failure),
                                         "undo its last change, or run `docker service rm %s`; the leader's log has the details"
                                                 .formatted(name))
-                                .withSince(seen.dated(service.meta().updatedAt()))));
+                                .withSince(seen.toWallClock(service.meta().updatedAt()))));
     }
 
-    private Optional<Problem> of(Service service) {
+    private Optional<Problem> diagnose(Service service) {
         long run = service.jobStatus().map(Service.JobStatus::jobIteration).orElse(0L);
         Map<String, List<Task>> slots = new LinkedHashMap<>();
         for (Task task : view.tasksOf(service.id())) {
             if (task.origin().jobIteration() == run && task.desiredState().compareTo(TaskState.REMOVE) < 0) {
                 String slot = task.isGlobal()
-                        ? task.place()
+                        ? task.slotName()
                         : Integer.toString(task.origin().slot());
                 slots.computeIfAbsent(slot, _ -> new ArrayList<>()).add(task);
             }
         }
-        Optional<Instant> outage = Outages.since(service, seen);
+        Optional<Instant> outage = Outages.findOutageStart(service, seen);
         return slots.values().stream()
-                .flatMap(slot -> ofSlot(service, slot, outage.isPresent()).stream())
+                .flatMap(slot -> diagnoseSlot(service, slot, outage.isPresent()).stream())
                 .findFirst()
-                .or(() -> paused(service))
+                .or(() -> findPausedUpdate(service))
                 .or(() -> outage.flatMap(since ->
-                        ofTasks(service, since, "its tasks are being replaced", "has the reason of each task")))
-                .or(() -> nowhere(service))
-                .or(() -> overloaded(service))
-                .or(() -> hungRun(service))
+                        problemWithWhyHint(service, since, "its tasks are being replaced", "has the reason of each task")))
+                .or(() -> findGlobalServiceWithoutNode(service))
+                .or(() -> findOverload(service))
+                .or(() -> findHungRun(service))
                 .or(() -> slots.values().stream()
-                        .flatMap(slot -> endedOnce(service, slot).stream())
+                        .flatMap(slot -> findSingleExit(service, slot).stream())
                         .findFirst())
                 .map(problem -> outage.isPresent() ? asOutage(problem, service) : problem);
     }
@@ -118,58 +118,58 @@ final class ServiceProblems {
     private Problem asOutage(Problem problem, Service service) {
         String cause = service.spec().extensions().dependsOn().keySet().stream()
                 .flatMap(name -> ServiceBindings.find(service, name, view).stream())
-                .filter(needed -> Outages.since(needed, seen).isPresent())
+                .filter(needed -> Outages.findOutageStart(needed, seen).isPresent())
                 .map(needed -> needed.id().value())
                 .findFirst()
                 .orElse("");
         return problem.withSeverity(Severity.CRITICAL)
                 .withCause(problem.cause() + "; no task is ready")
-                .following(problem.follows().isEmpty() ? cause : problem.follows());
+                .withRootCause(problem.follows().isEmpty() ? cause : problem.follows());
     }
 
     /// A run of a scheduled job that has made the leader skip the next one.
-    private Optional<Problem> hungRun(Service service) {
+    private Optional<Problem> findHungRun(Service service) {
         Optional<Instant> startedAt = service.jobStatus().flatMap(Service.JobStatus::lastExecution);
         Optional<Instant> skipped = service.spec()
                 .settings()
                 .jobSchedule()
-                .flatMap(cron -> startedAt.map(seen::dated).flatMap(cron::next))
+                .flatMap(cron -> startedAt.map(seen::toWallClock).flatMap(cron::next))
                 .filter(due -> due.plus(PLACEMENT_GRACE).isBefore(seen.now()));
         if (skipped.isEmpty() || view.countOf(service.id()).live() == 0) {
             return Optional.empty();
         }
-        return found(
+        return serviceProblem(
                 service,
                 startedAt.orElseThrow(),
                 "its last run has not ended, so none has started since the one that was due at " + skipped.get(),
                 "`docker service update --force %s` ends it and starts another; give its command a time limit");
     }
 
-    private Optional<Problem> ofSlot(Service service, List<Task> slot, boolean isOutage) {
+    private Optional<Problem> diagnoseSlot(Service service, List<Task> slot, boolean isOutage) {
         slot.sort(Comparator.comparing(Task::isDesired)
                 .thenComparing(task -> task.meta().createdAt())
                 .reversed());
         Task head = slot.getFirst();
         if (!head.isDesired()) {
-            return givenUp(service, head);
+            return findExhaustedRestarts(service, head);
         }
         if (head.desiredState() == TaskState.COMPLETE && head.status().state() == TaskState.COMPLETE) {
             return Optional.empty();
         }
-        return rejected(service, slot)
-                .or(() -> crashing(service, slot))
-                .or(() -> pulling(service, head))
-                .or(() -> waiting(service, slot, isOutage))
-                .or(() -> endingSlowly(service, slot));
+        return findRejection(service, slot)
+                .or(() -> findCrashLoop(service, slot))
+                .or(() -> findStalledPrePull(service, head))
+                .or(() -> findStuckTask(service, slot, isOutage))
+                .or(() -> findSlowCrashLoop(service, slot));
     }
 
-    private Optional<Problem> givenUp(Service service, Task last) {
+    private Optional<Problem> findExhaustedRestarts(Service service, Task last) {
         boolean hasFailed = List.of(TaskState.FAILED, TaskState.REJECTED)
                 .contains(last.status().state());
         // A global service needs no task on a node that no longer suits it.
         boolean isNeeded = !last.isGlobal()
                 || (hasFailed
-                        && nodeOf(last).filter(node -> suits(service, node)).isPresent());
+                        && nodeOf(last).filter(node -> isEligibleNode(service, node)).isPresent());
         if (!isNeeded
                 || last.status().state() == TaskState.COMPLETE
                 || !last.origin().revision().equals(service.revision())) {
@@ -180,12 +180,12 @@ final class ServiceProblems {
                         hasFailed ? "failed" : "lost its node",
                         hasFailed ? ": " + last.status().err() : "");
         String cure = "remove that cause, and run `docker service update --force %s`";
-        return found(service, last.meta().updatedAt(), cause, cure).map(problem -> problem.following(culprit(last)));
+        return serviceProblem(service, last.meta().updatedAt(), cause, cure).map(problem -> problem.withRootCause(faultyNodeOf(last)));
     }
 
     /// A rejected task has never run, so it has no output. One rejection for another cause than the image may
     /// pass.
-    private Optional<Problem> rejected(Service service, List<Task> slot) {
+    private Optional<Problem> findRejection(Service service, List<Task> slot) {
         Task head = slot.getFirst();
         boolean isOld = !head.origin().revision().equals(service.revision());
         List<Task> rejections = slot.stream()
@@ -199,7 +199,7 @@ final class ServiceProblems {
             return Optional.empty();
         }
         Task last = rejections.getFirst();
-        boolean lacksImage = last.status().is(Reason.IMAGE_UNAVAILABLE);
+        boolean lacksImage = last.status().hasReason(Reason.IMAGE_UNAVAILABLE);
         if (!lacksImage && head.pace().crashes() < 2) {
             return Optional.empty();
         }
@@ -212,18 +212,18 @@ final class ServiceProblems {
         String cure = lacksImage
                 ? "correct the image's name; or repair the registry or your login to it, and run `docker service update --force --with-registry-auth %s`"
                 : "remove that cause, and run `docker service update --force %s`";
-        return found(service, rejections.getLast().status().timestamp(), cause, cure)
-                .map(problem -> problem.following(culprit(last)));
+        return serviceProblem(service, rejections.getLast().status().timestamp(), cause, cure)
+                .map(problem -> problem.withRootCause(faultyNodeOf(last)));
     }
 
-    private Optional<Problem> pulling(Service service, Task old) {
-        if (!UpdatePrePulls.isAwaited(old, service, view)) {
+    private Optional<Problem> findStalledPrePull(Service service, Task old) {
+        if (!UpdatePrePulls.isPending(old, service, view)) {
             return Optional.empty();
         }
         return service.updateStatus()
                 .flatMap(Service.UpdateStatus::startedAt)
                 .filter(since -> seen.hasLasted(since, START_GRACE))
-                .flatMap(since -> found(
+                .flatMap(since -> serviceProblem(
                         service,
                         since,
                         "its update waits until %s has pulled the image"
@@ -232,7 +232,7 @@ final class ServiceProblems {
     }
 
     /// A loop is over when a task has run twice as long as the one before it.
-    private Optional<Problem> crashing(Service service, List<Task> slot) {
+    private Optional<Problem> findCrashLoop(Service service, List<Task> slot) {
         Task head = slot.getFirst();
         if (head.pace().crashes() == 0 && slot.size() == 1) {
             return Optional.empty();
@@ -244,7 +244,7 @@ final class ServiceProblems {
             return Optional.empty();
         }
         String error = last.map(task -> task.status().err()).orElse("");
-        boolean isOutOfMemory = last.isPresent() && last.get().status().is(Reason.OUT_OF_MEMORY);
+        boolean isOutOfMemory = last.isPresent() && last.get().status().hasReason(Reason.OUT_OF_MEMORY);
         Duration ran = last.map(ServiceProblems::ranFor).orElse(Duration.ZERO);
         Duration needed = head.pace().crashes() < 2
                 ? RECOVERY_TIME
@@ -271,9 +271,9 @@ final class ServiceProblems {
         String cure =
                 "give it more memory, or make its program use less: `docker service update --limit-memory SIZE %s`";
         return (isOutOfMemory
-                        ? found(service, since, cause, cure)
-                        : ofTasks(service, since, cause, "shows the last output"))
-                .map(problem -> problem.following(last.flatMap(this::culprit)));
+                        ? serviceProblem(service, since, cause, cure)
+                        : problemWithWhyHint(service, since, cause, "shows the last output"))
+                .map(problem -> problem.withRootCause(last.flatMap(this::faultyNodeOf)));
     }
 
     private static Duration ranFor(Task ended) {
@@ -284,7 +284,7 @@ final class ServiceProblems {
     }
 
     /// Two tasks in a row that ran too long to count as crashes, and ended by themselves within an hour.
-    private Optional<Problem> endingSlowly(Service service, List<Task> slot) {
+    private Optional<Problem> findSlowCrashLoop(Service service, List<Task> slot) {
         if (!hasEndedEarly(slot, 1) || !hasEndedEarly(slot, 2)) {
             return Optional.empty();
         }
@@ -293,11 +293,11 @@ final class ServiceProblems {
                 || seen.hasLasted(slot.getFirst().meta().createdAt(), longest.multipliedBy(2))) {
             return Optional.empty();
         }
-        return ofOutput(service, slot.get(2), "its tasks end again and again: " + end(slot.get(1)));
+        return problemWithLogHint(service, slot.get(2), "its tasks end again and again: " + describeExit(slot.get(1)));
     }
 
     /// The first end may be the beginning of a loop, or a user's `docker kill`.
-    private Optional<Problem> endedOnce(Service service, List<Task> slot) {
+    private Optional<Problem> findSingleExit(Service service, List<Task> slot) {
         if (!hasEndedEarly(slot, 1)) {
             return Optional.empty();
         }
@@ -311,7 +311,7 @@ final class ServiceProblems {
                 || seen.hasLasted(last.status().timestamp(), ranFor(last).multipliedBy(2))) {
             return Optional.empty();
         }
-        return ofOutput(service, last, "a task has ended: " + end(last))
+        return problemWithLogHint(service, last, "a task has ended: " + describeExit(last))
                 .map(problem -> problem.withSeverity(Severity.NOTE));
     }
 
@@ -328,7 +328,7 @@ final class ServiceProblems {
                 : task.status().state() == TaskState.FAILED && ranFor(task).compareTo(SLOW_LOOP) < 0;
     }
 
-    private static String end(Task task) {
+    private static String describeExit(Task task) {
         return "%s after %d s"
                 .formatted(
                         task.status().err().isEmpty()
@@ -337,18 +337,18 @@ final class ServiceProblems {
                         ranFor(task).toSeconds());
     }
 
-    private Optional<Problem> ofOutput(Service service, Task first, String cause) {
+    private Optional<Problem> problemWithLogHint(Service service, Task first, String cause) {
         String ifMeant = first.status().state() == TaskState.COMPLETE
                 ? "; if the command is meant to repeat, say so by `docker service update --restart-delay 10s %1$s`"
                 : "";
-        return found(
+        return serviceProblem(
                 service,
                 first.status().timestamp(),
                 cause,
                 "`docker service logs --tail 20 %1$s` shows the last output" + ifMeant);
     }
 
-    private Optional<Problem> waiting(Service service, List<Task> slot, boolean isOutage) {
+    private Optional<Problem> findStuckTask(Service service, List<Task> slot, boolean isOutage) {
         Task head = slot.getFirst();
         TaskStatus status = head.status();
         boolean awaitsPredecessor = slot.stream()
@@ -366,51 +366,51 @@ final class ServiceProblems {
         List<Volume> volumes = VolumeClaims.of(head, view);
         boolean isRefused = !head.isAssigned()
                 && !status.err().isEmpty()
-                && !status.is(Reason.DEPENDENCY)
+                && !status.hasReason(Reason.DEPENDENCY)
                 && volumes.stream().allMatch(volume -> volume.transfer().isEmpty());
         Instant since = head.isAssigned() ? status.timestamp() : head.meta().createdAt();
         if (!isOutage
-                && !seen.hasLasted(since, isRefused || culprit(head).isPresent() ? PLACEMENT_GRACE : START_GRACE)) {
+                && !seen.hasLasted(since, isRefused || faultyNodeOf(head).isPresent() ? PLACEMENT_GRACE : START_GRACE)) {
             return Optional.empty();
         }
         Stream<Node> suspects = head.isAssigned() ? Stream.empty() : missed.stream();
         Optional<Node> lost = suspects.filter(node -> volumes.isEmpty()
-                        ? status.is(Reason.NO_SUITABLE_NODE) && fits(service, node) && isLargeEnough(service, node)
+                        ? status.hasReason(Reason.NO_SUITABLE_NODE) && matchesPlacement(service, node) && isLargeEnough(service, node)
                         : volumes.stream().anyMatch(volume -> volume.isOwnedBy(node.id())))
                 .findFirst()
-                .or(() -> status.is(Reason.SLOT_FENCED)
+                .or(() -> status.hasReason(Reason.SLOT_FENCED)
                         ? Fences.predecessor(head, view).flatMap(this::nodeOf)
                         : Optional.empty());
         String before = slot.size() > 1 && slot.get(1).status().state() == TaskState.FAILED
                 ? "; the one before it failed: " + slot.get(1).status().err()
                 : "";
-        return ofTasks(
+        return problemWithWhyHint(
                         service,
                         since,
-                        "a task " + awaited(head, volumes) + before,
+                        "a task " + describeWait(head, volumes) + before,
                         "has the reason of each task and node")
-                .map(problem -> problem.following(culprit(head).or(() -> lost)));
+                .map(problem -> problem.withRootCause(faultyNodeOf(head).or(() -> lost)));
     }
 
     /// The task's own text about a volume names commands that give data up; the volume's problem has the cure.
-    private static String unplaced(TaskStatus status, List<Volume> volumes) {
+    private static String describeUnscheduled(TaskStatus status, List<Volume> volumes) {
         List<String> places = volumes.stream()
                 .filter(volume -> volume.owner().isPresent())
                 .map(volume -> "volume %s is on %s"
                         .formatted(volume.name(), volume.home().hostname()))
                 .toList();
-        if (status.is(Reason.VOLUME_UNAVAILABLE) && !places.isEmpty()) {
-            return Problems.some(places) + ", where the task cannot start now";
+        if (status.hasReason(Reason.VOLUME_UNAVAILABLE) && !places.isEmpty()) {
+            return Problems.summarizeNames(places) + ", where the task cannot start now";
         }
-        if (status.is(Reason.VOLUME_IN_USE)) {
+        if (status.hasReason(Reason.VOLUME_IN_USE)) {
             return "another service writes to its volume";
         }
         return status.err().isEmpty() ? status.message() : status.err();
     }
 
-    private String awaited(Task task, List<Volume> volumes) {
+    private String describeWait(Task task, List<Volume> volumes) {
         if (!task.isAssigned()) {
-            return "is not placed: " + unplaced(task.status(), volumes);
+            return "is not placed: " + describeUnscheduled(task.status(), volumes);
         }
         String message = task.status().message();
         if (task.status().hasProcess()
@@ -426,22 +426,22 @@ final class ServiceProblems {
                 .formatted(what, nodeOf(task).map(Node::hostname).orElse(""));
     }
 
-    private Optional<Problem> paused(Service service) {
+    private Optional<Problem> findPausedUpdate(Service service) {
         return service.updateStatus()
                 .filter(status -> status.state() == Service.UpdateState.PAUSED
                         || status.state() == Service.UpdateState.ROLLBACK_PAUSED)
                 .flatMap(
-                        status -> found(
+                        status -> serviceProblem(
                                 service,
                                 service.meta().updatedAt(),
                                 status.message(),
                                 "`docker service ps --no-trunc %1$s` says why; update it again, or run `docker service rollback %1$s`"));
     }
 
-    private Optional<Problem> overloaded(Service service) {
+    private Optional<Problem> findOverload(Service service) {
         return service.scaling()
                 .flatMap(Scaling::overload)
-                .flatMap(need -> found(
+                .flatMap(need -> serviceProblem(
                         service,
                         need.at(),
                         "it stays at its maximum of %d, and its load needs more (%s)"
@@ -450,26 +450,26 @@ final class ServiceProblems {
                                 + need.count() + " %s`, and change its stack's file too"));
     }
 
-    private Optional<Problem> nowhere(Service service) {
+    private Optional<Problem> findGlobalServiceWithoutNode(Service service) {
         boolean isEmpty = switch (service.spec().mode()) {
             case ServiceSpec.Mode.Global _ -> view.countOf(service.id()).live() == 0;
             case ServiceSpec.Mode.GlobalJob _ -> view.tasksOf(service.id()).isEmpty();
             case ServiceSpec.Mode.Replicated _, ServiceSpec.Mode.ReplicatedJob _ -> false;
         };
-        if (!isEmpty || view.nodes().all().stream().anyMatch(node -> suits(service, node))) {
+        if (!isEmpty || view.nodes().all().stream().anyMatch(node -> isEligibleNode(service, node))) {
             return Optional.empty();
         }
-        return ofTasks(
+        return problemWithWhyHint(
                         service,
                         service.meta().updatedAt(),
                         "it is global, and no node suits it",
                         "has the reason of each node")
-                .map(problem -> problem.following(
-                        missed.stream().filter(node -> fits(service, node)).findFirst()));
+                .map(problem -> problem.withRootCause(
+                        missed.stream().filter(node -> matchesPlacement(service, node)).findFirst()));
     }
 
     /// Also finds the tasks of a service that was removed.
-    private Optional<Problem> unstopped(Node node) {
+    private Optional<Problem> findOverdueStop(Node node) {
         return view.tasksOn(node.id()).stream()
                 .filter(task -> !task.isDesired() && task.status().state() == TaskState.RUNNING && !node.isDown())
                 .filter(task -> {
@@ -493,17 +493,17 @@ final class ServiceProblems {
                                                                                 .name())
                                                                         .orElse("a removed service")),
                                                 "run `panal doctor` on " + node.hostname())
-                                        .withSince(seen.dated(task.meta().updatedAt())))
-                        .following(culprit(task)));
+                                        .withSince(seen.toWallClock(task.meta().updatedAt())))
+                        .withRootCause(faultyNodeOf(task)));
     }
 
-    private static boolean suits(Service service, Node node) {
-        return Filters.takesTasks(node) && fits(service, node);
+    private static boolean isEligibleNode(Service service, Node node) {
+        return Filters.acceptsTasks(node) && matchesPlacement(service, node);
     }
 
-    private static boolean fits(Service service, Node node) {
+    private static boolean matchesPlacement(Service service, Node node) {
         TaskSpec spec = service.spec().taskTemplate();
-        return Constraint.allMatch(Constraint.of(spec), node) && Filters.runsOn(spec, node);
+        return Constraint.allMatch(Constraint.of(spec), node) && Filters.supportsPlatform(spec, node);
     }
 
     private static boolean isLargeEnough(Service service, Node node) {
@@ -517,16 +517,16 @@ final class ServiceProblems {
         return task.nodeId().flatMap(view.nodes()::find);
     }
 
-    private Optional<Node> culprit(Task task) {
-        return nodeOf(task).filter(node -> NodeProblems.isMissed(node) || node.isImpaired());
+    private Optional<Node> faultyNodeOf(Task task) {
+        return nodeOf(task).filter(node -> NodeProblems.isUnexpectedlyDown(node) || node.isImpaired());
     }
 
-    private Optional<Problem> ofTasks(Service service, Instant stamp, String cause, String shown) {
-        return found(service, stamp, cause, "`panal service why %s` " + shown).map(Problem::referringToTasks);
+    private Optional<Problem> problemWithWhyHint(Service service, Instant stamp, String cause, String shown) {
+        return serviceProblem(service, stamp, cause, "`panal service why %s` " + shown).map(Problem::withTaskReferral);
     }
 
     /// @param cure a format for the service's name
-    private Optional<Problem> found(Service service, Instant stamp, String cause, String cure) {
+    private Optional<Problem> serviceProblem(Service service, Instant stamp, String cause, String cure) {
         String name = service.spec().name();
         Severity severity = Outages.hasSteadyTask(service, seen) ? Severity.WARNING : Severity.CRITICAL;
         return Optional.of(Problem.of(
@@ -535,7 +535,7 @@ final class ServiceProblems {
                         Kind.SERVICES,
                         "",
                         severity,
-                        seen.dated(stamp),
+                        seen.toWallClock(stamp),
                         "service %s: %s".formatted(name, cause),
                         cure.formatted(name))));
     }

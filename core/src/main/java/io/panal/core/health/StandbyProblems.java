@@ -55,18 +55,18 @@ final class StandbyProblems {
             volume.standbys()
                     .takeover()
                     .filter(last -> !seen.hasLasted(last.at(), TAKEOVER_RETENTION))
-                    .ifPresent(last -> found.add(Problem.of(object, takeover(volume, last, seen))));
+                    .ifPresent(last -> found.add(Problem.of(object, failoverCondition(volume, last, seen))));
             StandbyGroup.of(volume, seen.view())
                     .filter(group -> group.origin().id().equals(volume.id()) && !group.isLost(seen.view()))
-                    .ifPresent(group -> found.addAll(new StandbyProblems(group, seen).all(object)));
+                    .ifPresent(group -> found.addAll(new StandbyProblems(group, seen).findAll(object)));
         }
         return found;
     }
 
-    private static Condition takeover(Volume volume, Standby.Failover last, Observation seen) {
+    private static Condition failoverCondition(Volume volume, Standby.Failover last, Observation seen) {
         boolean isNews = last.isAutomatic() && !seen.hasLasted(last.at(), TAKEOVER_WARNING_RETENTION);
         String loss = last.loss().map(Standby::describeLoss).orElse("what was written there")
-                + (last.isLossless() ? "" : " after " + shown(last.copiedAt(), seen));
+                + (last.isLossless() ? "" : " after " + displayTime(last.copiedAt(), seen));
         String remedy = last.isLossless()
                 ? "when %s works again, `panal volume copies %s` lists its copy, which you may remove"
                 : "when %s is up, `panal volume copies %s` lists its copy, from which you can rescue that";
@@ -74,14 +74,14 @@ final class StandbyProblems {
                 Kind.VOLUMES,
                 "takeover/" + last.at().getEpochSecond(),
                 isNews ? Severity.WARNING : Severity.NOTE,
-                seen.dated(last.at()),
+                seen.toWallClock(last.at()),
                 "the standby of volume %s on %s has taken over from %s, and lacks %s"
                         .formatted(volume.name(), last.to(), last.from(), loss),
                 remedy.formatted(last.from(), volume.name()));
     }
 
     /// What to do about a volume that its owner cannot serve; empty if it has no whole standby.
-    static Optional<String> cureOfLoss(Volume volume, Observation seen) {
+    static Optional<String> failoverRemedy(Volume volume, Observation seen) {
         View view = seen.view();
         Optional<StandbyGroup> found =
                 StandbyGroup.of(volume, view).filter(group -> group.copy().isPresent());
@@ -97,7 +97,7 @@ final class StandbyProblems {
                 .formatted(
                         volume.name(),
                         action,
-                        shown(group.copy().orElseThrow().at(), seen),
+                        displayTime(group.copy().orElseThrow().at(), seen),
                         group.lastWriteAt().isPresent()
                                 ? Standby.describeLoss(group.loss(now))
                                 : "the writes since then");
@@ -117,31 +117,31 @@ final class StandbyProblems {
                 .find(group.owner())
                 .flatMap(owner -> owner.status().stopAnnouncedAt());
         return announcedAt
-                .map(at -> shown(at, seen).plus(Fences.PLANNED_STOP_GRACE))
+                .map(at -> displayTime(at, seen).plus(Fences.PLANNED_STOP_GRACE))
                 .or(() -> group.standby()
                         .flatMap(Standby::outage)
                         .filter(outage -> outage.fault() != Standby.Fault.DOWN || outage.followsBlackout())
-                        .map(outage -> shown(outage.since(), seen).plus(Failovers.graceOf(outage))))
+                        .map(outage -> displayTime(outage.since(), seen).plus(Failovers.graceOf(outage))))
                 .map(end -> "unless the node serves it again by " + end)
                 .orElse("once the node's lease has ended");
     }
 
-    private List<Problem> all(Problem.Subject object) {
+    private List<Problem> findAll(Problem.Subject object) {
         Optional<Node> missed = group.standby()
                 .map(Standby::node)
                 .flatMap(seen.view().nodes()::find)
-                .filter(NodeProblems::isMissed);
+                .filter(NodeProblems::isUnexpectedlyDown);
         Optional<Condition> readiness =
-                group.standby().isEmpty() ? missing() : unfit().or(this::late).or(this::withoutImage);
+                group.standby().isEmpty() ? findMissingStandby() : findUnsuitableNode().or(this::findReplicationLag).or(this::findMissingImage);
         return Stream.concat(
-                        readiness.map(what -> Problem.of(object, what).following(missed)).stream(),
-                        Stream.of(group.copy().flatMap(this::cost), unfenced())
+                        readiness.map(what -> Problem.of(object, what).withRootCause(missed)).stream(),
+                        Stream.of(group.copy().flatMap(this::findCostlyRound), findAutoFailoverObstacle())
                                 .flatMap(Optional::stream)
                                 .map(what -> Problem.of(object, what)))
                 .toList();
     }
 
-    private Optional<Condition> missing() {
+    private Optional<Condition> findMissingStandby() {
         if (group.origin().condition().state() != Volume.State.PRESENT) {
             return Optional.empty();
         }
@@ -183,7 +183,7 @@ final class StandbyProblems {
                         : "start or add a node, or change the services' constraints or reservations"));
     }
 
-    private Optional<Condition> unfit() {
+    private Optional<Condition> findUnsuitableNode() {
         Standby standby = group.standby().orElseThrow();
         return seen.view()
                 .nodes()
@@ -196,7 +196,7 @@ final class StandbyProblems {
                         "remove that cause; if another node suits, it gets the standby after two minutes"));
     }
 
-    private Optional<Condition> withoutImage() {
+    private Optional<Condition> findMissingImage() {
         return group.copy()
                 .filter(copy -> copy.imagePullFailure().isPresent())
                 .map(copy -> warning(
@@ -207,7 +207,7 @@ final class StandbyProblems {
     }
 
     /// A copy is late when a whole round is missing.
-    private Optional<Condition> late() {
+    private Optional<Condition> findReplicationLag() {
         if (group.isDormant()) {
             return Optional.empty();
         }
@@ -226,7 +226,7 @@ final class StandbyProblems {
         String state = "on %s is late, and has %s"
                 .formatted(
                         VolumeWaits.hostname(standby.node(), seen.view()),
-                        copiedAt.map(at -> "the data of " + shown(at, seen)).orElse("no whole copy"));
+                        copiedAt.map(at -> "the data of " + displayTime(at, seen)).orElse("no whole copy"));
         if (failure.isPresent()) {
             return Optional.of(warning(
                     "standby",
@@ -249,7 +249,7 @@ final class StandbyProblems {
                                 "wait for the move, or bring the service's missing members back"));
     }
 
-    private Optional<Condition> cost(Standby.Copy copy) {
+    private Optional<Condition> findCostlyRound(Standby.Copy copy) {
         long interval = group.interval().toSeconds();
         String cure = "raise %s, put the volumes on btrfs, or let the database replicate itself"
                 .formatted(Label.VOLUME_STANDBY);
@@ -268,10 +268,10 @@ final class StandbyProblems {
                 : Optional.empty();
     }
 
-    private Optional<Condition> unfenced() {
+    private Optional<Condition> findAutoFailoverObstacle() {
         if (!group.isAutomatic()
                 && group.volumes().stream()
-                        .anyMatch(volume -> VolumeSettings.of(volume).takesOverByItself())) {
+                        .anyMatch(volume -> VolumeSettings.of(volume).hasAutomaticFailover())) {
             return Optional.of(warning(
                     "fence",
                     group.origin().meta().updatedAt(),
@@ -284,7 +284,7 @@ final class StandbyProblems {
                         .allMatch(service -> service.spec().isFenced())) {
             return Optional.empty();
         }
-        return Failovers.unfenced(group, seen.view())
+        return Failovers.findUnfencedWriter(group, seen.view())
                 .map(reason -> warning(
                         "fence",
                         group.origin().meta().updatedAt(),
@@ -295,10 +295,10 @@ final class StandbyProblems {
     private Condition warning(String subject, Instant stamp, String predicate, String cure) {
         return Condition.warning(Kind.VOLUMES, "the standby of volume %s %s".formatted(name, predicate), cure)
                 .withSubject(subject)
-                .withSince(seen.dated(stamp));
+                .withSince(seen.toWallClock(stamp));
     }
 
-    private static Instant shown(Instant stamp, Observation seen) {
-        return seen.dated(stamp).truncatedTo(ChronoUnit.SECONDS);
+    private static Instant displayTime(Instant stamp, Observation seen) {
+        return seen.toWallClock(stamp).truncatedTo(ChronoUnit.SECONDS);
     }
 }

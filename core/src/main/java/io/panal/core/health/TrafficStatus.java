@@ -39,7 +39,7 @@ public record TrafficStatus(
     public static List<TrafficStatus> all(String requested, Observation seen) {
         Instant now = seen.now().plus(seen.ahead());
         List<TrafficStatus> all = new ArrayList<>();
-        for (var route : routes(seen)) {
+        for (var route : existingRoutes(seen)) {
             Service service = seen.view().services().require(route.getKey().service());
             RouteHistory history = route.getValue();
             if (requested.isEmpty() || requested.equals(service.spec().name())) {
@@ -47,10 +47,10 @@ public record TrafficStatus(
                         route.getKey().name(),
                         service.spec().name(),
                         history.total(),
-                        history.lately(now),
-                        history.ofPresentTasks(service, seen.view())
+                        history.recentTotals(now),
+                        history.sinceCurrentTasksStarted(service, seen.view())
                                 .failure()
-                                .map(TrafficStatus::sentence)
+                                .map(TrafficStatus::describeFailure)
                                 .orElse(""),
                         requested.isEmpty() ? List.of() : history.steps(now)));
             }
@@ -59,26 +59,26 @@ public record TrafficStatus(
         return requested.isEmpty() ? all : all.stream().limit(CURVES_MAX).toList();
     }
 
-    static List<Problem> problems(Observation seen) {
+    static List<Problem> findFailingRoutes(Observation seen) {
         List<Problem> found = new ArrayList<>();
-        for (var route : routes(seen)) {
+        for (var route : existingRoutes(seen)) {
             Service service = seen.view().services().require(route.getKey().service());
             route.getValue()
-                    .ofPresentTasks(service, seen.view())
+                    .sinceCurrentTasksStarted(service, seen.view())
                     .failure()
                     .ifPresent(failure -> found.add(problem(route.getKey().name(), service, failure, seen)));
         }
         return found;
     }
 
-    private static List<Map.Entry<RouteTraffic.Key, RouteHistory>> routes(Observation seen) {
-        Predicate<RouteTraffic.Key> exists = RouteTraffic.existing(seen.view());
+    private static List<Map.Entry<RouteTraffic.Key, RouteHistory>> existingRoutes(Observation seen) {
+        Predicate<RouteTraffic.Key> exists = RouteTraffic.routeExistsIn(seen.view());
         return seen.traffic().entrySet().stream()
                 .filter(route -> exists.test(route.getKey()))
                 .toList();
     }
 
-    private static String sentence(RouteHistory.Failure failure) {
+    private static String describeFailure(RouteHistory.Failure failure) {
         RequestCounts counts = failure.counts();
         return counts.errors() >= counts.timeouts()
                 ? "%d of the last %d requests got a status of 5xx".formatted(counts.errors(), counts.requests())
@@ -97,11 +97,11 @@ public record TrafficStatus(
                 Condition.Kind.ROUTES,
                 "requests/" + route,
                 failure.isCritical() ? Condition.Severity.CRITICAL : Condition.Severity.WARNING,
-                seen.dated(failure.since()),
-                "%s (service %s): %s".formatted(route, name, sentence(failure)),
+                seen.toWallClock(failure.since()),
+                "%s (service %s): %s".formatted(route, name, describeFailure(failure)),
                 cure.formatted(name));
         return Problem.of(new Problem.Subject("route", service.id().value(), route), condition)
-                .following(
+                .withRootCause(
                         Outages.hasReadyTask(service, seen.view())
                                 ? ""
                                 : service.id().value());

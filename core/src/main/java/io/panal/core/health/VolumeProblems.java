@@ -40,33 +40,33 @@ final class VolumeProblems {
 
     static List<Problem> of(Observation seen) {
         return seen.view().volumes().all().stream()
-                .flatMap(volume -> new VolumeProblems(volume, seen).all())
+                .flatMap(volume -> new VolumeProblems(volume, seen).findAll())
                 .toList();
     }
 
-    private Stream<Problem> all() {
+    private Stream<Problem> findAll() {
         var object = new Problem.Subject("volume", volume.id().value(), volume.name());
-        Optional<Condition> flaw = volume.backups().lastGood().flatMap(this::flaw);
-        return Stream.of(place(), transfer(), backup(), flaw, check().or(this::overdueCheck))
+        Optional<Condition> flaw = volume.backups().lastGood().flatMap(this::findRetentionProblem);
+        return Stream.of(findUnavailability(), findTransferProblem(), findBackupProblem(), flaw, findFailedVerification().or(this::findOverdueVerification))
                 .flatMap(Optional::stream)
-                .map(what -> Problem.of(object, what).following(owner.filter(NodeProblems::isMissed)));
+                .map(what -> Problem.of(object, what).withRootCause(owner.filter(NodeProblems::isUnexpectedlyDown)));
     }
 
     /// A restore loses all that is newer than its backup, so only data that is known to be gone gets that cure.
-    private Optional<Condition> place() {
+    private Optional<Condition> findUnavailability() {
         if (volume.owner().isEmpty() || volume.transfer().isPresent()) {
             return Optional.empty();
         }
         if (owner.isEmpty()) {
-            return unusable("is on %s, which was removed from the swarm", cureOfLoss());
+            return unusableCondition("is on %s, which was removed from the swarm", dataLossRemedy());
         }
         if (owner.get().isDown()) {
-            return unusable(
-                    VolumeClaims.mounting(volume, seen.view()).stream()
+            return unusableCondition(
+                    VolumeClaims.tasksMounting(volume, seen.view()).stream()
                                     .anyMatch(task -> task.isDesired() && task.hasExtendedLease())
                             ? "is on %s, whose daemon is stopped: its tasks run on for three minutes, and no standby gets their writes"
                             : "is on %s, which is down",
-                    StandbyProblems.cureOfLoss(volume, seen)
+                    StandbyProblems.failoverRemedy(volume, seen)
                             .map("start the node or its daemon; or %s"::formatted)
                             .or(() -> BackupDependency.obstacleToRestore(volume, seen.view())
                                     .map("start the node: %s"::formatted))
@@ -75,37 +75,37 @@ final class VolumeProblems {
         }
         if (VolumeWaits.findDiskFault(volume, seen.view()).isPresent()
                 && (volume.standby().isPresent() || owner.get().diskFault().isPresent())) {
-            return unusable(
+            return unusableCondition(
                     "is on %s, whose disk takes no writes",
                     "repair the disk; or "
-                            + StandbyProblems.cureOfLoss(volume, seen)
+                            + StandbyProblems.failoverRemedy(volume, seen)
                                     .orElse("`panal volume move %s NODE` moves it, if it can be read"
                                             .formatted(volume.name())));
         }
         if (volume.condition().state() == Volume.State.MISSING) {
-            return unusable(
+            return unusableCondition(
                     "is missing on %s, or has become empty",
-                    "mount its disk or bring its directory back; otherwise " + cureOfLoss());
+                    "mount its disk or bring its directory back; otherwise " + dataLossRemedy());
         }
         boolean isStuck = owner.get().spec().availability() == Node.Availability.DRAIN
                 && !VolumeClaims.users(volume.name(), seen.view()).isEmpty();
         boolean isMember = isStuck
                 && VolumeClaims.users(volume.name(), seen.view()).stream()
                         .anyMatch(user -> user.spec().maxUnavailable().isPresent());
-        if (isMember && VolumeClaims.mounting(volume, seen.view()).stream().anyMatch(Task::isDesired)) {
+        if (isMember && VolumeClaims.tasksMounting(volume, seen.view()).stream().anyMatch(Task::isDesired)) {
             return Optional.empty();
         }
         String cure = isMember
                 ? "make the node active again; if it goes for good, run `panal volume move %s NODE`"
                 : "run `panal volume move %s NODE`";
-        return isStuck ? unusable("is on %s, which is drained", cure.formatted(volume.name())) : Optional.empty();
+        return isStuck ? unusableCondition("is on %s, which is drained", cure.formatted(volume.name())) : Optional.empty();
     }
 
-    private String cureOfLoss() {
-        return StandbyProblems.cureOfLoss(volume, seen).orElseGet(this::cureWithoutStandby);
+    private String dataLossRemedy() {
+        return StandbyProblems.failoverRemedy(volume, seen).orElseGet(this::remedyWithoutStandby);
     }
 
-    private String cureWithoutStandby() {
+    private String remedyWithoutStandby() {
         Optional<String> obstacle = BackupDependency.obstacleToRestore(volume, seen.view());
         if (obstacle.isPresent()) {
             return "%s; `panal volume forget %s` gives the data up".formatted(obstacle.get(), volume.name());
@@ -113,19 +113,19 @@ final class VolumeProblems {
         return volume.backups()
                 .lastGood()
                 .map(good -> "`panal volume restore %s` returns to its backup of %s"
-                        .formatted(volume.name(), shown(good.at())))
+                        .formatted(volume.name(), displayTime(good.at())))
                 .orElse("`panal volume forget %s` gives the data up, of which no backup is known"
                         .formatted(volume.name()));
     }
 
     /// @param what a format for its node's name
-    private Optional<Condition> unusable(String what, String cure) {
+    private Optional<Condition> unusableCondition(String what, String cure) {
         Instant stamp = owner.isPresent() && volume.condition().state() != Volume.State.MISSING
                 ? owner.get().meta().updatedAt()
                 : volume.meta().updatedAt();
         String cause = "volume %s %s"
                 .formatted(volume.name(), what.formatted(volume.home().hostname()));
-        return Optional.of(new Condition(Kind.VOLUMES, "", severity(), seen.dated(stamp), cause, cure));
+        return Optional.of(new Condition(Kind.VOLUMES, "", severity(), seen.toWallClock(stamp), cause, cure));
     }
 
     /// By what clients feel. Nobody misses an unused volume while its node is away, but its loss is news.
@@ -139,7 +139,7 @@ final class VolumeProblems {
         return isReplicated ? Severity.WARNING : Severity.CRITICAL;
     }
 
-    private Optional<Condition> transfer() {
+    private Optional<Condition> findTransferProblem() {
         String name = volume.name();
         if (volume.transfer().isPresent()) {
             return volume.transfer()
@@ -150,7 +150,7 @@ final class VolumeProblems {
                             volume.meta().updatedAt(),
                             "%s, and has made no progress in %s"
                                     .formatted(
-                                            VolumeWaits.underWay(volume, seen.view()),
+                                            VolumeWaits.describeTransfer(volume, seen.view()),
                                             transfer.phase().name().toLowerCase(Locale.ROOT)),
                             "wait, or end it with `panal volume cancel %s`".formatted(name)));
         }
@@ -164,17 +164,17 @@ final class VolumeProblems {
                         "remove that cause, and repeat it"));
     }
 
-    private Optional<Condition> backup() {
+    private Optional<Condition> findBackupProblem() {
         Optional<Volume.Outcome> failed = volume.backups().last().filter(last -> !last.isGood());
         Optional<Instant> overdue =
-                volume.backups().settledUntil().flatMap(_ -> overdue(VolumeSettings.backupDueAt(volume), false));
+                volume.backups().settledUntil().flatMap(_ -> findOverdueSince(VolumeSettings.backupDueAt(volume), false));
         if (failed.isEmpty() && overdue.isEmpty()) {
             return Optional.empty();
         }
         String name = volume.name();
         String good = volume.backups()
                 .lastGood()
-                .map(last -> "the last good one is from " + shown(last.at()))
+                .map(last -> "the last good one is from " + displayTime(last.at()))
                 .orElse("there is no good one");
         String again = "run `panal volume backup %s`".formatted(name);
         return failed.map(last -> warning(
@@ -187,18 +187,18 @@ final class VolumeProblems {
     }
 
     /// A run that hangs has settled its scheduled time, so its start counts too.
-    private Optional<Instant> overdue(Optional<Instant> dueAt, boolean isCheck) {
+    private Optional<Instant> findOverdueSince(Optional<Instant> dueAt, boolean isCheck) {
         Optional<Instant> startedAt = volume.backups()
                 .current()
                 .filter(run -> run.check().isPresent() == isCheck)
-                .map(run -> seen.dated(run.startedAt()));
+                .map(run -> seen.toWallClock(run.startedAt()));
         return dueAt.filter(seen::isOverdue).or(() -> startedAt.filter(seen::isOverdue));
     }
 
     /// What keeps the older snapshots from being deleted.
-    private Optional<Condition> flaw(Volume.Outcome good) {
+    private Optional<Condition> findRetentionProblem(Volume.Outcome good) {
         String backup = "the last backup of volume " + volume.name();
-        Optional<Volume.Size> small = good.size().filter(Volume.Size::isNearlyNothing);
+        Optional<Volume.Size> small = good.size().filter(Volume.Size::isSuspiciouslySmall);
         if (small.isEmpty()) {
             String cause = backup + " is saved, but " + good.warning();
             return good.warning().isEmpty()
@@ -217,12 +217,12 @@ final class VolumeProblems {
         return Optional.of(warning("size", good.at(), cause, cure));
     }
 
-    private Optional<Condition> overdueCheck() {
+    private Optional<Condition> findOverdueVerification() {
         Optional<Cron> schedule = VolumeSettings.of(volume).verification();
         return volume.backups()
                 .checks()
                 .flatMap(Volume.Checks::settledUntil)
-                .flatMap(until -> overdue(schedule.flatMap(cron -> cron.next(until)), true))
+                .flatMap(until -> findOverdueSince(schedule.flatMap(cron -> cron.next(until)), true))
                 .map(due -> warning(
                         "check",
                         due,
@@ -230,7 +230,7 @@ final class VolumeProblems {
                         "run `panal volume verify %s`".formatted(volume.name())));
     }
 
-    private Optional<Condition> check() {
+    private Optional<Condition> findFailedVerification() {
         return volume.backups()
                 .checks()
                 .flatMap(Volume.Checks::last)
@@ -244,10 +244,10 @@ final class VolumeProblems {
     }
 
     private Condition warning(String subject, Instant stamp, String cause, String cure) {
-        return Condition.warning(Kind.VOLUMES, cause, cure).withSubject(subject).withSince(seen.dated(stamp));
+        return Condition.warning(Kind.VOLUMES, cause, cure).withSubject(subject).withSince(seen.toWallClock(stamp));
     }
 
-    private Instant shown(Instant stamp) {
-        return seen.dated(stamp).truncatedTo(ChronoUnit.SECONDS);
+    private Instant displayTime(Instant stamp) {
+        return seen.toWallClock(stamp).truncatedTo(ChronoUnit.SECONDS);
     }
 }

@@ -28,9 +28,9 @@ public final class BuildParameters {
             String remote,
             String target,
             @Parameter(since = 32) String platform,
-            @Parameter(wrong = "error reading build args") Map<String, Optional<String>> buildargs,
+            @Parameter(errorPrefix = "error reading build args") Map<String, Optional<String>> buildargs,
 
-            @Parameter(json = true, wrong = "error reading cache-from")
+            @Parameter(json = true, errorPrefix = "error reading cache-from")
             List<String> cachefrom,
 
             boolean nocache,
@@ -41,7 +41,7 @@ public final class BuildParameters {
     /// @param quiet whether to print only the image's id
     public record Result(
             @Parameter("t") List<String> tags,
-            @Parameter(wrong = "error reading labels") Map<String, String> labels,
+            @Parameter(errorPrefix = "error reading labels") Map<String, String> labels,
             @Parameter("q") boolean quiet,
             boolean squash) {}
 
@@ -51,7 +51,7 @@ public final class BuildParameters {
             String networkmode,
             List<String> extrahosts,
 
-            @Parameter(wrong = "error reading ulimit settings")
+            @Parameter(errorPrefix = "error reading ulimit settings")
             List<ContainerSpec.Ulimit> ulimits,
 
             String cgroupparent,
@@ -75,16 +75,16 @@ public final class BuildParameters {
     ///
     /// @param keepStorage the former name of `reservedSpace`
     public record Prune(
-            @Parameter(value = "keep-storage", wrong = Prune.BYTES)
+            @Parameter(value = "keep-storage", errorPrefix = Prune.BYTES)
             long keepStorage,
 
-            @Parameter(value = "reserved-space", since = 48, wrong = Prune.BYTES)
+            @Parameter(value = "reserved-space", since = 48, errorPrefix = Prune.BYTES)
             long reservedSpace,
 
-            @Parameter(value = "max-used-space", since = 48, wrong = Prune.BYTES)
+            @Parameter(value = "max-used-space", since = 48, errorPrefix = Prune.BYTES)
             long maxUsedSpace,
 
-            @Parameter(value = "min-free-space", since = 48, wrong = Prune.BYTES)
+            @Parameter(value = "min-free-space", since = 48, errorPrefix = Prune.BYTES)
             long minFreeSpace) {
         static final String BYTES = "a size must be a whole number of bytes";
     }

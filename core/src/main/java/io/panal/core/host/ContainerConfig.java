@@ -38,7 +38,7 @@ public record ContainerConfig(
 
     /// Each port that the container or its image exposes, as `number/protocol`.
     public List<String> ports(List<String> ofImage) {
-        return ExposedPorts.each(ofImage, exposedPorts.keySet());
+        return ExposedPorts.expandAll(ofImage, exposedPorts.keySet());
     }
 
     /// Empty fields use the image's values.

@@ -60,7 +60,7 @@ public record EndpointConfig(
     }
 
     /// The same settings with this MAC address.
-    public EndpointConfig reachedBy(String mac) {
+    public EndpointConfig withMacAddress(String mac) {
         return new EndpointConfig(ipamConfig, links, aliases, mac, ipAddress, driverOpts, gwPriority);
     }
 }

@@ -90,8 +90,8 @@ public record HostConfig(
             field = "UsernsMode",
             option = "--userns",
             instead = "user namespaces are not supported",
-            usual = {"host", "private"})
-    @Refused(field = "Isolation", option = "--isolation", instead = Resources.OF_WINDOWS, usual = "default")
+            acceptedValues = {"host", "private"})
+    @Refused(field = "Isolation", option = "--isolation", instead = Resources.OF_WINDOWS, acceptedValues = "default")
     public record Namespaces(
             String networkMode,
             @JsonProperty("PidMode") String pidMode,
@@ -106,7 +106,7 @@ public record HostConfig(
     /// The same container with these shared namespaces.
     ///
     /// @param usualRuntime the runtime for a container that names no runtime
-    public HostConfig sharing(String pidMode, String ipcMode, String usualRuntime) {
+    public HostConfig withNamespaceModes(String pidMode, String ipcMode, String usualRuntime) {
         var other = new Namespaces(
                 namespaces.networkMode(),
                 pidMode,
@@ -117,7 +117,7 @@ public record HostConfig(
                 namespaces.runtime().isEmpty() ? usualRuntime : namespaces.runtime(),
                 namespaces.usernsMode(),
                 namespaces.isolation());
-        return withNeighbours(other, names);
+        return withNamespacesAndNames(other, names);
     }
 
     /// Its file systems besides its image.
@@ -160,7 +160,7 @@ public record HostConfig(
             List<DiskRate> blkioDeviceWriteBps,
             @JsonProperty("BlkioDeviceReadIOps") List<DiskRate> blkioDeviceReadIops,
             @JsonProperty("BlkioDeviceWriteIOps") List<DiskRate> blkioDeviceWriteIops) {
-        private DiskRates unweighted() {
+        private DiskRates withoutWeights() {
             return new DiskRates(
                     List.of(), blkioDeviceReadBps, blkioDeviceWriteBps, blkioDeviceReadIops, blkioDeviceWriteIops);
         }
@@ -187,25 +187,25 @@ public record HostConfig(
     ///
     /// @param whole    for all disks together
     /// @param byDevice for single disks
-    public HostConfig weighted(boolean whole, boolean byDevice) {
-        DiskRates rates = byDevice ? diskRates : diskRates.unweighted();
-        return withLimits(whole ? resources : resources.unweighted(), rates, restartPolicy);
+    public HostConfig withSupportedIoWeights(boolean whole, boolean byDevice) {
+        DiskRates rates = byDevice ? diskRates : diskRates.withoutWeights();
+        return withLimits(whole ? resources : resources.withoutBlkioWeight(), rates, restartPolicy);
     }
 
     /// The same container with these links.
-    public HostConfig linking(List<String> links) {
+    public HostConfig withLinks(List<String> links) {
         var linked = new Names(names.dns(), names.dnsOptions(), names.dnsSearch(), names.extraHosts(), links);
-        return withNeighbours(namespaces, linked);
+        return withNamespacesAndNames(namespaces, linked);
     }
 
     /// The same container with another restart policy, and with its processor limit as a quota. Empty fields
     /// change nothing.
-    public HostConfig updated(Optional<RestartPolicy> policy, long cpuQuota) {
-        Resources limits = cpuQuota == 0 ? resources : resources.measuredBy(cpuQuota);
+    public HostConfig withRestartPolicyAndQuota(Optional<RestartPolicy> policy, long cpuQuota) {
+        Resources limits = cpuQuota == 0 ? resources : resources.withCpuQuota(cpuQuota);
         return withLimits(limits, diskRates, policy.or(() -> restartPolicy));
     }
 
-    private HostConfig withNeighbours(Namespaces namespaces, Names names) {
+    private HostConfig withNamespacesAndNames(Namespaces namespaces, Names names) {
         return new HostConfig(
                 resources,
                 rights,

@@ -22,5 +22,5 @@ public @interface Parameter {
     boolean json() default false;
 
     /// The beginning of the error message for an invalid value.
-    String wrong() default "";
+    String errorPrefix() default "";
 }

@@ -22,7 +22,7 @@ public @interface Refused {
 
     /// Values that change nothing and are therefore accepted. The record has a component for them if `inspect`
     /// shows them.
-    String[] usual() default {};
+    String[] acceptedValues() default {};
 
     /// For several of them on one record.
     @Retention(RetentionPolicy.RUNTIME)

@@ -37,7 +37,7 @@ public record Resources(
     static final String WITHOUT = "run the container without it";
 
     /// The same processor limit as a quota.
-    Resources measuredBy(long quota) {
+    Resources withCpuQuota(long quota) {
         return new Resources(
                 cpuShares,
                 nanoCpus,
@@ -53,7 +53,7 @@ public record Resources(
     }
 
     /// The same resources without a share of the disks.
-    public Resources unweighted() {
+    public Resources withoutBlkioWeight() {
         return new Resources(
                 cpuShares,
                 nanoCpus,

@@ -43,12 +43,12 @@ import java.util.Set;
 final class AffectedOrders {
     private AffectedOrders() {}
 
-    static Dispatcher.Invalidation by(Batch batch, View before, View after) {
+    static Dispatcher.Invalidation collect(Batch batch, View before, View after) {
         Collector collector = new Collector();
         List<Volume> cameOrWent = new ArrayList<>();
         for (Change change : batch.changes()) {
             switch (change) {
-                case Change.Put(Task task) -> collector.moved(before.tasks().find(task.id()), task, after);
+                case Change.Put(Task task) -> collector.addTaskChange(before.tasks().find(task.id()), task, after);
                 case Change.Put(Stored<?> object) -> {
                     if (object instanceof Volume volume
                             && before.volumes().find(volume.id()).isEmpty()) {
@@ -58,7 +58,7 @@ final class AffectedOrders {
                             object instanceof Service service && changesHostChecks(service, before, after);
                     collector.everyNode |= object instanceof Node node
                             && before.nodes().find(node.id()).isEmpty();
-                    formerly(object, before, collector);
+                    collectPreviousVersion(object, before, collector);
                     collector.add(object, after);
                 }
                 case Change.Delete(String kind, String id) ->
@@ -75,10 +75,10 @@ final class AffectedOrders {
                     });
             }
         }
-        VolumeClaims.mounting(cameOrWent, after).forEach(task -> collector.add(task, after));
+        VolumeClaims.tasksMounting(cameOrWent, after).forEach(task -> collector.add(task, after));
 
         if (collector.everyRoute) {
-            Routes.claimants(after).forEach(service -> collector.routesOf(service, after));
+            Routes.claimants(after).forEach(service -> collector.markRoutes(service, after));
         }
         return new Dispatcher.Invalidation(collector.nodes, collector.networks, collector.volumes, collector.everyNode);
     }
@@ -90,10 +90,10 @@ final class AffectedOrders {
                 .equals(HostRequirements.of(service, after));
     }
 
-    private static void formerly(Stored<?> object, View before, Collector collector) {
+    private static void collectPreviousVersion(Stored<?> object, View before, Collector collector) {
         before.find(Kind.of(object).name(), object.id().value()).ifPresent(previous -> {
             collector.add(previous, before);
-            collector.compare(previous, object, before);
+            collector.addNodeChange(previous, object, before);
         });
     }
 
@@ -108,25 +108,25 @@ final class AffectedOrders {
         void add(Stored<?> object, View view) {
             switch (object) {
                 case Task task -> {
-                    task.nodeId().ifPresent(node -> mark(node).add(task.id()));
-                    endpointsOf(task);
+                    task.nodeId().ifPresent(node -> markNode(node).add(task.id()));
+                    markEndpoints(task);
                 }
                 case Node node -> {
                     // Templates in a task's files may use the node's description.
-                    mark(node.id());
+                    markNode(node.id());
                     view.tasksOn(node.id()).forEach(task -> add(task, view));
                     view.guestsOn(node.id()).forEach(guest -> add(guest, view));
                     node.attachments()
                             .forEach(attachment ->
-                                    in(attachment.network()).nodes().add(node.id()));
+                                    markNetwork(attachment.network()).nodes().add(node.id()));
                 }
                 case Guest guest -> {
-                    mark(guest.node());
-                    in(guest.network()).guests().add(guest.id());
+                    markNode(guest.node());
+                    markNetwork(guest.network()).guests().add(guest.id());
                 }
                 case Volume volume ->
                     volume.nodes().forEach(node -> {
-                        mark(node);
+                        markNode(node);
                         volumes.computeIfAbsent(node, _ -> new LinkedHashSet<>())
                                 .add(volume.id());
                     });
@@ -137,42 +137,42 @@ final class AffectedOrders {
                             .forEach(volume -> add(volume, view));
                     service.endpoint()
                             .virtualIps()
-                            .forEach(vip -> in(vip.networkId()).services().add(service.id()));
+                            .forEach(vip -> markNetwork(vip.networkId()).services().add(service.id()));
                     if (!Attachments.hasVirtualIps(service.spec())) {
                         Attachments.namedBy(service.spec(), view)
-                                .forEach(network -> in(network).services().add(service.id()));
+                                .forEach(network -> markNetwork(network).services().add(service.id()));
                     }
-                    if (!service.spec().routeClaim().under(view.httpsSettings()).equals(RouteClaim.NONE)
+                    if (!service.spec().routeClaim().effectiveUnder(view.httpsSettings()).equals(RouteClaim.NONE)
                             || Routes.isTargetOfFiles(service.spec(), view)) {
-                        routesOf(service, view);
+                        markRoutes(service, view);
                     }
-                    everyRoute |= Routes.isShared(service.spec(), view);
+                    everyRoute |= Routes.affectsOtherRoutes(service.spec(), view);
                     // A router of a higher priority may hide theirs.
                     RouteLink.COVERS
                             .namesOf(service.spec())
                             .map(key -> key.split("[/?]", 2)[0])
                             .distinct()
                             .flatMap(host -> Routes.claimants(host, view))
-                            .forEach(other -> inIngress(other, view));
+                            .forEach(other -> markInIngress(other, view));
                     for (Task task : view.tasksOf(service.id())) {
                         add(task, view);
                     }
                 }
-                case Network network -> in(network.id());
+                case Network network -> markNetwork(network.id());
                 case Revision revision -> view.tasksFrom(revision.id()).forEach(task -> add(task, view));
                 // Its settings say whether Traefik's labels give routes.
                 case Cluster _ -> {
                     everyNode = true;
                     everyRoute = true;
-                    Routes.targetsOfFiles(view).forEach(target -> inIngress(target, view));
-                    Routes.authServicesOfFiles(view).forEach(auth -> inIngress(auth, view));
+                    Routes.targetsOfFiles(view).forEach(target -> markInIngress(target, view));
+                    Routes.authServicesOfFiles(view).forEach(auth -> markInIngress(auth, view));
                 }
                 case Certificate _, Issuer _ -> everyNode = true;
                 // A new secret of a stack may take the place of the one that a label has meant so far.
                 case Secret _ ->
                     view.servicesClaimingRoutes().stream()
                             .filter(service -> service.spec().labels().containsKey(Label.HTTPS_USERS.key()))
-                            .forEach(service -> inIngress(service, view));
+                            .forEach(service -> markInIngress(service, view));
                 // Its content never changes, and it cannot be deleted while a service uses it.
                 case Config _ -> {}
                 case User _, UserAuthority _ -> {}
@@ -180,19 +180,19 @@ final class AffectedOrders {
         }
 
         /// All nodes get the certificates of the hosts that have routes.
-        private void routesOf(Service service, View view) {
+        private void markRoutes(Service service, View view) {
             everyNode = true;
-            inIngress(service, view);
-            Routes.authServicesNear(service.spec(), view).forEach(auth -> inIngress(auth, view));
+            markInIngress(service, view);
+            Routes.affectedAuthServices(service.spec(), view).forEach(auth -> markInIngress(auth, view));
         }
 
-        private void inIngress(Service service, View view) {
-            view.ingress().ifPresent(ingress -> in(ingress.id()).services().add(service.id()));
+        private void markInIngress(Service service, View view) {
+            view.ingress().ifPresent(ingress -> markNetwork(ingress.id()).services().add(service.id()));
         }
 
-        void moved(Optional<Task> previous, Task next, View view) {
+        void addTaskChange(Optional<Task> previous, Task next, View view) {
             if (previous.filter(known -> hasSameOrder(known, next, view)).isPresent()) {
-                endpointsOf(next);
+                markEndpoints(next);
             } else {
                 previous.ifPresent(known -> add(known, view));
                 add(next, view);
@@ -210,13 +210,13 @@ final class AffectedOrders {
                     && view.revisionOf(next).extensions().isEmpty();
         }
 
-        private void endpointsOf(Task task) {
+        private void markEndpoints(Task task) {
             task.networksAttachments()
-                    .forEach(attachment -> in(attachment.network()).tasks().add(task.id()));
+                    .forEach(attachment -> markNetwork(attachment.network()).tasks().add(task.id()));
         }
 
         /// All nodes must learn when a node's addresses change or it stops being a manager.
-        void compare(Stored<?> previous, Stored<?> next, View view) {
+        void addNodeChange(Stored<?> previous, Stored<?> next, View view) {
             if (previous instanceof Node one && next instanceof Node other) {
                 if (!one.status().addr().equals(other.status().addr()) || one.transferPort() != other.transferPort()) {
                     view.volumesOn(one.id()).forEach(volume -> add(volume, view));
@@ -225,16 +225,16 @@ final class AffectedOrders {
                 everyRoute |= !one.release().equals(other.release());
                 everyNode |= !one.managerAddress().equals(other.managerAddress())
                         || !one.senderAddresses().equals(other.senderAddresses())
-                        || (!view.movingAddresses().isEmpty() && AddressCandidates.isConcerned(one, other));
+                        || (!view.movingAddresses().isEmpty() && AddressCandidates.affectsCandidates(one, other));
             }
         }
 
         /// @return the node's tasks that are marked so far
-        private List<Id<Task>> mark(Id<Node> node) {
+        private List<Id<Task>> markNode(Id<Node> node) {
             return nodes.computeIfAbsent(node, _ -> new ArrayList<>());
         }
 
-        private NetworkChanges in(Id<Network> network) {
+        private NetworkChanges markNetwork(Id<Network> network) {
             return networks.computeIfAbsent(network, _ -> new NetworkChanges());
         }
     }

@@ -41,17 +41,17 @@ final class DecisionRecorder {
         DecisionHistory history = turn.draft().base().decisions();
         List<DecisionEntry> entries = new ArrayList<>();
         for (Decision decision : decisions) {
-            DecisionEntry entry = DecisionEntry.of(decision, turn.shown());
+            DecisionEntry entry = DecisionEntry.of(decision, turn.wallTime());
             Optional<DecisionEntry> series = findOpenSeries(decision, entry, history);
             if (decision instanceof Decision.FailoverPostponed
-                    && (series.isPresent() || !admitsPostponement(history, turn.shown()))) {
+                    && (series.isPresent() || !admitsPostponement(history, turn.wallTime()))) {
                 continue;
             }
             if (series.isEmpty()) {
                 proposals.add(new Proposal(decision, entry));
             }
             entries.add(series.map(open -> open.continuedBy(entry)).orElse(entry));
-            history = history.with(List.of(entries.getLast()));
+            history = history.withEntries(List.of(entries.getLast()));
         }
         return entries;
     }

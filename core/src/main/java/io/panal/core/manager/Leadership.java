@@ -45,9 +45,9 @@ import java.util.Optional;
 /// If it is unknown whether a batch was committed, the leader makes no decisions until it has committed an empty
 /// batch. The state after the empty batch shows what happened to the first one.
 final class Leadership {
-    private record PendingResponse(Asked asked, Response response) {
-        long request() {
-            return asked.request();
+    private record PendingResponse(Asked event, Response response) {
+        long requestId() {
+            return event.request();
         }
     }
 
@@ -105,16 +105,16 @@ final class Leadership {
         this.self = led.self();
         this.batches = inherited.batches();
         this.members = inherited.members();
-        members.beginAnew();
-        this.time = onwards(led.view(), now);
-        this.dispatcher = new Dispatcher(limits, time(now), inherited.liveness());
+        members.reset();
+        this.time = startTermClock(led.view(), now);
+        this.dispatcher = new Dispatcher(limits, toTermTime(now), inherited.liveness());
         dispatcher.leases().creditElection(led.idleTime());
         this.quarantine = dispatcher.quarantine();
     }
 
     /// Time stamps in the state never go back. If a former leader's clock was ahead of this one, the new term's
     /// time starts at the latest time stamp.
-    private static SteadyTime onwards(View view, Instant now) {
+    private static SteadyTime startTermClock(View view, Instant now) {
         Instant latest = now;
         for (Kind<?> kind : Kind.ALL) {
             for (Stored<?> object : view.table(kind).all()) {
@@ -126,38 +126,38 @@ final class Leadership {
     }
 
     /// The term's time when the clock shows `clock`.
-    Instant time(Instant clock) {
+    Instant toTermTime(Instant clock) {
         return time.at(clock);
     }
 
     /// Moves the leader's own deadlines with the clock, and examines all services again, because their deadlines
     /// are in the state.
-    void clockJumped(Duration by) {
-        Duration leap = time.clockJumped(by);
-        dispatcher.leapt(leap, time.jumps());
-        scaler.beginAnew();
+    void onClockJumped(Duration by) {
+        Duration leap = time.onClockJump(by);
+        dispatcher.onClockJumped(leap, time.jumps());
+        scaler.reset();
         doubtful = doubtful.map(until -> until.plus(leap));
-        beginAnew();
+        restartReconciliation();
         overdue = Instant.EPOCH;
     }
 
     /// Examines everything again, because what earlier turns have seen may not hold.
-    private void beginAnew() {
-        members.beginAnew();
-        sweep.beginAnew();
-        volumes.beginAnew();
-        rollouts.forget();
+    private void restartReconciliation() {
+        members.reset();
+        sweep.restart();
+        volumes.scheduleFullSweep();
+        rollouts.clear();
     }
 
     Dispatcher dispatcher() {
         return dispatcher;
     }
 
-    long batches() {
+    long batchCount() {
         return batches;
     }
 
-    void asked(Asked asked, Instant now, List<ManagerEffect> effects) {
+    void onRequest(Asked asked, Instant now, List<ManagerEffect> effects) {
         int ahead = requests.countAhead(asked);
         if (ahead >= limits.waitingRequests()) {
             effects.add(new ManagerEffect.Reply(
@@ -165,11 +165,11 @@ final class Leadership {
                     new Response.Unavailable("%d requests are already waiting: try again".formatted(ahead))));
             return;
         }
-        requests.add(asked, time(now));
+        requests.add(asked, toTermTime(now));
     }
 
     /// Returns nothing for a batch of an earlier term.
-    private Optional<InFlightBatch> finished(long batch) {
+    private Optional<InFlightBatch> takeInFlight(long batch) {
         Optional<InFlightBatch> done = underway.filter(known -> known.number() == batch);
         if (done.isPresent()) {
             underway = Optional.empty();
@@ -177,21 +177,21 @@ final class Leadership {
         return done;
     }
 
-    void committed(Committed event, List<ManagerEffect> effects) {
-        Optional<InFlightBatch> done = finished(event.batch());
+    void onCommitted(Committed event, List<ManagerEffect> effects) {
+        Optional<InFlightBatch> done = takeInFlight(event.batch());
         if (done.isEmpty()) {
             return;
         }
         if (doubtful.isPresent()) {
             doubtful = Optional.empty();
-            beginAnew();
+            restartReconciliation();
             recorder.retainRecorded(event.view().decisions());
-            dispatcher.forgetOrders();
+            dispatcher.invalidateAllOrders();
         } else {
-            dispatcher.forgetTaken();
+            dispatcher.onReportsCommitted();
             batchChanges = Math.min(limits.batchChanges(), batchChanges * 2);
-            effects.addAll(dispatcher.leases().confirmed());
-            follow(done.get().changes(), event.view());
+            effects.addAll(dispatcher.leases().grantsToSend());
+            invalidateOrders(done.get().changes(), event.view());
         }
         for (Id<Service> service : quarantined.keySet()) {
             // Only a spec that has changed gets another chance at once.
@@ -202,82 +202,82 @@ final class Leadership {
                             .equals(event.view().services().find(service).map(Service::spec))) {
                 quarantine.release(service);
                 agenda.wake(service);
-                dispatcher.forgetOrders();
+                dispatcher.invalidateAllOrders();
             }
         }
         view = event.view();
         recorder.onCommitted(effects);
         reply(done.get().responses(), effects);
         hasUnsentResponse = done.get().responses().stream()
-                .anyMatch(waiting -> !(waiting.asked().command() instanceof Command.OfUser));
+                .anyMatch(waiting -> !(waiting.event().command() instanceof Command.OfUser));
     }
 
-    private void follow(Batch changes, View next) {
+    private void invalidateOrders(Batch changes, View next) {
         try {
-            dispatcher.changed(AffectedOrders.by(changes, view, next), next);
+            dispatcher.invalidateOrders(AffectedOrders.collect(changes, view, next), next);
         } catch (RuntimeException | StackOverflowError failure) {
-            quarantine.note("version=" + next.version(), failure);
-            dispatcher.forgetOrders();
+            quarantine.recordFault("version=" + next.version(), failure);
+            dispatcher.invalidateAllOrders();
         }
     }
 
-    void connected(Id<Node> node, String session, long generation, Instant now) {
-        dispatcher.connected(node, session, generation, view, time(now));
+    void onNetworkApplied(Id<Node> node, String session, long generation, Instant now) {
+        dispatcher.onNetworkApplied(node, session, generation, view, toTermTime(now));
     }
 
-    void paused(Id<Node> node, String session, Instant now) {
-        dispatcher.paused(node, session, view, time(now));
+    void onNodePaused(Id<Node> node, String session, Instant now) {
+        dispatcher.onNodePaused(node, session, view, toTermTime(now));
     }
 
-    void reported(ManagerEvent.LoadReported event, Instant now) {
+    void onLoadReported(ManagerEvent.LoadReported event, Instant now) {
         if (dispatcher.isCurrent(event.node(), event.session())) {
-            scaler.reported(event.node(), event.report(), view, time(now));
+            scaler.onLoadReported(event.node(), event.report(), view, toTermTime(now));
             event.report().traffic().ifPresent(report -> {
-                traffic.reported(report, view, time(now));
-                errorGate.reported(event.node(), report, view, time(now)).forEach(agenda::wake);
+                traffic.recordTraffic(report, view, toTermTime(now));
+                errorGate.recordTraffic(event.node(), report, view, toTermTime(now)).forEach(agenda::wake);
             });
         }
     }
 
-    void requested(ManagerEvent.LeasesRequested event) {
+    void onLeasesRequested(ManagerEvent.LeasesRequested event) {
         if (dispatcher.isCurrent(event.node(), event.session())) {
-            dispatcher.leases().requested(event, view);
+            dispatcher.leases().onRequest(event, view);
         }
     }
 
-    void answered(Map<Id<Node>, Duration> ago) {
-        dispatcher.answered(ago, view);
+    void onKernelsResponded(Map<Id<Node>, Duration> ago) {
+        dispatcher.onKernelsResponded(ago, view);
     }
 
     /// @param parting the answer to requests that may or may not have been carried out
-    void abandoned(long batch, Response parting, Instant now, List<ManagerEffect> effects) {
-        finished(batch).ifPresent(lost -> {
-            lost.responses().forEach(waiting -> effects.add(new ManagerEffect.Reply(waiting.request(), parting)));
-            dispatcher.takeAgain();
+    void onAbandoned(long batch, Response parting, Instant now, List<ManagerEffect> effects) {
+        takeInFlight(batch).ifPresent(lost -> {
+            lost.responses().forEach(waiting -> effects.add(new ManagerEffect.Reply(waiting.requestId(), parting)));
+            dispatcher.requeueReports();
             overdue = Instant.EPOCH;
             batchChanges = Math.max(1, batchChanges / 2);
-            doubtful = Optional.of(time(now).plus(limits.doubtWait()));
+            doubtful = Optional.of(toTermTime(now).plus(limits.proposalRetryDelay()));
         });
     }
 
     /// The log has refused the batch because it is too large. Tries its requests again in smaller batches, until a
     /// batch contains only the request that is too large.
-    void tooLarge(long batch, Instant now, List<ManagerEffect> effects) {
+    void onTooLarge(long batch, Instant now, List<ManagerEffect> effects) {
         if (batchChanges == 1) {
             if (underway.filter(known ->
                             known.number() == batch && known.responses().isEmpty())
                     .isPresent()) {
-                dispatcher.refuseTaken();
+                dispatcher.rejectOversizedReports();
             }
-            abandoned(batch, Responses.TOO_LARGE, now, effects);
+            onAbandoned(batch, Responses.TOO_LARGE, now, effects);
             return;
         }
-        finished(batch).ifPresent(refused -> {
-            refused.responses().reversed().forEach(waiting -> requests.putBack(waiting.asked(), time(now)));
-            dispatcher.takeAgain();
+        takeInFlight(batch).ifPresent(refused -> {
+            refused.responses().reversed().forEach(waiting -> requests.putBack(waiting.event(), toTermTime(now)));
+            dispatcher.requeueReports();
             overdue = Instant.EPOCH;
             batchChanges = refused.responses().isEmpty() ? batchChanges / 2 : 1;
-            beginAnew();
+            restartReconciliation();
         });
     }
 
@@ -288,28 +288,28 @@ final class Leadership {
                     new Response.Done(id, view.version(), warnings);
                 case Response other -> other;
             };
-            effects.add(new ManagerEffect.Reply(waiting.request(), response));
+            effects.add(new ManagerEffect.Reply(waiting.requestId(), response));
         }
     }
 
     /// Answers all waiting requests, because this node no longer leads.
     void end(Response parting, List<ManagerEffect> effects) {
         underway.ifPresent(batch ->
-                batch.responses().forEach(waiting -> effects.add(new ManagerEffect.Reply(waiting.request(), parting))));
+                batch.responses().forEach(waiting -> effects.add(new ManagerEffect.Reply(waiting.requestId(), parting))));
         requests.stream().forEach(asked -> effects.add(new ManagerEffect.Reply(asked.request(), parting)));
     }
 
     /// Runs a turn if there is something to do and no batch is waiting for its commit. Then sends the nodes their
     /// orders.
     void advance(Instant clock, List<ManagerEffect> effects) {
-        Instant now = time(clock);
+        Instant now = toTermTime(clock);
         Duration begin = cpuClock.read();
-        dispatcher.watch(view, now);
+        dispatcher.detectStall(view, now);
         traffic.tick(view, now).ifPresent(routes -> {
             effects.add(new ManagerEffect.Counted(routes));
-            errorGate.tidy(view);
+            errorGate.evictStale(view);
         });
-        members.next(view, underway.isEmpty() && doubtful.isEmpty(), self, now).ifPresent(effects::add);
+        members.startNextChange(view, underway.isEmpty() && doubtful.isEmpty(), self, now).ifPresent(effects::add);
         if (underway.isEmpty() && doubtful.isPresent()) {
             if (!doubtful.get().isAfter(now)) {
                 propose(new Batch(now, List.of()), List.of(), effects);
@@ -318,7 +318,7 @@ final class Leadership {
             List<Id<Service>> released = quarantine.releaseDue(now);
             if (!released.isEmpty()) {
                 released.forEach(agenda::wake);
-                dispatcher.forgetOrders();
+                dispatcher.invalidateAllOrders();
             }
             sweep.advance(view, now, agenda);
             agenda.advanceTo(now);
@@ -328,7 +328,7 @@ final class Leadership {
                     || !agenda.deployerWorkAt().isAfter(now)
                     || !dispatcher.isIdle()
                     || !agenda.isIdle()
-                    || members.hasNews()
+                    || members.needsTurn()
                     || postponed
                     || scaler.wakeAt(view).filter(at -> !at.isAfter(now)).isPresent()
                     || verdicts.wakeAt(view).filter(at -> !at.isAfter(now)).isPresent()
@@ -339,13 +339,13 @@ final class Leadership {
                             .isPresent()
                     || !overdue.isAfter(now)
                     || !volumes.wakeAt().isAfter(now)) {
-                turn(now, effects);
+                runTurn(now, effects);
             }
         }
         hasUnsentResponse = false;
         hasPostponedOrders = !hasPostponedOrders && cpuClock.read().minus(begin).compareTo(TimeSlice.TURN_MAX) >= 0;
         if (!hasPostponedOrders) {
-            effects.addAll(dispatcher.orders(view, now, cpuClock));
+            effects.addAll(dispatcher.dispatchOrders(view, now, cpuClock));
         }
 
         quarantine.takeFaults().forEach(fault -> effects.add(new ManagerEffect.Survived(fault)));
@@ -355,12 +355,12 @@ final class Leadership {
         }
     }
 
-    private void turn(Instant now, List<ManagerEffect> effects) {
+    private void runTurn(Instant now, List<ManagerEffect> effects) {
         Turn turn = new Turn(
                 view,
                 new Moment(now, time.jumps(), time.ahead()),
                 names,
-                limits.batching(batchChanges),
+                limits.withBatchChanges(batchChanges),
                 quarantine,
                 errorGate);
         turn.useCpuClock(cpuClock);
@@ -381,12 +381,12 @@ final class Leadership {
             }
             return;
         }
-        postponed = turn.isPostponed();
+        postponed = turn.hasPostponedWork();
 
         if (turn.draft().isEmpty()
                 && decisions.isEmpty()
                 && !dispatcher.leases().needsCommit()) {
-            dispatcher.forgetTaken();
+            dispatcher.onReportsCommitted();
             reply(responses, effects);
         } else {
             propose(turn.draft().batch().withDecisions(decisions), responses, effects);
@@ -396,7 +396,7 @@ final class Leadership {
     /// @param responses receives the requests that wait for the commit
     private void admit(Turn turn, List<PendingResponse> responses, List<ManagerEffect> effects) {
         requests.admit(turn, asked -> {
-            turn.worksFor(new Turn.Suspect.OfRequest(asked.request()));
+            turn.setSuspect(new Turn.Suspect.OfRequest(asked.request()));
             Response response = Control.apply(asked.command(), turn, members.voters(), dispatcher.unclaimed());
             // The indexes must take the change here, or every manager would fail on it after the commit.
             View _ = turn.view();
@@ -406,7 +406,7 @@ final class Leadership {
                 effects.add(new ManagerEffect.Reply(asked.request(), response));
             }
         });
-        turn.worksForAll();
+        turn.clearSuspect();
     }
 
     /// Throws a failed turn's draft away, removes its cause, and has the next turn do the rest again.
@@ -414,27 +414,27 @@ final class Leadership {
     /// @return false if nothing can be blamed, so that every turn would fail
     private boolean recover(Turn turn, List<PendingResponse> responses, Throwable failure, List<ManagerEffect> effects) {
         if (turn.suspect().isEmpty() && !responses.isEmpty()) {
-            responses.forEach(waiting -> refuse(waiting.request(), failure, effects));
+            responses.forEach(waiting -> refuse(waiting.requestId(), failure, effects));
             responses.clear();
-        } else if (turn.suspect().isEmpty() && !dispatcher.blameTaken(failure)) {
+        } else if (turn.suspect().isEmpty() && !dispatcher.endSessionsOfFailedTurn(failure)) {
             return false;
         }
-        responses.reversed().forEach(waiting -> requests.putBack(waiting.asked(), turn.now()));
-        dispatcher.takeAgain();
+        responses.reversed().forEach(waiting -> requests.putBack(waiting.event(), turn.now()));
+        dispatcher.requeueReports();
         turn.suspect().ifPresent(suspect -> {
             switch (suspect) {
                 case Turn.Suspect.OfService(Id<Service> service) -> quarantine.add(service, failure);
-                case Turn.Suspect.OfNode(Id<Node> node) -> dispatcher.blame(node, failure);
+                case Turn.Suspect.OfNode(Id<Node> node) -> dispatcher.endSessionAfterFailure(node, failure);
                 case Turn.Suspect.OfRequest(long request) -> refuse(request, failure, effects);
             }
         });
-        beginAnew();
+        restartReconciliation();
         postponed = true;
         return true;
     }
 
     private void refuse(long request, Throwable failure, List<ManagerEffect> effects) {
-        quarantine.note("request=" + request, failure);
+        quarantine.recordFault("request=" + request, failure);
         String reason = "the leader has failed on this request, and has changed nothing: its log says why";
         effects.add(new ManagerEffect.Reply(request, new Response.Refused(reason)));
     }

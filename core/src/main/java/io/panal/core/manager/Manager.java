@@ -64,18 +64,18 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
     public List<ManagerEffect> on(ManagerEvent event, Instant now) {
         List<ManagerEffect> effects = new ArrayList<>();
         try {
-            hear(event, now, effects);
+            dispatchEvent(event, now, effects);
         } catch (RuntimeException failure) {
             if (!(event instanceof ManagerEvent.FromNode message) || leadership.isEmpty()) {
                 throw failure;
             }
-            leadership.get().dispatcher().blame(message.node(), failure);
+            leadership.get().dispatcher().endSessionAfterFailure(message.node(), failure);
         }
         leadership.ifPresent(term -> term.advance(now, effects));
         return effects;
     }
 
-    private void hear(ManagerEvent event, Instant now, List<ManagerEffect> effects) {
+    private void dispatchEvent(ManagerEvent event, Instant now, List<ManagerEffect> effects) {
         switch (event) {
             case Led led -> {
                 stepDown(Responses.NO_LEADER, effects);
@@ -84,39 +84,39 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
             }
             case Deposed _ -> stepDown(Responses.NO_LEADER, effects);
             case Abandoned(long batch, String _) ->
-                leadership.ifPresent(term -> term.abandoned(batch, Responses.NO_LEADER, now, effects));
-            case TooLarge(long batch) -> leadership.ifPresent(term -> term.tooLarge(batch, now, effects));
+                leadership.ifPresent(term -> term.onAbandoned(batch, Responses.NO_LEADER, now, effects));
+            case TooLarge(long batch) -> leadership.ifPresent(term -> term.onTooLarge(batch, now, effects));
             case ManagerEvent.OfMembers news ->
-                members.hear(news, leadership.map(term -> term.time(now)).orElse(now));
+                members.onEvent(news, leadership.map(term -> term.toTermTime(now)).orElse(now));
             case ManagerEvent.MembershipReported reported ->
-                leadership.ifPresent(term -> term.dispatcher().reported(reported));
-            case Asked asked -> ask(asked, now, effects);
-            case Committed committed -> leadership.ifPresent(term -> term.committed(committed, effects));
+                leadership.ifPresent(term -> term.dispatcher().onMembershipReported(reported));
+            case Asked asked -> onRequest(asked, now, effects);
+            case Committed committed -> leadership.ifPresent(term -> term.onCommitted(committed, effects));
             case SessionOpened opened ->
-                leadership.ifPresent(term -> term.dispatcher().opened(opened, term.time(now)));
+                leadership.ifPresent(term -> term.dispatcher().onSessionOpened(opened, term.toTermTime(now)));
             case SessionClosed(Id<Node> node, String session) ->
-                leadership.ifPresent(term -> term.dispatcher().closed(node, session));
-            case Paused(Id<Node> node, String session) -> leadership.ifPresent(term -> term.paused(node, session, now));
-            case HeartbeatReceived(Id<Node> node, String session) -> heartbeatReceived(node, session, now, effects);
+                leadership.ifPresent(term -> term.dispatcher().onSessionClosed(node, session));
+            case Paused(Id<Node> node, String session) -> leadership.ifPresent(term -> term.onNodePaused(node, session, now));
+            case HeartbeatReceived(Id<Node> node, String session) -> onHeartbeat(node, session, now, effects);
             case Reported reported ->
-                leadership.ifPresent(term -> term.dispatcher().reported(reported, term.time(now)));
+                leadership.ifPresent(term -> term.dispatcher().onTasksReported(reported, term.toTermTime(now)));
             case ManagerEvent.VolumesReported reported ->
-                leadership.ifPresent(term -> term.dispatcher().reported(reported));
-            case ManagerEvent.LoadReported reported -> leadership.ifPresent(term -> term.reported(reported, now));
-            case ManagerEvent.LeasesRequested requested -> leadership.ifPresent(term -> term.requested(requested));
+                leadership.ifPresent(term -> term.dispatcher().onVolumesReported(reported));
+            case ManagerEvent.LoadReported reported -> leadership.ifPresent(term -> term.onLoadReported(reported, now));
+            case ManagerEvent.LeasesRequested requested -> leadership.ifPresent(term -> term.onLeasesRequested(requested));
             case Connected(Id<Node> node, String session, long generation) ->
-                leadership.ifPresent(term -> term.connected(node, session, generation, now));
-            case KernelsAnswered(Map<Id<Node>, Duration> ago) -> leadership.ifPresent(term -> term.answered(ago));
-            case ClockJumped(Duration by) -> leadership.ifPresent(term -> term.clockJumped(by));
+                leadership.ifPresent(term -> term.onNetworkApplied(node, session, generation, now));
+            case KernelsAnswered(Map<Id<Node>, Duration> ago) -> leadership.ifPresent(term -> term.onKernelsResponded(ago));
+            case ClockJumped(Duration by) -> leadership.ifPresent(term -> term.onClockJumped(by));
             case Woken _ -> {}
         }
     }
 
     /// A node that connected during a change of leader would wait for orders that never come. Ending its session
     /// makes it look for the leader again.
-    private void heartbeatReceived(Id<Node> node, String session, Instant now, List<ManagerEffect> effects) {
+    private void onHeartbeat(Id<Node> node, String session, Instant now, List<ManagerEffect> effects) {
         boolean isKnown = leadership
-                .filter(term -> term.dispatcher().heartbeatReceived(node, session, term.time(now)))
+                .filter(term -> term.dispatcher().onHeartbeat(node, session, term.toTermTime(now)))
                 .isPresent();
         if (!isKnown) {
             effects.add(new ManagerEffect.EndSession(node, session, "this manager does not know the session"));
@@ -126,14 +126,14 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
     private void stepDown(Response parting, List<ManagerEffect> effects) {
         leadership.ifPresent(term -> {
             term.end(parting, effects);
-            batches = term.batches();
+            batches = term.batchCount();
         });
         leadership = Optional.empty();
     }
 
-    private void ask(Asked asked, Instant now, List<ManagerEffect> effects) {
+    private void onRequest(Asked asked, Instant now, List<ManagerEffect> effects) {
         leadership.ifPresentOrElse(
-                term -> term.asked(asked, now, effects),
+                term -> term.onRequest(asked, now, effects),
                 () -> effects.add(new ManagerEffect.Reply(asked.request(), Responses.NO_LEADER)));
     }
 

@@ -28,7 +28,7 @@ final class MemberReconciler {
     /// A joining node repeats its offer, so an older one comes from a node that has gone.
     private static final Duration OFFER_LIFE = Duration.ofSeconds(5);
 
-    private record Offer(ManagerEvent.MemberOffered said, Instant at) {}
+    private record Offer(ManagerEvent.MemberOffered event, Instant receivedAt) {}
 
     /// In the order of their arrival, so that a node that cannot join keeps no other out.
     private final Map<Id<Node>, Offer> offers = new LinkedHashMap<>();
@@ -47,19 +47,19 @@ final class MemberReconciler {
     }
 
     /// Whether [#record] has something to look at although the state is unchanged.
-    boolean hasNews() {
+    boolean needsTurn() {
         return hasNews;
     }
 
     /// Forgets what depends on the term or on its clock.
-    void beginAnew() {
+    void reset() {
         offers.clear();
         present = Optional.empty();
         pausedUntil = Optional.empty();
         hasNews = true;
     }
 
-    void hear(ManagerEvent.OfMembers event, Instant now) {
+    void onEvent(ManagerEvent.OfMembers event, Instant now) {
         switch (event) {
             case ManagerEvent.MembersSeen(Voters seen) -> voters = seen;
             case ManagerEvent.MemberOffered offer -> offers.put(offer.node(), new Offer(offer, now));
@@ -78,19 +78,19 @@ final class MemberReconciler {
     /// Writes the records that differ from what is observed.
     void record(Turn turn) {
         hasNews = false;
-        outdated(turn.view()).forEach(turn::put);
+        computeNodeUpdates(turn.view()).forEach(turn::put);
     }
 
-    private List<Node> outdated(View view) {
+    private List<Node> computeNodeUpdates(View view) {
         if (voters.members().isEmpty()) {
             return List.of();
         }
         Map<Id<Node>, Node> concerned = new TreeMap<>();
-        view.logHolders().forEach(node -> concerned.put(node.id(), node));
+        view.nodesWithRaftLog().forEach(node -> concerned.put(node.id(), node));
         voters.members().keySet().forEach(id -> view.nodes().find(id).ifPresent(node -> concerned.put(id, node)));
         return concerned.values().stream()
                 .filter(node -> !node.observed().equals(Optional.of(observe(node))))
-                .map(node -> node.observedAs(observe(node)))
+                .map(node -> node.withMembership(observe(node)))
                 .toList();
     }
 
@@ -118,7 +118,7 @@ final class MemberReconciler {
     ///
     /// @param view the committed state
     /// @param isLatest whether no batch is under way, which could dismiss the log that is added
-    Optional<ManagerEffect.OfMembers> next(View view, boolean isLatest, Id<Node> self, Instant now) {
+    Optional<ManagerEffect.OfMembers> startNextChange(View view, boolean isLatest, Id<Node> self, Instant now) {
         Optional<Set<Id<Node>>> answered = present;
         present = Optional.empty();
         pausedUntil = pausedUntil.filter(now::isBefore);
@@ -128,13 +128,13 @@ final class MemberReconciler {
                 || view.cluster().isEmpty()) {
             return Optional.empty();
         }
-        offers.values().removeIf(offer -> offer.at().plus(OFFER_LIFE).isBefore(now));
-        Optional<Id<Node>> leaver = leaver(view, self);
-        if ((leaver.isEmpty() && offers.isEmpty()) || !outdated(view).isEmpty()) {
+        offers.values().removeIf(offer -> offer.receivedAt().plus(OFFER_LIFE).isBefore(now));
+        Optional<Id<Node>> leaver = findMemberToRemove(view, self);
+        if ((leaver.isEmpty() && offers.isEmpty()) || !computeNodeUpdates(view).isEmpty()) {
             return Optional.empty();
         }
-        underway = leaver.flatMap(node -> removal(node, self, answered, view))
-                .or(() -> isLatest ? addition(view) : Optional.empty());
+        underway = leaver.flatMap(node -> planRemoval(node, self, answered, view))
+                .or(() -> isLatest ? planAddition(view) : Optional.empty());
         if (underway.isEmpty() && answered.isPresent()) {
             pausedUntil = Optional.of(now.plus(PAUSE));
         }
@@ -142,10 +142,10 @@ final class MemberReconciler {
     }
 
     /// The next member to remove: silent ones first, the leader last.
-    private Optional<Id<Node>> leaver(View view, Id<Node> self) {
+    private Optional<Id<Node>> findMemberToRemove(View view, Id<Node> self) {
         return voters.members().keySet().stream()
                 .filter(node -> !isDesired(node, view) || isReplaced(node, view))
-                .filter(node -> Voters.isMajority(voters.answering(), voters.without(node)))
+                .filter(node -> Voters.isMajority(voters.answering(), voters.nodesExcept(node)))
                 .min(Comparator.<Id<Node>, Boolean>comparing(voters.answering()::contains)
                         .thenComparing(self::equals));
     }
@@ -157,16 +157,16 @@ final class MemberReconciler {
     /// Whether a silent member's node has lost that log, and offers another.
     private boolean isReplaced(Id<Node> node, View view) {
         Offer offer = offers.get(node);
-        return offer != null && !voters.answering().contains(node) && isAcceptable(offer.said(), view);
+        return offer != null && !voters.answering().contains(node) && isAcceptable(offer.event(), view);
     }
 
     /// A member may have failed since its last heartbeat, so the others must answer once more.
     ///
     /// The leader hands over instead of removing itself. If it died halfway, it could have the longest log
     /// without being a member, and nobody could be elected.
-    private Optional<ManagerEffect.OfMembers> removal(
+    private Optional<ManagerEffect.OfMembers> planRemoval(
             Id<Node> node, Id<Node> self, Optional<Set<Id<Node>>> answered, View view) {
-        List<Id<Node>> others = voters.without(node);
+        List<Id<Node>> others = voters.nodesExcept(node);
         if (answered.isEmpty()) {
             return Optional.of(new ManagerEffect.CallRoll(others));
         }
@@ -181,9 +181,9 @@ final class MemberReconciler {
                 : Optional.of(new ManagerEffect.RemoveMember(node));
     }
 
-    private Optional<ManagerEffect.OfMembers> addition(View view) {
+    private Optional<ManagerEffect.OfMembers> planAddition(View view) {
         Optional<ManagerEvent.MemberOffered> first = offers.values().stream()
-                .map(Offer::said)
+                .map(Offer::event)
                 .filter(offer -> !voters.members().containsKey(offer.node()) && isAcceptable(offer, view))
                 .findFirst();
         first.ifPresent(offer -> offers.remove(offer.node()));

@@ -39,7 +39,7 @@ final class PendingTaskRetries {
     /// @param examined the services that this turn has examined; the sweep includes each one once a minute
     /// @return the revisions whose tasks may now get an address or a node, or another reason for waiting
     @SuppressWarnings("ReferenceEquality") // unchanged leases are the same object
-    static Set<Id<Revision>> due(Turn turn, List<Id<Service>> examined, Allocator allocator) {
+    static Set<Id<Revision>> findDue(Turn turn, List<Id<Service>> examined, Allocator allocator) {
         View view = turn.view();
         if (view.revisionsUnaddressed().findAny().isEmpty()
                 && view.revisionsUnplaced().findAny().isEmpty()) {
@@ -51,17 +51,17 @@ final class PendingTaskRetries {
                 .toList();
         var retries = new PendingTaskRetries(turn, allocator);
         if (view.leases() != before.leases() || changed.stream().anyMatch(Network.class::isInstance)) {
-            view.revisionsUnaddressed().forEach(retries::askForAddress);
+            view.revisionsUnaddressed().forEach(retries::checkAllocation);
         }
         if (changed.stream().anyMatch(Node.class::isInstance)) {
-            view.revisionsUnplaced().forEach(retries::askAllNodes);
+            view.revisionsUnplaced().forEach(retries::checkPlacement);
         } else {
-            retries.ask(relieved(changed, view));
+            retries.checkPlacementOn(findNodesWithFreedCapacity(changed, view));
         }
         for (Id<Service> service : examined) {
             for (Revision revision : view.revisionsOf(service)) {
-                retries.askForAddress(revision.id());
-                retries.askAllNodes(revision.id());
+                retries.checkAllocation(revision.id());
+                retries.checkPlacement(revision.id());
             }
         }
         return retries.due;
@@ -76,7 +76,7 @@ final class PendingTaskRetries {
     }
 
     /// The nodes on which a task has ended, should stop, or was deleted.
-    private static List<Node> relieved(List<Stored<?>> changed, View after) {
+    private static List<Node> findNodesWithFreedCapacity(List<Stored<?>> changed, View after) {
         return changed.stream()
                 .flatMap(object -> object instanceof Task task ? Stream.of(task) : Stream.empty())
                 .filter(task ->
@@ -87,28 +87,28 @@ final class PendingTaskRetries {
                 .toList();
     }
 
-    private void askForAddress(Id<Revision> revision) {
+    private void checkAllocation(Id<Revision> revision) {
         if (view.lastUnaddressed(revision)
-                .filter(task -> turn.attends(task.serviceId()) && allocator.respondsOtherwise(task))
+                .filter(task -> turn.tryWorkOn(task.serviceId()) && allocator.wouldRetryDiffer(task))
                 .isPresent()) {
             due.add(revision);
         }
     }
 
-    private void askAllNodes(Id<Revision> revision) {
+    private void checkPlacement(Id<Revision> revision) {
         if (!due.contains(revision)
                 && view.lastUnplaced(revision)
-                        .filter(task -> turn.attends(task.serviceId()) && Scheduler.respondsOtherwise(task, view))
+                        .filter(task -> turn.tryWorkOn(task.serviceId()) && Scheduler.wouldRetryDiffer(task, view))
                         .isPresent()) {
             due.add(revision);
         }
     }
 
-    private void ask(Collection<Node> nodes) {
+    private void checkPlacementOn(Collection<Node> nodes) {
         if (!nodes.isEmpty()) {
             view.revisionsUnplaced()
                     .map(view.revisions()::require)
-                    .filter(revision -> turn.attends(revision.serviceId()) && Scheduler.fitsOn(nodes, revision, view))
+                    .filter(revision -> turn.tryWorkOn(revision.serviceId()) && Scheduler.fitsOn(nodes, revision, view))
                     .forEach(revision -> due.add(revision.id()));
         }
     }

@@ -45,7 +45,7 @@ public final class Projection {
     private static final int TURNS_MAX = 64;
 
     /// No entry of the log limits these turns.
-    private static final Limits LIMITS = Limits.DEFAULT.batching(1 << 24);
+    private static final Limits LIMITS = Limits.DEFAULT.withBatchChanges(1 << 24);
 
     private final Node node;
     private final Instant begin;
@@ -76,7 +76,7 @@ public final class Projection {
                     .filter(use -> isShared(use, view))
                     .forEach(use -> shared.put(use.name(), Volume.Content.SHARED));
         }
-        memory.dispatcher().unclaimed().reported(node.id(), shared);
+        memory.dispatcher().unclaimed().recordVolumes(node.id(), shared);
         for (Volume volume : view.volumesOn(node.id())) {
             view.mounts().usersOf(volume.name()).forEach(user -> services.add(user.service()));
         }
@@ -98,42 +98,42 @@ public final class Projection {
     }
 
     /// The tasks of a task's slot and iteration.
-    public static Stream<Task> slotOf(Task task, View view) {
-        return view.tasksIn(task.serviceId(), task.origin().slot(), task.isGlobal() ? task.place() : "").stream()
+    public static Stream<Task> tasksInSameSlot(Task task, View view) {
+        return view.tasksIn(task.serviceId(), task.origin().slot(), task.isGlobal() ? task.slotName() : "").stream()
                 .filter(other -> other.origin().jobIteration() == task.origin().jobIteration());
     }
 
     /// The state after a leader has called the node down, and its leases have ended.
     public static View ofDeath(Node node, View view, Instant now) {
-        return new Projection(node, view, now).died();
+        return new Projection(node, view, now).simulateNodeFailure();
     }
 
     /// The state when a drain of the node has come as far as it can.
     public static View ofDrain(Node node, View view, Instant now) {
-        return new Projection(node, view, now).drained();
+        return new Projection(node, view, now).simulateDrain();
     }
 
-    private View died() {
-        elapsed = LIMITS.silence();
-        run(turn -> turn.put(node.heard(Node.State.DOWN, "").withStopAnnouncedAt(Optional.empty())));
+    private View simulateNodeFailure() {
+        elapsed = LIMITS.kernelTimeout();
+        runTurn(turn -> turn.put(node.withState(Node.State.DOWN, "").withStopAnnouncedAt(Optional.empty())));
         List<Task> leased = view.tasksOn(node.id()).stream()
                 .filter(task -> task.isLeased() && !task.isEnded())
                 .toList();
         if (!leased.isEmpty() || !view.volumesOn(node.id()).isEmpty()) {
             elapsed = Fences.LEASE.plus(Fences.MARGIN);
             Instant expiry = begin.plus(Fences.LEASE);
-            run(turn -> leased.forEach(task ->
-                    LeaseGrants.lapse(task.withFence(task.fence().map(fence -> fence.expired(expiry))), view, turn)));
+            runTurn(turn -> leased.forEach(task ->
+                    LeaseGrants.endExpiredTask(task.withFence(task.fence().map(fence -> fence.withLeaseExpired(expiry))), view, turn)));
         }
         return view;
     }
 
-    private View drained() {
+    private View simulateDrain() {
         Node.NodeSpec spec = node.spec();
-        run(turn -> turn.put(
-                node.respecified(new Node.NodeSpec(spec.name(), spec.labels(), spec.role(), Node.Availability.DRAIN))));
-        Duration pause = withBudget()
-                .map(DisruptionBudget::monitor)
+        runTurn(turn -> turn.put(
+                node.withSpec(new Node.NodeSpec(spec.name(), spec.labels(), spec.role(), Node.Availability.DRAIN))));
+        Duration pause = servicesWithDisruptionBudget()
+                .map(DisruptionBudget::monitorPeriod)
                 .max(Comparator.naturalOrder())
                 .orElse(Duration.ZERO)
                 .plusSeconds(1);
@@ -141,19 +141,19 @@ public final class Projection {
         for (int turns = 0; turns < TURNS_MAX && version != view.version(); turns++) {
             version = view.version();
             elapsed = elapsed.plus(pause);
-            run(this::obey);
+            runTurn(this::simulateNodeReports);
         }
         return view;
     }
 
-    private Stream<Service> withBudget() {
+    private Stream<Service> servicesWithDisruptionBudget() {
         return services.stream()
                 .map(view.services()::require)
                 .filter(service -> service.spec().maxUnavailable().isPresent());
     }
 
-    private void obey(Turn turn) {
-        for (Task task : tasks.stream().flatMap(first -> slotOf(first, view)).toList()) {
+    private void simulateNodeReports(Turn turn) {
+        for (Task task : tasks.stream().flatMap(first -> tasksInSameSlot(first, view)).toList()) {
             TaskState goal = task.isDesired() ? TaskState.RUNNING : TaskState.SHUTDOWN;
             boolean isHeard = task.nodeId()
                     .flatMap(view.nodes()::find)
@@ -167,13 +167,13 @@ public final class Projection {
                     && !(task.isDesired()
                             && NodeSuitability.expectedRejection(task, view).isPresent())) {
                 TaskStatus status = TaskStatus.of(turn.now(), goal, "");
-                turn.put(task.seen(
-                        task.status().containerStatus().map(status::inContainer).orElse(status)));
+                turn.put(task.withReportedStatus(
+                        task.status().containerStatus().map(status::withContainer).orElse(status)));
             }
         }
         // The pause of another member holds a drain back too.
         Set<Volume> volumes = new LinkedHashSet<>(view.volumesOn(node.id()));
-        withBudget()
+        servicesWithDisruptionBudget()
                 .flatMap(service -> view.mounts().namesOf(service.id()))
                 .flatMap(name -> view.volumeNamed(name).stream())
                 .forEach(volumes::add);
@@ -181,10 +181,10 @@ public final class Projection {
             Optional<Volume.Run> backup = volume.backups().current();
             if (backup.isPresent()) {
                 turn.put(volume.withBackups(volume.backups()
-                        .ended(Volume.Outcome.cancelled(backup.get().id(), turn.now(), ""))));
+                        .withRunEnded(Volume.Outcome.ofCancellation(backup.get().id(), turn.now(), ""))));
             } else if (volume.runningRound().isPresent()) {
                 turn.put(volume.withStandby(
-                        volume.standby().orElseThrow().renewed(Duration.ZERO, Duration.ZERO, "", turn.now())));
+                        volume.standby().orElseThrow().withRoundSucceeded(Duration.ZERO, Duration.ZERO, "", turn.now())));
             } else {
                 volume.transfer()
                         .filter(transfer -> !transfer.progress().isDone())
@@ -195,9 +195,9 @@ public final class Projection {
     }
 
     /// Waits pass, but the time of day stands still, so that no schedule begins anything.
-    private void run(Consumer<Turn> news) {
+    private void runTurn(Consumer<Turn> news) {
         var turn = new Turn(view, new Moment(begin.plus(elapsed), ClockJumps.NONE, elapsed), names, LIMITS);
-        turn.attendsOnly(services::contains);
+        turn.restrictToServices(services::contains);
         news.accept(turn);
         memory.agenda().advanceTo(turn.now());
         Instant _ = TurnSteps.decide(turn, memory, secrets);

@@ -81,11 +81,11 @@ final class RequestQueue {
     /// Returns when the next command may be admitted; [Instant#MAX] if none waits.
     Instant wakeAt() {
         return trusted.isEmpty()
-                ? findNext().map(Bucket::dueAt).map(pacer::delay).orElse(Instant.MAX)
+                ? findEarliestDueBucket().map(Bucket::dueAt).map(pacer::earliestStart).orElse(Instant.MAX)
                 : Instant.EPOCH;
     }
 
-    private Optional<Bucket> findNext() {
+    private Optional<Bucket> findEarliestDueBucket() {
         return buckets.isEmpty()
                 ? Optional.empty()
                 : buckets.values().stream().min(Comparator.comparing(Bucket::dueAt));

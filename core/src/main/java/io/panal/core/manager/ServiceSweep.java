@@ -32,7 +32,7 @@ final class ServiceSweep {
     }
 
     /// Starts again with the first service at the next turn.
-    void beginAnew() {
+    void restart() {
         due = Instant.EPOCH;
         services = Collections.emptyIterator();
         tasks = Collections.emptyIterator();
@@ -69,7 +69,7 @@ final class ServiceSweep {
                 looks += ofService.size();
             }
         }
-        due = now.plus(isUnderWay() ? PAUSE : limits.sweep());
+        due = now.plus(isUnderWay() ? PAUSE : limits.sweepInterval());
     }
 
     private boolean isUnderWay() {

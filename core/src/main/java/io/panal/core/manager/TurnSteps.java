@@ -85,50 +85,50 @@ final class TurnSteps {
         VolumeSteps volumes = memory.volumes();
         turn.useUnclaimed(dispatcher.unclaimed());
         volumes.reconcile(turn, dispatcher.unclaimed());
-        turn.worksForAll();
+        turn.clearSuspect();
         turn.draft().changes().forEach(change -> wake(change, turn.draft().base(), turn.view(), agenda));
         wakeUsersOfVolumes(turn, agenda);
-        wakeMembers(turn, agenda);
+        wakeBudgetedServices(turn, agenda);
         Allocator allocator = new Allocator(turn);
-        allocator.networks();
+        allocator.allocateNetworks();
         NetworkKeys.reconcile(turn, secrets);
         List<Id<Service>> asked = examineServices(turn, memory);
         for (Id<Service> service : asked) {
-            turn.worksFor(new Turn.Suspect.OfService(service));
-            Plan plan = allocator.service(service);
+            turn.setSuspect(new Turn.Suspect.OfService(service));
+            Plan plan = allocator.allocateService(service);
             turn.apply(plan);
-            plan.askAgain().ifPresent(at -> agenda.askAgain(service, at));
+            plan.askAgain().ifPresent(at -> agenda.recheckAt(service, at));
         }
         memory.verdicts().reconcile(turn, asked);
         volumes.admitPauses(turn);
         volumes.pinRunning(turn, dispatcher.unclaimed());
-        Set<Id<Revision>> retried = PendingTaskRetries.due(turn, asked, allocator);
+        Set<Id<Revision>> retried = PendingTaskRetries.findDue(turn, asked, allocator);
         turn.retry(retried);
-        allocator.tasks();
-        turn.worksForAll();
-        allocator.nodes();
-        allocator.departed();
+        allocator.allocateTasks();
+        turn.clearSuspect();
+        allocator.allocateNodes();
+        allocator.deleteRemovedNetworks();
         deferPlacements(turn, agenda, asked);
         // The rest needs none of the scheduler's changes, so the draft's view need not store them.
         View allocated = turn.view();
         placeTasks(turn, memory);
         agenda.placements().run(turn, service -> {
             turn.runForTasksOf(service, () -> placeTasks(turn, memory));
-            if (turn.isPostponed()) {
-                agenda.askAgain(service, turn.now());
+            if (turn.hasPostponedWork()) {
+                agenda.recheckAt(service, turn.now());
             }
         });
         SlotAddresses.reserveForAssignedTasks(turn, allocated);
-        if (turn.isPostponed()) {
+        if (turn.hasPostponedWork()) {
             retried.forEach(revision ->
-                    agenda.askAgain(allocated.revisions().require(revision).serviceId(), turn.now()));
+                    agenda.recheckAt(allocated.revisions().require(revision).serviceId(), turn.now()));
         }
         for (Change change : turn.draft().changes()) {
-            note(change, turn.draft().base(), agenda);
+            recordChange(change, turn.draft().base(), agenda);
             if (change instanceof Change.Put(Volume volume)
                     && turn.draft().base().volumes().find(volume.id()).isEmpty()) {
                 // Its readers may have started elsewhere.
-                sharers(volume.name(), allocated).forEach(service -> agenda.askAgain(service, turn.now()));
+                servicesSharing(volume.name(), allocated).forEach(service -> agenda.recheckAt(service, turn.now()));
             }
         }
         return dispatcher.overdueAt(allocated);
@@ -141,7 +141,7 @@ final class TurnSteps {
         Agenda agenda = memory.agenda();
         List<Id<Service>> examined = new ArrayList<>();
         Consumer<Agenda.Scope> examination = look -> {
-            if (turn.attends(look.service())) {
+            if (turn.tryWorkOn(look.service())) {
                 examined.add(look.service());
                 ServiceReconciler.reconcile(look, turn, agenda, memory.rollouts());
             }
@@ -149,9 +149,9 @@ final class TurnSteps {
         while (!turn.isFull() && !agenda.isIdle()) {
             Agenda.Scope look = agenda.next().orElseThrow();
             Optional<Service> deferred = findConfined(look.service(), turn.view())
-                    .filter(service -> turn.hasSpentSlice() || !turn.draft().changes(service));
+                    .filter(service -> turn.hasSpentSlice() || !turn.draft().hasChangeFor(service));
             if (deferred.isPresent()) {
-                agenda.note(look);
+                agenda.markDirty(look);
                 agenda.examinations().add(Stacks.of(deferred.get().spec().labels()), look.service());
             } else {
                 examination.accept(look);
@@ -159,7 +159,7 @@ final class TurnSteps {
         }
         agenda.examinations().run(turn, service -> {
             if (memory.volumes().awaitsEvacuation(service, turn.view())) {
-                agenda.askAgain(service, turn.now().plus(EVACUATION_POLL));
+                agenda.recheckAt(service, turn.now().plus(EVACUATION_POLL));
             } else {
                 examination.accept(agenda.take(service));
             }
@@ -179,7 +179,7 @@ final class TurnSteps {
                 || agenda.placements().isEmpty();
         View view = turn.view();
         Set<Id<Service>> deferred = new LinkedHashSet<>();
-        turn.waiting().stream()
+        turn.pendingTasks().stream()
                 .map(Task::serviceId)
                 .distinct()
                 .forEach(id -> findConfined(id, view).ifPresent(service -> {
@@ -193,18 +193,18 @@ final class TurnSteps {
 
     /// Assigns the turn's waiting tasks to nodes, except those that something holds back.
     private static void placeTasks(Turn turn, LeaderState memory) {
-        NavigableSet<Id<Task>> held = new TreeSet<>(VolumeHolds.of(turn, memory.agenda()::askAgain));
+        NavigableSet<Id<Task>> held = new TreeSet<>(VolumeHolds.findHeldTasks(turn, memory.agenda()::recheckAt));
         held.addAll(Dependencies.hold(turn));
-        held.addAll(HostCheckHolds.of(turn, memory.agenda()::askAgain));
+        held.addAll(HostCheckHolds.findHeldTasks(turn, memory.agenda()::recheckAt));
         List<Task> fenced = FencedSlots.hold(turn, held);
         Scheduler.reconcile(turn, held, memory.dispatcher().unclaimed());
-        turn.worksForAll();
+        turn.clearSuspect();
         FencedSlots.fenceAssigned(fenced, turn);
     }
 
     /// A node that takes tasks again lets members move apart.
-    private static void wakeMembers(Turn turn, Agenda agenda) {
-        Predicate<Node> isOpen = node -> Filters.takesTasks(node) && !node.isImpaired();
+    private static void wakeBudgetedServices(Turn turn, Agenda agenda) {
+        Predicate<Node> isOpen = node -> Filters.acceptsTasks(node) && !node.isImpaired();
         boolean hasReturned = turn.draft().changes().stream()
                 .anyMatch(change -> change instanceof Change.Put(Node node)
                         && isOpen.test(node)
@@ -217,21 +217,21 @@ final class TurnSteps {
         if (hasReturned) {
             turn.view().services().all().stream()
                     .filter(service -> service.spec().maxUnavailable().isPresent())
-                    .forEach(service -> agenda.askAgain(service.id(), DisruptionBudget.retryAt(turn)));
+                    .forEach(service -> agenda.recheckAt(service.id(), DisruptionBudget.retryAt(turn)));
         }
     }
 
     /// Changes made by this turn do not wake their service again. They are examined when something else wakes it.
-    private static void note(Change change, View before, Agenda agenda) {
+    private static void recordChange(Change change, View before, Agenda agenda) {
         if (change instanceof Change.Delete(String kind, String id)
                 && before.find(kind, id).orElse(null) instanceof Task task
                 && before.services().find(task.serviceId()).isPresent()) {
-            agenda.note(task);
+            agenda.markDirty(task);
         }
         if (change instanceof Change.Put(Stored<?> object)) {
             switch (object) {
-                case Service service -> agenda.note(service.id());
-                case Task task -> agenda.note(task);
+                case Service service -> agenda.markDirty(service.id());
+                case Task task -> agenda.markDirty(task);
                 case Cluster _,
                         Node _,
                         Network _,
@@ -256,7 +256,7 @@ final class TurnSteps {
                 Optional<Volume> previous = turn.draft().base().volumes().find(volume.id());
                 // Most changes are of its size or of a copy's progress.
                 if (previous.filter(old -> old.owner().equals(volume.owner())
-                                && phase(old).equals(phase(volume))
+                                && transferPhase(old).equals(transferPhase(volume))
                                 && old.mayPause() == volume.mayPause())
                         .isEmpty()) {
                     previous.ifPresent(changed::add);
@@ -268,7 +268,7 @@ final class TurnSteps {
     }
 
     private static void wakeUsers(List<Volume> volumes, View view, Agenda agenda) {
-        VolumeClaims.mounting(volumes, view).forEach(agenda::wake);
+        VolumeClaims.tasksMounting(volumes, view).forEach(agenda::wake);
         volumes.stream()
                 .flatMap(volume -> view.mounts().usersOf(volume.name()).stream())
                 .map(Mounts.User::service)
@@ -291,20 +291,20 @@ final class TurnSteps {
             case Service service -> {
                 agenda.wake(service.id());
                 // An auth service joins the ingress network.
-                Routes.authServicesNear(service.spec(), view).forEach(auth -> agenda.wake(auth.id()));
+                Routes.affectedAuthServices(service.spec(), view).forEach(auth -> agenda.wake(auth.id()));
                 // Another writer of its volumes may be waiting for it.
                 view.mounts()
                         .namesOf(service.id())
-                        .flatMap(name -> sharers(name, view))
+                        .flatMap(name -> servicesSharing(name, view))
                         .distinct()
                         .forEach(agenda::wake);
             }
             case Task task -> agenda.wake(task);
-            case Revision revision when revision.isOfStack() -> {}
+            case Revision revision when revision.isStackHistory() -> {}
             case Revision revision -> agenda.wake(revision.serviceId());
             case Node node -> {
                 view.tasksOn(node.id()).forEach(agenda::wake);
-                view.servicesEverywhere().forEach(service -> agenda.wake(service.id(), node.id()));
+                view.globalServices().forEach(service -> agenda.wake(service.id(), node.id()));
             }
             // A service may be waiting for a subnet.
             case Network network -> {
@@ -319,12 +319,12 @@ final class TurnSteps {
     }
 
     /// The services that mount a volume, if there are several.
-    private static Stream<Id<Service>> sharers(String volume, View view) {
+    private static Stream<Id<Service>> servicesSharing(String volume, View view) {
         List<Mounts.User> users = view.mounts().usersOf(volume);
         return users.size() < 2 ? Stream.empty() : users.stream().map(Mounts.User::service);
     }
 
-    private static Optional<Volume.Phase> phase(Volume volume) {
+    private static Optional<Volume.Phase> transferPhase(Volume volume) {
         return volume.transfer().map(Volume.Transfer::phase);
     }
 }

@@ -121,23 +121,23 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
 
     /// A leader that may be dead.
     ///
-    /// @param silent how many connection attempts in a row have timed out
+    /// @param timeouts how many connection attempts in a row have timed out
     /// @param pause before the next attempt, if the last one was answered
-    /// @param again time of the next attempt; empty while one is in progress
-    private record Suspicion(Id<Node> node, Instant since, int silent, Duration pause, Optional<Instant> again) {
+    /// @param nextProbeAt time of the next attempt; empty while one is in progress
+    private record Suspicion(Id<Node> node, Instant since, int timeouts, Duration pause, Optional<Instant> nextProbeAt) {
         boolean isUndecided() {
-            return silent > 0 || again.isEmpty();
+            return timeouts > 0 || nextProbeAt.isEmpty();
         }
 
-        Suspicion awaiting() {
-            return new Suspicion(node, since, silent, pause, Optional.empty());
+        Suspicion withProbeInProgress() {
+            return new Suspicion(node, since, timeouts, pause, Optional.empty());
         }
 
-        Suspicion unanswered(Instant now) {
-            return new Suspicion(node, since, silent + 1, pause, Optional.of(now));
+        Suspicion withProbeTimeout(Instant now) {
+            return new Suspicion(node, since, timeouts + 1, pause, Optional.of(now));
         }
 
-        Suspicion answered(Instant now) {
+        Suspicion withProbeSuccess(Instant now) {
             Duration twice = pause.multipliedBy(2);
             Duration next = twice.compareTo(LONGEST_PROBE_PAUSE) < 0 ? twice : LONGEST_PROBE_PAUSE;
             return new Suspicion(node, since, 0, next, Optional.of(now.plus(pause)));
@@ -146,19 +146,19 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
 
     /// A time without a leader.
     ///
-    /// @param gone the leader that seems dead, and so has no turn
+    /// @param lostLeader the leader that seems dead, and so has no turn
     /// @param round the round's number, from 0
-    /// @param turn when this member stands if there is still no leader
-    /// @param latest the latest time to which others can postpone this turn, because a member that can never win
-    ///     may ask again and again
-    /// @param stood when this member last stood; empty once the result is known
-    private record ElectionSchedule(Optional<Id<Node>> gone, int round, Instant turn, Instant latest, Optional<Instant> stood) {
-        ElectionSchedule putOff(Instant until) {
-            return new ElectionSchedule(gone, round, later(turn, until.isBefore(latest) ? until : latest), latest, stood);
+    /// @param slotAt when this member stands if there is still no leader
+    /// @param latestSlotAt the latest time to which others can postpone this turn, because a member that can never
+    ///     win may ask again and again
+    /// @param lastElectionAt when this member last stood; empty once the result is known
+    private record ElectionSchedule(Optional<Id<Node>> lostLeader, int round, Instant slotAt, Instant latestSlotAt, Optional<Instant> lastElectionAt) {
+        ElectionSchedule withSlotPostponed(Instant until) {
+            return new ElectionSchedule(lostLeader, round, later(slotAt, until.isBefore(latestSlotAt) ? until : latestSlotAt), latestSlotAt, lastElectionAt);
         }
 
-        Optional<Instant> look() {
-            return stood.map(at -> at.plus(FIRST_TURN));
+        Optional<Instant> resultCheckAt() {
+            return lastElectionAt.map(at -> at.plus(FIRST_TURN));
         }
     }
 
@@ -178,40 +178,40 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
 
     private List<Effect> handle(Event event, Instant now) {
         return switch (event) {
-            case RaftStatus news -> see(news, now);
-            case StreamBegan(Id<Node> node) -> trust(node);
-            case StreamEnded(Id<Node> node) -> isFollowed(node) ? suspect(node, now) : List.of();
-            case LeaderProbed(Id<Node> node, ProbeResult response) -> heard(node, response, now);
+            case RaftStatus news -> onRaftStatus(news, now);
+            case StreamBegan(Id<Node> node) -> onStreamBegan(node);
+            case StreamEnded(Id<Node> node) -> isCurrentLeader(node) ? suspectLeader(node, now) : List.of();
+            case LeaderProbed(Id<Node> node, ProbeResult response) -> onLeaderProbed(node, response, now);
             case VoteRequested(Id<Node> by) -> {
-                standBack(by, now);
+                deferElection(by, now);
                 yield List.of();
             }
-            case PreVoteRequested(Id<Node> by) -> checkLeader(by, now);
-            case PeerStarted _ -> beginRounds(now);
-            case Woken _ -> wake(now);
+            case PreVoteRequested(Id<Node> by) -> onPreVoteRequested(by, now);
+            case PeerStarted _ -> resetElectionBackoff(now);
+            case Woken _ -> onTimer(now);
         };
     }
 
     @Override
     public Optional<Instant> wakeAt() {
         return Stream.of(
-                        suspicion.flatMap(Suspicion::again), vacancy.map(ElectionSchedule::turn), vacancy.flatMap(ElectionSchedule::look))
+                        suspicion.flatMap(Suspicion::nextProbeAt), vacancy.map(ElectionSchedule::slotAt), vacancy.flatMap(ElectionSchedule::resultCheckAt))
                 .flatMap(Optional::stream)
                 .min(Comparator.naturalOrder());
     }
 
-    private boolean isFollowed(Id<Node> node) {
+    private boolean isCurrentLeader(Id<Node> node) {
         return seen.leader().filter(node::equals).isPresent();
     }
 
-    private List<Effect> see(RaftStatus news, Instant now) {
+    private List<Effect> onRaftStatus(RaftStatus news, Instant now) {
         seen = news;
-        Optional<Id<Node>> gone = vacancy.flatMap(ElectionSchedule::gone);
+        Optional<Id<Node>> gone = vacancy.flatMap(ElectionSchedule::lostLeader);
         if (news.role() == Role.LEADER || news.leader().isPresent()) {
             vacancy = Optional.empty();
             // The leader is back, or one of its last messages was late.
             boolean isBack = gone.isPresent() && gone.equals(news.leader());
-            return isBack ? suspect(gone.get(), now) : listen(now.minus(news.silence()), now);
+            return isBack ? suspectLeader(gone.get(), now) : checkLeaderHeartbeat(now.minus(news.silence()), now);
         }
         suspicion = Optional.empty();
         if (!news.members().contains(self)) {
@@ -219,22 +219,22 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
             return List.of();
         }
         if (vacancy.isEmpty()) {
-            vacancy = Optional.of(vacant(Optional.empty(), now));
+            vacancy = Optional.of(firstRoundSchedule(Optional.empty(), now));
         }
-        vacancy = vacancy.map(open -> outcome(open, now));
-        return standInTurn(now);
+        vacancy = vacancy.map(open -> applyElectionResult(open, now));
+        return startElectionIfDue(now);
     }
 
     /// @param heardAt time of the leader's last message
-    private List<Effect> listen(Instant heardAt, Instant now) {
+    private List<Effect> checkLeaderHeartbeat(Instant heardAt, Instant now) {
         suspicion = suspicion.filter(
-                doubt -> isFollowed(doubt.node()) && doubt.since().isAfter(heardAt));
+                doubt -> isCurrentLeader(doubt.node()) && doubt.since().isAfter(heardAt));
         boolean isSilent =
                 seen.role() != Role.LEADER && heardAt.plus(SILENCE_LIMIT).isBefore(now);
-        return isSilent ? suspect(seen.leader().orElseThrow(), now) : List.of();
+        return isSilent ? suspectLeader(seen.leader().orElseThrow(), now) : List.of();
     }
 
-    private List<Effect> suspect(Id<Node> node, Instant now) {
+    private List<Effect> suspectLeader(Id<Node> node, Instant now) {
         if (suspicion.filter(doubt -> doubt.node().equals(node)).isPresent()) {
             return List.of();
         }
@@ -242,71 +242,71 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         return List.of(new ProbeLeader(node));
     }
 
-    private List<Effect> checkLeader(Id<Node> asking, Instant now) {
+    private List<Effect> onPreVoteRequested(Id<Node> asking, Instant now) {
         isAsked = true;
-        standBack(asking, now);
+        deferElection(asking, now);
         Optional<Id<Node>> leader = seen.leader().filter(node -> !node.equals(self) && vacancy.isEmpty());
         if (leader.isEmpty() || suspicion.filter(Suspicion::isUndecided).isPresent()) {
             return List.of();
         }
         suspicion = Optional.empty();
-        return suspect(leader.get(), now);
+        return suspectLeader(leader.get(), now);
     }
 
-    private List<Effect> trust(Id<Node> node) {
+    private List<Effect> onStreamBegan(Id<Node> node) {
         suspicion = suspicion.filter(doubt -> !doubt.node().equals(node));
         return List.of(new QueryRaftStatus());
     }
 
-    private List<Effect> heard(Id<Node> node, ProbeResult response, Instant now) {
+    private List<Effect> onLeaderProbed(Id<Node> node, ProbeResult response, Instant now) {
         if (suspicion.filter(doubt -> doubt.node().equals(node)).isEmpty()) {
             return List.of();
         }
         Suspicion doubt = suspicion.get();
-        if (response == ProbeResult.REFUSES || (response == ProbeResult.SILENT && doubt.silent() + 1 >= PROBES)) {
+        if (response == ProbeResult.REFUSES || (response == ProbeResult.SILENT && doubt.timeouts() + 1 >= PROBES)) {
             suspicion = Optional.empty();
-            vacancy = Optional.of(vacant(Optional.of(node), now));
+            vacancy = Optional.of(firstRoundSchedule(Optional.of(node), now));
             return List.of(new ForgetLeader(node), new QueryRaftStatus());
         }
         // If a process listens, the leader is alive, or is just closing its connections one after the other.
-        suspicion = Optional.of(response == ProbeResult.SILENT ? doubt.unanswered(now) : doubt.answered(now));
+        suspicion = Optional.of(response == ProbeResult.SILENT ? doubt.withProbeTimeout(now) : doubt.withProbeSuccess(now));
         return List.of();
     }
 
-    private ElectionSchedule vacant(Optional<Id<Node>> gone, Instant now) {
-        return turnAt(later(now.plus(turns(0, gone)), standsBackUntil), gone, 0, Optional.empty());
+    private ElectionSchedule firstRoundSchedule(Optional<Id<Node>> gone, Instant now) {
+        return scheduleSlotAt(later(now.plus(slotOffset(0, gone)), standsBackUntil), gone, 0, Optional.empty());
     }
 
-    private static ElectionSchedule turnAt(Instant turn, Optional<Id<Node>> gone, int round, Optional<Instant> stood) {
-        return new ElectionSchedule(gone, round, turn, turn.plus(turn(round + 1)), stood);
+    private static ElectionSchedule scheduleSlotAt(Instant turn, Optional<Id<Node>> gone, int round, Optional<Instant> stood) {
+        return new ElectionSchedule(gone, round, turn, turn.plus(slotLength(round + 1)), stood);
     }
 
     /// If this member has stood and is already a follower again, votes arrive within a turn, so rounds can be
     /// short again.
-    private ElectionSchedule outcome(ElectionSchedule open, Instant now) {
-        if (open.look().filter(at -> !at.isAfter(now)).isEmpty()) {
+    private ElectionSchedule applyElectionResult(ElectionSchedule open, Instant now) {
+        if (open.resultCheckAt().filter(at -> !at.isAfter(now)).isEmpty()) {
             return open;
         }
-        Instant stood = open.stood().orElseThrow();
+        Instant stood = open.lastElectionAt().orElseThrow();
         boolean isInTime = seen.role() == Role.FOLLOWER && now.isBefore(stood.plus(FIRST_TURN.multipliedBy(2)));
         return isInTime
-                ? turnAt(later(stood.plus(pause(0, open.gone())), standsBackUntil), open.gone(), 0, Optional.empty())
-                : new ElectionSchedule(open.gone(), open.round(), open.turn(), open.latest(), Optional.empty());
+                ? scheduleSlotAt(later(stood.plus(delayUntilNextSlot(0, open.lostLeader())), standsBackUntil), open.lostLeader(), 0, Optional.empty())
+                : new ElectionSchedule(open.lostLeader(), open.round(), open.slotAt(), open.latestSlotAt(), Optional.empty());
     }
 
     /// Another member may ask for a vote before this one knows that there is no leader.
-    private void standBack(Id<Node> by, Instant now) {
+    private void deferElection(Id<Node> by, Instant now) {
         int round = vacancy.map(ElectionSchedule::round).orElse(0);
         // On a slow connection, requests arrive in every round. After a partition, the first one arrives after a
         // long silence.
-        boolean isNews = round > 0 && othersHeard.isBefore(now.minus(pause(round, Optional.empty())));
+        boolean isNews = round > 0 && othersHeard.isBefore(now.minus(delayUntilNextSlot(round, Optional.empty())));
         if (isNews) {
-            beginRounds(now);
+            resetElectionBackoff(now);
         }
         othersHeard = now;
         // All members receive this request at about the same time, so their turns keep their order.
-        standsBackUntil = now.plus(turn(isNews ? 1 : round + 1)).plus(turns(0, Optional.of(by)));
-        vacancy = vacancy.map(open -> open.putOff(standsBackUntil));
+        standsBackUntil = now.plus(slotLength(isNews ? 1 : round + 1)).plus(slotOffset(0, Optional.of(by)));
+        vacancy = vacancy.map(open -> open.withSlotPostponed(standsBackUntil));
     }
 
     private static Instant later(Instant one, Instant other) {
@@ -314,59 +314,59 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     }
 
     /// A member that was unreachable can vote now, so a new election may succeed.
-    private List<Effect> beginRounds(Instant now) {
+    private List<Effect> resetElectionBackoff(Instant now) {
         othersHeard = now;
         vacancy = vacancy.map(open -> {
-            ElectionSchedule first = vacant(open.gone(), now);
-            return first.turn().isBefore(open.turn()) ? first : open;
+            ElectionSchedule first = firstRoundSchedule(open.lostLeader(), now);
+            return first.slotAt().isBefore(open.slotAt()) ? first : open;
         });
         return List.of();
     }
 
-    private List<Effect> wake(Instant now) {
+    private List<Effect> onTimer(Instant now) {
         List<Effect> effects = new ArrayList<>();
         suspicion
-                .filter(doubt -> doubt.again().filter(at -> !at.isAfter(now)).isPresent())
+                .filter(doubt -> doubt.nextProbeAt().filter(at -> !at.isAfter(now)).isPresent())
                 .ifPresent(doubt -> {
-                    suspicion = Optional.of(doubt.awaiting());
+                    suspicion = Optional.of(doubt.withProbeInProgress());
                     effects.add(new ProbeLeader(doubt.node()));
                 });
-        if (vacancy.filter(open -> !open.turn().isAfter(now)
-                        || open.look().filter(at -> !at.isAfter(now)).isPresent())
+        if (vacancy.filter(open -> !open.slotAt().isAfter(now)
+                        || open.resultCheckAt().filter(at -> !at.isAfter(now)).isPresent())
                 .isPresent()) {
             effects.add(new QueryRaftStatus());
         }
         return effects;
     }
 
-    private List<Effect> standInTurn(Instant now) {
+    private List<Effect> startElectionIfDue(Instant now) {
         ElectionSchedule open = vacancy.orElseThrow();
-        if (open.turn().isAfter(now)) {
+        if (open.slotAt().isAfter(now)) {
             return List.of();
         }
         int next = open.round() + 1;
         // A candidate is still waiting for votes.
         boolean isStanding = seen.role() == Role.FOLLOWER;
-        vacancy = Optional.of(turnAt(
-                now.plus(pause(next, open.gone())), open.gone(), next, isStanding ? Optional.of(now) : open.stood()));
+        vacancy = Optional.of(scheduleSlotAt(
+                now.plus(delayUntilNextSlot(next, open.lostLeader())), open.lostLeader(), next, isStanding ? Optional.of(now) : open.lastElectionAt()));
         return isStanding ? List.of(new StartElection()) : List.of();
     }
 
     /// The time from this member's turn to its next one, with a turn for each member.
-    private Duration pause(int round, Optional<Id<Node>> gone) {
-        return turn(round).multipliedBy(seen.members().size()).plus(turns(round, gone));
+    private Duration delayUntilNextSlot(int round, Optional<Id<Node>> gone) {
+        return slotLength(round).multipliedBy(seen.members().size()).plus(slotOffset(round, gone));
     }
 
     /// The time for the turns of the members before this one.
-    private Duration turns(int round, Optional<Id<Node>> gone) {
+    private Duration slotOffset(int round, Optional<Id<Node>> gone) {
         long before = seen.members().stream()
                 .takeWhile(node -> !node.equals(self))
                 .filter(node -> !gone.equals(Optional.of(node)))
                 .count();
-        return turn(round).multipliedBy(before);
+        return slotLength(round).multipliedBy(before);
     }
 
-    private static Duration turn(int round) {
+    private static Duration slotLength(int round) {
         Duration turn = FIRST_TURN.multipliedBy(1L << Math.min(round, 10));
         return turn.compareTo(LONGEST_TURN) < 0 ? turn : LONGEST_TURN;
     }

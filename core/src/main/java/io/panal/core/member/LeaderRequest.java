@@ -83,12 +83,12 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
     }
 
     /// Sends a command to the leader.
-    public static LeaderRequest toDo(Command command, Instant deadline) {
+    public static LeaderRequest forCommand(Command command, Instant deadline) {
         return new LeaderRequest(Optional.of(command), deadline);
     }
 
     /// Waits until this manager's view contains every change that was acknowledged before.
-    public static LeaderRequest toCatchUp(Instant deadline) {
+    public static LeaderRequest forCatchUp(Instant deadline) {
         return new LeaderRequest(Optional.empty(), deadline);
     }
 
@@ -100,24 +100,24 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
 
     @Override
     public List<Effect> on(Event event, Instant now) {
-        return List.of(next(event, now));
+        return List.of(nextEffect(event, now));
     }
 
-    private Effect next(Event event, Instant now) {
+    private Effect nextEffect(Event event, Instant now) {
         return switch (event) {
             case Begun _ -> new SendToLeader(command);
-            case Responded(Response response) -> response.equals(Responses.NO_LEADER) ? lost(now) : answered(response);
+            case Responded(Response response) -> response.equals(Responses.NO_LEADER) ? onLeaderLost(now) : onResponse(response);
             case Confirmed(long version) -> awaitView(version);
             case LeaderNotReached(boolean isLeaderKnown) -> awaitLeader(isLeaderKnown, now);
-            case ResponseLost _ -> lost(now);
+            case ResponseLost _ -> onLeaderLost(now);
             case Halted(String reason, boolean isAlone) ->
-                new End(isAlone && command.isEmpty() ? done(0) : new Response.Unavailable(reason));
-            case ViewWaitEnded(View view) -> viewed(view);
-            case LeaderWaitEnded _ -> deadline.isAfter(now) ? new SendToLeader(kept.isPresent() ? Optional.empty() : command) : over();
+                new End(isAlone && command.isEmpty() ? successResponse(0) : new Response.Unavailable(reason));
+            case ViewWaitEnded(View view) -> onViewWaitEnded(view);
+            case LeaderWaitEnded _ -> deadline.isAfter(now) ? new SendToLeader(kept.isPresent() ? Optional.empty() : command) : onDeadlineExceeded();
         };
     }
 
-    private Effect answered(Response response) {
+    private Effect onResponse(Response response) {
         if (isRepeated) {
             kept = Optional.of(response);
             return new SendToLeader(Optional.empty());
@@ -134,15 +134,15 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
         return new AwaitView(version, deadline);
     }
 
-    private Effect viewed(View view) {
+    private Effect onViewWaitEnded(View view) {
         if (kept.isEmpty() && view.version() < desired) {
-            return over();
+            return onDeadlineExceeded();
         }
-        Response response = kept.orElseGet(() -> done(view.version()));
+        Response response = kept.orElseGet(() -> successResponse(view.version()));
         if (!isRepeated || command.isEmpty()) {
             return new End(response);
         }
-        Response settled = CommandRetries.settled(command.get(), response, view);
+        Response settled = CommandRetries.resolveOutcome(command.get(), response, view);
         return new End(view.version() < desired ? doneOrUnknown(settled) : settled);
     }
 
@@ -151,9 +151,9 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
         return response instanceof Response.Done ? response : CommandRetries.UNKNOWN;
     }
 
-    private Effect lost(Instant now) {
+    private Effect onLeaderLost(Instant now) {
         if (command.isPresent() && kept.isEmpty()) {
-            if (!CommandRetries.isHarmless(command.get())) {
+            if (!CommandRetries.isIdempotent(command.get())) {
                 return new End(Responses.NO_LEADER);
             }
             isRepeated = true;
@@ -163,17 +163,17 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
 
     private Effect awaitLeader(boolean isLeaderKnown, Instant now) {
         if (!deadline.isAfter(now)) {
-            return over();
+            return onDeadlineExceeded();
         }
         Instant soon = now.plus(READY_DELAY);
         return new AwaitLeader(isLeaderKnown && soon.isBefore(deadline) ? soon : deadline);
     }
 
-    private Effect over() {
+    private Effect onDeadlineExceeded() {
         return new End(kept.map(LeaderRequest::doneOrUnknown).orElse(Responses.NO_LEADER));
     }
 
-    private static Response done(long version) {
+    private static Response successResponse(long version) {
         return new Response.Done("", version, List.of());
     }
 }

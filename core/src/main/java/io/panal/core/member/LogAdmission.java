@@ -38,10 +38,10 @@ public final class LogAdmission {
     /// @param index the index of the entry that lists the members
     /// @param nodes all members, including those that are joining or leaving; empty before a leader has sent the
     ///     list
-    /// @param isIn whether this member is on the list; false while it receives the log from its beginning
+    /// @param includesSelf whether this member is on the list; false while it receives the log from its beginning
     /// @param voters the number of members with a vote
     /// @param leader the leader that this member follows
-    public record LocalMembers(long index, Set<Id<Node>> nodes, boolean isIn, int voters, Optional<Id<Node>> leader) {
+    public record LocalMembers(long index, Set<Id<Node>> nodes, boolean includesSelf, int voters, Optional<Id<Node>> leader) {
         public LocalMembers {
             nodes = Collections.unmodifiableSet(new TreeSet<>(nodes));
         }
@@ -57,8 +57,8 @@ public final class LogAdmission {
     }
 
     /// @param isAdmitted whether to answer the call
-    /// @param isAsking whether to ask the known members for the present list
-    public record Verdict(boolean isAdmitted, boolean isAsking) {
+    /// @param shouldQueryMembers whether to ask the known members for the present list
+    public record Verdict(boolean isAdmitted, boolean shouldQueryMembers) {
         private static final Verdict YES = new Verdict(true, false);
         private static final Verdict NO = new Verdict(false, false);
     }
@@ -70,15 +70,15 @@ public final class LogAdmission {
 
     /// Learns the present members from the leader. A joining member may have restarted with an old list in its
     /// log, or others may have joined before it.
-    public void introduce(Set<Id<Node>> members) {
+    public void setMembersAtJoin(Set<Id<Node>> members) {
         introduced.clear();
         introduced.addAll(members);
         hasJoined = false;
     }
 
     /// @param wasMember whether the caller was ever a member, as far as this one knows
-    public Verdict called(Id<Node> node, LocalMembers known, boolean wasMember, Instant now) {
-        hasJoined |= known.isIn();
+    public Verdict checkCaller(Id<Node> node, LocalMembers known, boolean wasMember, Instant now) {
+        hasJoined |= known.includesSelf();
         if (known.nodes().isEmpty() && introduced.isEmpty()) {
             // The first leader to call tells a joining member who the others are.
             return Verdict.YES;
@@ -99,10 +99,10 @@ public final class LogAdmission {
         boolean isVouchedFor = heard.filter(said -> said.index() > known.index())
                 .filter(said -> said.nodes().contains(node))
                 .isPresent();
-        return isVouchedFor ? Verdict.YES : stranger(node, known, wasMember, now);
+        return isVouchedFor ? Verdict.YES : checkUnknownCaller(node, known, wasMember, now);
     }
 
-    private Verdict stranger(Id<Node> node, LocalMembers known, boolean wasMember, Instant now) {
+    private Verdict checkUnknownCaller(Id<Node> node, LocalMembers known, boolean wasMember, Instant now) {
         // A member with a leader has an up-to-date log. With two voters, neither can be replaced without the
         // other's vote.
         boolean isCurrent = known.leader().filter(known.nodes()::contains).isPresent() || known.voters() <= 2;
@@ -120,7 +120,7 @@ public final class LogAdmission {
     }
 
     /// Processes a known member's answer.
-    public void hear(PeerMembers said, Instant now) {
+    public void onPeerMembers(PeerMembers said, Instant now) {
         heardAt = now;
         if (heard.filter(previous -> previous.index() >= said.index()).isEmpty()) {
             heard = Optional.of(said);

@@ -51,12 +51,12 @@ public sealed interface MembershipAction {
         }
 
         /// Continues "this node cannot".
-        public String aim() {
+        public String description() {
             return aim;
         }
 
         /// How long the step rests. Those whose effect others decide also rest after a success.
-        Duration pause(boolean hasFailed) {
+        Duration retryDelay(boolean hasFailed) {
             return Duration.ofSeconds(Math.max(pauseSeconds, hasFailed ? 1 : 0));
         }
     }

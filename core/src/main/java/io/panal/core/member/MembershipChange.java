@@ -71,11 +71,11 @@ public final class MembershipChange implements Actor<MembershipChange.Event, Mem
     }
 
     /// Adds a member, and removes earlier memberships of its node.
-    public static MembershipChange adding(MemberId joiner) {
+    public static MembershipChange forAddition(MemberId joiner) {
         return new MembershipChange(Optional.of(joiner), joiner.node());
     }
 
-    public static MembershipChange removing(Id<Node> node) {
+    public static MembershipChange forRemoval(Id<Node> node) {
         return new MembershipChange(Optional.empty(), node);
     }
 
@@ -90,7 +90,7 @@ public final class MembershipChange implements Actor<MembershipChange.Event, Mem
         deadline = deadline.equals(Instant.MAX) ? now.plus(LIMIT) : deadline;
         return List.of(
                 switch (event) {
-                    case MembersListed(List<MemberId> members) -> next(members);
+                    case MembersListed(List<MemberId> members) -> onMembersListed(members);
                     case Done _ -> new ListMembers();
                     case PauseEnded _ ->
                         now.isBefore(deadline) ? new ListMembers() : new End(new Failed("the change took too long"));
@@ -99,7 +99,7 @@ public final class MembershipChange implements Actor<MembershipChange.Event, Mem
                 });
     }
 
-    private Effect next(List<MemberId> members) {
+    private Effect onMembersListed(List<MemberId> members) {
         List<MemberId> ofNode =
                 members.stream().filter(member -> member.node().equals(node)).toList();
         List<MemberId> going = previous.orElse(ofNode);

@@ -58,13 +58,13 @@ public record NodeFacts(
         }
     }
 
-    /// @param saysManager the role in the file `seat`
+    /// @param isStoredAsManager the role in the file `seat`
     /// @param isSeatOld whether that file lacks addresses that the node has learned
     /// @param hasLog whether the log's directory exists
     /// @param log empty also if its name cannot be read
     /// @param hasRoom whether there is enough free space to open a log
     public record Disk(
-            boolean saysManager, boolean isSeatOld, boolean hasLog, Optional<Membership.LogId> log, boolean hasRoom) {}
+            boolean isStoredAsManager, boolean isSeatOld, boolean hasLog, Optional<Membership.LogId> log, boolean hasRoom) {}
 
     /// The running member of the log.
     public enum Member {

@@ -42,9 +42,9 @@ public final class NodeReconciler {
             case INIT, JOIN, RESTORE -> Stream.of(Step.ENTER);
             case LEAVE -> Stream.of(Step.LEAVE);
             case STAY_OUT -> inside.map(_ -> Step.STAY_OUT);
-            case FORCE_NEW -> inside.map(node -> node.withLog(Step.REMOVE_OTHERS));
-            case LEAD_ALONE -> inside.map(node -> node.withLog(Step.TAKE_OVER));
-            case NONE -> inside.flatMap(node -> node.needs(now));
+            case FORCE_NEW -> inside.map(node -> node.openLogBefore(Step.REMOVE_OTHERS));
+            case LEAD_ALONE -> inside.map(node -> node.openLogBefore(Step.TAKE_OVER));
+            case NONE -> inside.flatMap(node -> node.requiredActions(now));
         };
         return needs.filter(need -> need != Wait.NOTHING)
                 .map(need -> need instanceof Step step && resting.contains(step) ? new MembershipAction.Retry(step) : need)
@@ -64,18 +64,18 @@ public final class NodeReconciler {
         };
     }
 
-    private Step withLog(Step step) {
+    private Step openLogBefore(Step step) {
         return facts.member().isRunning() ? step : Step.OPEN_LOG;
     }
 
-    private Stream<MembershipAction> needs(Instant now) {
+    private Stream<MembershipAction> requiredActions(Instant now) {
         if (facts.session() == Session.REFUSED) {
             return Stream.of(Step.STAY_OUT);
         }
         if (mayBeClone()) {
-            return Stream.of(session(), Wait.IDENTITY);
+            return Stream.of(reconcileSession(), Wait.IDENTITY);
         }
-        return Stream.of(address(), seat(), lock(), disk.hasLog() ? log() : missingLog(), session(), certificate(now));
+        return Stream.of(reconcileAddress(), reconcileSeatFile(), reconcileKeyLock(), disk.hasLog() ? reconcileExistingLog() : reconcileMissingLog(), reconcileSession(), reconcileCertificate(now));
     }
 
     /// If no leader answers, the others may need this vote to elect one.
@@ -87,7 +87,7 @@ public final class NodeReconciler {
                 && facts.session() != Session.LOST;
     }
 
-    private MembershipAction session() {
+    private MembershipAction reconcileSession() {
         return switch (facts.session()) {
             case STOPPED -> Step.START_AGENT;
             case LOST -> Wait.LEADER;
@@ -95,7 +95,7 @@ public final class NodeReconciler {
         };
     }
 
-    private MembershipAction address() {
+    private MembershipAction reconcileAddress() {
         return switch (facts.address()) {
             case SAME -> Wait.NOTHING;
             case CHANGED -> Step.FOLLOW_ADDRESS;
@@ -104,63 +104,63 @@ public final class NodeReconciler {
     }
 
     /// Without orders, the file is the only sign that a manager has lost its log.
-    private MembershipAction seat() {
-        return orders.isPresent() && (disk.saysManager() != disk.hasLog() || disk.isSeatOld())
+    private MembershipAction reconcileSeatFile() {
+        return orders.isPresent() && (disk.isStoredAsManager() != disk.hasLog() || disk.isSeatOld())
                 ? Step.STORE_SEAT
                 : Wait.NOTHING;
     }
 
-    private MembershipAction lock() {
-        return keys.isLocked() && !disk.hasLog() && isIn(Phase.WORKER) ? Step.UNLOCK_KEYS : Wait.NOTHING;
+    private MembershipAction reconcileKeyLock() {
+        return keys.isLocked() && !disk.hasLog() && isInPhase(Phase.WORKER) ? Step.UNLOCK_KEYS : Wait.NOTHING;
     }
 
-    private MembershipAction missingLog() {
+    private MembershipAction reconcileMissingLog() {
         if (orders.isEmpty()) {
             // The attempt fails, and its error tells the user what is missing.
-            return disk.saysManager() && keys.role() == Node.Role.MANAGER ? member() : Wait.NOTHING;
+            return disk.isStoredAsManager() && keys.role() == Node.Role.MANAGER ? reconcileRaftMember() : Wait.NOTHING;
         }
-        if (!wantsVote() || keys.role() == Node.Role.WORKER) {
-            return closedFor(Wait.NOTHING);
+        if (!shouldBeVoter() || keys.role() == Node.Role.WORKER) {
+            return closeLogBefore(Wait.NOTHING);
         }
-        return closedFor(disk.hasRoom() ? Step.CREATE_LOG : Wait.ROOM);
+        return closeLogBefore(disk.hasRoom() ? Step.CREATE_LOG : Wait.ROOM);
     }
 
-    private MembershipAction log() {
+    private MembershipAction reconcileExistingLog() {
         if (disk.log().isPresent() && disk.log().equals(orders.flatMap(Membership.Orders::dismissed))) {
-            return closedFor(Step.ERASE_LOG);
+            return closeLogBefore(Step.ERASE_LOG);
         }
         long newest = Math.max(
                 facts.newestGeneration(),
                 orders.map(Membership.Orders::generation).orElse(0L));
         if (disk.log().filter(log -> log.generation() < newest).isPresent()) {
-            return closedFor(Step.KEEP_FORMER_LOG);
+            return closeLogBefore(Step.KEEP_FORMER_LOG);
         }
-        if (disk.log().isEmpty() && isIn(Phase.WORKER)) {
-            return closedFor(Step.KEEP_DAMAGED_LOG);
+        if (disk.log().isEmpty() && isInPhase(Phase.WORKER)) {
+            return closeLogBefore(Step.KEEP_DAMAGED_LOG);
         }
-        return keys.role() == Node.Role.WORKER ? closedFor(Wait.DISMISSAL) : member();
+        return keys.role() == Node.Role.WORKER ? closeLogBefore(Wait.DISMISSAL) : reconcileRaftMember();
     }
 
-    private MembershipAction closedFor(MembershipAction next) {
+    private MembershipAction closeLogBefore(MembershipAction next) {
         return facts.member() == Member.CLOSED ? next : Step.CLOSE_LOG;
     }
 
     /// A log runs until it is dismissed, whatever the phase: its own removal may need its vote.
-    private MembershipAction member() {
-        if (facts.member().isRunning() && isIn(Phase.LEAVING, Phase.WORKER)) {
+    private MembershipAction reconcileRaftMember() {
+        if (facts.member().isRunning() && isInPhase(Phase.LEAVING, Phase.WORKER)) {
             return Wait.DISMISSAL;
         }
         return switch (facts.member()) {
             case CLOSED, FAILED -> Step.OPEN_LOG;
             case FULL_DISK -> disk.hasRoom() ? Step.OPEN_LOG : Wait.ROOM;
-            case DAMAGED -> wantsVote() ? Step.REPLACE_LOG : Wait.QUORUM;
-            case REMOVED -> wantsVote() ? Step.OPEN_LOG : Wait.DISMISSAL;
-            case UNLISTED -> wantsVote() ? Step.ASK_FOR_VOTE : Wait.NOTHING;
-            case LISTED -> isIn(Phase.JOINING) ? Step.ASK_FOR_VOTE : Wait.NOTHING;
+            case DAMAGED -> shouldBeVoter() ? Step.REPLACE_LOG : Wait.QUORUM;
+            case REMOVED -> shouldBeVoter() ? Step.OPEN_LOG : Wait.DISMISSAL;
+            case UNLISTED -> shouldBeVoter() ? Step.ASK_FOR_VOTE : Wait.NOTHING;
+            case LISTED -> isInPhase(Phase.JOINING) ? Step.ASK_FOR_VOTE : Wait.NOTHING;
         };
     }
 
-    private MembershipAction certificate(Instant now) {
+    private MembershipAction reconcileCertificate(Instant now) {
         if (!keys.validity().includes(now)) {
             // No manager accepts it, whether it has expired or comes from a clock that was ahead.
             return keys.canIssue() ? Step.ISSUE_CERTIFICATE : Wait.TOKEN;
@@ -179,17 +179,17 @@ public final class NodeReconciler {
 
     /// A worker's certificate would silence the log.
     private Node.Role desiredRole() {
-        if (wantsVote()) {
+        if (shouldBeVoter()) {
             return Node.Role.MANAGER;
         }
-        return isIn(Phase.WORKER) && !disk.hasLog() ? Node.Role.WORKER : keys.role();
+        return isInPhase(Phase.WORKER) && !disk.hasLog() ? Node.Role.WORKER : keys.role();
     }
 
-    private boolean wantsVote() {
-        return orders.filter(given -> given.phase().wantsVote()).isPresent();
+    private boolean shouldBeVoter() {
+        return orders.filter(given -> given.phase().shouldBeVoter()).isPresent();
     }
 
-    private boolean isIn(Phase... phases) {
+    private boolean isInPhase(Phase... phases) {
         return orders.map(Membership.Orders::phase)
                 .filter(List.of(phases)::contains)
                 .isPresent();

@@ -21,7 +21,7 @@ public final class SessionAdmission {
     /// A dead host's last messages may still be on their way for so long.
     private static final Duration TRANSIT_TIME = Duration.ofSeconds(2);
 
-    private record Holder(String host, String session, Instant heard) {}
+    private record Holder(String host, String session, Instant lastHeartbeatAt) {}
 
     private static final int CHALLENGERS_MAX = 100;
 
@@ -38,10 +38,10 @@ public final class SessionAdmission {
 
     /// @param node the node as the state has it
     /// @return empty if the host gets the session
-    public Optional<Downward.Taken> opened(Node node, String session, Upward.Hello hello, Instant now) {
+    public Optional<Downward.Taken> onSessionOpened(Node node, String session, Upward.Hello hello, Instant now) {
         String host = hello.report().map(Membership.Report::host).orElse("");
         Holder holder = holders.get(node.id());
-        if (holder == null ? !mayRunElsewhere(node, host, hello) : !areTwo(holder.host(), host)) {
+        if (holder == null ? !mayRunElsewhere(node, host, hello) : !areDifferentHosts(holder.host(), host)) {
             holders.put(node.id(), new Holder(host, session, now));
             waiting.remove(node.id());
             return Optional.empty();
@@ -52,7 +52,7 @@ public final class SessionAdmission {
         }
         Instant since = others.computeIfAbsent(host, _ -> now);
         return Optional.of(new Downward.Taken(
-                node.status().addr(), holder != null && holder.heard().isAfter(since.plus(TRANSIT_TIME))));
+                node.status().addr(), holder != null && holder.lastHeartbeatAt().isAfter(since.plus(TRANSIT_TIME))));
     }
 
     /// While the first host's daemon restarts, or looks for a new leader, its containers run without a session.
@@ -64,23 +64,23 @@ public final class SessionAdmission {
                 .toList();
         return !node.id().equals(self)
                 && !node.isDown()
-                && areTwo(known, host)
+                && areDifferentHosts(known, host)
                 && !had.isEmpty()
                 && Collections.disjoint(had, hello.description().hostAddresses());
     }
 
     /// A node that has never connected has no host.
-    private static boolean areTwo(String host, String other) {
+    private static boolean areDifferentHosts(String host, String other) {
         return !host.isEmpty() && !other.isEmpty() && !host.equals(other);
     }
 
-    public void heartbeatReceived(Id<Node> node, String session, Instant now) {
+    public void onHeartbeat(Id<Node> node, String session, Instant now) {
         holders.computeIfPresent(
                 node,
                 (_, holder) -> holder.session().equals(session) ? new Holder(holder.host(), session, now) : holder);
     }
 
-    public void closed(Id<Node> node, String session) {
+    public void onSessionClosed(Id<Node> node, String session) {
         holders.computeIfPresent(node, (_, holder) -> holder.session().equals(session) ? null : holder);
     }
 }

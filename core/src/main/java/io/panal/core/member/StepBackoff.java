@@ -22,7 +22,7 @@ public final class StepBackoff {
     private Optional<Membership.Orders> orders = Optional.empty();
 
     /// @param latest new orders end all pauses
-    public Set<Step> resting(Optional<Membership.Orders> latest, Instant now) {
+    public Set<Step> pausedSteps(Optional<Membership.Orders> latest, Instant now) {
         if (!latest.equals(orders)) {
             orders = latest;
             clear();
@@ -36,14 +36,14 @@ public final class StepBackoff {
         failures.clear();
     }
 
-    public void succeeded(Step step, Instant now) {
-        pauses.put(step, now.plus(step.pause(false)));
+    public void recordSuccess(Step step, Instant now) {
+        pauses.put(step, now.plus(step.retryDelay(false)));
         failures.remove(step);
     }
 
     /// @return whether the reason is new
-    public boolean failed(Step step, String reason, Instant now) {
-        pauses.put(step, now.plus(step.pause(true)));
+    public boolean recordFailure(Step step, String reason, Instant now) {
+        pauses.put(step, now.plus(step.retryDelay(true)));
         Failure previous = failures.get(step);
         failures.put(step, new Failure(reason, previous == null ? now : previous.since()));
         return previous == null || !previous.reason().equals(reason);
@@ -53,6 +53,6 @@ public final class StepBackoff {
     public Optional<String> lastingFailure(Step step, Instant now) {
         return Optional.ofNullable(failures.get(step))
                 .filter(failure -> !failure.since().plus(REPORT_DELAY).isAfter(now))
-                .map(failure -> "this node cannot %s, and keeps trying: %s".formatted(step.aim(), failure.reason()));
+                .map(failure -> "this node cannot %s, and keeps trying: %s".formatted(step.description(), failure.reason()));
     }
 }

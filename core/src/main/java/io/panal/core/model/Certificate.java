@@ -17,7 +17,7 @@ public record Certificate(
     /// @param pem the chain, then the key; never shown by the API
     /// @param issuer the authority's name, for people
     public record Issued(String source, String pem, String issuer, Instant end, Renewal renewal) {
-        public Issued renewing(Renewal next) {
+        public Issued withRenewal(Renewal next) {
             return new Issued(source, pem, issuer, end, next);
         }
 
@@ -54,7 +54,7 @@ public record Certificate(
     /// @param isCounted whether the authority counts them against its limits
     public record Failure(String source, String why, int count, boolean isCounted, Instant retryAt) {}
 
-    public static Certificate requested(String host) {
+    public static Certificate forHost(String host) {
         return new Certificate(new Id<>(host), Meta.UNSTAMPED, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
@@ -63,31 +63,31 @@ public record Certificate(
     }
 
     /// @param next empty gives an order up
-    public Certificate ordered(Optional<Order> next) {
+    public Certificate withOrder(Optional<Order> next) {
         return new Certificate(id, meta, issued, next, failure);
     }
 
-    public Certificate received(Issued next) {
+    public Certificate withIssued(Issued next) {
         return new Certificate(id, meta, Optional.of(next), Optional.empty(), Optional.empty());
     }
 
-    public Certificate renewing(Renewal next) {
-        return new Certificate(id, meta, issued.map(current -> current.renewing(next)), order, failure);
+    public Certificate withRenewal(Renewal next) {
+        return new Certificate(id, meta, issued.map(current -> current.withRenewal(next)), order, failure);
     }
 
     /// Nodes keep serving the former certificate.
-    public Certificate failed(Failure next) {
+    public Certificate withFailure(Failure next) {
         return new Certificate(id, meta, issued, order, Optional.of(next));
     }
 
     /// A user asks for a new certificate now, without the wait after a failure.
-    public Certificate dueAtOnce() {
+    public Certificate withImmediateRenewal() {
         return new Certificate(id, meta, issued, order, Optional.empty())
-                .renewing(new Renewal(Optional.of(Instant.EPOCH), Optional.empty()));
+                .withRenewal(new Renewal(Optional.of(Instant.EPOCH), Optional.empty()));
     }
 
     @Override
-    public Certificate stamped(Meta stamp) {
+    public Certificate withMeta(Meta stamp) {
         return new Certificate(id, stamp, issued, order, failure);
     }
 }

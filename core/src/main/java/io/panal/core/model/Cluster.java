@@ -31,7 +31,7 @@ public record Cluster(
     /// Release 0.2.0 has labels in place of `backups`.
     public Cluster {
         Map<String, String> labels = new TreeMap<>(spec.labels());
-        backups = Objects.requireNonNullElse(backups, SwarmBackupState.NONE).taking(labels);
+        backups = Objects.requireNonNullElse(backups, SwarmBackupState.NONE).extractLegacyLabels(labels);
         spec = spec.withLabels(labels);
         movingAddresses = List.copyOf(movingAddresses);
     }
@@ -49,7 +49,7 @@ public record Cluster(
     /// What the log and snapshots get in place of `spec`.
     @JsonProperty("Spec")
     ClusterSpec storedSpec() {
-        return backups.signed(spec);
+        return backups.addAuthorLabel(spec);
     }
 
     public Cluster withBackups(SwarmBackupState next) {
@@ -60,29 +60,29 @@ public record Cluster(
         return new Cluster(id, meta, spec, authority, addressing, unlockKey, backups, next);
     }
 
-    public Cluster respecified(ClusterSpec next) {
+    public Cluster withSpec(ClusterSpec next) {
         return new Cluster(id, meta, next, authority, addressing, unlockKey, backups, movingAddresses);
     }
 
-    public Cluster reauthorised(RootCa next) {
+    public Cluster withRootCa(RootCa next) {
         return new Cluster(id, meta, spec, next, addressing, unlockKey, backups, movingAddresses);
     }
 
     /// Ends the change to the next root, and forgets the external CAs of the former one.
-    public Cluster rotated() {
-        RootCa next = authority.rotated();
+    public Cluster completeCaRotation() {
+        RootCa next = authority.completeRotation();
         List<ExternalCa> kept = spec.caConfig().externalCas().stream()
                 .filter(external -> external.caCert().equals(next.caCertificate()))
                 .toList();
-        return reauthorised(next).respecified(spec.signedBy(kept));
+        return withRootCa(next).withSpec(spec.withExternalCas(kept));
     }
 
-    public Cluster lockedWith(Optional<String> key) {
+    public Cluster withUnlockKey(Optional<String> key) {
         return new Cluster(id, meta, spec, authority, addressing, key, backups, movingAddresses);
     }
 
     @Override
-    public Cluster stamped(Meta stamp) {
+    public Cluster withMeta(Meta stamp) {
         return new Cluster(id, stamp, spec, authority, addressing, unlockKey, backups, movingAddresses);
     }
 
@@ -102,7 +102,7 @@ public record Cluster(
         /// Starts a change to another root certificate, which signs all new certificates from now on.
         /// Cancels an
         /// earlier change. A change to the present root only gives its key to the swarm, or takes it away.
-        public RootCa rotating(Rotation next) {
+        public RootCa startRotation(Rotation next) {
             boolean isBack = next.caCertificate().equals(caCertificate);
             return isBack
                     ? new RootCa(
@@ -111,7 +111,7 @@ public record Cluster(
         }
 
         /// Ends the change, after every node has received a certificate signed by the next root.
-        public RootCa rotated() {
+        public RootCa completeRotation() {
             Rotation next = rotation.orElseThrow(() -> new IllegalStateException("no rotation is under way"));
             return new RootCa(
                     next.caCertificate(),
@@ -122,7 +122,7 @@ public record Cluster(
                     next.generationKey());
         }
 
-        public RootCa admittingWith(JoinTokens tokens) {
+        public RootCa withJoinTokens(JoinTokens tokens) {
             return new RootCa(caCertificate, caKey, tokens, tlsInfo, rotation, generationKey);
         }
 
@@ -137,7 +137,7 @@ public record Cluster(
         }
 
         /// What the nodes' certificates should show: the present root, and the issuer that signs now.
-        public Node.TlsInfo desired() {
+        public Node.TlsInfo desiredTlsInfo() {
             Node.TlsInfo signer = rotation.map(Rotation::tlsInfo).orElse(tlsInfo);
             return new Node.TlsInfo(tlsInfo.trustRoot(), signer.certIssuerSubject(), signer.certIssuerPublicKey());
         }
@@ -203,7 +203,7 @@ public record Cluster(
             labels = Labels.of(labels, LabelPlace.SWARM);
         }
 
-        public ClusterSpec signedBy(List<ExternalCa> externals) {
+        public ClusterSpec withExternalCas(List<ExternalCa> externals) {
             var next = new CaConfig(caConfig.nodeCertExpiry(), externals, caConfig.forceRotate());
             return new ClusterSpec(name, labels, orchestration, raft, dispatcher, next, taskDefaults, encryptionConfig);
         }
@@ -215,17 +215,17 @@ public record Cluster(
 
         /// The names of the [ServiceHostOptions] that services may use; empty unless an administrator has
         /// allowed some.
-        public NavigableSet<String> allowed() {
-            return allowed(labels);
+        public NavigableSet<String> allowedHostAccess() {
+            return allowedHostAccess(labels);
         }
 
         /// The same from a swarm's labels.
-        public static NavigableSet<String> allowed(Map<String, String> labels) {
+        public static NavigableSet<String> allowedHostAccess(Map<String, String> labels) {
             return new TreeSet<>(Settings.of(labels, LabelPlace.SWARM).value(Label.ALLOW));
         }
 
         /// The node that stores the registry's images; empty if the swarm has no registry of its own.
-        public Optional<Id<Node>> registryKeeper() {
+        public Optional<Id<Node>> registryNode() {
             return Optional.ofNullable(labels.get(REGISTRY))
                     .filter(id -> !id.isEmpty())
                     .map(Id::new);

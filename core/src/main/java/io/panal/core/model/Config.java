@@ -19,17 +19,17 @@ public record Config(Id<Config> id, Meta meta, ConfigSpec spec) implements Store
         }
     }
 
-    public static Config created(Id<Config> id, ConfigSpec spec) {
+    public static Config create(Id<Config> id, ConfigSpec spec) {
         return new Config(id, Meta.UNSTAMPED, spec);
     }
 
     /// Changes the labels. The content never changes.
-    public Config relabelled(Map<String, String> labels) {
+    public Config withLabels(Map<String, String> labels) {
         return new Config(id, meta, new ConfigSpec(spec.name(), labels, spec.data(), spec.templating()));
     }
 
     @Override
-    public Config stamped(Meta stamp) {
+    public Config withMeta(Meta stamp) {
         return new Config(id, stamp, spec);
     }
 }

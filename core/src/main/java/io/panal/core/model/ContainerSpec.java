@@ -48,7 +48,7 @@ public record ContainerSpec(
     public static final Duration DEFAULT_GRACE = Duration.ofSeconds(10);
 
     public ContainerSpec {
-        labels = Labels.sorted(labels);
+        labels = Labels.sortedCopy(labels);
         command = List.copyOf(command);
         args = List.copyOf(args);
         env = List.copyOf(env);
@@ -57,7 +57,7 @@ public record ContainerSpec(
         hosts = List.copyOf(hosts);
         secrets = List.copyOf(secrets);
         configs = List.copyOf(configs);
-        sysctls = Labels.sorted(sysctls);
+        sysctls = Labels.sortedCopy(sysctls);
         capabilityAdd = List.copyOf(capabilityAdd);
         capabilityDrop = List.copyOf(capabilityDrop);
         ulimits = List.copyOf(ulimits);
@@ -69,7 +69,7 @@ public record ContainerSpec(
     }
 
     /// The same container with other secrets and configs.
-    public ContainerSpec holding(List<SecretReference> otherSecrets, List<ConfigReference> otherConfigs) {
+    public ContainerSpec withSecretsAndConfigs(List<SecretReference> otherSecrets, List<ConfigReference> otherConfigs) {
         return new ContainerSpec(
                 image,
                 labels,
@@ -171,7 +171,7 @@ public record ContainerSpec(
         @JsonInclude(Include.NON_EMPTY)
         public record LogDriverLike(String name, Map<String, String> options) {
             public LogDriverLike {
-                options = Labels.sorted(options);
+                options = Labels.sortedCopy(options);
             }
         }
 
@@ -228,7 +228,7 @@ public record ContainerSpec(
     public record Ulimit(String name, long hard, long soft) {}
 
     /// Whether each slot has a host name that lasts, such as `db-{{.Task.Slot}}`.
-    public boolean namesSlots() {
+    public boolean hasSlotHostname() {
         return hostname.contains(".Task.Slot");
     }
 }

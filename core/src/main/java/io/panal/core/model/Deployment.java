@@ -29,7 +29,7 @@ public record Deployment(
     public static final String STACK = "com.docker.stack.namespace";
 
     /// For a request that belongs to no deployment.
-    public static final Deployment NONE = unlisted("");
+    public static final Deployment NONE = ofId("");
 
     public Deployment {
         companions = List.copyOf(companions);
@@ -71,7 +71,7 @@ public record Deployment(
         return author.filter(Author::isConfined).isPresent();
     }
 
-    public static Deployment unlisted(String id) {
+    public static Deployment ofId(String id) {
         return new Deployment(id, List.of(), List.of(), false);
     }
 

@@ -18,10 +18,10 @@ public record ExternalCa(
     public static final String CFSSL = "cfssl";
 
     public ExternalCa {
-        options = Labels.sorted(options);
+        options = Labels.sortedCopy(options);
     }
 
-    public ExternalCa signingFor(String root) {
+    public ExternalCa withRoot(String root) {
         return new ExternalCa(CFSSL, url, options, root);
     }
 

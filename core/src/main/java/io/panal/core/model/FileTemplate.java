@@ -42,7 +42,7 @@ public final class FileTemplate {
         for (String variable : container.env()) {
             int equals = variable.indexOf('=');
             if (equals > 0) {
-                values.putIfAbsent("env " + variable.substring(0, equals), encoded(variable.substring(equals + 1)));
+                values.putIfAbsent("env " + variable.substring(0, equals), encodeBase64(variable.substring(equals + 1)));
             }
         }
         for (var secret : container.secrets()) {
@@ -59,32 +59,32 @@ public final class FileTemplate {
     ///
     /// @param data the template, in base 64
     /// @return base 64; empty if that would exceed `bytesMax`
-    public Optional<String> filled(String data, long bytesMax) {
+    public Optional<String> expand(String data, long bytesMax) {
         List<String> unknown = new ArrayList<>();
-        Optional<String> filled = task.expand(text(data), bytesMax, placeholder -> {
-            Optional<String> name = function(placeholder);
+        Optional<String> filled = task.expand(decodeBase64(data), bytesMax, placeholder -> {
+            Optional<String> name = parseFunctionCall(placeholder);
             if (name.isEmpty()) {
                 unknown.add(placeholder);
             }
-            return name.map(key -> text(values.getOrDefault(key, "")));
+            return name.map(key -> decodeBase64(values.getOrDefault(key, "")));
         });
         return unknown.isEmpty()
-                ? filled.map(FileTemplate::encoded).filter(file -> file.length() <= bytesMax)
+                ? filled.map(FileTemplate::encodeBase64).filter(file -> file.length() <= bytesMax)
                 : Optional.of(data);
     }
 
-    private static String encoded(String text) {
+    private static String encodeBase64(String text) {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 
     /// The first unsupported placeholder; empty if there is none.
     ///
     /// @param data base 64
-    public static Optional<String> unknown(String data) {
+    public static Optional<String> findUnsupportedPlaceholder(String data) {
         List<String> unknown = new ArrayList<>();
-        Optional<String> filled = TaskTemplate.ofAny(Map.of()).expand(text(data), Long.MAX_VALUE, placeholder -> {
+        Optional<String> filled = TaskTemplate.forValidation(Map.of()).expand(decodeBase64(data), Long.MAX_VALUE, placeholder -> {
             boolean isKnown = placeholder.startsWith(".Service.Labels.")
-                    || function(placeholder).isPresent();
+                    || parseFunctionCall(placeholder).isPresent();
             if (!isKnown) {
                 unknown.add("{{%s}}".formatted(placeholder));
             }
@@ -95,7 +95,7 @@ public final class FileTemplate {
                 : unknown.stream().findFirst().or(() -> Optional.of("{{ without its }}"));
     }
 
-    /// Returns the length in base 64 that [#filled] would give, or slightly more.
+    /// Returns the length in base 64 that [#expand] would give, or slightly more.
     public long measure(TemplateOutline outline) {
         long bytes = outline.textBytes();
         for (var placeholder : outline.placeholders().entrySet()) {
@@ -108,27 +108,27 @@ public final class FileTemplate {
     private int measureValue(String placeholder) {
         return task.value(placeholder)
                 .map(value -> value.getBytes(StandardCharsets.UTF_8).length)
-                .or(() -> function(placeholder).map(values::get).map(base64 -> base64.length() / 4 * 3))
+                .or(() -> parseFunctionCall(placeholder).map(values::get).map(base64 -> base64.length() / 4 * 3))
                 .orElse(0);
     }
 
     /// Returns the first secret or config that a template inserts and the service lacks, as `secret db`.
     public Optional<String> findMissing(TemplateOutline outline) {
         return outline.placeholders().keySet().stream()
-                .flatMap(placeholder -> function(placeholder).stream())
+                .flatMap(placeholder -> parseFunctionCall(placeholder).stream())
                 .filter(name -> !name.startsWith("env ") && !values.containsKey(name))
                 .findFirst();
     }
 
     /// Returns `secret db` for `secret "db"`.
-    private static Optional<String> function(String placeholder) {
+    private static Optional<String> parseFunctionCall(String placeholder) {
         Matcher call = FUNCTION.matcher(placeholder);
         return call.matches()
                 ? Optional.of(call.group(1) + " " + (call.group(2) == null ? call.group(3) : call.group(2)))
                 : Optional.empty();
     }
 
-    private static String text(String data) {
+    private static String decodeBase64(String data) {
         return new String(Base64.getDecoder().decode(data), StandardCharsets.UTF_8);
     }
 

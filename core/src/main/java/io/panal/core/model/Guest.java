@@ -9,7 +9,7 @@ package io.panal.core.model;
 /// @param attachment its addresses and names; its own name comes first
 public record Guest(Id<Guest> id, Meta meta, Id<Node> node, String container, Task.Attachment attachment)
         implements Stored<Guest> {
-    public static Guest arrived(Id<Guest> id, Id<Node> node, String container, Task.Attachment attachment) {
+    public static Guest create(Id<Guest> id, Id<Node> node, String container, Task.Attachment attachment) {
         return new Guest(id, Meta.UNSTAMPED, node, container, attachment);
     }
 
@@ -18,7 +18,7 @@ public record Guest(Id<Guest> id, Meta meta, Id<Node> node, String container, Ta
     }
 
     @Override
-    public Guest stamped(Meta stamp) {
+    public Guest withMeta(Meta stamp) {
         return new Guest(id, stamp, node, container, attachment);
     }
 }

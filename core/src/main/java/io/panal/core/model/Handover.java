@@ -23,7 +23,7 @@ public record Handover(Cause cause, Instant since, int rounds) {
         FAILBACK
     }
 
-    public static Handover begun(Cause cause, Instant now) {
+    public static Handover start(Cause cause, Instant now) {
         return new Handover(cause, now, 0);
     }
 

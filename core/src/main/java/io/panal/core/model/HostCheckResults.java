@@ -15,11 +15,11 @@ public record HostCheckResults(List<String> missing, List<String> confirmed) {
     public static final HostCheckResults NONE = new HostCheckResults(List.of(), List.of());
 
     public HostCheckResults {
-        missing = limit(missing);
-        confirmed = limit(confirmed);
+        missing = sanitizeKeys(missing);
+        confirmed = sanitizeKeys(confirmed);
     }
 
-    private static List<String> limit(List<String> keys) {
+    private static List<String> sanitizeKeys(List<String> keys) {
         return keys.stream()
                 .filter(key -> key.length() == HostRequirement.KEY_CHARACTERS)
                 .limit(REQUIREMENTS_MAX)

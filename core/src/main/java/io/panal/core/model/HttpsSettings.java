@@ -17,9 +17,9 @@ public record HttpsSettings(Map<String, String> labels) {
         labels = Labels.of(labels, LabelPlace.SWARM);
     }
 
-    static void check(Settings settings) {
+    static void validate(Settings settings) {
         for (String zone : settings.byName(Label.HTTPS_DNS).keySet()) {
-            var _ = settings.checked(Label.HTTPS_DNS.keyFor(zone), () -> {
+            var _ = settings.tryParse(Label.HTTPS_DNS.keyFor(zone), () -> {
                 // A zone is no wildcard.
                 Route.requireHost(zone.replace('*', '?'));
                 return zone;
@@ -116,7 +116,7 @@ public record HttpsSettings(Map<String, String> labels) {
     }
 
     /// The part that all nodes get.
-    public HttpsSettings ofProxies() {
+    public HttpsSettings proxySubset() {
         Map<String, String> part = new TreeMap<>(labels);
         part.keySet()
                 .retainAll(List.of(

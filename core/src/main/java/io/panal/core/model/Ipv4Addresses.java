@@ -10,14 +10,14 @@ public final class Ipv4Addresses {
 
     /// @param text an address; a prefix length is ignored
     /// @return [#NOTHING] if the text is not an IPv4 address
-    public static long number(String text) {
+    public static long parse(String text) {
         int slash = text.indexOf('/');
         int end = slash < 0 ? text.length() : slash;
         long address = 0;
         int from = 0;
         for (int part = 0; part < 4; part++) {
             int dot = part == 3 ? end : text.indexOf('.', from);
-            int number = dot < 0 || dot > end ? NOTHING : decimal(text.substring(from, dot), 3, 255);
+            int number = dot < 0 || dot > end ? NOTHING : parseDecimal(text.substring(from, dot), 3, 255);
             if (number == NOTHING) {
                 return NOTHING;
             }
@@ -28,7 +28,7 @@ public final class Ipv4Addresses {
     }
 
     /// @return [#NOTHING] if the text is not a whole number with at most `digitsMost` digits and at most `most`
-    public static int decimal(String text, int digitsMost, int most) {
+    public static int parseDecimal(String text, int digitsMost, int most) {
         if (text.isEmpty() || text.length() > digitsMost) {
             return NOTHING;
         }

@@ -26,25 +26,25 @@ public record Ipv6Subnet(long high, long low, int bits) {
             return Optional.empty();
         }
         int bits = Integer.parseInt(length);
-        return groups(slash < 0 ? text : text.substring(0, slash))
+        return parseAddress(slash < 0 ? text : text.substring(0, slash))
                 .map(groups -> new Ipv6Subnet(
-                        half(groups, 0) & mask(Math.min(bits, 64)), half(groups, 4) & mask(bits - 64), bits));
+                        packFourGroups(groups, 0) & mask(Math.min(bits, 64)), packFourGroups(groups, 4) & mask(bits - 64), bits));
     }
 
     /// Whether the address before the prefix length is the first one of the subnet.
     public static boolean isNetwork(String text) {
         return parse(text)
-                .map(Ipv6Subnet::base)
-                .equals(parse(text.replaceFirst("/.*", "")).map(Ipv6Subnet::base));
+                .map(Ipv6Subnet::networkAddress)
+                .equals(parse(text.replaceFirst("/.*", "")).map(Ipv6Subnet::networkAddress));
     }
 
-    private static Optional<List<Integer>> groups(String text) {
+    private static Optional<List<Integer>> parseAddress(String text) {
         int gap = text.indexOf("::");
         if (gap < 0) {
-            return listed(text).filter(groups -> groups.size() == GROUPS);
+            return parseHexGroups(text).filter(groups -> groups.size() == GROUPS);
         }
-        Optional<List<Integer>> before = listed(text.substring(0, gap));
-        Optional<List<Integer>> after = listed(text.substring(gap + 2));
+        Optional<List<Integer>> before = parseHexGroups(text.substring(0, gap));
+        Optional<List<Integer>> after = parseHexGroups(text.substring(gap + 2));
         if (before.isEmpty() || after.isEmpty()) {
             return Optional.empty();
         }
@@ -57,7 +57,7 @@ public record Ipv6Subnet(long high, long low, int bits) {
         return left < 1 ? Optional.empty() : Optional.of(groups);
     }
 
-    private static Optional<List<Integer>> listed(String text) {
+    private static Optional<List<Integer>> parseHexGroups(String text) {
         List<Integer> groups = new ArrayList<>();
         for (String group : text.isEmpty() ? new String[0] : text.split(":", -1)) {
             if (!GROUP.matcher(group).matches()) {
@@ -68,7 +68,7 @@ public record Ipv6Subnet(long high, long low, int bits) {
         return Optional.of(groups);
     }
 
-    private static long half(List<Integer> groups, int from) {
+    private static long packFourGroups(List<Integer> groups, int from) {
         long half = 0;
         for (int group : groups.subList(from, from + 4)) {
             half = half << 16 | group;
@@ -93,7 +93,7 @@ public record Ipv6Subnet(long high, long low, int bits) {
 
     /// The address in this subnet that belongs to the owner of an IPv4 address, without prefix length.
     public String addressOf(long ipv4) {
-        return text(high, low | ipv4);
+        return formatAddress(high, low | ipv4);
     }
 
     /// The IPv4 address of the owner of an address in this subnet.
@@ -103,11 +103,11 @@ public record Ipv6Subnet(long high, long low, int bits) {
                 .map(subnet -> subnet.low & IPV4);
     }
 
-    private String base() {
-        return text(high, low);
+    private String networkAddress() {
+        return formatAddress(high, low);
     }
 
-    private static String text(long high, long low) {
+    private static String formatAddress(long high, long low) {
         int[] groups = new int[GROUPS];
         for (int i = 0; i < GROUPS; i++) {
             groups[i] = (int) ((i < 4 ? high : low) >>> (48 - 16 * (i % 4)) & 0xFFFF);
@@ -139,6 +139,6 @@ public record Ipv6Subnet(long high, long low, int bits) {
 
     @Override
     public String toString() {
-        return base() + "/" + bits;
+        return networkAddress() + "/" + bits;
     }
 }

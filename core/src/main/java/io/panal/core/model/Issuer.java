@@ -12,7 +12,7 @@ public record Issuer(
     public static final Id<Issuer> ID = new Id<>("issuer");
 
     @Override
-    public Issuer stamped(Meta stamp) {
+    public Issuer withMeta(Meta stamp) {
         return new Issuer(id, stamp, rootCertificate, rootKey, accountKeys, thumbprint);
     }
 

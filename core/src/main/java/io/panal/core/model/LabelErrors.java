@@ -48,10 +48,10 @@ public final class LabelErrors {
         spec.taskTemplate()
                 .containerSpec()
                 .ifPresent(container -> ofContainers(container.labels(), spec.labels())
-                        .forEach(error -> errors.add(error.in("containers"))));
+                        .forEach(error -> errors.add(error.withPart("containers"))));
         for (ContainerSpec.Mount mount : spec.mounts()) {
             String part = "volume " + (mount.source().isEmpty() ? "at " + mount.target() : mount.source());
-            of(mount.volumeLabels(), LabelPlace.VOLUME).forEach(error -> errors.add(error.in(part)));
+            of(mount.volumeLabels(), LabelPlace.VOLUME).forEach(error -> errors.add(error.withPart(part)));
             Settings settings = Settings.of(mount.volumeLabels(), LabelPlace.VOLUME);
             Setting<?> promise =
                     settings.find(Label.BACKUP_SCHEDULE).isPresent() ? Label.BACKUP_SCHEDULE : Label.BACKUP_VERIFY;
@@ -73,12 +73,12 @@ public final class LabelErrors {
     }
 
     private static boolean isPinned(ContainerSpec.Mount mount, ServiceSpec spec) {
-        Service any = Service.created(new Id<>("any"), spec, new Id<>("any"), Instant.EPOCH);
+        Service any = Service.create(new Id<>("any"), spec, new Id<>("any"), Instant.EPOCH);
         return VolumeUse.of(any, mount, 1).filter(VolumeUse::isPinned).isPresent();
     }
 
     /// The labels of a mount that concern the volume itself.
-    public static Map<String, String> shared(VolumeUse use) {
+    public static Map<String, String> volumeWideLabels(VolumeUse use) {
         Map<String, String> shared = new TreeMap<>(use.labels());
         shared.keySet().removeIf(key -> !Settings.isReserved(key) || OF_MOUNT.contains(key));
         return shared;
@@ -87,7 +87,7 @@ public final class LabelErrors {
     /// Judges what the mounts of one volume say together.
     ///
     /// @return the first error that none of them has alone
-    public static Optional<LabelError> conflict(List<VolumeUse> uses) {
+    public static Optional<LabelError> findConflict(List<VolumeUse> uses) {
         if (uses.stream().allMatch(use -> use.labels().equals(uses.getFirst().labels()))) {
             return Optional.empty();
         }
@@ -95,7 +95,7 @@ public final class LabelErrors {
         List<LabelError> alone = new ArrayList<>();
         for (VolumeUse use : uses) {
             alone.addAll(of(use.labels(), LabelPlace.VOLUME));
-            for (var label : shared(use).entrySet()) {
+            for (var label : volumeWideLabels(use).entrySet()) {
                 if (!merged.computeIfAbsent(label.getKey(), _ -> label.getValue())
                         .equals(label.getValue())) {
                     return Optional.of(new LabelError("volume " + use.name(), label.getKey(), "it has two values"));
@@ -105,6 +105,6 @@ public final class LabelErrors {
         return of(uses.size() > 1 ? merged : Map.of(), LabelPlace.VOLUME).stream()
                 .filter(error -> !alone.contains(error))
                 .findFirst()
-                .map(error -> error.in("volume " + uses.getFirst().name()));
+                .map(error -> error.withPart("volume " + uses.getFirst().name()));
     }
 }

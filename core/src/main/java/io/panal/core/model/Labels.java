@@ -25,7 +25,7 @@ final class Labels extends AbstractMap<String, String> {
     private record ParsedSecret(String data, Optional<TraefikFiles> files) {}
 
     private Labels(Map<String, String> texts, LabelPlace place) {
-        this.texts = sorted(texts);
+        this.texts = sortedCopy(texts);
         this.place = place;
     }
 
@@ -34,7 +34,7 @@ final class Labels extends AbstractMap<String, String> {
     }
 
     /// For maps without settings.
-    static Map<String, String> sorted(Map<String, String> texts) {
+    static Map<String, String> sortedCopy(Map<String, String> texts) {
         return texts.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(texts));
     }
 

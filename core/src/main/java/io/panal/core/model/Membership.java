@@ -28,7 +28,7 @@ public record Membership(
         /// It should be a worker, and may still have a vote.
         LEAVING;
 
-        public boolean wantsVote() {
+        public boolean shouldBeVoter() {
             return this == JOINING || this == VOTER;
         }
     }

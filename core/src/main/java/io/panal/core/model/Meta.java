@@ -13,7 +13,7 @@ public record Meta(Version version, Instant createdAt, Instant updatedAt) {
     /// based.
     public record Version(long index) {}
 
-    public Meta stamped(long index, Instant at) {
+    public Meta withVersion(long index, Instant at) {
         return new Meta(new Version(index), createdAt.equals(Instant.EPOCH) ? at : createdAt, at);
     }
 }

@@ -28,36 +28,36 @@ public record Network(
     /// `encrypted=false`.
     public static final String ENCRYPTED = "encrypted";
 
-    public static Network created(Id<Network> id, NetworkSpec spec) {
+    public static Network create(Id<Network> id, NetworkSpec spec) {
         return new Network(id, Meta.UNSTAMPED, spec, Optional.empty(), false, Optional.empty());
     }
 
-    public Network allocated(Allocation given) {
+    public Network withAllocation(Allocation given) {
         return new Network(id, meta, spec, Optional.of(given), departing, sealing);
     }
 
     /// Marks the network as removed by its user.
-    public Network leaving() {
+    public Network markRemoved() {
         return new Network(id, meta, spec, allocation, true, sealing);
     }
 
-    public Network sealedWith(KeyRing keys) {
+    public Network withEncryptionKeys(KeyRing keys) {
         return new Network(id, meta, spec, allocation, departing, Optional.of(keys));
     }
 
     /// The same network without its keys.
-    public Network unsealed() {
+    public Network withoutEncryptionKeys() {
         return new Network(id, meta, spec, allocation, departing, Optional.empty());
     }
 
     /// Whether packets between nodes must be encrypted.
     public boolean isEncrypted() {
-        return !isOfNode() && spec.options().containsKey(ENCRYPTED);
+        return !isNodeLocal() && spec.options().containsKey(ENCRYPTED);
     }
 
     /// Whether every node has its own network of this name: `host`, `bridge`, and networks that each node creates
     /// from its own settings. The swarm allocates no addresses in them and creates no overlay.
-    public boolean isOfNode() {
+    public boolean isNodeLocal() {
         return isPredefined() || NetworkSpec.BY_EACH_NODE.contains(spec.driver());
     }
 
@@ -67,7 +67,7 @@ public record Network(
     }
 
     @Override
-    public Network stamped(Meta stamp) {
+    public Network withMeta(Meta stamp) {
         return new Network(id, stamp, spec, allocation, departing, sealing);
     }
 
@@ -113,13 +113,13 @@ public record Network(
         /// Creates an object for a network that every node has, so that services can name it.
         ///
         /// @param driver one of [#OF_NODE]
-        public static NetworkSpec ofNode(String driver) {
+        public static NetworkSpec forPredefinedDriver(String driver) {
             return new NetworkSpec(driver, PREDEFINED, driver, Map.of(), false, false, false, false, Optional.empty());
         }
 
         public NetworkSpec {
-            labels = Labels.sorted(labels);
-            options = Labels.sorted(options);
+            labels = Labels.sortedCopy(labels);
+            options = Labels.sortedCopy(options);
         }
     }
 
@@ -131,7 +131,7 @@ public record Network(
     @JsonInclude(Include.NON_EMPTY)
     public record Ipam(String driver, Map<String, String> options, List<Subnet> config) {
         public Ipam {
-            options = Labels.sorted(options);
+            options = Labels.sortedCopy(options);
             config = List.copyOf(config);
         }
     }
@@ -146,7 +146,7 @@ public record Network(
             String gateway,
             Map<String, String> auxiliaryAddresses) {
         public Subnet {
-            auxiliaryAddresses = Labels.sorted(auxiliaryAddresses);
+            auxiliaryAddresses = Labels.sortedCopy(auxiliaryAddresses);
         }
 
         /// A subnet without reserved addresses.
@@ -170,20 +170,20 @@ public record Network(
         }
 
         /// @param present the present key in base 64, like `next`
-        public static KeyRing begun(String present, String next, Instant now) {
+        public static KeyRing create(String present, String next, Instant now) {
             return new KeyRing(List.of(new Key(1, present), new Key(2, next)), now);
         }
 
         /// The next key becomes the present one.
         ///
         /// @param next the new next key, in base 64
-        public KeyRing rotated(String next, Instant now) {
+        public KeyRing rotate(String next, Instant now) {
             List<Key> rotated = new ArrayList<>(keys);
             rotated.add(new Key(keys.getLast().generation() + 1, next));
             return new KeyRing(rotated.subList(Math.max(0, rotated.size() - KEPT), rotated.size()), now);
         }
 
-        public Key present() {
+        public Key currentKey() {
             return keys.get(keys.size() - 2);
         }
     }

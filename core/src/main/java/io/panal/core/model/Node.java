@@ -51,7 +51,7 @@ public record Node(
     }
 
     /// A node that has joined with a valid token, but has not connected yet.
-    public static Node admitted(Id<Node> id, Role role, String address) {
+    public static Node create(Id<Node> id, Role role, String address) {
         return new Node(
                 id,
                 Meta.UNSTAMPED,
@@ -65,7 +65,7 @@ public record Node(
     }
 
     /// Adds what the node reported when it joined.
-    public Node arrived(JoinInfo arrival) {
+    public Node withJoinInfo(JoinInfo arrival) {
         NodeSpec desired = new NodeSpec(spec.name(), spec.labels(), spec.role(), arrival.availability());
         String addr = arrival.address().isEmpty() ? status.addr() : arrival.address();
         Status known = new Status(status.state(), status.message(), addr, status.reason());
@@ -73,7 +73,7 @@ public record Node(
         return new Node(id, meta, desired, said, known, managerAddress, attachments, observed, Optional.empty());
     }
 
-    public Node respecified(NodeSpec next) {
+    public Node withSpec(NodeSpec next) {
         return new Node(id, meta, next, description, status, managerAddress, attachments, observed, Optional.empty());
     }
 
@@ -84,20 +84,20 @@ public record Node(
                 && version >= specSince.orElse(meta.version().index());
     }
 
-    public Node inRole(Role role) {
-        return respecified(new NodeSpec(spec.name(), spec.labels(), role, spec.availability()));
+    public Node withRole(Role role) {
+        return withSpec(new NodeSpec(spec.name(), spec.labels(), role, spec.availability()));
     }
 
-    public Node registered(Description said, String address) {
+    public Node markReady(Description said, String address) {
         var ready = new Status(State.READY, "", address, Optional.empty());
         return new Node(id, meta, spec, Optional.of(said), ready, managerAddress, attachments, observed, specSince);
     }
 
-    public Node heard(State state, String message) {
-        return heard(state, Reason.OTHER, message);
+    public Node withState(State state, String message) {
+        return withState(state, Reason.OTHER, message);
     }
 
-    public Node heard(State state, Reason reason, String message) {
+    public Node withState(State state, Reason reason, String message) {
         var next = new Status(state, message, status.addr(), Optional.of(reason), status.stopAnnouncedAt());
         return new Node(id, meta, spec, description, next, managerAddress, attachments, observed, specSince);
     }
@@ -112,11 +112,11 @@ public record Node(
         return status.stopAnnouncedAt().isPresent();
     }
 
-    public Node managingAt(String address) {
+    public Node withManagerAddress(String address) {
         return new Node(id, meta, spec, description, status, Optional.of(address), attachments, observed, specSince);
     }
 
-    public Node managingNoMore() {
+    public Node withoutManagerAddress() {
         return new Node(id, meta, spec, description, status, Optional.empty(), attachments, observed, specSince);
     }
 
@@ -130,19 +130,19 @@ public record Node(
     }
 
     /// A node that has become a worker loses its manager's address.
-    public Node observedAs(Membership next) {
+    public Node withMembership(Membership next) {
         Optional<String> address = next.phase() == Membership.Phase.WORKER ? Optional.empty() : managerAddress;
         return new Node(id, meta, spec, description, status, address, attachments, Optional.of(next), specSince);
     }
 
     /// Stores what the node says about itself, and follows a manager to its new address.
-    public Node reported(Optional<Membership.Report> report) {
+    public Node withReport(Optional<Membership.Report> report) {
         Node told = report.equals(membership().report())
                 ? this
-                : observedAs(membership().withReport(report));
+                : withMembership(membership().withReport(report));
         return report.map(Membership.Report::managerAddress)
                 .filter(address -> !address.isEmpty() && actsAsManager())
-                .map(told::managingAt)
+                .map(told::withManagerAddress)
                 .orElse(told);
     }
 
@@ -152,7 +152,7 @@ public record Node(
     }
 
     /// What keeps the node from the role in its spec, for a user; empty if nothing does.
-    public String waitsFor() {
+    public String roleChangeBlocker() {
         Optional<Membership.Report> report =
                 status.state() == State.READY ? membership().report() : Optional.empty();
         String problem = report.map(Membership.Report::problem).orElse("");
@@ -207,12 +207,12 @@ public record Node(
         return !reported.isEmpty() && reported.stream().anyMatch(Condition::hindersTasks);
     }
 
-    public Node attached(List<Task.Attachment> given) {
+    public Node withAttachments(List<Task.Attachment> given) {
         return new Node(id, meta, spec, description, status, managerAddress, given, observed, specSince);
     }
 
     @Override
-    public Node stamped(Meta stamp) {
+    public Node withMeta(Meta stamp) {
         // A node that was read back from a draft has that draft's version, which is higher than the commit's.
         long version = stamp.version().index();
         Optional<Long> since = Optional.of(Math.min(specSince.orElse(version), version));
@@ -269,7 +269,7 @@ public record Node(
             Role role,
             Availability availability) {
         public NodeSpec {
-            labels = Labels.sorted(labels);
+            labels = Labels.sortedCopy(labels);
         }
     }
 
@@ -304,10 +304,10 @@ public record Node(
         }
 
         public Status {
-            reason = message.isEmpty() ? Optional.empty() : reason.or(() -> Optional.of(Reason.ofForeign(message)));
+            reason = message.isEmpty() ? Optional.empty() : reason.or(() -> Optional.of(Reason.fromLegacyMessage(message)));
         }
 
-        public boolean is(Reason kind) {
+        public boolean hasReason(Reason kind) {
             return reason.isPresent() && reason.get() == kind;
         }
     }
@@ -321,7 +321,7 @@ public record Node(
         OTHER;
 
         /// Release 0.2.0 stores only the sentence.
-        private static Reason ofForeign(String message) {
+        private static Reason fromLegacyMessage(String message) {
             if (message.equals("the node left the swarm")) {
                 return LEFT;
             }
@@ -370,7 +370,7 @@ public record Node(
         }
 
         /// The same description with the node's new certificate.
-        public Description certified(TlsInfo next) {
+        public Description withTlsInfo(TlsInfo next) {
             return new Description(
                     hostname, platform, resources, engine, next, hostSubnets, hostAddresses, transferPort);
         }
@@ -393,7 +393,7 @@ public record Node(
             engineVersion = Printable.line(engineVersion, NAME_CHARACTERS_MAX);
             Map<String, String> printable = new TreeMap<>();
             labels.forEach((name, value) -> printable.put(Printable.line(name), Printable.line(value)));
-            labels = Labels.sorted(printable);
+            labels = Labels.sortedCopy(printable);
             plugins = List.copyOf(plugins);
         }
     }
@@ -410,7 +410,7 @@ public record Node(
     /// @param certIssuerPublicKey DER, base 64
     @JsonInclude(Include.NON_EMPTY)
     public record TlsInfo(String trustRoot, String certIssuerSubject, String certIssuerPublicKey) {
-        public boolean isIssuedAs(TlsInfo other) {
+        public boolean hasSameIssuerAs(TlsInfo other) {
             return certIssuerSubject.equals(other.certIssuerSubject)
                     && certIssuerPublicKey.equals(other.certIssuerPublicKey);
         }

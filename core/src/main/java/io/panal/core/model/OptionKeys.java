@@ -40,9 +40,9 @@ public enum OptionKeys {
 
         record Honoured(String name) implements Key {}
 
-        /// @param instead what to do, as the rest of a sentence
-        /// @param usual values that ask for what Panal does anyway, and are accepted
-        record Refused(String name, String instead, List<String> usual) implements Key {}
+        /// @param advice what to do, as the rest of a sentence
+        /// @param acceptedValues values that ask for what Panal does anyway, and are accepted
+        record Refused(String name, String advice, List<String> acceptedValues) implements Key {}
     }
 
     /// What takes the options, as the subject of a sentence.
@@ -52,31 +52,31 @@ public enum OptionKeys {
 
     public List<Key> keys() {
         return switch (this) {
-            case BRIDGE -> joined(bridge(), families(), announcements());
+            case BRIDGE -> concat(bridgeKeys(), ipFamilyKeys(), advertisementKeys());
             // `dsr` lets tasks see their callers' addresses, which they always do.
             case OVERLAY ->
-                joined(
-                        honoured("", Network.ENCRYPTED, "dsr"),
-                        honoured(DOCKER, "driver.mtu", "driver.overlay.vxlanid_list"),
-                        announcements());
-            case MACVLAN -> joined(honoured("", "parent", "macvlan_mode"), families(), announcements());
-            case IPVLAN -> joined(honoured("", "parent", "ipvlan_mode", "ipvlan_flag"), families(), announcements());
+                concat(
+                        supportedKeys("", Network.ENCRYPTED, "dsr"),
+                        supportedKeys(DOCKER, "driver.mtu", "driver.overlay.vxlanid_list"),
+                        advertisementKeys());
+            case MACVLAN -> concat(supportedKeys("", "parent", "macvlan_mode"), ipFamilyKeys(), advertisementKeys());
+            case IPVLAN -> concat(supportedKeys("", "parent", "ipvlan_mode", "ipvlan_flag"), ipFamilyKeys(), advertisementKeys());
             case IPAM_OF_HOST -> List.of();
             case IPAM_OF_SWARM ->
-                List.of(refused("ipam.serial", "the swarm always assigns addresses in turn; leave it out", "true"));
-            case ENDPOINT -> honoured(DOCKER, "endpoint.ifname", "endpoint.sysctls");
+                List.of(rejectedKey("ipam.serial", "the swarm always assigns addresses in turn; leave it out", "true"));
+            case ENDPOINT -> supportedKeys(DOCKER, "endpoint.ifname", "endpoint.sysctls");
             case ATTACHMENT ->
                 List.of(
-                        refused("endpoint.ifname", "Panal names the interfaces of tasks; leave it out"),
-                        refused("endpoint.sysctls", "use the service's --sysctl with the interface's name"));
+                        rejectedKey("endpoint.ifname", "Panal names the interfaces of tasks; leave it out"),
+                        rejectedKey("endpoint.sysctls", "use the service's --sysctl with the interface's name"));
         };
     }
 
-    private static List<Key> bridge() {
-        return joined(
-                honoured(DOCKER + "bridge.", "name", "enable_icc", "enable_ip_masquerade", "host_binding_ipv4"),
-                honoured(DOCKER, "bridge.gateway_mode_ipv4", "bridge.gateway_mode_ipv6", "host_ipv4", "host_ipv6"),
-                honoured(DOCKER, "driver.mtu"),
+    private static List<Key> bridgeKeys() {
+        return concat(
+                supportedKeys(DOCKER + "bridge.", "name", "enable_icc", "enable_ip_masquerade", "host_binding_ipv4"),
+                supportedKeys(DOCKER, "bridge.gateway_mode_ipv4", "bridge.gateway_mode_ipv6", "host_ipv4", "host_ipv6"),
+                supportedKeys(DOCKER, "driver.mtu"),
                 List.of(
                         new Key.Refused(
                                 DOCKER + "bridge.inhibit_ipv4",
@@ -86,35 +86,35 @@ public enum OptionKeys {
                                 DOCKER + "bridge.default_bridge",
                                 "the default network is always the network bridge; leave it out",
                                 FALSE),
-                        refused("bridge.trusted_host_interfaces", "use the gateway mode routed or nat-unprotected"),
-                        refused(
+                        rejectedKey("bridge.trusted_host_interfaces", "use the gateway mode routed or nat-unprotected"),
+                        rejectedKey(
                                 "container_iface_prefix",
                                 "name a container's interface with the driver option " + DOCKER + "endpoint.ifname",
                                 "eth")));
     }
 
-    private static List<Key> families() {
-        return honoured("", ENABLE_IPV4, ENABLE_IPV6);
+    private static List<Key> ipFamilyKeys() {
+        return supportedKeys("", ENABLE_IPV4, ENABLE_IPV6);
     }
 
-    private static List<Key> announcements() {
+    private static List<Key> advertisementKeys() {
         String instead = "Panal does not announce a container's addresses; leave it out";
-        return List.of(refused("advertise_addr_nmsgs", instead, "0"), refused("advertise_addr_ms", instead));
+        return List.of(rejectedKey("advertise_addr_nmsgs", instead, "0"), rejectedKey("advertise_addr_ms", instead));
     }
 
-    private static List<Key> honoured(String prefix, String... names) {
+    private static List<Key> supportedKeys(String prefix, String... names) {
         return Stream.of(names)
                 .<Key>map(name -> new Key.Honoured(prefix + name))
                 .toList();
     }
 
-    private static Key refused(String name, String instead, String... usual) {
+    private static Key rejectedKey(String name, String instead, String... usual) {
         return new Key.Refused(DOCKER + name, instead, List.of(usual));
     }
 
     @SafeVarargs
     @SuppressWarnings("varargs")
-    private static List<Key> joined(List<Key>... parts) {
+    private static List<Key> concat(List<Key>... parts) {
         return Stream.of(parts).flatMap(List::stream).toList();
     }
 

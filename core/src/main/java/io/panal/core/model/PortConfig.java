@@ -32,21 +32,21 @@ public record PortConfig(
         publishMode = publishMode == null ? PublishMode.INGRESS : publishMode;
     }
 
-    public PortConfig publishedAt(int port) {
+    public PortConfig withPublishedPort(int port) {
         return new PortConfig(name, protocol, targetPort, port, publishMode);
     }
 
     /// The name of a port that is published on an address.
-    public static String nameOn(String name, String address) {
+    public static String nameWithAddress(String name, String address) {
         return name + "@" + address;
     }
 
     /// The only address on which a port with this name is published; empty text for all addresses.
     public static String addressIn(String name) {
-        return writtenIn(name).filter(address -> !address.equals(ALL_ADDRESSES)).orElse("");
+        return parseAddressSuffix(name).filter(address -> !address.equals(ALL_ADDRESSES)).orElse("");
     }
 
-    private static Optional<String> writtenIn(String name) {
+    private static Optional<String> parseAddressSuffix(String name) {
         int at = name.lastIndexOf('@');
         return at < 0 ? Optional.empty() : Optional.of(name.substring(at + 1));
     }
@@ -57,8 +57,8 @@ public record PortConfig(
     }
 
     /// The address in its name, even if that is [#ALL_ADDRESSES].
-    public Optional<String> writtenAddress() {
-        return writtenIn(name);
+    public Optional<String> explicitAddress() {
+        return parseAddressSuffix(name);
     }
 
     /// Whether one node cannot have both ports. A port without a number will get a free one.
@@ -72,7 +72,7 @@ public record PortConfig(
     }
 
     /// Whether two services cannot have both ports. In host mode they can, on different nodes.
-    public boolean excludes(PortConfig other) {
+    public boolean conflictsAcrossServices(PortConfig other) {
         return overlaps(other) && (publishMode != PublishMode.HOST || other.publishMode != PublishMode.HOST);
     }
 

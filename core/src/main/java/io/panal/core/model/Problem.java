@@ -44,7 +44,7 @@ public record Problem(
         }
 
         /// Such as `node/worker-1`.
-        public String shown() {
+        public String displayName() {
             return name.isEmpty() ? type : type + "/" + name;
         }
     }
@@ -75,7 +75,7 @@ public record Problem(
         return of(node, what.withCause("node %s: %s".formatted(node.name(), what.cause())));
     }
 
-    public Problem shortened(int characters) {
+    public Problem truncate(int characters) {
         String briefCause = Printable.line(cause, characters);
         String briefCure = Printable.line(cure, characters);
         return new Problem(id, kind, severity, object, since, briefCause, briefCure, follows, refersToTasks);
@@ -85,15 +85,15 @@ public record Problem(
         return new Problem(id, kind, severity, object, since, other, cure, follows, refersToTasks);
     }
 
-    public Problem referringToTasks() {
+    public Problem withTaskReferral() {
         return new Problem(id, kind, severity, object, since, cause, cure, follows, true);
     }
 
-    public Problem following(Optional<Node> node) {
-        return following(node.map(culprit -> culprit.id().value()).orElse(""));
+    public Problem withRootCause(Optional<Node> node) {
+        return withRootCause(node.map(culprit -> culprit.id().value()).orElse(""));
     }
 
-    public Problem following(String objectId) {
+    public Problem withRootCause(String objectId) {
         return new Problem(id, kind, severity, object, since, cause, cure, objectId, refersToTasks);
     }
 

@@ -16,16 +16,16 @@ public record Rebalance(Instant startedAt, List<Move> moves, boolean isUnderWay,
     /// A task is to be replaced by one on another node.
     public record Move(int slot, Id<Task> task, Id<Node> from, Id<Node> to) {}
 
-    public static Rebalance started(List<Move> moves, Instant now) {
+    public static Rebalance start(List<Move> moves, Instant now) {
         return new Rebalance(now, moves, true, "");
     }
 
-    public Rebalance ended(String reason) {
+    public Rebalance finish(String reason) {
         return new Rebalance(startedAt, moves, false, reason);
     }
 
     /// Whether a task was created since the start.
-    public boolean isLater(Task task) {
+    public boolean isCreatedSinceStart(Task task) {
         return !task.meta().createdAt().isBefore(startedAt);
     }
 }

@@ -86,7 +86,7 @@ public enum Remedy {
     /// A worker's text if it is one of these cures, and otherwise [#ASK_NODE].
     ///
     /// @param isHosted whether the service of this name has a task on that worker
-    public static String vetted(String text, Predicate<String> isHosted) {
+    public static String sanitize(String text, Predicate<String> isHosted) {
         for (Remedy cure : values()) {
             Matcher values = cure.pattern.matcher(text);
             boolean changesService = List.of(

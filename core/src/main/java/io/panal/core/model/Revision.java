@@ -46,11 +46,11 @@ public record Revision(
         this(id, meta, serviceId, spec, hostPorts, Optional.empty(), registryAuth, "", false, Optional.empty());
     }
 
-    public static Revision carrying(Id<Revision> id, String stack, StackRecord.Sized entry) {
+    public static Revision forStackHistory(Id<Revision> id, String stack, StackRecord.Sized entry) {
         return new Revision(
                 id,
                 Meta.UNSTAMPED,
-                ownerOf(stack),
+                historyOwnerId(stack),
                 TaskSpec.EMPTY,
                 List.of(),
                 Optional.empty(),
@@ -61,16 +61,16 @@ public record Revision(
     }
 
     /// What the carriers of a stack's history have in place of a service's id.
-    public static Id<Service> ownerOf(String stack) {
+    public static Id<Service> historyOwnerId(String stack) {
         return new Id<>(OF_STACK + stack);
     }
 
     /// Also true if a manager of Panal 0.2.0 has dropped the entry.
-    public boolean isOfStack() {
+    public boolean isStackHistory() {
         return serviceId.value().startsWith(OF_STACK);
     }
 
-    /// Returns the name of the stack whose history this revision carries; see [#isOfStack].
+    /// Returns the name of the stack whose history this revision carries; see [#isStackHistory].
     public String historyStack() {
         return serviceId.value().substring(OF_STACK.length());
     }
@@ -82,17 +82,17 @@ public record Revision(
     }
 
     /// Whether tasks of this revision also match another spec of the service.
-    public boolean serves(ServiceSpec other) {
+    public boolean matches(ServiceSpec other) {
         return spec.equals(other.taskTemplate())
                 && hostPorts.equals(other.hostPorts())
-                && extensions.equals(other.extensions().ofTask());
+                && extensions.equals(other.extensions().taskExtensions());
     }
 
     /// Whether a rollback needs this revision, because nothing else has its login, or the image that its tag
     /// meant.
     public boolean isKeptForRollbackOf(Service service) {
         return !(managerDigest.isEmpty() && registryAuth.isEmpty())
-                && service.previousSpec().filter(this::serves).isPresent();
+                && service.previousSpec().filter(this::matches).isPresent();
     }
 
     /// The image's name as the spec has it; empty if there is none.
@@ -100,7 +100,7 @@ public record Revision(
         return spec.image();
     }
 
-    public Revision authorised(String credentials) {
+    public Revision withRegistryAuth(String credentials) {
         return new Revision(
                 id, meta, serviceId, spec, hostPorts, extensions, credentials, managerDigest, isPrepared, history);
     }
@@ -110,13 +110,13 @@ public record Revision(
                 id, meta, serviceId, spec, hostPorts, extensions, registryAuth, digest, isPrepared, history);
     }
 
-    public Revision prepared() {
+    public Revision markPrepared() {
         return new Revision(
                 id, meta, serviceId, spec, hostPorts, extensions, registryAuth, managerDigest, true, history);
     }
 
     @Override
-    public Revision stamped(Meta stamp) {
+    public Revision withMeta(Meta stamp) {
         return new Revision(
                 id, stamp, serviceId, spec, hostPorts, extensions, registryAuth, managerDigest, isPrepared, history);
     }

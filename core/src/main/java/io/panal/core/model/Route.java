@@ -72,7 +72,7 @@ public record Route(
 
     private static IllegalArgumentException invalidPath(String path) {
         return new IllegalArgumentException(
-                "%s is no path: write segments of letters, digits and ._~- such as /api/v1".formatted(quoted(path)));
+                "%s is no path: write segments of letters, digits and ._~- such as /api/v1".formatted(quoteForMessage(path)));
     }
 
     /// Each route has its own rules in the leader and in every node's orders. Call this before making them.
@@ -80,7 +80,7 @@ public record Route(
     /// @param characters the length of the labels and passwords behind a service's rules, counted once for each
     ///     route
     /// @throws IllegalArgumentException with a message for the user
-    public static void requireWeight(long characters) {
+    public static void validateTotalRuleSize(long characters) {
         if (characters > WEIGHT_MAX) {
             throw new IllegalArgumentException(
                     "the rules of all its routes have more than %d characters: use fewer routes, or a wildcard"
@@ -88,8 +88,8 @@ public record Route(
         }
     }
 
-    /// For [#requireWeight].
-    public static long weight(Stream<?> texts) {
+    /// For [#validateTotalRuleSize].
+    public static long totalLength(Stream<?> texts) {
         return texts.mapToLong(text -> text.toString().length()).sum();
     }
 
@@ -115,14 +115,14 @@ public record Route(
                 || (labels.size() == 1 && !host.equals("localhost"))) {
             throw new IllegalArgumentException(
                     "%s is no host name such as shop.example.com or shop.test: it needs a domain, and only a to z, digits and hyphens between its dots"
-                            .formatted(quoted(host)));
+                            .formatted(quoteForMessage(host)));
         }
     }
 
     /// A route as a person writes it: the host in any case, and the path with or without a slash at its end.
     ///
     /// @throws IllegalArgumentException with a message for the user
-    static Route written(String host, String path, int port) {
+    static Route fromUserInput(String host, String path, int port) {
         requireHost(host.toLowerCase(Locale.ROOT));
         if (EXTENDED_CHARACTER.matcher(path).find()) {
             throw invalidPath(path);
@@ -142,10 +142,10 @@ public record Route(
                 throw new IllegalArgumentException(
                         "%s is no route: %swrite the name and the container's port, such as shop.example.com:8080 or example.com/api:9000, with commas between routes"
                                 .formatted(
-                                        quoted(entry.strip()),
+                                        quoteForMessage(entry.strip()),
                                         entry.contains("://") ? "leave out https://, and " : ""));
             }
-            routes.add(written(parts.group(1), parts.group(2), Integer.parseInt(parts.group(3))));
+            routes.add(fromUserInput(parts.group(1), parts.group(2), Integer.parseInt(parts.group(3))));
         }
         return distinct(routes);
     }
@@ -165,7 +165,7 @@ public record Route(
         return byKey.values().stream().distinct().toList();
     }
 
-    static String quoted(String text) {
+    static String quoteForMessage(String text) {
         return "\"" + Printable.line(text, 100) + "\"";
     }
 

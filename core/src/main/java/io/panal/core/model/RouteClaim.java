@@ -44,7 +44,7 @@ public record RouteClaim(
                     rule.vagueHosts(),
                     priority == 0 ? text.length() : priority,
                     ValueType.split(options.getOrDefault("entrypoints", "").toLowerCase(Locale.ROOT)),
-                    TraefikMiddleware.names(options.getOrDefault("middlewares", "")),
+                    TraefikMiddleware.parseNames(options.getOrDefault("middlewares", "")),
                     Booleans.isTrue(options.getOrDefault("tls", ""))
                             || options.keySet().stream().anyMatch(name -> name.startsWith("tls.")),
                     options.getOrDefault("tls.options", ""),
@@ -66,12 +66,12 @@ public record RouteClaim(
         }
 
         /// Returns whether the routes of a rule cover exactly what the rule does.
-        public static boolean understands(String rule) {
+        public static boolean isRuleSupported(String rule) {
             return new TraefikRule(rule, 1).isUnderstood();
         }
 
         /// Returns whether the router can affect routes with which it shares no key.
-        public boolean reachesBeyondKeys() {
+        public boolean mayOverlapOtherKeys() {
             return !vagueHosts.isEmpty() || routes.stream().anyMatch(Route::hasExtendedName);
         }
 
@@ -107,19 +107,19 @@ public record RouteClaim(
 
     /// Returns this claim together with the routers of Traefik's files that lead to the same service. Panal's
     /// own label replaces those too.
-    public RouteClaim addRouters(List<Router> others) {
+    public RouteClaim withFileRouters(List<Router> others) {
         boolean takesRouters = equals(NONE) || (isOfTraefik && (problem.isEmpty() || routers.isEmpty()));
         return takesRouters && !others.isEmpty()
                 ? ofRouters(Stream.concat(routers.stream(), others.stream()).toList(), warnings)
                 : this;
     }
 
-    public RouteClaim refused(String reason) {
+    public RouteClaim withRejection(String reason) {
         return new RouteClaim(List.of(), isOfTraefik, reason, routers);
     }
 
     /// Nothing, if a swarm with these settings does not read its labels.
-    public RouteClaim under(HttpsSettings settings) {
+    public RouteClaim effectiveUnder(HttpsSettings settings) {
         return isOfTraefik && !settings.readsTraefikLabels() ? NONE : this;
     }
 

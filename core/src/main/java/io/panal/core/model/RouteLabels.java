@@ -14,14 +14,14 @@ record RouteLabels(Settings settings) {
     static final ValueType<List<Route>> ROUTES = new ValueType<>(
             "names with ports", "shop.example.com:8080", "[^:,]+:[0-9]+\\s*(,[^:,]+:[0-9]+\\s*)*", Route::parse);
     static final ValueType<List<String>> NETWORKS =
-            new ValueType<>("a network", "192.0.2.0/24", "[0-9A-Fa-f.:/]+", RouteRule.Allow::network).list();
+            new ValueType<>("a network", "192.0.2.0/24", "[0-9A-Fa-f.:/]+", RouteRule.Allow::normalizeNetwork).list();
     static final ValueType<List<String>> HOSTS =
             ValueType.text("a host name", "www.example.com", "[\\w*.-]+").list();
     static final ValueType<List<String>> HEADER_NAMES =
             ValueType.text("a header's name", "X-User", "[\\w.-]+").list();
     static final ValueType<String> HEADER = ValueType.text("one line of ASCII characters", "no-store", "[ -~]*");
     static final ValueType<RouteRule> RATE =
-            ValueType.of("a rate such as 20/s or 100/5m", "20/s", "[1-9][0-9]{0,8}/[0-9]*[smh]", RouteLabels::rate);
+            ValueType.of("a rate such as 20/s or 100/5m", "20/s", "[1-9][0-9]{0,8}/[0-9]*[smh]", RouteLabels::parseRate);
     static final ValueType<RouteRule.ForwardAuth> AUTH = new ValueType<>(
             "SERVICE:PORT/PATH",
             "login:4180/",
@@ -36,34 +36,34 @@ record RouteLabels(Settings settings) {
 
     /// Panal's own label replaces all of Traefik's. The routes lack their passwords, and their auth service has its
     /// name as it is written.
-    RouteClaim claim(Map<String, String> labels) {
+    RouteClaim buildClaim(Map<String, String> labels) {
         String key = Label.HTTPS.key();
         if (!labels.containsKey(key)) {
-            return TraefikLabels.claim(labels);
+            return TraefikLabels.parseClaim(labels);
         }
         Optional<List<Route>> routes =
-                settings.find(Label.HTTPS).flatMap(named -> settings.checked(key, () -> routes(named, labels)));
-        return settings.errorBelow(key)
-                .map(error -> RouteClaim.NONE.refused(error.message()))
+                settings.find(Label.HTTPS).flatMap(named -> settings.tryParse(key, () -> buildRoutes(named, labels)));
+        return settings.firstErrorWithPrefix(key)
+                .map(error -> RouteClaim.NONE.withRejection(error.message()))
                 .orElseGet(() -> new RouteClaim(routes.orElseThrow(), false, "", List.of()));
     }
 
-    private List<Route> routes(List<Route> named, Map<String, String> labels) {
+    private List<Route> buildRoutes(List<Route> named, Map<String, String> labels) {
         String redirects = Label.HTTPS_REDIRECT_FROM.key();
         List<String> hosts = settings.find(Label.HTTPS_REDIRECT_FROM).orElse(List.of());
-        long weight = Route.weight(labels.entrySet().stream()
+        long weight = Route.totalLength(labels.entrySet().stream()
                 .filter(label -> label.getKey().startsWith(Label.HTTPS + ".") && !redirects.equals(label.getKey())));
-        Route.requireWeight((named.size() + hosts.size()) * weight);
+        Route.validateTotalRuleSize((named.size() + hosts.size()) * weight);
         // First, so that refusals have the headers too.
-        List<RouteRule> first = headers(Label.HTTPS_RESPONSE_HEADER, RouteRule.ResponseHeader::new);
+        List<RouteRule> first = headerRules(Label.HTTPS_RESPONSE_HEADER, RouteRule.ResponseHeader::new);
         settings.find(Label.HTTPS_ALLOW).ifPresent(first::add);
         settings.find(Label.HTTPS_RATE_LIMIT).ifPresent(first::add);
         List<String> copied = settings.find(Label.HTTPS_AUTH_HEADERS).orElse(List.of());
         Optional<RouteRule> auth = settings.find(Label.HTTPS_AUTH)
-                .flatMap(asked -> settings.checked(
+                .flatMap(asked -> settings.tryParse(
                         Label.HTTPS_AUTH_HEADERS.key(),
                         () -> new RouteRule.ForwardAuth(asked.service(), asked.port(), asked.path(), copied)));
-        List<RouteRule> last = headers(Label.HTTPS_REQUEST_HEADER, RouteRule.RequestHeader::new);
+        List<RouteRule> last = headerRules(Label.HTTPS_REQUEST_HEADER, RouteRule.RequestHeader::new);
         if (settings.value(Label.HTTPS_COMPRESS)) {
             last.add(new RouteRule.Compress());
         }
@@ -71,7 +71,7 @@ record RouteLabels(Settings settings) {
                 named.stream().map(route -> withRules(route, first, auth, last)).toList();
         return hosts.isEmpty()
                 ? routes
-                : settings.checked(redirects, () -> withRedirects(routes, first, hosts))
+                : settings.tryParse(redirects, () -> withRedirects(routes, first, hosts))
                         .orElse(routes);
     }
 
@@ -96,22 +96,22 @@ record RouteLabels(Settings settings) {
             if (host.equalsIgnoreCase(routes.getFirst().host())) {
                 throw new IllegalArgumentException("%s would redirect to itself".formatted(host));
             }
-            all.add(Route.written(host, "", routes.getFirst().port()).withRules(rules));
+            all.add(Route.fromUserInput(host, "", routes.getFirst().port()).withRules(rules));
         }
         return Route.distinct(all);
     }
 
-    private static Optional<RouteRule> rate(String text) {
+    private static Optional<RouteRule> parseRate(String text) {
         String[] parts = text.split("/", 2);
         int requests = Integer.parseInt(parts[0]);
         return Durations.parse((parts[1].length() == 1 ? "1" : "") + parts[1])
                 .map(period -> new RouteRule.RateLimit(period.dividedBy(requests), requests));
     }
 
-    private List<RouteRule> headers(Setting<String> setting, BiFunction<String, String, RouteRule> rule) {
+    private List<RouteRule> headerRules(Setting<String> setting, BiFunction<String, String, RouteRule> rule) {
         List<RouteRule> rules = new ArrayList<>();
         settings.byName(setting)
-                .forEach((name, value) -> settings.checked(setting.keyFor(name), () -> rule.apply(name, value))
+                .forEach((name, value) -> settings.tryParse(setting.keyFor(name), () -> rule.apply(name, value))
                         .ifPresent(rules::add));
         return rules;
     }

@@ -30,7 +30,7 @@ public enum RouteLink {
                 spec.routeClaim().routers().stream()
                         .flatMap(router -> Stream.concat(
                                 router.routes().stream().flatMap(route -> route.keys().stream()),
-                                router.reachesBeyondKeys() ? Stream.of(ANY_HOST) : Stream.empty()));
+                                router.mayOverlapOtherKeys() ? Stream.of(ANY_HOST) : Stream.empty()));
         };
     }
 }

@@ -36,11 +36,11 @@ public sealed interface RouteRule {
 
         public Allow {
             require(!networks.isEmpty(), "", "list of networks");
-            networks = networks.stream().map(Allow::network).toList();
+            networks = networks.stream().map(Allow::normalizeNetwork).toList();
             requireText(String.join(",", networks));
         }
 
-        static String network(String text) {
+        static String normalizeNetwork(String text) {
             Optional<Ipv6Subnet> ipv6 = Ipv6Subnet.parse(text);
             require(ipv6.isPresent() || IPV4.matcher(text).matches(), text, "address or network such as 192.0.2.0/24");
             return ipv6.map(Ipv6Subnet::toString).orElse(text);
@@ -244,7 +244,7 @@ public sealed interface RouteRule {
 
     private static void require(boolean isValid, String text, String kind) {
         if (!isValid) {
-            throw new IllegalArgumentException("%s is no %s".formatted(Route.quoted(text), kind));
+            throw new IllegalArgumentException("%s is no %s".formatted(Route.quoteForMessage(text), kind));
         }
     }
 }

@@ -24,7 +24,7 @@ public record ScalePolicy(long min, long max, Measure measure, double target, Du
     /// Empty without such labels, or if the settings have an error among them.
     static Optional<ScalePolicy> of(Settings settings) {
         if (settings.find(Label.SCALE_MAX).isEmpty()
-                || settings.errorBelow(PREFIX).isPresent()) {
+                || settings.firstErrorWithPrefix(PREFIX).isPresent()) {
             return Optional.empty();
         }
         long min = settings.value(Label.SCALE_MIN);
@@ -53,7 +53,7 @@ public record ScalePolicy(long min, long max, Measure measure, double target, Du
                 cpu.or(() -> requests).orElse(Double.POSITIVE_INFINITY),
                 settings.value(Label.SCALE_IDLE),
                 settings.value(Label.SCALE_COOLDOWN));
-        return settings.errorBelow(PREFIX).isEmpty() ? Optional.of(policy) : Optional.empty();
+        return settings.firstErrorWithPrefix(PREFIX).isEmpty() ? Optional.of(policy) : Optional.empty();
     }
 
     public boolean maySleep() {
@@ -65,20 +65,20 @@ public record ScalePolicy(long min, long max, Measure measure, double target, Du
     }
 
     /// The tasks for a load, whatever `min` and `max` say.
-    public long needed(double load) {
+    public long tasksForLoad(double load) {
         // In binary, 2.1 divided by 0.7 is more than 3.
         return (long) Math.ceil(load / target - 1e-9);
     }
 
     /// Such as `46 open requests, 20 for each task`.
     public String describe(double load) {
-        return shown(load)
+        return formatLoad(load)
                 + (measure == Measure.CPU ? " cores" : " open requests")
-                + (Double.isFinite(target) ? ", %s for each task".formatted(shown(target)) : "");
+                + (Double.isFinite(target) ? ", %s for each task".formatted(formatLoad(target)) : "");
     }
 
     /// Rounds up, so that a load which needs another task does not look as if it fitted.
-    private static String shown(double amount) {
+    private static String formatLoad(double amount) {
         return BigDecimal.valueOf(Math.round(amount * 1e6), 6)
                 .setScale(amount >= 10 ? 0 : amount >= 0.1 ? 2 : 3, RoundingMode.UP)
                 .stripTrailingZeros()

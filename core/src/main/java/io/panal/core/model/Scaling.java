@@ -28,7 +28,7 @@ public record Scaling(
         steps = List.copyOf(steps);
     }
 
-    public Scaling stepped(Step step) {
+    public Scaling withStep(Step step) {
         return new Scaling(
                 baseVersion,
                 Stream.concat(steps.stream().skip(steps.size() < STEPS_KEPT ? 0 : 1), Stream.of(step))
@@ -46,8 +46,8 @@ public record Scaling(
     }
 
     /// A user has stopped the service with the count 0, or started it with another.
-    Scaling switchedTo(long count, Instant now) {
+    Scaling withManualCount(long count, Instant now) {
         var step = new Step(now, count, count == 0 ? "a user has stopped it: 0" : "a user has started it: " + count);
-        return new Scaling(0, stepped(step).steps, Optional.empty(), count == 0);
+        return new Scaling(0, withStep(step).steps, Optional.empty(), count == 0);
     }
 }

@@ -39,22 +39,22 @@ public record Secret(
             alerts = Optional.empty();
         } else {
             Map<String, String> labels = new TreeMap<>(spec.labels());
-            SentAlerts labelled = SentAlerts.takenFrom(labels);
+            SentAlerts labelled = SentAlerts.extractFromLegacyLabels(labels);
             alerts = Optional.of(alerts.orElse(labelled));
             spec = spec.withLabels(labels);
         }
     }
 
-    public static Secret created(Id<Secret> id, SecretSpec spec) {
+    public static Secret create(Id<Secret> id, SecretSpec spec) {
         return new Secret(id, Meta.UNSTAMPED, spec, Optional.empty(), false);
     }
 
     /// Changes the labels. The content never changes.
-    public Secret relabelled(Map<String, String> labels) {
+    public Secret withLabels(Map<String, String> labels) {
         return new Secret(id, meta, spec.withLabels(labels), alerts, isOfDeployer);
     }
 
-    public Secret ofDeployer() {
+    public Secret markCreatedByDeployer() {
         return new Secret(id, meta, spec, alerts, true);
     }
 
@@ -63,7 +63,7 @@ public record Secret(
     }
 
     @Override
-    public Secret stamped(Meta stamp) {
+    public Secret withMeta(Meta stamp) {
         return new Secret(id, stamp, spec, alerts, isOfDeployer);
     }
 }

@@ -22,7 +22,7 @@ public record SentAlerts(List<Problem> problems, String error, Optional<Instant>
     }
 
     /// Removes the state of release 0.2.0 from these labels. If somebody has spoilt it, the problems are sent again.
-    static SentAlerts takenFrom(Map<String, String> labels) {
+    static SentAlerts extractFromLegacyLabels(Map<String, String> labels) {
         byte[] open =
                 Objects.toString(labels.remove("io.panal.alert.open"), "{}").getBytes(StandardCharsets.UTF_8);
         String error = Objects.toString(labels.remove("io.panal.alert.error"), "");

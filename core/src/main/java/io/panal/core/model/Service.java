@@ -32,7 +32,7 @@ public record Service(
         implements Stored<Service> {
 
     /// @param now the start of a job's first run
-    public static Service created(Id<Service> id, ServiceSpec spec, Id<Revision> revision, Instant now) {
+    public static Service create(Id<Service> id, ServiceSpec spec, Id<Revision> revision, Instant now) {
         return new Service(
                 id,
                 Meta.UNSTAMPED,
@@ -53,11 +53,11 @@ public record Service(
 
     /// A user changed the spec. The old spec is kept for a rollback, and the status of an earlier update is
     /// cleared.
-    public Service respecified(ServiceSpec next, Id<Revision> nextRevision) {
+    public Service withUpdatedSpec(ServiceSpec next, Id<Revision> nextRevision) {
         return new Service(
                 id,
                 meta,
-                withPresentCount(next),
+                preserveScaledCount(next),
                 nextRevision,
                 Optional.of(spec),
                 endpoint,
@@ -65,25 +65,25 @@ public record Service(
                 jobStatus,
                 rebalanceUnderWay(),
                 deployment,
-                scalingUnder(next));
+                scalingStateFor(next));
     }
 
     /// A user returned to the previous spec. The other spec is kept, so that the user can return to it.
-    public Service reverted(ServiceSpec previous, Id<Revision> previousRevision, UpdateStatus status) {
-        return returnedTo(previous, previousRevision, status, Optional.of(spec));
+    public Service withManualRollback(ServiceSpec previous, Id<Revision> previousRevision, UpdateStatus status) {
+        return withRollback(previous, previousRevision, status, Optional.of(spec));
     }
 
     /// The updater returned to the previous spec after a failed update. The failed spec is not kept.
-    public Service rolledBack(ServiceSpec previous, Id<Revision> previousRevision, UpdateStatus status) {
-        return returnedTo(previous, previousRevision, status, Optional.empty());
+    public Service withAutomaticRollback(ServiceSpec previous, Id<Revision> previousRevision, UpdateStatus status) {
+        return withRollback(previous, previousRevision, status, Optional.empty());
     }
 
-    private Service returnedTo(
+    private Service withRollback(
             ServiceSpec previous, Id<Revision> previousRevision, UpdateStatus status, Optional<ServiceSpec> kept) {
         return new Service(
                 id,
                 meta,
-                withPresentCount(previous),
+                preserveScaledCount(previous),
                 previousRevision,
                 kept,
                 endpoint,
@@ -91,19 +91,19 @@ public record Service(
                 jobStatus,
                 rebalance,
                 deployment,
-                scalingUnder(previous));
+                scalingStateFor(previous));
     }
 
-    private ServiceSpec withPresentCount(ServiceSpec next) {
+    private ServiceSpec preserveScaledCount(ServiceSpec next) {
         return isStopped() && next.scalePolicy().isPresent()
                 ? next.withReplicas(0)
                 : next.withScaledCount(spec.replicas());
     }
 
     /// A user stops a service that scales by load with the count 0, or starts it again with another.
-    public Service switchedTo(long count, Instant now) {
+    public Service withManualCount(long count, Instant now) {
         ServiceSpec next = count == 0 ? spec.withReplicas(0) : spec.withScaledCount(count);
-        Scaling noted = scaling.orElse(Scaling.NONE).switchedTo(next.replicas(), now);
+        Scaling noted = scaling.orElse(Scaling.NONE).withManualCount(next.replicas(), now);
         return withScaling(next, noted);
     }
 
@@ -112,7 +112,7 @@ public record Service(
         return scaling.filter(Scaling::isStopped).isPresent();
     }
 
-    private Optional<Scaling> scalingUnder(ServiceSpec next) {
+    private Optional<Scaling> scalingStateFor(ServiceSpec next) {
         if (scaling.isEmpty() || next.scalePolicy().isEmpty()) {
             return Optional.empty();
         }
@@ -122,7 +122,7 @@ public record Service(
     }
 
     /// The leader has followed the load. That is no update: the previous spec stays.
-    public Service scaled(long count, Scaling next) {
+    public Service withAutoscaledCount(long count, Scaling next) {
         Scaling based = next.baseVersion() > 0
                 ? next
                 : next.withBaseVersion(meta.version().index());
@@ -131,10 +131,10 @@ public record Service(
 
     /// Begins an update of a sleeping service with one task, so that a broken version fails before a request
     /// comes.
-    public Service awakenedForUpdate(Instant now) {
-        Scaling woken = scaling.orElse(Scaling.NONE).stepped(new Scaling.Step(now, 1, "an update is tried: 1"));
+    public Service wakeForUpdate(Instant now) {
+        Scaling woken = scaling.orElse(Scaling.NONE).withStep(new Scaling.Step(now, 1, "an update is tried: 1"));
         var status = new UpdateStatus(UpdateState.UPDATING, Optional.of(now), Optional.empty(), "update in progress");
-        return withScaling(spec.withScaledCount(1), woken).updating(status);
+        return withScaling(spec.withScaledCount(1), woken).withUpdateStatus(status);
     }
 
     private Service withScaling(ServiceSpec counted, Scaling next) {
@@ -164,12 +164,12 @@ public record Service(
         return spec.replicas() == 0 && !isStopped() && spec.scalePolicy().isPresent();
     }
 
-    public Service endowed(Endpoint given) {
+    public Service withEndpoint(Endpoint given) {
         return new Service(
                 id, meta, spec, revision, previousSpec, given, updateStatus, jobStatus, rebalance, deployment, scaling);
     }
 
-    public Service updating(UpdateStatus status) {
+    public Service withUpdateStatus(UpdateStatus status) {
         return new Service(
                 id,
                 meta,
@@ -184,7 +184,7 @@ public record Service(
                 scaling);
     }
 
-    public Service rebalancing(Rebalance next) {
+    public Service withRebalance(Rebalance next) {
         return new Service(
                 id,
                 meta,
@@ -219,7 +219,7 @@ public record Service(
     }
 
     /// Runs the job again from the beginning.
-    public Service iterated(JobStatus next) {
+    public Service withJobStatus(JobStatus next) {
         return new Service(
                 id,
                 meta,
@@ -235,12 +235,12 @@ public record Service(
     }
 
     /// Makes a new job wait for the first time of its schedule.
-    public Service scheduled(Instant shown) {
-        return iterated(new JobStatus(0, Optional.empty(), Optional.of(shown)));
+    public Service withFirstRunPending(Instant shown) {
+        return withJobStatus(new JobStatus(0, Optional.empty(), Optional.of(shown)));
     }
 
     @Override
-    public Service stamped(Meta stamp) {
+    public Service withMeta(Meta stamp) {
         return new Service(
                 id,
                 stamp,
@@ -290,7 +290,7 @@ public record Service(
     }
 
     /// The spec to which the update that is under way returns by itself if it fails.
-    public Optional<ServiceSpec> fallback() {
+    public Optional<ServiceSpec> automaticRollbackSpec() {
         boolean mayRollBack = updateStatus
                         .filter(status -> status.state() == UpdateState.UPDATING)
                         .isPresent()
@@ -357,17 +357,17 @@ public record Service(
     ///     schedule
     public record JobStatus(long jobIteration, Optional<Instant> lastExecution, Optional<Instant> settledUntil) {
         /// Starts the next iteration.
-        public JobStatus again(Instant now) {
+        public JobStatus withNextIteration(Instant now) {
             return new JobStatus(jobIteration + 1, Optional.of(now), settledUntil);
         }
 
         /// Nothing is begun until its schedule says so.
-        public JobStatus awaitingItsTime() {
+        public JobStatus withRunPending() {
             return new JobStatus(jobIteration, Optional.empty(), settledUntil);
         }
 
         /// The times of its schedule until then have had their runs, or are to have none.
-        public JobStatus settled(Instant shown) {
+        public JobStatus withSettledUntil(Instant shown) {
             return new JobStatus(jobIteration, lastExecution, Optional.of(shown));
         }
     }

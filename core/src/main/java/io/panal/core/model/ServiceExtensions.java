@@ -39,13 +39,13 @@ public record ServiceExtensions(
         Hooks hooks = settings.find(Label.HOOKS).orElse(Hooks.NONE);
         return new ServiceExtensions(
                 settings.find(Label.DEPENDS_ON).map(Dependencies::services).orElse(Map.of()),
-                settings.find(Label.PRE_STOP).map(hooks::endingWith).orElse(hooks),
+                settings.find(Label.PRE_STOP).map(hooks::withPreStopAppended).orElse(hooks),
                 settings.find(Label.SCHEDULE),
                 settings.find(Label.HOST).orElse(ServiceHostOptions.NONE));
     }
 
     /// What each task of the service is to know of it.
-    public Optional<TaskExtensions> ofTask() {
+    public Optional<TaskExtensions> taskExtensions() {
         var ofTask = new TaskExtensions(hooks, host);
         return ofTask.equals(TaskExtensions.NONE) ? Optional.empty() : Optional.of(ofTask);
     }
@@ -54,19 +54,19 @@ public record ServiceExtensions(
     public Map<String, String> labels() {
         Map<String, String> labels = new TreeMap<>();
         if (!dependsOn.isEmpty()) {
-            labels.put(Label.DEPENDS_ON.key(), text(new Dependencies(dependsOn)));
+            labels.put(Label.DEPENDS_ON.key(), toJson(new Dependencies(dependsOn)));
         }
         if (!hooks.equals(Hooks.NONE)) {
-            labels.put(Label.HOOKS.key(), text(hooks));
+            labels.put(Label.HOOKS.key(), toJson(hooks));
         }
-        schedule.ifPresent(desired -> labels.put(Label.SCHEDULE.key(), text(desired)));
+        schedule.ifPresent(desired -> labels.put(Label.SCHEDULE.key(), toJson(desired)));
         if (!host.equals(ServiceHostOptions.NONE)) {
-            labels.put(Label.HOST.key(), text(host));
+            labels.put(Label.HOST.key(), toJson(host));
         }
         return Collections.unmodifiableMap(labels);
     }
 
-    private static String text(Object value) {
+    private static String toJson(Object value) {
         return new String(Codec.JSON.write(value), StandardCharsets.UTF_8);
     }
 
@@ -109,7 +109,7 @@ public record ServiceExtensions(
 
         @JsonCreator
         public static Condition of(String word) {
-            return oneOf(values(), Condition::word, word);
+            return parseEnum(values(), Condition::word, word);
         }
     }
 
@@ -132,7 +132,7 @@ public record ServiceExtensions(
             preStop = List.copyOf(preStop);
         }
 
-        private Hooks endingWith(String shellCommand) {
+        private Hooks withPreStopAppended(String shellCommand) {
             var last = new Hook(List.of("/bin/sh", "-c", shellCommand), "", false, "", List.of(), "", false);
             return new Hooks(
                     preStart,
@@ -140,7 +140,7 @@ public record ServiceExtensions(
                     Stream.concat(preStop.stream(), Stream.of(last)).toList());
         }
 
-        public Hooks startingWith(List<Hook> other) {
+        public Hooks withPreStart(List<Hook> other) {
             return new Hooks(other, postStart, preStop);
         }
     }
@@ -171,7 +171,7 @@ public record ServiceExtensions(
         }
 
         /// The same command with its image's name in the node's store.
-        public Hook from(String stored) {
+        public Hook withImage(String stored) {
             return new Hook(command, user, privileged, workingDirectory, environment, stored, perReplica);
         }
     }
@@ -185,11 +185,11 @@ public record ServiceExtensions(
             @JsonProperty("time_zone") String timeZone,
             @JsonProperty("overlap") Optional<Overlap> overlap,
             @JsonProperty("missed") Optional<Missed> missed) {
-        public Overlap whileItRuns() {
+        public Overlap overlapPolicy() {
             return overlap.orElse(Overlap.FORBID);
         }
 
-        public Missed afterItWasMissed() {
+        public Missed missedRunPolicy() {
             return missed.orElse(Missed.RUN_ONCE);
         }
     }
@@ -210,7 +210,7 @@ public record ServiceExtensions(
 
         @JsonCreator
         public static Overlap of(String word) {
-            return oneOf(values(), Overlap::word, word);
+            return parseEnum(values(), Overlap::word, word);
         }
     }
 
@@ -228,11 +228,11 @@ public record ServiceExtensions(
 
         @JsonCreator
         public static Missed of(String word) {
-            return oneOf(values(), Missed::word, word);
+            return parseEnum(values(), Missed::word, word);
         }
     }
 
-    private static <E> E oneOf(E[] values, Function<E, String> spelling, String word) {
+    private static <E> E parseEnum(E[] values, Function<E, String> spelling, String word) {
         return Arrays.stream(values)
                 .filter(value -> spelling.apply(value).equals(word))
                 .findFirst()

@@ -50,7 +50,7 @@ public record ServiceHostOptions(
         public DeviceRequest {
             deviceIds = List.copyOf(deviceIds);
             capabilities = List.copyOf(capabilities);
-            options = Labels.sorted(options);
+            options = Labels.sortedCopy(options);
         }
     }
 }

@@ -67,7 +67,7 @@ public record ServiceSpec(
                 || mounts().stream()
                         .map(ContainerSpec.Mount::volumeLabels)
                         .anyMatch(ofVolume -> ofVolume.containsKey(Label.VOLUME_TAKEOVER.key())
-                                && VolumeSettings.of(ofVolume).takesOverByItself());
+                                && VolumeSettings.of(ofVolume).hasAutomaticFailover());
     }
 
     /// The disruption budget; a job has none.

@@ -24,9 +24,9 @@ import java.util.regex.Pattern;
 /// error, and lists the errors of stored labels as problems.
 public final class Settings {
     /// The rows of [Label], in its order.
-    public static final List<Setting<?>> ALL = rows();
+    public static final List<Setting<?>> ALL = loadDefinitions();
 
-    private static final Map<String, Setting<?>> BY_KEY = indexRows();
+    private static final Map<String, Setting<?>> BY_KEY = indexDefinitionsByKey();
 
     /// The labels of a service that name secrets.
     public static final List<Setting<String>> SERVICE_SECRETS = List.of(Label.HTTPS_CERTIFICATE, Label.HTTPS_USERS);
@@ -54,15 +54,15 @@ public final class Settings {
             definition(key)
                     .flatMap(Setting::prerequisite)
                     .filter(needed -> labels.getOrDefault(needed.key(), "").isBlank())
-                    .ifPresent(needed -> reject(key, "it needs the label " + needed));
+                    .ifPresent(needed -> recordError(key, "it needs the label " + needed));
         }
-        routeClaim = place == LabelPlace.SERVICE ? new RouteLabels(this).claim(labels) : RouteClaim.NONE;
+        routeClaim = place == LabelPlace.SERVICE ? new RouteLabels(this).buildClaim(labels) : RouteClaim.NONE;
         scalePolicy = ScalePolicy.of(this);
         extensions = ServiceExtensions.of(this);
         jobSchedule = find(Label.SCHEDULE)
-                .flatMap(job -> checked(Label.SCHEDULE.key(), () -> Cron.of(job.cron(), job.timeZone())));
-        VolumeSettings.check(this);
-        HttpsSettings.check(this);
+                .flatMap(job -> tryParse(Label.SCHEDULE.key(), () -> Cron.of(job.cron(), job.timeZone())));
+        VolumeSettings.validate(this);
+        HttpsSettings.validate(this);
     }
 
     /// Costs nothing for the labels of a spec, which keep the result.
@@ -101,7 +101,7 @@ public final class Settings {
 
     /// Empty if the label is missing or cannot be read.
     public <T> Optional<T> find(Setting<T> setting) {
-        return Optional.ofNullable(values.get(setting.key())).map(value -> typed(setting, value));
+        return Optional.ofNullable(values.get(setting.key())).map(value -> castValue(setting, value));
     }
 
     /// The value of a setting that has a default.
@@ -115,7 +115,7 @@ public final class Settings {
         Map<String, T> named = new TreeMap<>();
         values.forEach((key, value) -> {
             if (setting.matches(key)) {
-                named.put(key.substring(setting.keyFor("").length()), typed(setting, value));
+                named.put(key.substring(setting.keyFor("").length()), castValue(setting, value));
             }
         });
         return named;
@@ -146,15 +146,15 @@ public final class Settings {
     private void parse(String key, String text, LabelPlace place) {
         Optional<Setting<?>> found = definition(key);
         if (found.isEmpty()) {
-            reject(key, "it is not known" + (errors.size() < SUGGESTIONS_MAX ? suggestion(key, place) : ""));
+            recordError(key, "it is not known" + (errors.size() < SUGGESTIONS_MAX ? suggestNearestKey(key, place) : ""));
         } else if (!found.get().places().contains(place)) {
-            reject(key, "it has no effect here: give it to " + found.get().directions());
+            recordError(key, "it has no effect here: give it to " + found.get().directions());
         } else if (!text.isEmpty() || !found.get().mayBeEmpty()) {
-            checked(key, () -> found.get().type().parser().apply(text)).ifPresent(value -> values.put(key, value));
+            tryParse(key, () -> found.get().type().parser().apply(text)).ifPresent(value -> values.put(key, value));
         }
     }
 
-    private static String suggestion(String key, LabelPlace place) {
+    private static String suggestNearestKey(String key, LabelPlace place) {
         String typed = Printable.line(key, 80);
         Map<String, Setting<?>> candidates = new LinkedHashMap<>();
         for (Setting<?> setting : ALL) {
@@ -168,11 +168,11 @@ public final class Settings {
     }
 
     /// Runs a parser or a constructor, and notes its refusal as an error of a label.
-    <T> Optional<T> checked(String key, Supplier<T> parser) {
+    <T> Optional<T> tryParse(String key, Supplier<T> parser) {
         try {
             return Optional.of(parser.get());
         } catch (IllegalArgumentException wrong) {
-            reject(key, String.valueOf(wrong.getMessage()));
+            recordError(key, String.valueOf(wrong.getMessage()));
             return Optional.empty();
         }
     }
@@ -180,24 +180,24 @@ public final class Settings {
     /// For rules about several labels, which the constructor runs.
     void require(boolean holds, Setting<?> setting, String reason) {
         if (!holds) {
-            reject(setting.key(), reason);
+            recordError(setting.key(), reason);
         }
     }
 
-    Optional<LabelError> errorBelow(String prefix) {
+    Optional<LabelError> firstErrorWithPrefix(String prefix) {
         return errors.stream().filter(error -> error.label().startsWith(prefix)).findFirst();
     }
 
-    private void reject(String key, String reason) {
+    private void recordError(String key, String reason) {
         errors.add(new LabelError("", key, reason));
     }
 
     @SuppressWarnings("unchecked") // only the setting's own parser has put a value under its key
-    private static <T> T typed(Setting<T> unused, Object value) {
+    private static <T> T castValue(Setting<T> unused, Object value) {
         return (T) value;
     }
 
-    private static List<Setting<?>> rows() {
+    private static List<Setting<?>> loadDefinitions() {
         List<Setting<?>> rows = new ArrayList<>();
         for (Field row : Label.class.getFields()) {
             try {
@@ -209,7 +209,7 @@ public final class Settings {
         return List.copyOf(rows);
     }
 
-    private static Map<String, Setting<?>> indexRows() {
+    private static Map<String, Setting<?>> indexDefinitionsByKey() {
         Map<String, Setting<?>> byKey = new LinkedHashMap<>();
         ALL.forEach(setting -> byKey.put(setting.key(), setting));
         return byKey;

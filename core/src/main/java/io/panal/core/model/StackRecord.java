@@ -26,12 +26,12 @@ public sealed interface StackRecord {
         }
 
         /// Clients do not say which request is their last, so each one opens the verdict again.
-        public StackRelease continued(Map<String, Id<Revision>> next, List<String> nextRefused) {
+        public StackRelease withServices(Map<String, Id<Revision>> next, List<String> nextRefused) {
             Outcome kept = judgement.verdict() == Verdict.ROLLED_BACK ? judgement : Outcome.PENDING;
             return new StackRelease(number, origin, next, nextRefused, kept);
         }
 
-        public StackRelease withJudgement(Outcome next) {
+        public StackRelease withOutcome(Outcome next) {
             return new StackRelease(number, origin, services, refused, next);
         }
 
@@ -75,7 +75,7 @@ public sealed interface StackRecord {
             cause = Printable.line(cause, 500);
         }
 
-        public Outcome closed() {
+        public Outcome asFinal() {
             return new Outcome(verdict == Verdict.DEPLOYING ? Verdict.SUPERSEDED : verdict, service, cause, false);
         }
     }

@@ -86,7 +86,7 @@ public record Standby(
     }
 
     /// A standby that has no copy yet.
-    public static Standby on(Id<Node> node, String id, String origin, Instant now) {
+    public static Standby create(Id<Node> node, String id, String origin, Instant now) {
         var none = new Round(0, now, false);
         return new Standby(
                 id, origin, node, none, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
@@ -97,63 +97,63 @@ public record Standby(
         return loss.isZero() ? "no write" : "up to %s of writes".formatted(Durations.format(loss.toNanos()));
     }
 
-    public boolean isIn(long number) {
+    public boolean isRunningRound(long number) {
         return round.isRunning() && round.number() == number;
     }
 
-    public Standby begun(long number, Instant now) {
+    public Standby withRoundStarted(long number, Instant now) {
         return new Standby(id, origin, node, new Round(number, now, true), copy, failure, unfitSince, outage);
     }
 
     /// The running round has succeeded. The node's times count only as far as they fit into the round.
-    public Standby renewed(Duration capturedAfter, Duration pause, String notice, Instant now) {
+    public Standby withRoundSucceeded(Duration capturedAfter, Duration pause, String notice, Instant now) {
         Duration took = Duration.between(round.startedAt(), now);
         var next = new Copy(
                 round.number(),
-                round.startedAt().plus(within(capturedAfter, took)),
+                round.startedAt().plus(clamp(capturedAfter, took)),
                 copy.isEmpty() ? Duration.ZERO : took,
-                within(pause, took),
+                clamp(pause, took),
                 notice,
                 false);
-        return ended(Optional.of(next), Optional.empty());
+        return withRoundEnded(Optional.of(next), Optional.empty());
     }
 
     /// Records whether the round that has just ended found no files.
     public Standby withEmptyCopy(boolean isEmpty) {
-        return ended(
+        return withRoundEnded(
                 copy.map(made -> new Copy(made.round(), made.at(), made.took(), made.pause(), made.notice(), isEmpty)),
                 failure);
     }
 
-    private static Duration within(Duration time, Duration limit) {
+    private static Duration clamp(Duration time, Duration limit) {
         if (time.isNegative()) {
             return Duration.ZERO;
         }
         return time.compareTo(limit) > 0 ? limit : time;
     }
 
-    public Standby failed(String reason, boolean isFull) {
+    public Standby withRoundFailed(String reason, boolean isFull) {
         Instant since = failure.map(Failure::since).orElse(round.startedAt());
-        return ended(copy, Optional.of(new Failure(reason, since, isFull)));
+        return withRoundEnded(copy, Optional.of(new Failure(reason, since, isFull)));
     }
 
     /// No round runs any more.
-    public Standby cancelled() {
-        return ended(copy, failure);
+    public Standby withRoundCancelled() {
+        return withRoundEnded(copy, failure);
     }
 
     /// What the node has must not become the volume, until another round has succeeded.
-    public Standby invalidated() {
-        return ended(Optional.empty(), failure);
+    public Standby withoutCopy() {
+        return withRoundEnded(Optional.empty(), failure);
     }
 
-    private Standby ended(Optional<Copy> whole, Optional<Failure> error) {
+    private Standby withRoundEnded(Optional<Copy> whole, Optional<Failure> error) {
         var over = new Round(round.number(), round.startedAt(), false);
         return new Standby(id, origin, node, over, whole, error, unfitSince, outage);
     }
 
     /// Notes the state of both nodes, and keeps the beginning of a state that lasts.
-    public Standby observed(boolean isFit, Optional<Outage> ofOwner, Instant now) {
+    public Standby withNodeHealth(boolean isFit, Optional<Outage> ofOwner, Instant now) {
         Optional<Instant> unfit = isFit ? Optional.empty() : Optional.of(unfitSince.orElse(now));
         Optional<Outage> lasting = ofOwner.map(
                 next -> outage.filter(known -> known.fault() == next.fault()).orElse(next));

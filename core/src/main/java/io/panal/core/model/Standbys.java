@@ -49,18 +49,18 @@ public record Standbys(
     }
 
     /// Changes the current standby, or replaces it by one with another id.
-    public Standbys with(Standby next) {
+    public Standbys withCurrent(Standby next) {
         List<Standby> others = all().filter(other -> !other.id().equals(next.id()))
-                .map(other -> next.copy().isPresent() ? other.invalidated() : other.cancelled())
+                .map(other -> next.copy().isPresent() ? other.withoutCopy() : other.withRoundCancelled())
                 .limit(PREVIOUS_MAX)
                 .toList();
         return new Standbys(Optional.of(next), others, takeover, lastWriteAt, failback);
     }
 
     /// The nodes delete these standbys.
-    public Standbys retired(Predicate<Standby> which) {
+    public Standbys retire(Predicate<Standby> which) {
         List<Standby> others = Stream.concat(current.filter(which).stream(), previous.stream())
-                .map(other -> which.test(other) ? other.invalidated() : other)
+                .map(other -> which.test(other) ? other.withoutCopy() : other)
                 .toList();
         return new Standbys(current.filter(which.negate()), others, takeover, lastWriteAt, failback);
     }
@@ -78,15 +78,15 @@ public record Standbys(
     /// The volume has a new epoch.
     ///
     /// @param isMoved whether it has the same data as before
-    Standbys following(Optional<Id<Node>> owner, boolean isMoved) {
+    Standbys forNewEpoch(Optional<Id<Node>> owner, boolean isMoved) {
         Standbys kept = isMoved
-                ? new Standbys(current.map(Standby::cancelled), previous, takeover, lastWriteAt, Optional.empty())
+                ? new Standbys(current.map(Standby::withRoundCancelled), previous, takeover, lastWriteAt, Optional.empty())
                 : new Standbys(
-                        current.map(Standby::invalidated),
-                        previous.stream().map(Standby::invalidated).toList(),
+                        current.map(Standby::withoutCopy),
+                        previous.stream().map(Standby::withoutCopy).toList(),
                         Optional.empty(),
                         Optional.empty(),
                         Optional.empty());
-        return kept.retired(standby -> owner.isEmpty() || owner.get().equals(standby.node()));
+        return kept.retire(standby -> owner.isEmpty() || owner.get().equals(standby.node()));
     }
 }

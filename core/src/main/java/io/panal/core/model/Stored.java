@@ -23,5 +23,5 @@ public sealed interface Stored<T extends Stored<T>>
     Meta meta();
 
     /// The same object with other meta data. Only the store calls this, when it applies a change.
-    T stamped(Meta meta);
+    T withMeta(Meta meta);
 }

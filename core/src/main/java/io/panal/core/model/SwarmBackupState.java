@@ -29,14 +29,14 @@ public record SwarmBackupState(String author, Optional<Attempt> last) {
 
     /// Adds the author's label to a spec that a manager of release 0.2.0 may read. Without it, that manager would
     /// take a restored swarm for the original, and delete the original's snapshots.
-    public Cluster.ClusterSpec signed(Cluster.ClusterSpec spec) {
+    public Cluster.ClusterSpec addAuthorLabel(Cluster.ClusterSpec spec) {
         Map<String, String> labels = new TreeMap<>(spec.labels());
         labels.put(AUTHOR, author);
         return author.isEmpty() ? spec : spec.withLabels(labels);
     }
 
     /// Removes the state of release 0.2.0 from these labels, and adds it to this one.
-    SwarmBackupState taking(Map<String, String> labels) {
+    SwarmBackupState extractLegacyLabels(Map<String, String> labels) {
         SwarmBackupState named = withAuthor(Objects.toString(labels.remove(AUTHOR), author));
         String error = Objects.toString(labels.remove("io.panal.backup.error"), "");
         String time = labels.remove("io.panal.backup.last");

@@ -75,17 +75,17 @@ public record Task(
             this(service, number, isEnforced, Optional.empty(), Optional.empty());
         }
 
-        public Fence enforced() {
+        public Fence markEnforced() {
             return new Fence(service, number, true, extendedAt, expiredAt);
         }
 
         /// Returns the fence after a grant.
-        public Fence renewed(Optional<Duration> nextExtendedAt) {
+        public Fence withLeaseRenewed(Optional<Duration> nextExtendedAt) {
             return new Fence(service, number, isEnforced, nextExtendedAt, Optional.empty());
         }
 
         /// Records the end of the lease, unless an earlier leader has done so.
-        public Fence expired(Instant at) {
+        public Fence withLeaseExpired(Instant at) {
             return new Fence(service, number, isEnforced, extendedAt, Optional.of(expiredAt.orElse(at)));
         }
     }
@@ -113,7 +113,7 @@ public record Task(
         networksAttachments = List.copyOf(networksAttachments);
     }
 
-    public static Task created(Id<Task> id, Origin origin, TaskState desired, Instant now) {
+    public static Task create(Id<Task> id, Origin origin, TaskState desired, Instant now) {
         var status = TaskStatus.of(now, TaskState.NEW, "created");
         return new Task(id, Meta.UNSTAMPED, origin, Optional.empty(), desired, Timing.AT_ONCE, status, List.of());
     }
@@ -126,18 +126,18 @@ public record Task(
         return new Task(id, meta, origin, Optional.of(node), desiredState, pace, status, networksAttachments);
     }
 
-    public Task startingAfter(Instant when) {
+    public Task withStartAfter(Instant when) {
         var delayed = new Timing(Optional.of(when), pace.runningSince(), pace.restarts(), pace.crashes(), pace.fence());
         return new Task(id, meta, origin, nodeId, desiredState, delayed, status, networksAttachments);
     }
 
-    public Task allocated(List<Attachment> attachments, Instant now) {
+    public Task withAllocation(List<Attachment> attachments, Instant now) {
         var pending = TaskStatus.of(now, TaskState.PENDING, "pending task scheduling");
         return new Task(id, meta, origin, nodeId, desiredState, pace, pending, attachments);
     }
 
     /// Records when the earlier tasks that this one replaces ended, and how many of them crashed in a row.
-    public Task restartedAt(List<Instant> times, int crashes) {
+    public Task withRestartHistory(List<Instant> times, int crashes) {
         var next = new Timing(pace.startAfter(), pace.runningSince(), times, crashes, pace.fence());
         return new Task(id, meta, origin, nodeId, desiredState, next, status, networksAttachments);
     }
@@ -162,8 +162,8 @@ public record Task(
     }
 
     /// Shows why the task has no node or address yet. Its state stays the same.
-    public Task waitingBecause(TaskStatus.Reason reason, String error, Instant now) {
-        TaskStatus told = status.because(reason, error).observedAt(now);
+    public Task withWaitReason(TaskStatus.Reason reason, String error, Instant now) {
+        TaskStatus told = status.withError(reason, error).observedAt(now);
         return new Task(id, meta, origin, nodeId, desiredState, pace, told, networksAttachments);
     }
 
@@ -174,7 +174,7 @@ public record Task(
                     "task %s is %s on %s, not to be assigned to %s".formatted(id, status.state(), nodeId, node));
         }
         String message =
-                isBound() ? "scheduler confirmed task can run on preassigned node" : "scheduler assigned task to node";
+                hasNode() ? "scheduler confirmed task can run on preassigned node" : "scheduler assigned task to node";
         TaskStatus next = TaskStatus.of(now, TaskState.ASSIGNED, message);
         return new Task(id, meta, origin, Optional.of(node), desiredState, pace, next, networksAttachments);
     }
@@ -189,7 +189,7 @@ public record Task(
 
     /// Adds a report about the task, from its node or from the leader on the node's behalf. Ignores reports that
     /// are older than the present status, and all reports after the task's end.
-    public Task seen(TaskStatus news) {
+    public Task withReportedStatus(TaskStatus news) {
         if (news.state().compareTo(status.state()) < 0 || status.state().isTerminal()) {
             return this;
         }
@@ -202,7 +202,7 @@ public record Task(
         return new Task(id, meta, origin, nodeId, desiredState, next, news, networksAttachments);
     }
 
-    private boolean isBound() {
+    private boolean hasNode() {
         return nodeId.isPresent();
     }
 
@@ -212,7 +212,7 @@ public record Task(
 
     /// The part of the task's name that identifies its slot: the number if it has one, otherwise the node's id. As
     /// in Docker, this includes the first slot of a job.
-    public String place() {
+    public String slotName() {
         return origin.slot() > 0
                 ? Integer.toString(origin.slot())
                 : nodeId.map(Id::value).orElse("");
@@ -237,8 +237,8 @@ public record Task(
     }
 
     /// Ends a task whose node was deleted.
-    public Task orphaned(Instant now) {
-        return seen(TaskStatus.of(now, TaskState.ORPHANED, "Task belonged to a node that has been deleted"));
+    public Task markOrphaned(Instant now) {
+        return withReportedStatus(TaskStatus.of(now, TaskState.ORPHANED, "Task belonged to a node that has been deleted"));
     }
 
     /// Whether its addresses are free: the task ended, or the leader stopped it before a node had it.
@@ -254,7 +254,7 @@ public record Task(
     /// Replaces the task's copies of ids by equal shared objects, to save memory.
     ///
     /// @throws IllegalStateException if the ids are not equal
-    public Task sharing(Origin sameOrigin, Optional<Id<Node>> sameNode) {
+    public Task withInternedIds(Origin sameOrigin, Optional<Id<Node>> sameNode) {
         if (!origin.equals(sameOrigin) || !nodeId.equals(sameNode)) {
             throw new IllegalStateException("task %s is of %s on %s".formatted(id, origin, nodeId));
         }
@@ -262,7 +262,7 @@ public record Task(
     }
 
     @Override
-    public Task stamped(Meta stamp) {
+    public Task withMeta(Meta stamp) {
         return new Task(id, stamp, origin, nodeId, desiredState, pace, status, networksAttachments);
     }
 }

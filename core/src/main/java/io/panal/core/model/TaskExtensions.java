@@ -24,7 +24,7 @@ public record TaskExtensions(Hooks hooks, ServiceHostOptions host) {
     }
 
     /// Which of [#SUBJECTS] the task uses.
-    public NavigableSet<String> needed() {
+    public NavigableSet<String> requiredPrivileges() {
         NavigableSet<String> needed = new TreeSet<>();
         boolean isPrivileged = Stream.of(hooks.preStart(), hooks.postStart(), hooks.preStop())
                 .flatMap(List::stream)
@@ -48,7 +48,7 @@ public record TaskExtensions(Hooks hooks, ServiceHostOptions host) {
 
     /// Why the swarm does not allow these settings, with the command that allows them; empty if it does.
     public Optional<String> refusal(NavigableSet<String> allowed) {
-        NavigableSet<String> missing = needed();
+        NavigableSet<String> missing = requiredPrivileges();
         missing.removeAll(allowed);
         if (missing.isEmpty()) {
             return Optional.empty();

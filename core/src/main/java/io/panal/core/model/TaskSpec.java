@@ -148,14 +148,14 @@ public record TaskSpec(
     public record NetworkTarget(String target, List<String> aliases, Map<String, String> driverOpts) {
         public NetworkTarget {
             aliases = List.copyOf(aliases);
-            driverOpts = Labels.sorted(driverOpts);
+            driverOpts = Labels.sortedCopy(driverOpts);
         }
     }
 
     @JsonInclude(Include.NON_EMPTY)
     public record LogDriver(String name, Map<String, String> options) {
         public LogDriver {
-            options = Labels.sorted(options);
+            options = Labels.sortedCopy(options);
         }
     }
 }

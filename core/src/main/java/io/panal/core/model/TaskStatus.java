@@ -50,7 +50,7 @@ public record TaskStatus(
         OTHER;
 
         /// Classifies an error that arrives without a kind: through the Engine API, or from release 0.2.0.
-        public static Reason ofForeign(String error) {
+        public static Reason fromMessage(String error) {
             return switch (error) {
                 case String _ when error.startsWith("no suitable node") -> NO_SUITABLE_NODE;
                 case String _ when error.startsWith("waits for ") -> DEPENDENCY;
@@ -104,7 +104,7 @@ public record TaskStatus(
         if (err.isEmpty()) {
             reason = Optional.empty();
         } else if (reason.isEmpty()) {
-            reason = Optional.of(Reason.ofForeign(err));
+            reason = Optional.of(Reason.fromMessage(err));
         }
         portStatus = portStatus == null || portStatus.ports().isEmpty() ? PortStatus.NONE : portStatus;
     }
@@ -119,7 +119,7 @@ public record TaskStatus(
         return state == TaskState.RUNNING && err.isEmpty();
     }
 
-    public boolean is(Reason kind) {
+    public boolean hasReason(Reason kind) {
         return reason.isPresent() && reason.get() == kind;
     }
 
@@ -129,19 +129,19 @@ public record TaskStatus(
     }
 
     /// The same state with another message and error.
-    public TaskStatus told(String otherMessage, String otherErr) {
+    public TaskStatus withMessageAndError(String otherMessage, String otherErr) {
         return new TaskStatus(timestamp, state, otherMessage, otherErr, reason, containerStatus, portStatus, pull);
     }
 
-    public TaskStatus because(Reason kind, String error) {
+    public TaskStatus withError(Reason kind, String error) {
         return new TaskStatus(timestamp, state, message, error, Optional.of(kind), containerStatus, portStatus, pull);
     }
 
-    public TaskStatus publishing(List<PortConfig> ports) {
+    public TaskStatus withPorts(List<PortConfig> ports) {
         return new TaskStatus(timestamp, state, message, err, reason, containerStatus, new PortStatus(ports), pull);
     }
 
-    public TaskStatus inContainer(ContainerStatus container) {
+    public TaskStatus withContainer(ContainerStatus container) {
         return new TaskStatus(timestamp, state, message, err, reason, Optional.of(container), portStatus, pull);
     }
 

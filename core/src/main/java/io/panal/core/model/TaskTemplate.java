@@ -89,7 +89,7 @@ public final class TaskTemplate {
     /// For managers, which have the task and its node as objects of the state.
     public TaskTemplate(Service service, Task task, Id<Node> node, Node.Description description) {
         this(
-                new Subject(service.id(), service.spec().name(), task.id(), task.place()),
+                new Subject(service.id(), service.spec().name(), task.id(), task.slotName()),
                 service.spec().labels(),
                 node,
                 description);
@@ -101,21 +101,21 @@ public final class TaskTemplate {
     }
 
     /// For checks before there are tasks: knows the names of all placeholders, but not their values.
-    public static TaskTemplate ofAny(Map<String, String> labels) {
+    public static TaskTemplate forValidation(Map<String, String> labels) {
         var template = new TaskTemplate(labels, WORK_OF_TASK);
         OF_EACH_TASK.forEach(name -> template.values.put(name, ANY_VALUE));
         return template;
     }
 
     /// The same values, with the smaller budget of a deployer's task.
-    public TaskTemplate confined() {
+    public TaskTemplate withDeployerBudget() {
         var template = new TaskTemplate(labels, WORK_OF_DEPLOYER);
         template.values.putAll(values);
         return template;
     }
 
     /// For budgets: each value is as long as the longest name of a task.
-    public static TaskTemplate ofLongest(Map<String, String> labels) {
+    public static TaskTemplate forWorstCaseSize(Map<String, String> labels) {
         var template = new TaskTemplate(labels, WORK_OF_TASK);
         OF_EACH_TASK.forEach(name -> template.values.put(name, ANY_VALUE.repeat(5)));
         return template;
@@ -150,23 +150,23 @@ public final class TaskTemplate {
     }
 
     /// As [#expand(String)], for a name that every node of a network gets; empty also if DNS could not have it.
-    public Optional<String> hostname(String text) {
+    public Optional<String> expandHostname(String text) {
         return expandWithin(text, new WorkBudget(WORK_OF_NAME))
                 .filter(name -> name.length() <= HOSTNAME_CHARACTERS_MAX);
     }
 
     private Optional<String> expandWithin(String text, WorkBudget work) {
-        return text.contains("{{") ? GoTemplate.bounded(text, FUNCTIONS, row(""), work) : Optional.of(text);
+        return text.contains("{{") ? GoTemplate.renderUntrusted(text, FUNCTIONS, buildContext(""), work) : Optional.of(text);
     }
 
     /// The known placeholders below one, such as `.Node`.
-    private Row row(String above) {
+    private Row buildContext(String above) {
         Map<String, @Nullable Object> fields = new TreeMap<>();
         for (String name : OF_EACH_TASK) {
             if (name.startsWith(above + ".") && values.containsKey(name)) {
                 String field = name.substring(above.length() + 1).split("\\.", -1)[0];
                 String path = above + "." + field;
-                fields.computeIfAbsent(field, _ -> path.equals(name) ? values.get(name) : row(path));
+                fields.computeIfAbsent(field, _ -> path.equals(name) ? values.get(name) : buildContext(path));
             }
         }
         if (above.equals(".Service")) {
@@ -180,14 +180,14 @@ public final class TaskTemplate {
         functions.put(
                 "join",
                 (List<@Nullable Object> arguments) -> IntStream.range(1, arguments.size())
-                        .mapToObj(at -> Functions.text(arguments, at))
-                        .collect(Collectors.joining(Functions.text(arguments, 0))));
+                        .mapToObj(at -> Functions.stringArgument(arguments, at))
+                        .collect(Collectors.joining(Functions.stringArgument(arguments, 0))));
         // Labels are the only map, and Go gives an empty text for a label that is missing.
         functions.put("index", (List<@Nullable Object> arguments) -> {
             if (arguments.size() != 2 || !(arguments.getFirst() instanceof Map<?, ?> labels)) {
-                throw TemplateFailure.unfit("index needs the labels and a name");
+                throw TemplateFailure.executionError("index needs the labels and a name");
             }
-            return Objects.requireNonNullElse(labels.get(Functions.text(arguments, 1)), "");
+            return Objects.requireNonNullElse(labels.get(Functions.stringArgument(arguments, 1)), "");
         });
         return functions;
     }

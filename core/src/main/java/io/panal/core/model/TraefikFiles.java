@@ -67,7 +67,7 @@ public record TraefikFiles(
         return Base64.getEncoder().encodeToString(Codec.JSON.write(this));
     }
 
-    public boolean knowsEntryPoints() {
+    public boolean hasEntryPoints() {
         return !entryPoints.isEmpty();
     }
 
@@ -101,11 +101,11 @@ public record TraefikFiles(
                 .findFirst()
                 .map(label ->
                         "the label %s counts as public: if it chose a private Traefik, name the public values with --traefik-constraint-labels"
-                                .formatted(Route.quoted(label.toString())));
+                                .formatted(Route.quoteForMessage(label.toString())));
     }
 
     private Stream<Map.Entry<String, String>> unconfirmedConstraints(ServiceSpec spec, HttpsSettings settings) {
-        return knowsEntryPoints()
+        return hasEntryPoints()
                 ? Stream.empty()
                 : TraefikLabels.constraintLabels(spec.labels()).stream()
                         .filter(label -> settings.traefikConstraintLabels().stream()
@@ -113,14 +113,14 @@ public record TraefikFiles(
     }
 
     /// Why Traefik may have passed over a service.
-    public Optional<String> exclusion(ServiceSpec spec, HttpsSettings settings) {
+    public Optional<String> exclusionReason(ServiceSpec spec, HttpsSettings settings) {
         Map<String, String> labels = spec.labels();
         if (!TraefikLabels.isEnabled(labels)
                 && (!exposesByDefault || labels.keySet().stream().anyMatch(TraefikLabels.ENABLE::equalsIgnoreCase))) {
             return Optional.of(
                     "the label traefik.enable=true is missing; traefik.enable=false says that this is meant");
         }
-        if (!knowsEntryPoints()) {
+        if (!hasEntryPoints()) {
             return unconfirmedConstraints(spec, settings)
                     .filter(label -> !settings.traefikConstraintLabels().contains("*")
                             || !CONSTRAINT_NAME.matcher(label.getKey()).matches()
@@ -128,7 +128,7 @@ public record TraefikFiles(
                     .findFirst()
                     .map(label ->
                             "the label %s may choose a private Traefik: if everybody may reach the service, name the label's value with --traefik-constraint-labels"
-                                    .formatted(Route.quoted(label.getKey())));
+                                    .formatted(Route.quoteForMessage(label.getKey())));
         }
         if (constraints.isEmpty()) {
             return Optional.empty();
@@ -139,7 +139,7 @@ public record TraefikFiles(
             for (String term : alternative.split("&&", -1)) {
                 Matcher parts = CONSTRAINT.matcher(term);
                 if (!parts.matches()) {
-                    return Optional.of("Panal does not understand Traefik's constraints " + Route.quoted(constraints));
+                    return Optional.of("Panal does not understand Traefik's constraints " + Route.quoteForMessage(constraints));
                 }
                 matchesAll &=
                         parts.group(1).isEmpty() == parts.group(3).equals(labels.getOrDefault(parts.group(2), ""));
@@ -148,7 +148,7 @@ public record TraefikFiles(
         }
         return matchesAny
                 ? Optional.empty()
-                : Optional.of("Traefik serves only the services with " + Route.quoted(constraints));
+                : Optional.of("Traefik serves only the services with " + Route.quoteForMessage(constraints));
     }
 
     @Override

@@ -75,11 +75,11 @@ final class TraefikLabels {
     }
 
     /// A name without the provider that reads labels.
-    static String local(String name) {
+    static String stripProviderSuffix(String name) {
         return name.replaceFirst("@(docker|swarm)$", "");
     }
 
-    static RouteClaim claim(Map<String, String> labels) {
+    static RouteClaim parseClaim(Map<String, String> labels) {
         boolean isOff = labels.containsKey(ENABLE)
                 ? Booleans.parse(labels.get(ENABLE)).equals(Optional.of(false))
                 : labels.keySet().stream().noneMatch(name -> name.startsWith("traefik.http.routers."));
@@ -102,15 +102,15 @@ final class TraefikLabels {
                 && HARMLESS.matcher(name + "=" + value.toLowerCase(Locale.ROOT)).matches();
     }
 
-    private static String notUnderstood(String name, String value) {
+    private static String unsupportedLabelMessage(String name, String value) {
         // Other values may be the hashes of passwords.
         String shown = name.matches("(?i).*(constraint|\\.loadbalancer\\.).*") ? value : "...";
         return "Panal does not understand the label %s, and it may protect the service: keep Traefik, or use the label %s"
-                .formatted(Route.quoted(name + "=" + shown), Label.HTTPS);
+                .formatted(Route.quoteForMessage(name + "=" + shown), Label.HTTPS);
     }
 
     private RouteClaim read(Map<String, String> labels) {
-        new TreeMap<>(labels).forEach((name, value) -> add(name, value.strip()));
+        new TreeMap<>(labels).forEach((name, value) -> parseLabel(name, value.strip()));
         boolean hasDashboard = routers.values()
                 .removeIf(router ->
                         router.getOrDefault("service", "").matches("(api|dashboard|ping|prometheus)@internal"));
@@ -135,11 +135,11 @@ final class TraefikLabels {
                             : "the label traefik.http.routers.NAME.rule is missing");
         }
         List<RouteClaim.Router> read = assignExcludedPaths(routers.entrySet().stream()
-                .map(each -> router(each.getKey(), each.getValue()))
+                .map(each -> parseRouter(each.getKey(), each.getValue()))
                 .toList());
 
         RouteClaim claim = RouteClaim.ofRouters(read, List.copyOf(warnings));
-        return problems.isEmpty() ? claim : claim.refused(problems.getFirst());
+        return problems.isEmpty() ? claim : claim.withRejection(problems.getFirst());
     }
 
     /// Gives a router only the paths that a router with the same route and a higher priority excludes.
@@ -168,13 +168,13 @@ final class TraefikLabels {
     /// Returns whether a router is the common catch-all that sends HTTP to HTTPS, which Panal does itself.
     private static boolean redirectsAllHosts(Map<String, String> router, Map<String, TraefikMiddleware> middlewares) {
         return isPlain(router)
-                && TraefikMiddleware.names(router.getOrDefault("middlewares", "")).stream()
+                && TraefikMiddleware.parseNames(router.getOrDefault("middlewares", "")).stream()
                         .flatMap(name -> Stream.ofNullable(middlewares.get(name)))
                         .anyMatch(TraefikMiddleware::redirectsToHttps)
                 && hosts(router).equals(List.of(Route.ANY_HOST));
     }
 
-    private void add(String written, String value) {
+    private void parseLabel(String written, String value) {
         String name = written.toLowerCase(Locale.ROOT);
         Matcher router = ROUTER.matcher(written);
         Matcher port = PORT.matcher(name);
@@ -189,7 +189,7 @@ final class TraefikLabels {
             warnings.add(
                     "Panal does not serve its routers for TCP or UDP: these ports stay closed unless it publishes them");
         } else if (name.startsWith("traefik.") && !MARKER.matcher(name).matches() && !isHarmless(name, value)) {
-            problems.add(notUnderstood(written, value));
+            problems.add(unsupportedLabelMessage(written, value));
         } else if (port.matches()) {
             ports.put(port.group(1), Integer.valueOf(value));
         } else if (scheme.matches()) {
@@ -202,7 +202,7 @@ final class TraefikLabels {
                     routers.computeIfAbsent(router.group(1).toLowerCase(Locale.ROOT), _ -> new TreeMap<>());
             if (!options.computeIfAbsent(router.group(2).toLowerCase(Locale.ROOT), _ -> value)
                     .equals(value)) {
-                problems.add("the label %s is there twice".formatted(Route.quoted(name)));
+                problems.add("the label %s is there twice".formatted(Route.quoteForMessage(name)));
             }
         }
     }
@@ -240,19 +240,19 @@ final class TraefikLabels {
                 .routes().stream().map(Route::host).toList();
     }
 
-    private RouteClaim.Router router(String name, Map<String, String> options) {
+    private RouteClaim.Router parseRouter(String name, Map<String, String> options) {
         String text = options.getOrDefault("rule", "");
-        int port = port(options);
+        int port = resolveTargetPort(options);
         if (text.isEmpty()) {
-            problems.add("router %s has no rule: check its name in all labels".formatted(Route.quoted(name)));
+            problems.add("router %s has no rule: check its name in all labels".formatted(Route.quoteForMessage(name)));
         } else if (!new TraefikRule(text, port).isUnderstood()) {
             problems.add(
                     "Panal does not understand the rule %s: it knows Host(`NAME.DOMAIN`), Path, PathPrefix, !, && and ||"
-                            .formatted(Route.quoted(text)));
+                            .formatted(Route.quoteForMessage(text)));
         }
         String service = options.getOrDefault(
                 "service", ports.keySet().stream().findFirst().orElse(""));
-        String scheme = schemes.getOrDefault(local(service.toLowerCase(Locale.ROOT)), "http");
+        String scheme = schemes.getOrDefault(stripProviderSuffix(service.toLowerCase(Locale.ROOT)), "http");
         if (scheme.equals("h2c")) {
             warnings.add("scheme=h2c holds only for gRPC: other requests reach the tasks by HTTP/1.1");
         }
@@ -260,12 +260,12 @@ final class TraefikLabels {
         return scheme.equals("https") ? router.withBackendTls() : router;
     }
 
-    private int port(Map<String, String> router) {
+    private int resolveTargetPort(Map<String, String> router) {
         String service = router.get("service");
         Optional<Integer> onlyPort = ports.size() == 1 ? ports.values().stream().findFirst() : Optional.empty();
         Optional<Integer> port = (service == null
                         ? onlyPort
-                        : Optional.ofNullable(ports.get(local(service.toLowerCase(Locale.ROOT)))))
+                        : Optional.ofNullable(ports.get(stripProviderSuffix(service.toLowerCase(Locale.ROOT)))))
                 .filter(number -> number > 0 && number <= 65_535);
         if (port.isEmpty()) {
             problems.add("a router needs exactly one label traefik.http.services.%s.loadbalancer.server.port"

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 /// @param options the options, by their names in lower case, such as `basicauth.users`
 public record TraefikMiddleware(Map<String, String> options) {
     private static final Pattern LABEL = Pattern.compile("(?is)traefik\\.http\\.middlewares\\.([^.]+)\\.(.+)");
-    /// `NAME=VALUE` of all that [#rules] does, or that asks for what Panal always does.
+    /// `NAME=VALUE` of all that [#toRules] does, or that asks for what Panal always does.
     private static final Pattern UNDERSTOOD = Pattern.compile("""
             (?xsi) ( chain\\.middlewares | ip(allow|white)list\\.sourcerange | ratelimit\\.(average|period|burst)
                    | basicauth\\.(users|realm|removeheader|headerfield)
@@ -99,21 +99,21 @@ public record TraefikMiddleware(Map<String, String> options) {
     }
 
     /// The names in a list of middlewares.
-    public static List<String> names(String list) {
+    public static List<String> parseNames(String list) {
         return ValueType.split(list.toLowerCase(Locale.ROOT)).stream()
-                .map(TraefikLabels::local)
+                .map(TraefikLabels::stripProviderSuffix)
                 .toList();
     }
 
     /// The members of a chain.
-    public List<String> members() {
-        return names(text("chain.middlewares"));
+    public List<String> chainMembers() {
+        return parseNames(stringOption("chain.middlewares"));
     }
 
     /// Empty also for an address that is not understood.
     public Optional<RouteRule.ForwardAuth> authService() {
         try {
-            return options.containsKey(ADDRESS) ? Optional.of(auth(List.of())) : Optional.empty();
+            return options.containsKey(ADDRESS) ? Optional.of(forwardAuthRule(List.of())) : Optional.empty();
         } catch (IllegalArgumentException shownAtItsRoutes) {
             return Optional.empty();
         }
@@ -137,7 +137,7 @@ public record TraefikMiddleware(Map<String, String> options) {
         }
         // In Traefik the last line of a user counts, and the file comes first.
         Map<String, String> lines = new TreeMap<>();
-        Stream.of(users.get(), text("basicauth.users"))
+        Stream.of(users.get(), stringOption("basicauth.users"))
                 .flatMap(list -> ValueType.split(list).stream())
                 .forEach(line -> lines.put(line.split(":", 2)[0], line));
         Map<String, String> next = new TreeMap<>(options);
@@ -149,8 +149,8 @@ public record TraefikMiddleware(Map<String, String> options) {
     /// Returns whether it sends the clients of plain HTTP to HTTPS.
     public boolean redirectsToHttps() {
         return options.containsKey("redirectscheme.scheme")
-                || Booleans.isTrue(text("headers.sslredirect"))
-                || text("redirectregex.replacement").startsWith("https:");
+                || Booleans.isTrue(stringOption("headers.sslredirect"))
+                || stringOption("redirectregex.replacement").startsWith("https:");
     }
 
     /// Present if Panal passes over it.
@@ -164,11 +164,11 @@ public record TraefikMiddleware(Map<String, String> options) {
     /// What it does to the requests for one host.
     ///
     /// @throws IllegalArgumentException with a message for the user
-    public List<RouteRule> rules(String host, HttpsSettings settings) {
+    public List<RouteRule> toRules(String host, HttpsSettings settings) {
         if (usersFile().isPresent()) {
             throw new IllegalArgumentException(
                     "Panal has not read the file in its option \"%s\": name a copy with --traefik-file %s=COPY"
-                            .formatted(USERS_FILE, Printable.line(text(USERS_FILE), 100)));
+                            .formatted(USERS_FILE, Printable.line(stringOption(USERS_FILE), 100)));
         }
         if (options.isEmpty()) {
             throw new IllegalArgumentException("it is empty, or Traefik's files define it twice");
@@ -176,7 +176,7 @@ public record TraefikMiddleware(Map<String, String> options) {
         NavigableSet<String> types = new TreeSet<>();
         options.forEach((name, value) -> {
             if (!UNDERSTOOD.matcher(name + "=" + value).matches() || name.contains("=")) {
-                throw new IllegalArgumentException("Panal does not understand its option " + Route.quoted(name));
+                throw new IllegalArgumentException("Panal does not understand its option " + Route.quoteForMessage(name));
             }
             if (name.endsWith(".depth")
                     && value.equals("1")
@@ -190,29 +190,29 @@ public record TraefikMiddleware(Map<String, String> options) {
         }
         return switch (types.first()) {
             case "ipallowlist", "ipwhitelist" ->
-                List.of(new RouteRule.Allow(ValueType.split(text(types.first() + ".sourcerange"))));
-            case "ratelimit" -> rateLimit();
-            case "basicauth" -> passwords();
-            case "forwardauth" -> List.of(auth(list("forwardauth.authresponseheaders")));
-            case "addprefix" -> List.of(new RouteRule.AddPrefix(text("addprefix.prefix")));
+                List.of(new RouteRule.Allow(ValueType.split(stringOption(types.first() + ".sourcerange"))));
+            case "ratelimit" -> rateLimitRules();
+            case "basicauth" -> basicAuthRules();
+            case "forwardauth" -> List.of(forwardAuthRule(listOption("forwardauth.authresponseheaders")));
+            case "addprefix" -> List.of(new RouteRule.AddPrefix(stringOption("addprefix.prefix")));
             case "replacepathregex" -> List.of(replacePrefix());
-            case "errors" -> errorPages();
-            case "stripprefix" -> List.of(new RouteRule.StripPrefix(ValueType.split(text("stripprefix.prefixes"))));
-            case "redirectregex" -> redirect(host);
-            case "headers" -> headers(host);
+            case "errors" -> validateErrorPages();
+            case "stripprefix" -> List.of(new RouteRule.StripPrefix(ValueType.split(stringOption("stripprefix.prefixes"))));
+            case "redirectregex" -> redirectRules(host);
+            case "headers" -> headerRules(host);
             case "compress" -> List.of(new RouteRule.Compress());
             case "chain", "redirectscheme", "retry", "circuitbreaker", "buffering", "contenttype" -> List.of();
             default -> throw new IllegalStateException("no rules for " + types);
         };
     }
 
-    private RouteRule.ForwardAuth auth(List<String> headers) {
-        return RouteRule.ForwardAuth.parse(text(ADDRESS).replaceFirst("^http://tasks\\.", "http://"), headers);
+    private RouteRule.ForwardAuth forwardAuthRule(List<String> headers) {
+        return RouteRule.ForwardAuth.parse(stringOption(ADDRESS).replaceFirst("^http://tasks\\.", "http://"), headers);
     }
 
     private RouteRule replacePrefix() {
-        Matcher regex = OF_PREFIX.matcher(text("replacepathregex.regex"));
-        Matcher replacement = BEFORE_GROUP.matcher(text("replacepathregex.replacement"));
+        Matcher regex = OF_PREFIX.matcher(stringOption("replacepathregex.regex"));
+        Matcher replacement = BEFORE_GROUP.matcher(stringOption("replacepathregex.replacement"));
         if (!regex.matches()
                 || !replacement.matches()
                 || !replacement.group(2).contains(regex.group("repeated") == null ? "1" : "3")) {
@@ -229,41 +229,41 @@ public record TraefikMiddleware(Map<String, String> options) {
     }
 
     /// A page in place of a success hides the application, and one for 401 alone lets users sign in.
-    private List<RouteRule> errorPages() {
-        if (!list("errors.status").stream().allMatch(range -> range.matches("(?!401)[45][0-9-]+"))) {
+    private List<RouteRule> validateErrorPages() {
+        if (!listOption("errors.status").stream().allMatch(range -> range.matches("(?!401)[45][0-9-]+"))) {
             throw new IllegalArgumentException(
                     "Panal has no error pages, and this one may hide a page or sign users in");
         }
         return List.of();
     }
 
-    private List<RouteRule> rateLimit() {
+    private List<RouteRule> rateLimitRules() {
         String written = options.getOrDefault("ratelimit.period", "1");
         Duration period = Durations.parse(written.matches("[0-9]+") ? written + "s" : written)
                 .orElseThrow(() -> new IllegalArgumentException("its period is no duration"));
-        int average = number("ratelimit.average");
+        int average = intOption("ratelimit.average");
         return average == 0
                 ? List.of()
-                : List.of(new RouteRule.RateLimit(period.dividedBy(average), Math.max(1, number("ratelimit.burst"))));
+                : List.of(new RouteRule.RateLimit(period.dividedBy(average), Math.max(1, intOption("ratelimit.burst"))));
     }
 
-    private List<RouteRule> passwords() {
+    private List<RouteRule> basicAuthRules() {
         var check = new RouteRule.Passwords(
-                ValueType.split(text("basicauth.users")),
+                ValueType.split(stringOption("basicauth.users")),
                 options.getOrDefault("basicauth.realm", "traefik"),
-                text("basicauth.headerfield"));
-        return isOn("basicauth.removeheader")
+                stringOption("basicauth.headerfield"));
+        return booleanOption("basicauth.removeheader")
                 ? List.of(check, new RouteRule.RequestHeader("Authorization", ""))
                 : List.of(check);
     }
 
     /// Tries the expression on one address of the host. Its form makes sure that all others fare alike.
-    private List<RouteRule> redirect(String host) {
+    private List<RouteRule> redirectRules(String host) {
         if (host.equals(Route.ANY_HOST)) {
             throw new IllegalArgumentException("Panal redirects only for a rule with Host");
         }
-        String regex = text("redirectregex.regex").replace("\\/", "/");
-        String replacement = text("redirectregex.replacement").replaceAll("\\$\\{([0-9])}", "\\$$1");
+        String regex = stringOption("redirectregex.regex").replace("\\/", "/");
+        String replacement = stringOption("redirectregex.replacement").replaceAll("\\$\\{([0-9])}", "\\$$1");
         if (OF_HOST.matcher(regex).matches()) {
             Matcher match = Pattern.compile(regex).matcher("https://" + host + "/PATH");
             if (!match.matches()) {
@@ -275,27 +275,27 @@ public record TraefikMiddleware(Map<String, String> options) {
             if (other.matches()) {
                 return other.group(1).equals(host)
                         ? List.of()
-                        : List.of(new RouteRule.Redirect(other.group(1), isOn("redirectregex.permanent") ? 301 : 302));
+                        : List.of(new RouteRule.Redirect(other.group(1), booleanOption("redirectregex.permanent") ? 301 : 302));
             }
         }
         throw new IllegalArgumentException("Panal understands only redirects from one host to another");
     }
 
-    private List<RouteRule> headers(String host) {
-        List<String> allowed = list("headers.allowedhosts");
+    private List<RouteRule> headerRules(String host) {
+        List<String> allowed = listOption("headers.allowedhosts");
         if ((!allowed.isEmpty() && !allowed.contains(host))
-                || (isOn("headers.sslforcehost") && !List.of("", host).contains(text("headers.sslhost")))) {
+                || (booleanOption("headers.sslforcehost") && !List.of("", host).contains(stringOption("headers.sslhost")))) {
             throw new IllegalArgumentException("it does not allow the host " + host);
         }
         List<RouteRule> rules = new ArrayList<>();
         if (options.keySet().stream().anyMatch(name -> name.startsWith("headers.accesscontrol"))) {
             rules.add(new RouteRule.Cors(
-                    origins(),
-                    String.join(",", list("headers.accesscontrolallowmethods")),
-                    String.join(",", list("headers.accesscontrolallowheaders")),
-                    String.join(",", list("headers.accesscontrolexposeheaders")),
-                    isOn("headers.accesscontrolallowcredentials"),
-                    number("headers.accesscontrolmaxage")));
+                    corsOrigins(),
+                    String.join(",", listOption("headers.accesscontrolallowmethods")),
+                    String.join(",", listOption("headers.accesscontrolallowheaders")),
+                    String.join(",", listOption("headers.accesscontrolexposeheaders")),
+                    booleanOption("headers.accesscontrolallowcredentials"),
+                    intOption("headers.accesscontrolmaxage")));
         }
         BiConsumer<String, String> respond = (name, value) -> {
             if (!value.isEmpty()) {
@@ -303,18 +303,18 @@ public record TraefikMiddleware(Map<String, String> options) {
             }
         };
         POLICIES.forEach(name ->
-                respond.accept(name, text("headers." + name.replace("-", "").toLowerCase(Locale.ROOT))));
+                respond.accept(name, stringOption("headers." + name.replace("-", "").toLowerCase(Locale.ROOT))));
         respond.accept(
-                "X-Frame-Options", options.getOrDefault("headers.customframeoptionsvalue", ifOn("framedeny", "DENY")));
+                "X-Frame-Options", options.getOrDefault("headers.customframeoptionsvalue", headerValueIfEnabled("framedeny", "DENY")));
         respond.accept(
                 "X-XSS-Protection",
-                options.getOrDefault("headers.custombrowserxssvalue", ifOn("browserxssfilter", "1; mode=block")));
-        respond.accept("X-Content-Type-Options", ifOn("contenttypenosniff", "nosniff"));
-        if (number("headers.stsseconds") > 0) {
+                options.getOrDefault("headers.custombrowserxssvalue", headerValueIfEnabled("browserxssfilter", "1; mode=block")));
+        respond.accept("X-Content-Type-Options", headerValueIfEnabled("contenttypenosniff", "nosniff"));
+        if (intOption("headers.stsseconds") > 0) {
             respond.accept(
                     "Strict-Transport-Security",
-                    "max-age=" + number("headers.stsseconds") + ifOn("stsincludesubdomains", "; includeSubDomains")
-                            + ifOn("stspreload", "; preload"));
+                    "max-age=" + intOption("headers.stsseconds") + headerValueIfEnabled("stsincludesubdomains", "; includeSubDomains")
+                            + headerValueIfEnabled("stspreload", "; preload"));
         }
         options.forEach((option, value) -> {
             String[] parts = option.split("\\.", 3);
@@ -327,10 +327,10 @@ public record TraefikMiddleware(Map<String, String> options) {
         return rules;
     }
 
-    private List<String> origins() {
-        List<String> origins = new ArrayList<>(list("headers.accesscontrolalloworiginlist"));
+    private List<String> corsOrigins() {
+        List<String> origins = new ArrayList<>(listOption("headers.accesscontrolalloworiginlist"));
         origins.removeIf(origin -> origin.startsWith("."));
-        for (String expression : list("headers.accesscontrolalloworiginlistregex")) {
+        for (String expression : listOption("headers.accesscontrolalloworiginlistregex")) {
             Matcher parts = OF_DOMAIN.matcher(expression.replace("\\.", "."));
             if (!parts.matches()) {
                 throw new IllegalArgumentException("Panal understands only origins of a domain and its subdomains");
@@ -345,29 +345,29 @@ public record TraefikMiddleware(Map<String, String> options) {
         return origins;
     }
 
-    private String ifOn(String option, String value) {
-        return isOn("headers." + option) ? value : "";
+    private String headerValueIfEnabled(String option, String value) {
+        return booleanOption("headers." + option) ? value : "";
     }
 
-    private List<String> list(String option) {
-        return ValueType.split(text(option));
+    private List<String> listOption(String option) {
+        return ValueType.split(stringOption(option));
     }
 
-    private String text(String option) {
+    private String stringOption(String option) {
         return options.getOrDefault(option, "");
     }
 
-    private boolean isOn(String option) {
+    private boolean booleanOption(String option) {
         return Booleans.parse(options.getOrDefault(option, "false"))
                 .orElseThrow(() ->
                         new IllegalArgumentException("its option %s is neither true nor false".formatted(option)));
     }
 
-    private int number(String option) {
-        if (!text(option).matches("[0-9]{0,9}")) {
+    private int intOption(String option) {
+        if (!stringOption(option).matches("[0-9]{0,9}")) {
             throw new IllegalArgumentException("its option %s is no number".formatted(option));
         }
-        return Integer.parseInt("0" + text(option));
+        return Integer.parseInt("0" + stringOption(option));
     }
 
     /// @return empty unless the type keeps nobody out

@@ -33,7 +33,7 @@ final class TraefikRule {
             this(host, path, List.of(), List.of());
         }
 
-        int work() {
+        int parsingCost() {
             return 1 + excludedHosts.size() + excludedPaths.size();
         }
 
@@ -65,14 +65,14 @@ final class TraefikRule {
     /// Returns how many matches the reading of a rule creates. It stops soon after [#WORK_MAX].
     static int measureWork(String text) {
         var rule = new TraefikRule(text);
-        var _ = rule.any(0, false);
+        var _ = rule.parseOr(0, false);
         return rule.work;
     }
 
     TraefikRule(String text, int port) {
         this(text);
         Set<String> described = new TreeSet<>();
-        for (Match match : text.isEmpty() ? List.<Match>of() : any(0, false)) {
+        for (Match match : text.isEmpty() ? List.<Match>of() : parseOr(0, false)) {
             if (match.isContradictory() || (match.host().startsWith("^") && described.contains(match.host()))) {
                 continue;
             }
@@ -83,7 +83,7 @@ final class TraefikRule {
                 isUnderstood = false;
                 // No route has a name without a domain.
                 if (described.add(match.host()) && !match.host().matches("(?!localhost$)[\\w-]+")) {
-                    vagueHosts.add(words(match.host()));
+                    vagueHosts.add(requiredSubstrings(match.host()));
                 }
             }
         }
@@ -106,7 +106,7 @@ final class TraefikRule {
     }
 
     /// Words that each match of an expression contains: those before its first bracket and after its last one.
-    private static List<String> words(String expression) {
+    private static List<String> requiredSubstrings(String expression) {
         if (expression.length() > EXPRESSION_CHARACTERS_MAX || expression.matches("(?s).*\\\\[xpPQ0-9].*")) {
             return List.of();
         }
@@ -126,19 +126,19 @@ final class TraefikRule {
     }
 
     /// Reads operands with `||` between them. A negation passes down to the matchers, by De Morgan's laws.
-    private List<Match> any(int depth, boolean isNegated) {
-        List<Match> matches = all(depth, isNegated);
-        while (take("||")) {
-            List<Match> others = all(depth, isNegated);
+    private List<Match> parseOr(int depth, boolean isNegated) {
+        List<Match> matches = parseAnd(depth, isNegated);
+        while (consumeIfNext("||")) {
+            List<Match> others = parseAnd(depth, isNegated);
             matches = isNegated ? intersect(matches, others) : unite(matches, others);
         }
         return matches;
     }
 
-    private List<Match> all(int depth, boolean isNegated) {
-        List<Match> matches = term(depth, isNegated);
-        while (take("&&")) {
-            List<Match> others = term(depth, isNegated);
+    private List<Match> parseAnd(int depth, boolean isNegated) {
+        List<Match> matches = parseTerm(depth, isNegated);
+        while (consumeIfNext("&&")) {
+            List<Match> others = parseTerm(depth, isNegated);
             matches = isNegated ? unite(matches, others) : intersect(matches, others);
         }
         return matches;
@@ -154,20 +154,20 @@ final class TraefikRule {
 
     private List<Match> intersect(List<Match> matches, List<Match> others) {
         if ((long) matches.size() * others.size() > MATCHES_MAX) {
-            return unknown();
+            return markUnsupported();
         }
         List<Match> common = new ArrayList<>();
         for (Match one : matches) {
             for (Match other : others) {
                 if (work > WORK_MAX) {
-                    return unknown();
+                    return markUnsupported();
                 }
                 var both = new Match(
-                        only(one.host(), other.host()),
+                        intersectHosts(one.host(), other.host()),
                         narrowerPath(one.path(), other.path()),
                         concat(one.excludedHosts(), other.excludedHosts()),
                         concat(one.excludedPaths(), other.excludedPaths()));
-                work += both.work();
+                work += both.parsingCost();
                 common.add(both);
             }
         }
@@ -188,38 +188,38 @@ final class TraefikRule {
         return one;
     }
 
-    private String only(String one, String other) {
+    private String intersectHosts(String one, String other) {
         isUnderstood &= one.isEmpty() || other.isEmpty() || one.equals(other);
         return one.isEmpty() || (one.startsWith("^") && !other.isEmpty()) ? other : one;
     }
 
-    private List<Match> term(int depth, boolean isNegated) {
+    private List<Match> parseTerm(int depth, boolean isNegated) {
         if (work > WORK_MAX) {
             tokens.clear();
         }
         if (depth > DEPTH_MAX || tokens.isEmpty()) {
-            return unknown();
+            return markUnsupported();
         }
-        if (take("!")) {
-            return term(depth + 1, !isNegated);
+        if (consumeIfNext("!")) {
+            return parseTerm(depth + 1, !isNegated);
         }
-        List<Match> matches = take("(") ? any(depth + 1, isNegated) : matcher(tokens.remove(), isNegated);
-        isUnderstood &= take(")");
+        List<Match> matches = consumeIfNext("(") ? parseOr(depth + 1, isNegated) : parseMatcher(tokens.remove(), isNegated);
+        isUnderstood &= consumeIfNext(")");
         return matches;
     }
 
-    private List<Match> matcher(String name, boolean isNegated) {
+    private List<Match> parseMatcher(String name, boolean isNegated) {
         List<Match> matches = new ArrayList<>();
-        for (boolean hasMore = take("(");
+        for (boolean hasMore = consumeIfNext("(");
                 hasMore && !tokens.isEmpty() && matches.size() < MATCHES_MAX;
-                hasMore = take(",")) {
+                hasMore = consumeIfNext(",")) {
             String quoted = tokens.remove();
             String argument = quoted.matches("[`\"].+") ? quoted.substring(1, quoted.length() - 1) : "";
             matches.add(readArgument(name.toLowerCase(Locale.ROOT), argument));
         }
         work += matches.size();
         if (matches.isEmpty()) {
-            return unknown();
+            return markUnsupported();
         }
         return isNegated ? negate(matches) : matches;
     }
@@ -239,7 +239,7 @@ final class TraefikRule {
             case "host" -> new Match(argument.toLowerCase(Locale.ROOT), "");
             case "path" -> new Match("", argument + "$");
             case "pathprefix" -> new Match("", argument.equals("/") ? "" : argument + "*");
-            default -> unknown().getFirst();
+            default -> markUnsupported().getFirst();
         };
     }
 
@@ -256,20 +256,20 @@ final class TraefikRule {
         try {
             paths.forEach(Route::requirePath);
         } catch (IllegalArgumentException _) {
-            return unknown();
+            return markUnsupported();
         }
         return isUnderstood && hosts.size() + paths.size() == arguments.size()
                 ? List.of(new Match("", "", hosts, paths))
-                : unknown();
+                : markUnsupported();
     }
 
-    private List<Match> unknown() {
+    private List<Match> markUnsupported() {
         work++;
         isUnderstood = false;
         return Match.ALL;
     }
 
-    private boolean take(String token) {
+    private boolean consumeIfNext(String token) {
         return token.equals(tokens.peek()) && tokens.remove(token);
     }
 }

@@ -72,11 +72,11 @@ public record User(Id<User> id, Meta meta, String name, Rights rights, Key key, 
             return new Rights(admin, view, deploy, grants.withFeatures(words), tasks, nanoCpus, memoryBytes);
         }
 
-        public boolean views(String stack) {
-            return deploys(stack) || view.contains(stack);
+        public boolean canView(String stack) {
+            return canDeploy(stack) || view.contains(stack);
         }
 
-        public boolean deploys(String stack) {
+        public boolean canDeploy(String stack) {
             return admin || deploy.contains(stack);
         }
     }
@@ -107,7 +107,7 @@ public record User(Id<User> id, Meta meta, String name, Rights rights, Key key, 
             return new Grants(names, ports, networks, secrets, repositories, next);
         }
 
-        public boolean hasName(String host) {
+        public boolean allowsHost(String host) {
             return names.stream()
                     .anyMatch(name -> name.startsWith("*.") ? host.endsWith(name.substring(1)) : name.equals(host));
         }
@@ -125,12 +125,12 @@ public record User(Id<User> id, Meta meta, String name, Rights rights, Key key, 
                                 .formatted(name, key.expiresAt()));
     }
 
-    public User removed() {
+    public User markRemoved() {
         return new User(id, meta, name, rights, key, true);
     }
 
     @Override
-    public User stamped(Meta stamp) {
+    public User withMeta(Meta stamp) {
         return new User(id, stamp, name, rights, key, isRemoved);
     }
 }

@@ -26,7 +26,7 @@ public record UserAuthority(Id<UserAuthority> id, Meta meta, String certificate,
     }
 
     @Override
-    public UserAuthority stamped(Meta stamp) {
+    public UserAuthority withMeta(Meta stamp) {
         return new UserAuthority(id, stamp, certificate, key, hosts);
     }
 

@@ -57,7 +57,7 @@ public record Volume(
         }
 
         /// The next epoch. The present owner becomes a former one.
-        Ownership next(Optional<Node> owner, String transfer, boolean isMoved) {
+        Ownership nextEpoch(Optional<Node> owner, String transfer, boolean isMoved) {
             Optional<Id<Node>> at = owner.map(Node::id);
             List<PreviousOwner> all = Stream.concat(
                             former.stream()
@@ -126,11 +126,11 @@ public record Volume(
             Phase phase,
             Progress progress,
             Optional<Handover> handover) {
-        public static Transfer begun(String id, Id<Node> target, Optional<RestoreSource> backup) {
+        public static Transfer start(String id, Id<Node> target, Optional<RestoreSource> backup) {
             return new Transfer(id, target, backup, Phase.COPYING, Progress.NONE, Optional.empty());
         }
 
-        public Transfer in(Phase next) {
+        public Transfer withPhase(Phase next) {
             return new Transfer(id, target, backup, next, Progress.NONE, handover);
         }
 
@@ -211,7 +211,7 @@ public record Volume(
             this(id, at, error.isEmpty() ? Ending.GOOD : Ending.FAILED, error, result, "", Optional.empty());
         }
 
-        public static Outcome cancelled(String id, Instant at, String result) {
+        public static Outcome ofCancellation(String id, Instant at, String result) {
             return new Outcome(id, at, Ending.CANCELLED, CANCELLATION, result, "", Optional.empty());
         }
 
@@ -228,7 +228,7 @@ public record Volume(
     /// @param isMeant whether it was saved for its own sake, and not only beside another volume
     /// @param isDump whether it is of a dump
     public record Size(long bytes, long formerBytes, boolean isMeant, boolean isDump) {
-        public boolean isNearlyNothing() {
+        public boolean isSuspiciouslySmall() {
             return (bytes == 0 && isMeant) || isShrunken(bytes, formerBytes);
         }
 
@@ -248,7 +248,7 @@ public record Volume(
         static final Backups NONE =
                 new Backups(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
 
-        public Backups running(Run run) {
+        public Backups withRun(Run run) {
             return new Backups(Optional.of(run), last, lastGood, settledUntil, checks);
         }
 
@@ -258,14 +258,14 @@ public record Volume(
                 return 0;
             }
             return lastGood.flatMap(Outcome::size)
-                    .map(size -> size.isNearlyNothing() ? size.formerBytes() : size.bytes())
+                    .map(size -> size.isSuspiciouslySmall() ? size.formerBytes() : size.bytes())
                     .orElse(0L);
         }
 
         /// The end of the current run.
-        public Backups ended(Outcome outcome) {
+        public Backups withRunEnded(Outcome outcome) {
             return current.flatMap(Run::check).isPresent()
-                    ? checked(outcome)
+                    ? withCheckEnded(outcome)
                     : new Backups(
                             Optional.empty(),
                             Optional.of(outcome),
@@ -274,7 +274,7 @@ public record Volume(
                             checks);
         }
 
-        public Backups checked(Outcome outcome) {
+        public Backups withCheckEnded(Outcome outcome) {
             var next = new Checks(
                     Optional.of(outcome),
                     outcome.isGood() ? Optional.of(outcome) : checks.flatMap(Checks::lastGood),
@@ -282,11 +282,11 @@ public record Volume(
             return new Backups(Optional.empty(), last, lastGood, settledUntil, Optional.of(next));
         }
 
-        public Backups settled(Optional<Instant> until) {
+        public Backups withSettledUntil(Optional<Instant> until) {
             return new Backups(current, last, lastGood, until, checks);
         }
 
-        public Backups checksSettled(Optional<Instant> until) {
+        public Backups withChecksSettledUntil(Optional<Instant> until) {
             return until.equals(checks.flatMap(Checks::settledUntil))
                     ? this
                     : new Backups(
@@ -345,7 +345,7 @@ public record Volume(
     }
 
     /// A volume that has no owner yet.
-    public static Volume named(Id<Volume> id, String name, Map<String, String> labels) {
+    public static Volume create(Id<Volume> id, String name, Map<String, String> labels) {
         return new Volume(
                 id,
                 Meta.UNSTAMPED,
@@ -423,28 +423,28 @@ public record Volume(
         if (owner().isPresent()) {
             throw new IllegalStateException("volume %s belongs to %s".formatted(name, owner().get()));
         }
-        return at(home.next(Optional.of(node), "", false), 0);
+        return withNewEpoch(home.nextEpoch(Optional.of(node), "", false), 0);
     }
 
     /// It has no owner any more. The former one keeps its copy under another name.
-    public Volume givenUp() {
-        return at(home.next(Optional.empty(), "", false), 0);
+    public Volume withoutOwner() {
+        return withNewEpoch(home.nextEpoch(Optional.empty(), "", false), 0);
     }
 
     /// The copy of the present transfer becomes the volume.
-    public Volume handedOver(Node target, Instant now) {
+    public Volume completeTransfer(Node target, Instant now) {
         Transfer done = transfer().orElseThrow();
-        Ownership next = home.next(Optional.of(target), done.id(), done.backup().isEmpty());
-        return at(next, condition.sizeBytes())
-                .withStandbys(standbys().following(next.node(), done.backup().isEmpty()))
-                .transferEnded("", now);
+        Ownership next = home.nextEpoch(Optional.of(target), done.id(), done.backup().isEmpty());
+        return withNewEpoch(next, condition.sizeBytes())
+                .withStandbys(standbys().forNewEpoch(next.node(), done.backup().isEmpty()))
+                .withTransferEnded("", now);
     }
 
     /// The copy of its standby becomes the volume. The previous owner keeps its own under another name.
     ///
     /// @param request the id of the user's request; empty if the leader has decided
     /// @param loss the time from the copy to the last possible write
-    public Volume takenOver(Node target, String request, Duration loss, Instant now) {
+    public Volume failOverTo(Node target, String request, Duration loss, Instant now) {
         Standby used = standby().orElseThrow();
         var takeover = new Standby.Failover(
                 now,
@@ -453,14 +453,14 @@ public record Volume(
                 target.hostname(),
                 request.isEmpty(),
                 Optional.of(loss));
-        return at(home.next(Optional.of(target), used.id(), false), condition.sizeBytes())
+        return withNewEpoch(home.nextEpoch(Optional.of(target), used.id(), false), condition.sizeBytes())
                 .withStandbys(new Standbys(
                         Optional.empty(),
                         standbys().previous(),
                         Optional.of(takeover),
                         Optional.empty(),
                         Optional.empty()))
-                .transferEnded(new Outcome(
+                .withTransferEnded(new Outcome(
                         request.isEmpty() ? used.id() : request,
                         now,
                         "",
@@ -468,24 +468,24 @@ public record Volume(
     }
 
     /// Ends a handover: the standby has all writes, and becomes the volume.
-    public Volume movedToStandby(Node target, Instant now) {
+    public Volume completeHandover(Node target, Instant now) {
         Standby used = standby().orElseThrow();
-        Ownership next = home.next(Optional.of(target), used.id(), true);
-        return at(next, condition.sizeBytes())
-                .withStandbys(standbys().without(used::equals).following(next.node(), true))
-                .transferEnded("", now);
+        Ownership next = home.nextEpoch(Optional.of(target), used.id(), true);
+        return withNewEpoch(next, condition.sizeBytes())
+                .withStandbys(standbys().without(used::equals).forNewEpoch(next.node(), true))
+                .withTransferEnded("", now);
     }
 
     /// Undoes a failover: the copy that the previous owner has kept becomes the volume again.
-    public Volume failedBack(Node target, String transfer, Instant now) {
-        return at(home.next(Optional.of(target), Ownership.FAILBACK, false), condition.sizeBytes())
-                .transferEnded(new Outcome(transfer, now, "", target.id().value()));
+    public Volume failBackTo(Node target, String transfer, Instant now) {
+        return withNewEpoch(home.nextEpoch(Optional.of(target), Ownership.FAILBACK, false), condition.sizeBytes())
+                .withTransferEnded(new Outcome(transfer, now, "", target.id().value()));
     }
 
     /// Ends an attempt to undo a failover. That leaves no outcome, because no user waits for one.
     ///
     /// @param next the offer that remains; empty makes the failover final
-    public Volume failbackEnded(Optional<Standbys.Failback> next) {
+    public Volume withFailbackEnded(Optional<Standbys.Failback> next) {
         return withTransfers(new Transfers(
                         transfer().filter(transfer -> !transfer.isFailback()), transfers.last(), transfers.standbys()))
                 .withStandbys(standbys().withFailback(next));
@@ -495,33 +495,34 @@ public record Volume(
         return withStandbys(standbys().withLastWriteAt(next));
     }
 
-    private Volume at(Ownership next, long sizeBytes) {
+    private Volume withNewEpoch(Ownership next, long sizeBytes) {
         return withHome(next)
                 .withCondition(new Condition(State.EXPECTED, sizeBytes, ""))
-                .withStandbys(standbys().following(next.node(), false));
+                .withStandbys(standbys().forNewEpoch(next.node(), false));
     }
 
     /// The owner's copy has a higher epoch, because the swarm's state was restored from an older backup.
-    public Volume caughtUp(long epoch) {
+    public Volume withEpochAtLeast(long epoch) {
         long latest = Math.max(epoch, home.epoch());
         return withHome(
                 new Ownership(home.node(), home.hostname(), latest, home.arrival(), home.former(), home.isRestored()));
     }
 
     /// The swarm's state was restored from a backup, and the volume may have changed its node since.
-    public Volume restored() {
+    public Volume markStateRestored() {
         return withHome(new Ownership(home.node(), home.hostname(), home.epoch(), home.arrival(), home.former(), true));
     }
 
-    /// After [#restored], a node has the copy of a later epoch. The present owner keeps its own under another name.
-    public Volume foundOn(Node node, long epoch) {
-        return at(home.next(Optional.of(node), "", false), condition.sizeBytes())
-                .caughtUp(epoch)
-                .restored();
+    /// After [#markStateRestored], a node has the copy of a later epoch. The present owner keeps its own under
+    /// another name.
+    public Volume withNewerCopyOn(Node node, long epoch) {
+        return withNewEpoch(home.nextEpoch(Optional.of(node), "", false), condition.sizeBytes())
+                .withEpochAtLeast(epoch)
+                .markStateRestored();
     }
 
     /// A former owner has set its copy aside, or is no longer in the swarm.
-    public Volume releasedBy(Id<Node> node) {
+    public Volume withoutPreviousOwner(Id<Node> node) {
         List<PreviousOwner> rest = home.former().stream()
                 .filter(owner -> !owner.node().equals(node))
                 .toList();
@@ -537,20 +538,20 @@ public record Volume(
     }
 
     /// @param error empty if the transfer has succeeded
-    public Volume transferEnded(String error, Instant now) {
+    public Volume withTransferEnded(String error, Instant now) {
         Transfer over = transfer().orElseThrow();
-        return transferEnded(new Outcome(over.id(), now, error, over.target().value()));
+        return withTransferEnded(new Outcome(over.id(), now, error, over.target().value()));
     }
 
-    public Volume transferEnded(Outcome outcome) {
+    public Volume withTransferEnded(Outcome outcome) {
         if (!outcome.isGood() && transfer().filter(Transfer::isFailback).isPresent()) {
-            return failbackEnded(Optional.empty());
+            return withFailbackEnded(Optional.empty());
         }
         return withTransfers(new Transfers(Optional.empty(), Optional.of(outcome), transfers.standbys()));
     }
 
     public Volume withStandby(Standby next) {
-        return withStandbys(standbys().with(next));
+        return withStandbys(standbys().withCurrent(next));
     }
 
     public Volume withStandbys(Standbys next) {
@@ -579,7 +580,7 @@ public record Volume(
     }
 
     @Override
-    public Volume stamped(Meta stamp) {
+    public Volume withMeta(Meta stamp) {
         return new Volume(id, stamp, name, labels, home, condition, transfers, backups, addresses);
     }
 }

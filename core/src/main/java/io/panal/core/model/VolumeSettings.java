@@ -19,7 +19,7 @@ public record VolumeSettings(Settings settings) {
                     "daily=7",
                     "(last|hourly|daily|weekly|monthly|yearly)=[1-9][0-9]{0,5}")
             .list()
-            .map(VolumeSettings::retention);
+            .map(VolumeSettings::parseRetention);
 
     /// Takes only what managers set, because a node chooses its host name and its engine's labels itself.
     static final ValueType<List<String>> NODE_CONSTRAINTS = ValueType.text(
@@ -63,7 +63,7 @@ public record VolumeSettings(Settings settings) {
         return of(volume.labels());
     }
 
-    static void check(Settings settings) {
+    static void validate(Settings settings) {
         boolean hasDump = settings.find(Label.BACKUP_DUMP).isPresent();
         settings.find(Label.BACKUP_BY)
                 .ifPresent(method -> settings.require(
@@ -97,25 +97,25 @@ public record VolumeSettings(Settings settings) {
         return settings.find(Label.VOLUME_STANDBY);
     }
 
-    public boolean takesOverByItself() {
+    public boolean hasAutomaticFailover() {
         return standbyInterval().isPresent() && settings.value(Label.VOLUME_TAKEOVER) == FailoverMode.AUTO;
     }
 
     /// The name of the secret with restic's settings.
     public String repository() {
-        return text(Label.BACKUP_TO);
+        return stringValue(Label.BACKUP_TO);
     }
 
-    public String text(Setting<String> setting) {
+    public String stringValue(Setting<String> setting) {
         return settings.find(setting).orElse("");
     }
 
     public Optional<Cron> schedule() {
-        return settings.find(Label.BACKUP_SCHEDULE).map(cron -> cron.in(settings.value(Label.BACKUP_TIMEZONE)));
+        return settings.find(Label.BACKUP_SCHEDULE).map(cron -> cron.withZone(settings.value(Label.BACKUP_TIMEZONE)));
     }
 
     public Optional<Cron> verification() {
-        return settings.find(Label.BACKUP_VERIFY).map(cron -> cron.in(settings.value(Label.BACKUP_TIMEZONE)));
+        return settings.find(Label.BACKUP_VERIFY).map(cron -> cron.withZone(settings.value(Label.BACKUP_TIMEZONE)));
     }
 
     /// Empty for a snapshot on btrfs, and a pause elsewhere. If stored labels contradict each other, the dump wins.
@@ -134,7 +134,7 @@ public record VolumeSettings(Settings settings) {
         return settings.find(Label.BACKUP_KEEP).orElse(Map.of());
     }
 
-    private static Map<String, Integer> retention(List<String> rules) {
+    private static Map<String, Integer> parseRetention(List<String> rules) {
         if (rules.isEmpty()) {
             throw new IllegalArgumentException("write at least one rule, such as daily=7");
         }

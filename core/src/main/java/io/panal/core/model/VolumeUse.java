@@ -67,7 +67,7 @@ public record VolumeUse(
     /// Says which volumes a service now mounts at another path. Each sentence continues "service NAME ...".
     ///
     /// @param previous the volumes' names by their paths in the container
-    public static List<String> displaced(Map<String, String> previous, Map<String, String> next) {
+    public static List<String> movedMountWarnings(Map<String, String> previous, Map<String, String> next) {
         return previous.entrySet().stream()
                 .filter(was -> !was.getValue().isEmpty()
                         && next.containsValue(was.getValue())
@@ -80,7 +80,7 @@ public record VolumeUse(
     /// Says which volumes get other driver options in vain. Each sentence continues "service NAME ...".
     ///
     /// @param previous the options by the volumes' names
-    public static List<String> reconfigured(
+    public static List<String> changedOptionsWarnings(
             Map<String, Map<String, String>> previous, Map<String, Map<String, String>> next) {
         return previous.entrySet().stream()
                 .filter(was -> !was.getKey().isEmpty()
@@ -93,7 +93,7 @@ public record VolumeUse(
 
     /// The host's directory in which a volume with `o: bind` keeps a task's data, unless a label lets the task leave
     /// it.
-    public static Optional<String> boundData(ContainerSpec.Mount mount) {
+    public static Optional<String> writableBindDirectory(ContainerSpec.Mount mount) {
         boolean isKept = !mount.readOnly()
                 && mount.volumeOptions()
                         .filter(options -> allowsPinning(options.labels()))
@@ -117,7 +117,7 @@ public record VolumeUse(
     }
 
     /// Whether the text is a valid name for a volume.
-    public static boolean isName(String name) {
+    public static boolean isValidName(String name) {
         return NAME.matcher(name).matches();
     }
 
@@ -127,18 +127,18 @@ public record VolumeUse(
     }
 
     /// Whether the labels of a volume allow several tasks to write to it at once.
-    public static boolean allowsWriters(Map<String, String> labels) {
+    public static boolean allowsManyWriters(Map<String, String> labels) {
         return Settings.of(labels, LabelPlace.VOLUME).value(Label.VOLUME_WRITERS) == VolumeSettings.Writers.MANY;
     }
 
     /// Whether several tasks write under this name, each on its own node, without a label that asks for that.
     public boolean isScattered() {
-        return isWritable && !isPinned && allowsPinning(labels) && !allowsWriters(labels);
+        return isWritable && !isPinned && allowsPinning(labels) && !allowsManyWriters(labels);
     }
 
     /// Whether no other task of its service may have the volume while this one runs.
     public boolean isExclusive() {
-        return isPinned && isWritable && !allowsWriters(labels);
+        return isPinned && isWritable && !allowsManyWriters(labels);
     }
 
     public static boolean isNamedAndLocal(ContainerSpec.Mount mount) {
@@ -164,12 +164,12 @@ public record VolumeUse(
         boolean isMovable =
                 allowsPinning(labels) && (hasSlots || service.spec().mode() instanceof ServiceSpec.Mode.ReplicatedJob);
         boolean isPinned =
-                isMovable && (common.isEmpty() || hasOneTask(service.spec().mode()) || allowsWriters(labels));
+                isMovable && (common.isEmpty() || hasOneTask(service.spec().mode()) || allowsManyWriters(labels));
         return common.or(() -> TaskTemplate.ofSlot(service, hasSlots ? slot : 0).expand(mount.source()))
-                .filter(name -> name.length() <= mount.source().length() + GROWTH_MAX && isName(name))
+                .filter(name -> name.length() <= mount.source().length() + GROWTH_MAX && isValidName(name))
                 .map(name -> new VolumeUse(
                         name,
-                        filled(labels, service, hasSlots ? slot : 0),
+                        expandLabels(labels, service, hasSlots ? slot : 0),
                         !mount.readOnly(),
                         common.isEmpty(),
                         isPinned,
@@ -177,7 +177,7 @@ public record VolumeUse(
     }
 
     /// A pinned volume outlives its tasks, so placeholders of a task or node stay as they are.
-    private static Map<String, String> filled(Map<String, String> labels, Service service, int slot) {
+    private static Map<String, String> expandLabels(Map<String, String> labels, Service service, int slot) {
         if (labels.values().stream().noneMatch(value -> value.contains("{{"))) {
             return labels;
         }

@@ -38,7 +38,7 @@ public record Voters(long generation, Map<Id<Node>, String> members, Set<Id<Node
         return Optional.ofNullable(members.get(node)).map(member -> new Membership.LogId(member, generation));
     }
 
-    public List<Id<Node>> without(Id<Node> node) {
+    public List<Id<Node>> nodesExcept(Id<Node> node) {
         return members.keySet().stream().filter(other -> !other.equals(node)).toList();
     }
 

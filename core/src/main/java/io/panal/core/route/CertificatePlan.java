@@ -43,19 +43,19 @@ public record CertificatePlan(
     private static final Duration LONGEST_COUNTED_WAIT = Duration.ofHours(6);
     private static final int REASON_CHARACTERS_MAX = 400;
 
-    /// @param present the certificate as it is stored, or [Certificate#requested]
+    /// @param present the certificate as it is stored, or [Certificate#forHost]
     public record Job(Certificate present, CertificateSource source) {
         /// The record after a failed attempt. Each failure in a row doubles the wait.
         ///
         /// @param isCounted whether the authority has refused
         /// @param earliest the time that the authority names for the next attempt
-        public Certificate failed(String reason, boolean isCounted, Instant now, Optional<Instant> earliest) {
+        public Certificate recordFailure(String reason, boolean isCounted, Instant now, Optional<Instant> earliest) {
             Optional<Certificate.Failure> previous = present.failure()
                     .filter(failure -> failure.source().equals(source.key()) && (failure.isCounted() || !isCounted));
             int count = previous.map(Certificate.Failure::count).orElse(0) + 1;
             Duration wait = (isCounted ? FIRST_COUNTED_WAIT : FIRST_WAIT).multipliedBy(1L << Math.min(count - 1, 20));
             Instant retryAt = now.plus(Collections.min(List.of(wait, isCounted ? LONGEST_COUNTED_WAIT : LONGEST_WAIT)));
-            return present.failed(new Certificate.Failure(
+            return present.withFailure(new Certificate.Failure(
                     source.key(),
                     Printable.line(reason, REASON_CHARACTERS_MAX),
                     count,
@@ -64,14 +64,14 @@ public record CertificatePlan(
         }
 
         /// The certificate that this source has given.
-        public Optional<Certificate.Issued> issued() {
+        public Optional<Certificate.Issued> certificateFromSource() {
             return present.issued().filter(issued -> issued.source().equals(source.key()));
         }
 
         /// Whether the swarm has made it while the leader's clock was ahead.
         private boolean isNotYetValid(Instant now) {
             return source instanceof CertificateSource.PrivateCa
-                    && issued().filter(issued -> issued.end()
+                    && certificateFromSource().filter(issued -> issued.end()
                                     .minus(LOCAL_VALIDITY)
                                     .minus(BACKDATING)
                                     .isAfter(now))
@@ -79,13 +79,13 @@ public record CertificatePlan(
         }
 
         private Optional<Instant> obtainAt(Instant now) {
-            Optional<Instant> due = issued().isEmpty()
+            Optional<Instant> due = certificateFromSource().isEmpty()
                             || isNotYetValid(now)
                             || present.order()
                                     .filter(order -> order.source().equals(source.key()))
                                     .isPresent()
                     ? Optional.of(Instant.EPOCH)
-                    : issued().flatMap(issued -> issued.renewal().at());
+                    : certificateFromSource().flatMap(issued -> issued.renewal().at());
             Optional<Instant> retry = present.failure()
                     .filter(failure -> failure.source().equals(source.key()))
                     .map(Certificate.Failure::retryAt)
@@ -102,9 +102,9 @@ public record CertificatePlan(
         hosts.forEach((host, source) -> {
             if (!(source instanceof CertificateSource.None)) {
                 var job = new Job(
-                        view.certificates().find(new Id<>(host)).orElseGet(() -> Certificate.requested(host)), source);
+                        view.certificates().find(new Id<>(host)).orElseGet(() -> Certificate.forHost(host)), source);
                 Optional<Instant> askAt =
-                        job.issued().flatMap(issued -> issued.renewal().askAt());
+                        job.certificateFromSource().flatMap(issued -> issued.renewal().askAt());
                 if (isDue(job.obtainAt(now), now, times)) {
                     obtain.add(job);
                 } else if (isDue(askAt, now, times)) {
@@ -148,7 +148,7 @@ public record CertificatePlan(
     }
 
     /// When to renew if the authority does not say: after two thirds of the validity.
-    public static Instant usualRenewal(Instant begin, Instant end) {
+    public static Instant defaultRenewalTime(Instant begin, Instant end) {
         return end.minus(Duration.between(begin, end).dividedBy(3));
     }
 }

@@ -42,7 +42,7 @@ public final class GuardChanges {
 
     private static Guards guards(ServiceSpec spec, View view) {
         return new Guards(
-                Routes.served(spec, view).routes().stream()
+                Routes.resolve(spec, view).routes().stream()
                         .filter(Route::isGuarded)
                         .toList(),
                 view.httpsSettings().readsTraefikLabels() ? TraefikMiddleware.allOf(spec.labels()) : Map.of());
@@ -53,6 +53,6 @@ public final class GuardChanges {
                 ? node.conditions().stream()
                         .anyMatch(condition -> condition.kind() == Condition.Kind.ROUTES
                                 && condition.subject().isEmpty())
-                : !node.status().is(Node.Reason.LEFT);
+                : !node.status().hasReason(Node.Reason.LEFT);
     }
 }

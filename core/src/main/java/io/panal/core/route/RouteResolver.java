@@ -40,11 +40,11 @@ public record RouteResolver(
     /// No service can have such a name.
     private static final String UNKNOWN = "?";
 
-    public static RouteResolver among(List<ServiceSpec> all, HttpsSettings settings) {
-        return among(all, settings, TraefikFiles.NONE);
+    public static RouteResolver forServices(List<ServiceSpec> all, HttpsSettings settings) {
+        return forServices(all, settings, TraefikFiles.NONE);
     }
 
-    public static RouteResolver among(List<ServiceSpec> all, HttpsSettings settings, TraefikFiles files) {
+    public static RouteResolver forServices(List<ServiceSpec> all, HttpsSettings settings, TraefikFiles files) {
         Map<List<?>, List<ServiceSpec>> index = new LinkedHashMap<>();
         for (RouteLink link : RouteLink.values()) {
             all.forEach(spec -> link.namesOf(spec)
@@ -66,12 +66,12 @@ public record RouteResolver(
     ///
     /// @param users the lines of the secret in [Label#HTTPS_USERS]
     public RouteClaim resolve(ServiceSpec spec, List<String> users) {
-        RouteClaim claim = new TraefikEntryPoints(settings, files).admitted(spec, isConfined);
+        RouteClaim claim = new TraefikEntryPoints(settings, files).effectiveClaim(spec, isConfined);
         if (claim.routes().isEmpty()) {
             return claim;
         }
         try {
-            Route.requireWeight(claim.routes().size() * Route.weight(users.stream()));
+            Route.validateTotalRuleSize(claim.routes().size() * Route.totalLength(users.stream()));
             RouteClaim complete = claim.isOfTraefik() ? new TraefikRoutes(this, spec).resolve(claim) : claim;
             List<Route> routes = claim.isOfTraefik()
                     ? complete.routes()
@@ -79,7 +79,7 @@ public record RouteResolver(
                             .map(route -> route.withRules(route.rules().stream()
                                     .map(rule -> rule instanceof RouteRule.Passwords passwords
                                             ? new RouteRule.Passwords(users, passwords.realm(), passwords.userHeader())
-                                            : located(rule, Optional.of(spec)))
+                                            : resolveAuthRule(rule, Optional.of(spec)))
                                     .toList()))
                             .toList();
             String problem = authServices(routes)
@@ -102,7 +102,7 @@ public record RouteResolver(
                     claim.routers(),
                     complete.warnings());
         } catch (IllegalArgumentException wrong) {
-            return claim.refused(String.valueOf(wrong.getMessage()));
+            return claim.withRejection(String.valueOf(wrong.getMessage()));
         }
     }
 
@@ -118,12 +118,12 @@ public record RouteResolver(
     }
 
     /// @param asker the service whose labels have the rule; without one, only a full name counts
-    RouteRule located(RouteRule rule, Optional<ServiceSpec> asker) {
+    RouteRule resolveAuthRule(RouteRule rule, Optional<ServiceSpec> asker) {
         if (!(rule instanceof RouteRule.ForwardAuth auth)) {
             return rule;
         }
         Optional<String> found = asker.isPresent()
-                ? authService(auth.service(), asker.get())
+                ? resolveAuthService(auth.service(), asker.get())
                 : services.apply(RouteLink.IS_CALLED, auth.service()).stream()
                         .map(ServiceSpec::name)
                         .filter(auth.service()::equals)
@@ -133,7 +133,7 @@ public record RouteResolver(
 
     /// The full name of the service that another one calls so: in its stack, in the swarm, or else in its
     /// networks.
-    public Optional<String> authService(String name, ServiceSpec asker) {
+    public Optional<String> resolveAuthService(String name, ServiceSpec asker) {
         List<ServiceSpec> called = services.apply(RouteLink.IS_CALLED, name).stream()
                 .filter(other -> reaches.test(asker, other))
                 .toList();

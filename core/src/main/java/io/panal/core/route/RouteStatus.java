@@ -41,7 +41,7 @@ public record RouteStatus(
     private static final Duration LEAST_LIFE_OF_OWN = Duration.ofDays(14);
 
     /// Why the route has no certificate, or needs another one. One that is on its way is no trouble.
-    public Optional<String> trouble(Instant now) {
+    public Optional<String> findProblem(Instant now) {
         if (!problem.isEmpty()) {
             return Optional.of(problem);
         }
@@ -57,22 +57,22 @@ public record RouteStatus(
         NavigableMap<String, CertificateSource> hosts = Routes.hosts(view);
         List<RouteStatus> all = new ArrayList<>();
         for (Service service : Routes.claimants(view)) {
-            RouteClaim claim = Routes.served(service.spec(), view);
+            RouteClaim claim = Routes.resolve(service.spec(), view);
             if (!claim.problem().isEmpty() && claim.routes().isEmpty()) {
                 all.add(new RouteStatus(
                         "", service.spec().name(), 0, 0, "", Optional.empty(), false, claim.problem(), false));
             }
-            long ready = ready(service, view);
+            long ready = countReadyTasks(service, view);
             for (Route route : claim.routes()) {
                 var job = new CertificatePlan.Job(
                         view.certificates()
                                 .find(new Id<>(route.certificateHost()))
-                                .orElseGet(() -> Certificate.requested(route.certificateHost())),
+                                .orElseGet(() -> Certificate.forHost(route.certificateHost())),
                         Objects.requireNonNull(hosts.get(route.certificateHost())));
                 RouteStatus status = of(route, service, ready, job);
                 boolean lacksStickiness =
                         status.problem().isEmpty() && claim.problem().equals(RouteClaim.NOT_STICKY);
-                all.add(closedByAuth(route, claim, view)
+                all.add(authServiceProblem(route, claim, view)
                         .or(() -> lacksStickiness ? Optional.of(claim.problem()) : Optional.empty())
                         .map(status::withProblem)
                         .orElse(status));
@@ -86,10 +86,10 @@ public record RouteStatus(
         return new RouteStatus(name, service, port, ready, issuer, end, isUserSupplied, reason, asleep);
     }
 
-    private static Optional<String> closedByAuth(Route route, RouteClaim claim, View view) {
+    private static Optional<String> authServiceProblem(Route route, RouteClaim claim, View view) {
         return RouteResolver.authServices(List.of(route))
                 .filter(name -> view.serviceNamed(name)
-                        .filter(auth -> ready(auth, view) > 0 || RoutedTasks.isReplacing(auth, view))
+                        .filter(auth -> countReadyTasks(auth, view) > 0 || RoutedTasks.isReplacing(auth, view))
                         .isEmpty())
                 .findFirst()
                 .map(name -> view.serviceNamed(name).isPresent()
@@ -97,7 +97,7 @@ public record RouteStatus(
                         : claim.problem());
     }
 
-    private static long ready(Service service, View view) {
+    private static long countReadyTasks(Service service, View view) {
         Optional<Id<Network>> ingress = view.ingress().map(Network::id);
         return view.tasksOf(service.id()).stream()
                 .filter(task -> task.isDesired() && task.status().state() == TaskState.RUNNING)

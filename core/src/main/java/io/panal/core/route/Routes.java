@@ -36,40 +36,40 @@ import java.util.stream.Stream;
 public final class Routes {
     private Routes() {}
 
-    /// The names that a service has reserved. Their rules are incomplete, so no node may get them: see [#served].
+    /// The names that a service has reserved. Their rules are incomplete, so no node may get them: see [#resolve].
     ///
     /// Empty if the labels ask for none, are not understood, or are Traefik's and the swarm does not read those.
     public static List<Route> of(ServiceSpec spec, View view) {
         RouteClaim claim = spec.routeClaim();
         return claim.routes().isEmpty() && !isTargetOfFiles(spec, view)
                 ? List.of()
-                : new TraefikEntryPoints(view.httpsSettings(), filesInUse(view))
-                        .admitted(spec, isConfined(spec, view))
+                : new TraefikEntryPoints(view.httpsSettings(), activeTraefikFiles(view))
+                        .effectiveClaim(spec, isConfined(spec, view))
                         .routes();
     }
 
     /// The routes that nodes serve for a service, or why they serve none.
-    public static RouteClaim served(ServiceSpec spec, View view) {
+    public static RouteClaim resolve(ServiceSpec spec, View view) {
         RouteClaim claim = resolver(spec, view).resolve(spec, users(spec, view));
         if (!claim.isOfTraefik()) {
             return claim;
         }
         if (traefikFiles(view.httpsSettings(), view).isEmpty()) {
-            return claim.refused("the secret with Traefik's files is lost: run `panal route settings --traefik-file`");
+            return claim.withRejection("the secret with Traefik's files is lost: run `panal route settings --traefik-file`");
         }
         boolean isExtended =
                 isTargetOfFiles(spec, view) || claim.routes().stream().anyMatch(Route::hasExtendedName);
         Optional<String> release = isExtended ? Optional.of(Route.EXTENDED_RELEASE) : Release.neededBy(claim.routes());
         return release.filter(view::hasNodeOlderThan)
                 .map("its routers or middlewares need Panal %s on all nodes"::formatted)
-                .or(() -> release.filter(Route.EXTENDED_RELEASE::equals).flatMap(_ -> findClash(spec, claim, view)))
-                .map(claim::refused)
+                .or(() -> release.filter(Route.EXTENDED_RELEASE::equals).flatMap(_ -> findRouteConflict(spec, claim, view)))
+                .map(claim::withRejection)
                 .orElse(claim);
     }
 
     /// Finds a route that another service has too. An older release reserved no names for labels that it did not
     /// understand, so it may have accepted both services.
-    private static Optional<String> findClash(ServiceSpec spec, RouteClaim claim, View view) {
+    private static Optional<String> findRouteConflict(ServiceSpec spec, RouteClaim claim, View view) {
         Set<String> keys = claim.routes().stream()
                 .flatMap(route -> route.keys().stream())
                 .collect(Collectors.toCollection(TreeSet::new));
@@ -95,7 +95,7 @@ public final class Routes {
 
     /// Returns the services that may have a route for a host. A service may appear twice.
     public static Stream<Service> claimants(String host, View view) {
-        return Stream.concat(view.servicesClaiming(host).stream(), targetsOfFiles(view));
+        return Stream.concat(view.servicesClaimingHost(host).stream(), targetsOfFiles(view));
     }
 
     /// Returns whether any service asks for routes, or gets some from Traefik's files.
@@ -106,14 +106,14 @@ public final class Routes {
 
     /// Returns the services to which the routers in Traefik's files lead.
     public static Stream<Service> targetsOfFiles(View view) {
-        return filesInUse(view).targets().values().stream()
+        return activeTraefikFiles(view).targets().values().stream()
                 .distinct()
                 .flatMap(name -> view.serviceNamed(name).stream());
     }
 
     /// Returns whether a router in Traefik's files leads to a service.
     public static boolean isTargetOfFiles(ServiceSpec spec, View view) {
-        return filesInUse(view).targets().containsValue(spec.name());
+        return activeTraefikFiles(view).targets().containsValue(spec.name());
     }
 
     private static boolean isConfined(ServiceSpec spec, View view) {
@@ -130,7 +130,7 @@ public final class Routes {
                         .flatMap(settings::traefikFiles);
     }
 
-    private static TraefikFiles filesInUse(View view) {
+    private static TraefikFiles activeTraefikFiles(View view) {
         HttpsSettings settings = view.httpsSettings();
         return settings.readsTraefikLabels()
                 ? traefikFiles(settings, view).orElse(TraefikFiles.NONE)
@@ -146,7 +146,7 @@ public final class Routes {
                 || (!other.isConfined() && !isConfined);
         return new RouteResolver(
                 view.httpsSettings(),
-                filesInUse(view),
+                activeTraefikFiles(view),
                 (link, name) -> view.servicesLinked(link, name).stream()
                         .filter(other -> link == RouteLink.COVERS
                                 || (link == RouteLink.IS_CALLED
@@ -155,7 +155,7 @@ public final class Routes {
                         .map(Service::spec)
                         .toList(),
                 (writer, other) -> view.serviceNamed(writer.name()).stream()
-                        .allMatch(service -> ServiceBindings.reaches(service, other, view)),
+                        .allMatch(service -> ServiceBindings.mayReference(service, other, view)),
                 (link, name) -> view.servicesLinked(link, name).stream()
                         .filter(other -> !other.isConfined())
                         .map(Service::spec)
@@ -181,22 +181,22 @@ public final class Routes {
 
     /// The ports at which proxies ask a service about the requests of others, in their order.
     public static List<Integer> authPorts(ServiceSpec spec, View view) {
-        Stream<ServiceSpec> askers = hasClaimants(view) ? askers(spec, view) : Stream.empty();
+        Stream<ServiceSpec> askers = hasClaimants(view) ? authReferrers(spec, view) : Stream.empty();
         Stream<Integer> ofLabels = askers.flatMap(asker ->
                         RouteClaim.authServices(
                                         asker.labels(), view.httpsSettings().readsTraefikLabels())
                                 .stream()
                                 .filter(auth -> resolver(asker, view)
-                                        .authService(auth.service(), asker)
+                                        .resolveAuthService(auth.service(), asker)
                                         .equals(Optional.of(spec.name()))))
                 .map(RouteRule.ForwardAuth::port);
-        return Stream.concat(ofLabels, filesInUse(view).authPorts(spec.name()))
+        return Stream.concat(ofLabels, activeTraefikFiles(view).authPorts(spec.name()))
                 .distinct()
                 .sorted()
                 .toList();
     }
 
-    private static Stream<ServiceSpec> askers(ServiceSpec spec, View view) {
+    private static Stream<ServiceSpec> authReferrers(ServiceSpec spec, View view) {
         return RouteLink.IS_CALLED
                 .namesOf(spec)
                 .flatMap(name -> view.servicesLinked(RouteLink.ASKS, name).stream())
@@ -204,7 +204,7 @@ public final class Routes {
     }
 
     /// The services whose [#authPorts] may change with this one.
-    public static Stream<Service> authServicesNear(ServiceSpec spec, View view) {
+    public static Stream<Service> affectedAuthServices(ServiceSpec spec, View view) {
         return Stream.concat(
                         RouteLink.ASKS.namesOf(spec),
                         RouteLink.IS_CALLED
@@ -216,17 +216,17 @@ public final class Routes {
 
     /// The services that the middlewares in Traefik's files ask.
     public static Stream<Service> authServicesOfFiles(View view) {
-        return filesInUse(view).middlewares().values().stream()
+        return activeTraefikFiles(view).middlewares().values().stream()
                 .flatMap(middleware -> middleware.authService().stream())
                 .flatMap(auth -> view.serviceNamed(auth.service()).stream());
     }
 
     /// Whether the routes of other hosts may change with this service.
-    public static boolean isShared(ServiceSpec spec, View view) {
+    public static boolean affectsOtherRoutes(ServiceSpec spec, View view) {
         return RouteLink.DEFINES.namesOf(spec).findAny().isPresent()
                 || RouteLink.COVERS.namesOf(spec).anyMatch(RouteLink.ANY_HOST::equals)
-                || filesInUse(view).authPorts(spec.name()).findAny().isPresent()
-                || askers(spec, view).findAny().isPresent();
+                || activeTraefikFiles(view).authPorts(spec.name()).findAny().isPresent()
+                || authReferrers(spec, view).findAny().isPresent();
     }
 
     /// The host names of all routes, each with the source of its certificate.
@@ -234,8 +234,8 @@ public final class Routes {
         NavigableMap<String, CertificateSource> hosts = new TreeMap<>();
         HttpsSettings settings = view.httpsSettings();
         for (Service service : claimants(view)) {
-            Optional<String> secret = secretOf(service.spec(), view);
-            for (Route route : served(service.spec(), view).routes()) {
+            Optional<String> secret = certificateSecretName(service.spec(), view);
+            for (Route route : resolve(service.spec(), view).routes()) {
                 String host = route.certificateHost();
                 if (secret.isPresent()) {
                     hosts.put(host, CertificateSource.ofSecret(secret.get(), view));
@@ -251,18 +251,18 @@ public final class Routes {
     /// otherwise reach another service: that may be the same application without the password.
     ///
     /// @return their ports mean nothing
-    public static List<Route> closed(View view) {
+    public static List<Route> blockedRoutes(View view) {
         List<Route> open = new ArrayList<>();
         List<Route> claimed = new ArrayList<>();
         for (Service service : claimants(view)) {
-            RouteClaim claim = served(service.spec(), view);
+            RouteClaim claim = resolve(service.spec(), view);
             open.addAll(claim.routes());
             claim.routers().stream()
                     .flatMap(router -> router.routes().stream())
                     .filter(route -> !(route.matchesAnyHost() && service.isConfined()))
                     .forEach(claimed::add);
         }
-        filesInUse(view).routers().values().forEach(router -> claimed.addAll(router.routes()));
+        activeTraefikFiles(view).routers().values().forEach(router -> claimed.addAll(router.routes()));
         Set<String> names = open.stream().map(Route::name).collect(Collectors.toCollection(TreeSet::new));
         Set<String> hosts = open.stream().map(Route::host).collect(Collectors.toCollection(TreeSet::new));
         return claimed.stream()
@@ -279,7 +279,7 @@ public final class Routes {
 
     /// The name of the secret with the service's own certificate: that of its stack, as in a compose file, or else
     /// the name as it is written.
-    public static Optional<String> secretOf(ServiceSpec spec, View view) {
+    public static Optional<String> certificateSecretName(ServiceSpec spec, View view) {
         return spec.settings()
                 .find(Label.HTTPS_CERTIFICATE)
                 .map(name -> view.secretOfLabel(name, spec.labels())

@@ -27,23 +27,23 @@ record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
     /// What counts of a service's claim in this swarm.
     ///
     /// @param isConfined whether a deployer has written the service
-    RouteClaim admitted(ServiceSpec spec, boolean isConfined) {
+    RouteClaim effectiveClaim(ServiceSpec spec, boolean isConfined) {
         RouteClaim ofLabels = spec.routeClaim();
         List<Router> ofFiles = files.routersOf(spec.name());
-        RouteClaim claim = ofLabels.addRouters(ofFiles).under(settings);
+        RouteClaim claim = ofLabels.withFileRouters(ofFiles).effectiveUnder(settings);
         if (!claim.isOfTraefik() || claim.routes().isEmpty()) {
             return claim;
         }
         if (isConfined && (!ofFiles.isEmpty() || claim.hosts().contains(Route.ANY_HOST))) {
-            return claim.refused(
+            return claim.withRejection(
                     "a deployer has written the service, so each of its routers must be in its labels, and name a Host");
         }
-        Optional<String> exclusion = ofLabels.routes().isEmpty() ? Optional.empty() : files.exclusion(spec, settings);
-        List<Router> serving = serving(claim);
+        Optional<String> exclusion = ofLabels.routes().isEmpty() ? Optional.empty() : files.exclusionReason(spec, settings);
+        List<Router> serving = effectiveRouters(claim);
         Optional<String> reason = exclusion.or(() ->
-                serving.stream().flatMap(router -> refusal(router).stream()).findFirst());
+                serving.stream().flatMap(router -> exposureError(router).stream()).findFirst());
         if (reason.isPresent()) {
-            return claim.refused(reason.get());
+            return claim.withRejection(reason.get());
         }
         return claim.routers().stream().anyMatch(this::isPrivate) ? omitPrivateRouters(claim, serving) : claim;
     }
@@ -53,7 +53,7 @@ record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
         List<String> warnings = new ArrayList<>(claim.warnings());
         claim.routers().stream()
                 .filter(this::isPrivate)
-                .flatMap(router -> refusal(router).stream())
+                .flatMap(router -> exposureError(router).stream())
                 .forEach(reason -> warnings.add("one of its routers gets no route, because " + reason));
         List<Route> routes = RouteClaim.ofRouters(serving, List.of()).routes();
         return new RouteClaim(routes, true, "", claim.routers(), warnings);
@@ -66,29 +66,29 @@ record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
 
     /// Panal redirects port 80 itself, so a router there does not count beside another one for its hosts.
     /// A private router does not count beside a public one with TLS.
-    List<Router> serving(RouteClaim claim) {
+    List<Router> effectiveRouters(RouteClaim claim) {
         boolean hasPublicTls = claim.routers().stream()
                 .anyMatch(router -> !router.entryPoints().isEmpty()
                         && !isPrivate(router)
-                        && !isPlain(router)
+                        && !isPlainHttp(router)
                         && !acceptsPlainHttp(router));
         List<Router> routers = claim.routers().stream()
                 .filter(router -> !(hasPublicTls && isPrivate(router)))
                 .toList();
         List<String> secured = routers.stream()
-                .filter(router -> !isPlain(router))
+                .filter(router -> !isPlainHttp(router))
                 .flatMap(router -> router.routes().stream().map(Route::host))
                 .toList();
         return routers.stream()
-                .filter(router -> !isPlain(router)
+                .filter(router -> !isPlainHttp(router)
                         || !router.routes().stream().map(Route::host).allMatch(secured::contains))
                 .toList();
     }
 
     /// Returns whether Traefik may have given a router requests by plain HTTP.
     boolean acceptsPlainHttp(Router router) {
-        boolean isAtPort80 = files.knowsEntryPoints()
-                ? open(router).anyMatch(entry -> entry.port() != 443)
+        boolean isAtPort80 = files.hasEntryPoints()
+                ? publicEntryPoints(router).anyMatch(entry -> entry.port() != 443)
                 : router.entryPoints().isEmpty()
                         || router.entryPoints().stream().anyMatch(List.of("web", "http")::contains);
         return isAtPort80 && !router.hasTls();
@@ -96,7 +96,7 @@ record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
 
     /// Those of all its public entry points, because Panal has one for all.
     List<String> middlewares(Router router) {
-        return open(router)
+        return publicEntryPoints(router)
                 .flatMap(entry -> entry.middlewares().stream())
                 .distinct()
                 .toList();
@@ -104,13 +104,13 @@ record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
 
     /// Whether the other router could get requests that Panal gives to this one.
     boolean competes(Router router, Router other) {
-        if (isPlain(other) && !isPlain(router)) {
+        if (isPlainHttp(other) && !isPlainHttp(router)) {
             return false;
         }
-        List<String> names = names(router);
+        List<String> names = entryPointNames(router);
         return names.isEmpty()
-                || names(other).isEmpty()
-                || names(other).stream().filter(this::isPublic).anyMatch(names::contains);
+                || entryPointNames(other).isEmpty()
+                || entryPointNames(other).stream().filter(this::isPublic).anyMatch(names::contains);
     }
 
     /// @return warnings
@@ -120,13 +120,13 @@ record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
         // Traefik falls back to the default when the routers of a host disagree.
         List<String> names = Stream.concat(
                         Stream.of(router.tlsOptions(), DEFAULT_TLS),
-                        open(router).map(EntryPoint::tlsOptions))
+                        publicEntryPoints(router).map(EntryPoint::tlsOptions))
                 .filter(name -> !name.isEmpty())
                 .map(name -> name.toLowerCase(Locale.ROOT).replace(TraefikFiles.PROVIDER, ""))
                 .toList();
         for (String name : names) {
             boolean isImplied = name.equals(DEFAULT_TLS)
-                    && (files.knowsEntryPoints() || router.tlsOptions().isEmpty());
+                    && (files.hasEntryPoints() || router.tlsOptions().isEmpty());
             String subject = "the TLS options " + Printable.line(name, 100);
             if (!files.tlsOptions().containsKey(name) && !isImplied) {
                 throw new IllegalArgumentException(
@@ -143,39 +143,39 @@ record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
         return warnings;
     }
 
-    private Optional<String> refusal(Router router) {
-        if (open(router).anyMatch(entry -> entry.port() != 80)) {
+    private Optional<String> exposureError(Router router) {
+        if (publicEntryPoints(router).anyMatch(entry -> entry.port() != 80)) {
             return Optional.empty();
         }
         Optional<String> hidden =
-                names(router).stream().filter(name -> !isPublic(name)).findFirst();
+                entryPointNames(router).stream().filter(name -> !isPublic(name)).findFirst();
         boolean isOpenToAll = router.entryPoints().isEmpty()
                 && !router.hasTls()
-                && open(router).anyMatch(entry -> entry.middlewares().isEmpty())
+                && publicEntryPoints(router).anyMatch(entry -> entry.middlewares().isEmpty())
                 && router.middlewares().isEmpty();
         if (hidden.isPresent() && !isOpenToAll) {
             return Optional.of(
                     "the entry point \"%s\" may be private: if everybody may use it, name it with --traefik-entrypoints"
                             .formatted(Printable.line(hidden.get(), 100)));
         }
-        return files.knowsEntryPoints() && open(router).findAny().isEmpty()
+        return files.hasEntryPoints() && publicEntryPoints(router).findAny().isEmpty()
                 ? Optional.of("Traefik does not serve it either: its entry points are missing, or only redirect")
                 : Optional.empty();
     }
 
-    private Stream<EntryPoint> open(Router router) {
-        return names(router).stream().filter(this::isPublic).flatMap(this::find).filter(entry -> !entry.redirects());
+    private Stream<EntryPoint> publicEntryPoints(Router router) {
+        return entryPointNames(router).stream().filter(this::isPublic).flatMap(this::find).filter(entry -> !entry.redirects());
     }
 
-    private boolean isPlain(Router router) {
+    private boolean isPlainHttp(Router router) {
         return !router.hasTls()
-                && names(router).stream().flatMap(this::find).anyMatch(entry -> entry.port() == 80 || entry.redirects())
-                && open(router).allMatch(entry -> entry.port() == 80);
+                && entryPointNames(router).stream().flatMap(this::find).anyMatch(entry -> entry.port() == 80 || entry.redirects())
+                && publicEntryPoints(router).allMatch(entry -> entry.port() == 80);
     }
 
     private boolean isPublic(String name) {
         boolean goesByPorts =
-                files.knowsEntryPoints() && !settings.labels().containsKey(Label.HTTPS_TRAEFIK_ENTRYPOINTS.key());
+                files.hasEntryPoints() && !settings.labels().containsKey(Label.HTTPS_TRAEFIK_ENTRYPOINTS.key());
         return goesByPorts
                 ? find(name).anyMatch(entry -> entry.port() == 80 || entry.port() == 443)
                 : settings.traefikEntryPoints().stream().anyMatch(name::equalsIgnoreCase);
@@ -185,7 +185,7 @@ record TraefikEntryPoints(HttpsSettings settings, TraefikFiles files) {
         return Stream.ofNullable(files.entryPoints().get(name));
     }
 
-    private List<String> names(Router router) {
+    private List<String> entryPointNames(Router router) {
         return router.entryPoints().isEmpty()
                 ? files.entryPoints().entrySet().stream()
                         .filter(entry -> entry.getValue().takesAll())

@@ -57,7 +57,7 @@ final class TraefikRoutes {
         this.entryPoints = new TraefikEntryPoints(resolver.settings(), files);
         Stream<Router> ofLabels = resolver.unconfined().apply(RouteLink.COVERS, RouteLink.ANY_HOST).stream()
                 .filter(service -> service.routeClaim().routers().stream().anyMatch(TraefikRoutes::isHostless))
-                .filter(service -> files.exclusion(service, resolver.settings()).isEmpty())
+                .filter(service -> files.exclusionReason(service, resolver.settings()).isEmpty())
                 .flatMap(service -> service.routeClaim().routers().stream());
         this.hostlessRouters = Stream.concat(ofLabels, files.routers().values().stream())
                 .filter(router -> isHostless(router) && !entryPoints.isPrivate(router))
@@ -73,19 +73,19 @@ final class TraefikRoutes {
         warnings.addAll(claim.warnings());
         files.constraintWarning(spec, resolver.settings()).ifPresent(warnings::add);
         long weight = 0;
-        List<Router> serving = entryPoints.serving(claim);
+        List<Router> serving = entryPoints.effectiveRouters(claim);
         Set<String> namesWithTls = new TreeSet<>();
         serving.stream()
                 .filter(Router::hasTls)
                 .forEach(router -> router.routes().forEach(route -> namesWithTls.add(route.name())));
         for (Router router : serving) {
             warnings.addAll(entryPoints.checkTls(router));
-            List<Definition> middlewares = middlewares(entryPoints.middlewares(router), true);
-            middlewares.addAll(middlewares(router.middlewares(), false));
-            weight += router.routes().size() * Route.weight(middlewares.stream().map(Definition::middleware));
-            Route.requireWeight(weight);
+            List<Definition> middlewares = resolveMiddlewares(entryPoints.middlewares(router), true);
+            middlewares.addAll(resolveMiddlewares(router.middlewares(), false));
+            weight += router.routes().size() * Route.totalLength(middlewares.stream().map(Definition::middleware));
+            Route.validateTotalRuleSize(weight);
             for (Definition used : middlewares) {
-                used.middleware().warning().ifPresent(text -> warnings.add(about(used, text)));
+                used.middleware().warning().ifPresent(text -> warnings.add(formatMiddlewareMessage(used, text)));
             }
             boolean redirects =
                     middlewares.stream().anyMatch(used -> used.middleware().redirectsToHttps());
@@ -115,7 +115,7 @@ final class TraefikRoutes {
 
     /// Checks one route of a router against the other routers, and returns it with all its rules.
     private Route addRules(Route named, Router router, List<Definition> middlewares, boolean hadPlainHttp) {
-        requireVisible(named, router);
+        requireNotShadowed(named, router);
         requireNoGuardElsewhere(named, router);
         requireNoHostlessGuard(named, router);
         List<RouteRule> rules = new ArrayList<>(named.rules());
@@ -211,16 +211,16 @@ final class TraefikRoutes {
     }
 
     /// In Panal the longest path wins, and in Traefik the highest priority. They must agree.
-    private void requireVisible(Route route, Router router) {
+    private void requireNotShadowed(Route route, Router router) {
         String key = route.keys().getFirst();
         // A rule that Panal does not understand may protect any part of what it covers.
-        if (before(router, route, key).anyMatch(other -> !router.middlewares().containsAll(other.middlewares()))) {
+        if (precedingRouters(router, route, key).anyMatch(other -> !router.middlewares().containsAll(other.middlewares()))) {
             throw new IllegalArgumentException(
                     "another router with middlewares comes first for some requests to " + route.name());
         }
         for (int end = route.host().length() + 1; end < key.length(); end++) {
             String shorter = key.substring(0, end);
-            if (before(router, route, shorter).findAny().isPresent()) {
+            if (precedingRouters(router, route, shorter).findAny().isPresent()) {
                 throw new IllegalArgumentException(
                         "in Traefik, the router of %s hides that of %s: give the longer path the higher priority, or remove it"
                                 .formatted(shorter, route.name()));
@@ -228,12 +228,12 @@ final class TraefikRoutes {
         }
     }
 
-    private Stream<Router> before(Router router, Route route, String key) {
+    private Stream<Router> precedingRouters(Router router, Route route, String key) {
         return covering.computeIfAbsent(key, this::routersWith).stream()
                 .filter(other -> !other.route().excludes(route))
                 .map(RouterRoute::router)
                 .filter(other -> other.priority() > router.priority())
-                .filter(other -> !files.knowsEntryPoints() || entryPoints.competes(router, other));
+                .filter(other -> !files.hasEntryPoints() || entryPoints.competes(router, other));
     }
 
     /// A deployer's rule without a host has no effect on anybody.
@@ -247,7 +247,8 @@ final class TraefikRoutes {
                 .toList();
     }
 
-    /// Looks at the routers in files, and at those without a plain host. [Routes#closed] has their longer paths.
+    /// Looks at the routers in files, and at those without a plain host. [Routes#blockedRoutes] has their longer
+    /// paths.
     private void requireNoGuardElsewhere(Route route, Router router) {
         Map<String, Router> others = new LinkedHashMap<>(files.routers());
         for (ServiceSpec service : resolver.unconfined().apply(RouteLink.COVERS, RouteLink.ANY_HOST)) {
@@ -255,7 +256,7 @@ final class TraefikRoutes {
             for (int at = 0; at < routers.size(); at++) {
                 // The state may still have the service's previous spec.
                 boolean isOfThisSpec = service.labels().equals(spec.labels());
-                if (service.name().equals(spec.name()) ? isOfThisSpec : files.knowsEntryPoints()) {
+                if (service.name().equals(spec.name()) ? isOfThisSpec : files.hasEntryPoints()) {
                     others.put("%d of service %s".formatted(at + 1, service.name()), routers.get(at));
                 }
             }
@@ -287,7 +288,7 @@ final class TraefikRoutes {
             List<String> added = other.middlewares().stream()
                     .filter(name -> !router.middlewares().contains(name))
                     .toList();
-            return middlewares(added, true).stream()
+            return resolveMiddlewares(added, true).stream()
                     .flatMap(middleware -> rules(middleware, route))
                     .anyMatch(RouteRule::isGuard);
         } catch (IllegalArgumentException notUnderstood) {
@@ -298,7 +299,7 @@ final class TraefikRoutes {
     /// In their order, with the members of chains.
     ///
     /// @param isImposed whether Traefik's configuration names them, so that no deployer may define them
-    private List<Definition> middlewares(List<String> named, boolean isImposed) {
+    private List<Definition> resolveMiddlewares(List<String> named, boolean isImposed) {
         List<Definition> found = new ArrayList<>();
         Deque<Map.Entry<String, Boolean>> names = new ArrayDeque<>();
         named.forEach(name -> names.add(Map.entry(name, isImposed)));
@@ -309,15 +310,15 @@ final class TraefikRoutes {
             }
             Map.Entry<String, Boolean> next = names.remove();
             Definition definition =
-                    definitions.computeIfAbsent(next.toString(), _ -> definition(next.getKey(), next.getValue()));
+                    definitions.computeIfAbsent(next.toString(), _ -> findDefinition(next.getKey(), next.getValue()));
             found.add(definition);
             boolean imposes = next.getValue() || definition.owner().isEmpty();
-            definition.middleware().members().reversed().forEach(name -> names.push(Map.entry(name, imposes)));
+            definition.middleware().chainMembers().reversed().forEach(name -> names.push(Map.entry(name, imposes)));
         }
         return found;
     }
 
-    private Definition definition(String name, boolean isImposed) {
+    private Definition findDefinition(String name, boolean isImposed) {
         boolean isStored = files.middlewares().containsKey(name) && (isImposed || !resolver.isConfined());
         RouteResolver scope = isImposed || isStored ? resolver.ofAdministrators() : resolver;
         boolean definesIt = scope.isConfined() == resolver.isConfined()
@@ -333,7 +334,7 @@ final class TraefikRoutes {
                     Objects.requireNonNull(files.middlewares().get(name));
             return new Definition(name, stored.withUsers(files.users()), Optional.empty(), scope);
         }
-        if (owners.isEmpty() && !isImposed && !files.knowsEntryPoints() && COMPRESSION_NAMES.contains(name)) {
+        if (owners.isEmpty() && !isImposed && !files.hasEntryPoints() && COMPRESSION_NAMES.contains(name)) {
             warnings.add("no service defines the middleware %s: Panal takes it for compression".formatted(name));
             return new Definition(name, new TraefikMiddleware(Map.of("compress", "true")), Optional.empty(), scope);
         }
@@ -361,14 +362,14 @@ final class TraefikRoutes {
 
     private Stream<RouteRule> rules(Definition definition, Route route) {
         try {
-            return definition.middleware().rules(route.host(), resolver.settings()).stream()
-                    .map(rule -> definition.scope().located(rule, definition.owner()));
+            return definition.middleware().toRules(route.host(), resolver.settings()).stream()
+                    .map(rule -> definition.scope().resolveAuthRule(rule, definition.owner()));
         } catch (IllegalArgumentException wrong) {
-            throw new IllegalArgumentException(about(definition, String.valueOf(wrong.getMessage())), wrong);
+            throw new IllegalArgumentException(formatMiddlewareMessage(definition, String.valueOf(wrong.getMessage())), wrong);
         }
     }
 
-    private static String about(Definition definition, String text) {
+    private static String formatMiddlewareMessage(Definition definition, String text) {
         return "middleware %s: %s".formatted(Printable.line(definition.name(), 100), text);
     }
 }

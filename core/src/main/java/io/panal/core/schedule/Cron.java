@@ -44,7 +44,7 @@ public final class Cron {
     /// @param zone its name in the tz database; empty for UTC
     /// @throws Malformed if the expression or zone is invalid, or no date matches
     public static Cron of(String expression, String zone) {
-        String[] fields = spelledOut(expression.strip()).split("\\s+", -1);
+        String[] fields = expandAlias(expression.strip()).split("\\s+", -1);
         if (fields.length != FIELDS) {
             throw new Malformed("\"%s\" is not a schedule: use five fields (minute, hour, day, month, day of the week),"
                             .formatted(expression)
@@ -54,14 +54,14 @@ public final class Cron {
         for (CronField.Kind kind : CronField.Kind.values()) {
             parsed.add(CronField.of(kind, fields[parsed.size()]));
         }
-        Cron cron = new Cron(parsed, zone(zone));
+        Cron cron = new Cron(parsed, parseZone(zone));
         if (cron.next(Instant.EPOCH).isEmpty()) {
             throw new Malformed("\"%s\" never runs: no month has that day".formatted(expression));
         }
         return cron;
     }
 
-    private static String spelledOut(String expression) {
+    private static String expandAlias(String expression) {
         return switch (expression.toLowerCase(Locale.ROOT)) {
             case "@hourly" -> "0 * * * *";
             case "@daily", "@midnight" -> "0 0 * * *";
@@ -73,12 +73,12 @@ public final class Cron {
     }
 
     /// The same times of day in another zone.
-    public Cron in(ZoneId other) {
+    public Cron withZone(ZoneId other) {
         return new Cron(List.of(minute, hour, day, month, weekday), other);
     }
 
     /// @throws Malformed if the name is neither empty nor in the tz database
-    public static ZoneId zone(String name) {
+    public static ZoneId parseZone(String name) {
         try {
             return name.isEmpty() ? ZoneOffset.UTC : ZoneId.of(name);
         } catch (DateTimeException unknown) {
@@ -92,18 +92,18 @@ public final class Cron {
     public Optional<Instant> next(Instant after) {
         LocalDate first = LocalDate.ofInstant(after, zone);
         return first.datesUntil(first.plusYears(YEARS))
-                .filter(this::isDay)
-                .flatMap(date -> first(date, after).stream())
+                .filter(this::matchesDate)
+                .flatMap(date -> firstRunOn(date, after).stream())
                 .findFirst();
     }
 
     /// Only where clocks change, the order of local times is not that of their instants.
-    private Optional<Instant> first(LocalDate date, Instant after) {
+    private Optional<Instant> firstRunOn(LocalDate date, Instant after) {
         Instant dayBefore = date.minusDays(1).atStartOfDay(zone).toInstant();
         if (Optional.ofNullable(zone.getRules().nextTransition(dayBefore))
                 .filter(change -> change.getInstant().isBefore(dayBefore.plus(Duration.ofDays(3))))
                 .isPresent()) {
-            return times(date).filter(time -> time.isAfter(after)).min(Instant::compareTo);
+            return runsOn(date).filter(time -> time.isAfter(after)).min(Instant::compareTo);
         }
         LocalDateTime shown = LocalDateTime.ofInstant(after, zone);
         int passed = date.equals(shown.toLocalDate()) ? shown.getHour() * 60 + shown.getMinute() : -1;
@@ -117,20 +117,20 @@ public final class Cron {
     }
 
     /// As in crontab(5): if both fields for days are restricted, a day needs to match only one of them.
-    private boolean isDay(LocalDate date) {
-        boolean inMonth = day.holds(date.getDayOfMonth());
-        boolean inWeek = weekday.holds(date.getDayOfWeek().getValue() % 7);
-        boolean isEither = !day.isOpen() && !weekday.isOpen();
-        return month.holds(date.getMonthValue()) && (isEither ? inMonth || inWeek : inMonth && inWeek);
+    private boolean matchesDate(LocalDate date) {
+        boolean inMonth = day.matches(date.getDayOfMonth());
+        boolean inWeek = weekday.matches(date.getDayOfWeek().getValue() % 7);
+        boolean isEither = !day.isWildcard() && !weekday.isWildcard();
+        return month.matches(date.getMonthValue()) && (isEither ? inMonth || inWeek : inMonth && inWeek);
     }
 
-    private Stream<Instant> times(LocalDate date) {
+    private Stream<Instant> runsOn(LocalDate date) {
         return hour.values().stream()
-                .flatMap(at -> minute.values().stream().flatMap(past -> moments(date.atTime(at, past))));
+                .flatMap(at -> minute.values().stream().flatMap(past -> toInstants(date.atTime(at, past))));
     }
 
     /// The instants at which clocks show a local time: one, unless clocks are set forward or back on that day.
-    private Stream<Instant> moments(LocalDateTime shown) {
+    private Stream<Instant> toInstants(LocalDateTime shown) {
         ZoneRules rules = zone.getRules();
         List<ZoneOffset> offsets = rules.getValidOffsets(shown);
         boolean isEveryHour = hour.values().size() == HOURS;

@@ -9,8 +9,8 @@ import java.util.TreeSet;
 
 /// The numbers that match one field of a schedule.
 ///
-/// @param isOpen whether the field began with `*`; see crontab(5) on the two fields for days
-record CronField(NavigableSet<Integer> values, boolean isOpen) {
+/// @param isWildcard whether the field began with `*`; see crontab(5) on the two fields for days
+record CronField(NavigableSet<Integer> values, boolean isWildcard) {
     /// The field's range, and the names of its numbers if they have names.
     enum Kind {
         MINUTE("minute", 0, 59, ""),
@@ -32,7 +32,7 @@ record CronField(NavigableSet<Integer> values, boolean isOpen) {
             this.names = names;
         }
 
-        private int number(String word) {
+        private int parseValue(String word) {
             List<String> named = List.of(names.split(" "));
             int place = word.isEmpty() ? -1 : named.indexOf(word.toLowerCase(Locale.ROOT));
             if (place >= 0) {
@@ -63,7 +63,7 @@ record CronField(NavigableSet<Integer> values, boolean isOpen) {
     static CronField of(Kind kind, String text) {
         NavigableSet<Integer> values = new TreeSet<>();
         for (String part : text.split(",", -1)) {
-            values.addAll(part(kind, part));
+            values.addAll(parseRange(kind, part));
         }
         if (kind == Kind.WEEKDAY && values.remove(7)) {
             values.add(0);
@@ -71,15 +71,15 @@ record CronField(NavigableSet<Integer> values, boolean isOpen) {
         return new CronField(values, text.startsWith("*"));
     }
 
-    private static List<Integer> part(Kind kind, String text) {
+    private static List<Integer> parseRange(Kind kind, String text) {
         String[] stepped = text.split("/", 2);
         String[] range = stepped[0].split("-", 2);
         int last = kind == Kind.WEEKDAY ? 6 : kind.most;
         boolean isAll = stepped[0].equals("*");
-        int from = isAll ? kind.least : kind.number(range[0]);
+        int from = isAll ? kind.least : kind.parseValue(range[0]);
         int to = last;
         if (!isAll && range.length == 2) {
-            to = kind.number(range[1]);
+            to = kind.parseValue(range[1]);
         } else if (!isAll && stepped.length == 1) {
             to = from;
         }
@@ -88,7 +88,7 @@ record CronField(NavigableSet<Integer> values, boolean isOpen) {
         if (to < from) {
             throw new Cron.Malformed("\"%s\" ends before it begins".formatted(text));
         }
-        int step = stepped.length == 1 ? 1 : step(kind, stepped[1]);
+        int step = stepped.length == 1 ? 1 : parseStep(kind, stepped[1]);
         List<Integer> values = new ArrayList<>();
         for (int value = from; value <= to; value += step) {
             values.add(value);
@@ -96,7 +96,7 @@ record CronField(NavigableSet<Integer> values, boolean isOpen) {
         return values;
     }
 
-    private static int step(Kind kind, String text) {
+    private static int parseStep(Kind kind, String text) {
         boolean isNumber = !text.isEmpty()
                 && text.length() <= 4
                 && text.chars().allMatch(letter -> letter >= '0' && letter <= '9');
@@ -108,7 +108,7 @@ record CronField(NavigableSet<Integer> values, boolean isOpen) {
         return step;
     }
 
-    boolean holds(int value) {
+    boolean matches(int value) {
         return values.contains(value);
     }
 }

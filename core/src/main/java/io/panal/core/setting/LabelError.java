@@ -6,7 +6,7 @@ import io.panal.core.text.Printable;
 ///
 /// @param part the part of an object that has the label, such as `volume data`; empty for the object itself
 public record LabelError(String part, String label, String reason) {
-    public LabelError in(String other) {
+    public LabelError withPart(String other) {
         return new LabelError(other, label, reason);
     }
 

@@ -49,7 +49,7 @@ public record ValueType<T>(String description, String example, String pattern, F
             "@[A-Za-z]+|\\S+(\\s+\\S+){4}",
             text -> Cron.of(text, ""));
     public static final ValueType<ZoneId> TIME_ZONE =
-            new ValueType<>("a time zone", "Europe/Madrid", "[\\w/+:-]*", Cron::zone);
+            new ValueType<>("a time zone", "Europe/Madrid", "[\\w/+:-]*", Cron::parseZone);
 
     /// A type whose only reason for a refusal is its description.
     public static <T> ValueType<T> of(
@@ -91,7 +91,7 @@ public record ValueType<T>(String description, String example, String pattern, F
     public static <T> ValueType<T> json(Class<T> type, String example) {
         return text("a JSON object", example, "\\{" + ANYTHING + "\\}").map(text -> {
             try {
-                return Codec.JSON.readWhole(text.getBytes(StandardCharsets.UTF_8), type);
+                return Codec.JSON.readStrict(text.getBytes(StandardCharsets.UTF_8), type);
             } catch (Codec.Malformed wrong) {
                 throw new IllegalArgumentException(wrong.getMessage(), wrong);
             }

@@ -20,7 +20,7 @@ public record ImageBudget(long unusedBytes, int diskPercent, Duration minimumAge
     /// @param parts sizes in bytes by a name that is equal for parts that are stored once
     public record Image(String digest, boolean isSpare, Instant lastUsed, Map<String, Long> parts) {
         /// The same image, which must stay.
-        public Image kept() {
+        public Image asNeeded() {
             return new Image(digest, false, lastUsed, parts);
         }
     }

@@ -75,30 +75,30 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
         }
     }
 
-    private record Demand(NodeImageMessage.Seeks word, PieceLocations copies, Instant since) {}
+    private record Demand(NodeImageMessage.Seeks message, PieceLocations locations, Instant since) {}
 
     /// A transfer of a piece.
     ///
     /// @param from empty for the registry
-    /// @param heard when the receiver last reported progress
-    private record Transfer(String piece, Optional<Id<Node>> from, Instant heard) {}
+    /// @param lastProgressAt when the receiver last reported progress
+    private record Transfer(String piece, Optional<Id<Node>> from, Instant lastProgressAt) {}
 
     @Override
     public List<SharingEffect> on(SharingEvent event, Instant now) {
         List<SharingEffect> effects = new ArrayList<>();
-        settle(event.view(), effects);
+        announceRegistryChange(event.view(), effects);
         switch (event) {
-            case SharingEvent.MessageReceived said -> heard(said, now, effects);
+            case SharingEvent.MessageReceived said -> onMessage(said, now, effects);
             case SharingEvent.SessionClosed(Id<Node> node, String session, View _) -> {
                 if (isMember(node, session)) {
-                    left(node);
+                    removeNode(node);
                 }
             }
             case SharingEvent.Woken _ -> {}
         }
-        transfers.values().removeIf(transfer -> !now.isBefore(transfer.heard().plus(SILENCE_LIMIT)));
-        send(event.view(), now, effects);
-        forget(now);
+        transfers.values().removeIf(transfer -> !now.isBefore(transfer.lastProgressAt().plus(SILENCE_LIMIT)));
+        assignSources(event.view(), now, effects);
+        evictIdleImages(now);
         boolean isIdle = images.isEmpty() && transfers.isEmpty();
         wake = isIdle ? Optional.empty() : Optional.of(now.plus(waiting.isEmpty() ? SILENCE_LIMIT : RESPONSE_TIMEOUT));
         return effects;
@@ -109,13 +109,13 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
         return wake;
     }
 
-    private void settle(View view, List<SharingEffect> effects) {
+    private void announceRegistryChange(View view, List<SharingEffect> effects) {
         Optional<Id<Node>> requested =
-                view.cluster().flatMap(cluster -> cluster.spec().registryKeeper());
+                view.cluster().flatMap(cluster -> cluster.spec().registryNode());
         if (!requested.equals(keeper) && view.version() >= keeperSince) {
             keeper = requested;
             keeperSince = view.version();
-            members.keySet().forEach(node -> effects.add(tell(node, new LeaderImageMessage.Registry(requested))));
+            members.keySet().forEach(node -> effects.add(messageTo(node, new LeaderImageMessage.Registry(requested))));
         }
     }
 
@@ -128,23 +128,23 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
         return member != null && member.session().equals(session);
     }
 
-    private void heard(SharingEvent.MessageReceived said, Instant now, List<SharingEffect> effects) {
+    private void onMessage(SharingEvent.MessageReceived said, Instant now, List<SharingEffect> effects) {
         Id<Node> node = said.node();
-        if (said.word() instanceof NodeImageMessage.Lends(int port)) {
-            left(node);
+        if (said.message() instanceof NodeImageMessage.Lends(int port)) {
+            removeNode(node);
             members.put(node, new Member(said.session(), port));
-            effects.add(tell(node, new LeaderImageMessage.Registry(keeper)));
-            images.forEach((image, copies) -> ask(node, image, copies, now, effects));
+            effects.add(messageTo(node, new LeaderImageMessage.Registry(keeper)));
+            images.forEach((image, copies) -> queryPieces(node, image, copies, now, effects));
         } else if (isMember(node, said.session())) {
-            told(said, now, effects);
+            onMemberMessage(said, now, effects);
         }
     }
 
-    private void told(SharingEvent.MessageReceived said, Instant now, List<SharingEffect> effects) {
+    private void onMemberMessage(SharingEvent.MessageReceived said, Instant now, List<SharingEffect> effects) {
         Id<Node> node = said.node();
-        switch (said.word()) {
+        switch (said.message()) {
             case NodeImageMessage.Lends _ -> throw new IllegalStateException("heard before");
-            case NodeImageMessage.Seeks seeks -> seek(said, seeks, now, effects);
+            case NodeImageMessage.Seeks seeks -> onPieceRequested(said, seeks, now, effects);
             case NodeImageMessage.Visits(long number, boolean isPush) -> {
                 // Who writes to the registry or keeps it decides what managers run.
                 Optional<Id<Node>> there = keeper.filter(kept -> members.containsKey(kept)
@@ -155,7 +155,7 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
             }
             case NodeImageMessage.Spares(long number, List<String> keys) -> {
                 NavigableSet<String> needed = NeededImages.of(said.view());
-                effects.add(tell(
+                effects.add(messageTo(
                         node,
                         new LeaderImageMessage.Needs(
                                 number, keys.stream().filter(needed::contains).toList())));
@@ -169,20 +169,20 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
             }
             case NodeImageMessage.Has(String image, List<String> pieces) -> {
                 if (images.containsKey(image)) {
-                    images.get(image).has(node, pieces);
+                    images.get(image).recordPieces(node, pieces);
                 }
             }
         }
     }
 
-    private void seek(SharingEvent.MessageReceived said, NodeImageMessage.Seeks seeks, Instant now, List<SharingEffect> effects) {
+    private void onPieceRequested(SharingEvent.MessageReceived said, NodeImageMessage.Seeks seeks, Instant now, List<SharingEffect> effects) {
         Id<Node> node = said.node();
         long pending = Stream.concat(waiting.keySet().stream(), transfers.keySet().stream())
                 .filter(one -> one.node().equals(node))
                 .count();
-        if (pending >= SEEKS_PER_NODE || !ImageEntitlement.covers(said.view(), node, seeks.image())) {
+        if (pending >= SEEKS_PER_NODE || !ImageEntitlement.mayFetch(said.view(), node, seeks.image())) {
             // The registry checks the node's rights itself.
-            effects.add(tell(node, new LeaderImageMessage.Source(seeks.request(), Optional.empty())));
+            effects.add(messageTo(node, new LeaderImageMessage.Source(seeks.request(), Optional.empty())));
             return;
         }
         boolean isNew = !images.containsKey(seeks.image());
@@ -190,15 +190,15 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
         if (isNew) {
             members.keySet().stream()
                     .filter(other -> !other.equals(node))
-                    .forEach(other -> ask(other, seeks.image(), copies, now, effects));
+                    .forEach(other -> queryPieces(other, seeks.image(), copies, now, effects));
         }
         waiting.put(new Request(node, seeks.request()), new Demand(seeks, copies, now));
     }
 
-    private void ask(Id<Node> node, String image, PieceLocations copies, Instant now, List<SharingEffect> effects) {
+    private void queryPieces(Id<Node> node, String image, PieceLocations copies, Instant now, List<SharingEffect> effects) {
         if (member(node).port() > 0) {
-            copies.asked(node, now.plus(RESPONSE_TIMEOUT));
-            effects.add(tell(node, new LeaderImageMessage.Asks(image)));
+            copies.recordQuery(node, now.plus(RESPONSE_TIMEOUT));
+            effects.add(messageTo(node, new LeaderImageMessage.Asks(image)));
         }
     }
 
@@ -207,36 +207,36 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
                 .orElseThrow(() -> new IllegalStateException("node %s has no session".formatted(node)));
     }
 
-    private SharingEffect tell(Id<Node> node, LeaderImageMessage word) {
+    private SharingEffect messageTo(Id<Node> node, LeaderImageMessage word) {
         return new SharingEffect(node, member(node).session(), word);
     }
 
-    private void left(Id<Node> node) {
+    private void removeNode(Id<Node> node) {
         members.remove(node);
-        images.values().forEach(copies -> copies.left(node));
+        images.values().forEach(copies -> copies.removeNode(node));
         waiting.keySet().removeIf(request -> request.node().equals(node));
         transfers.keySet().removeIf(request -> request.node().equals(node));
     }
 
     /// Answers the requests for which there is a source now.
-    private void send(View view, Instant now, List<SharingEffect> effects) {
+    private void assignSources(View view, Instant now, List<SharingEffect> effects) {
         for (Map.Entry<Request, Demand> asked : List.copyOf(waiting.entrySet())) {
             Request request = asked.getKey();
             Demand requested = asked.getValue();
-            String piece = requested.word().piece();
-            PieceLocations copies = requested.copies();
-            copies.requested(now);
+            String piece = requested.message().piece();
+            PieceLocations copies = requested.locations();
+            copies.recordRequest(now);
             List<Id<Node>> lenders = copies.holders(piece).stream()
                     .filter(node -> !node.equals(request.node())
-                            && !requested.word().without().contains(node))
+                            && !requested.message().without().contains(node))
                     .filter(node -> view.nodes().find(node).isPresent())
                     .toList();
             Optional<Id<Node>> lender = lenders.stream()
-                    .filter(node -> loans(node) < LOANS_AT_ONCE && loans(node, request.node()) < LOANS_AT_ONCE)
-                    .min(Comparator.comparingLong(this::loans));
-            boolean isOwnTurn = onTheirWay(piece) < REGISTRY_AT_ONCE
+                    .filter(node -> uploadLoad(node) < LOANS_AT_ONCE && uploadsBetween(node, request.node()) < LOANS_AT_ONCE)
+                    .min(Comparator.comparingLong(this::uploadLoad));
+            boolean isOwnTurn = countTransfersOf(piece) < REGISTRY_AT_ONCE
                     || !now.isBefore(requested.since().plus(TIMEOUT));
-            if (lender.isPresent() || (lenders.isEmpty() && !copies.isOpen(now) && isOwnTurn)) {
+            if (lender.isPresent() || (lenders.isEmpty() && !copies.isAwaitingReports(now) && isOwnTurn)) {
                 waiting.remove(request);
                 transfers.put(request, new Transfer(piece, lender, now));
                 effects.addAll(respond(request, piece, lender, view));
@@ -246,24 +246,24 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
 
     private List<SharingEffect> respond(Request request, String piece, Optional<Id<Node>> lender, View view) {
         List<SharingEffect> told = new ArrayList<>();
-        lender.ifPresent(node -> told.add(tell(node, new LeaderImageMessage.Admits(request.node(), piece))));
+        lender.ifPresent(node -> told.add(messageTo(node, new LeaderImageMessage.Admits(request.node(), piece))));
         Optional<LeaderImageMessage.Lender> where = lender.map(node -> new LeaderImageMessage.Lender(
                 node, view.nodes().require(node).status().addr(), member(node).port()));
-        told.add(tell(request.node(), new LeaderImageMessage.Source(request.number(), where)));
+        told.add(messageTo(request.node(), new LeaderImageMessage.Source(request.number(), where)));
         return told;
     }
 
-    private long loans(Id<Node> lender) {
-        return borrowers(lender).values().stream()
+    private long uploadLoad(Id<Node> lender) {
+        return uploadsByReceiver(lender).values().stream()
                 .mapToLong(count -> Math.min(count, LOANS_THAT_COUNT))
                 .sum();
     }
 
-    private long loans(Id<Node> lender, Id<Node> borrower) {
-        return borrowers(lender).getOrDefault(borrower, 0L);
+    private long uploadsBetween(Id<Node> lender, Id<Node> borrower) {
+        return uploadsByReceiver(lender).getOrDefault(borrower, 0L);
     }
 
-    private Map<Id<Node>, Long> borrowers(Id<Node> lender) {
+    private Map<Id<Node>, Long> uploadsByReceiver(Id<Node> lender) {
         Map<Id<Node>, Long> borrowers = new TreeMap<>();
         transfers.forEach((request, transfer) -> {
             if (transfer.from().filter(lender::equals).isPresent()) {
@@ -273,17 +273,17 @@ public final class ImageDistribution implements Actor<SharingEvent, SharingEffec
         return borrowers;
     }
 
-    private long onTheirWay(String piece) {
+    private long countTransfersOf(String piece) {
         return transfers.values().stream()
                 .filter(transfer -> transfer.piece().equals(piece))
                 .count();
     }
 
-    private void forget(Instant now) {
+    private void evictIdleImages(Instant now) {
         images.entrySet()
                 .removeIf(entry -> !now.isBefore(
                                 entry.getValue().lastRequested().plus(RETENTION))
                         && waiting.values().stream()
-                                .noneMatch(requested -> requested.word().image().equals(entry.getKey())));
+                                .noneMatch(requested -> requested.message().image().equals(entry.getKey())));
     }
 }

@@ -28,7 +28,7 @@ public final class NeededImages {
     public static String key(String name) {
         return ImageNames.hasDigest(name)
                 ? name.substring(name.indexOf('@') + 1)
-                : ImageNames.full(ImageNames.tagged(name));
+                : ImageNames.full(ImageNames.withDefaultTag(name));
     }
 
     /// @return their [#key]s
@@ -36,7 +36,7 @@ public final class NeededImages {
         NavigableSet<String> keys = new TreeSet<>();
         for (Service service : view.services().all()) {
             Stream.concat(Stream.of(service.spec()), service.previousSpec().stream())
-                    .forEach(spec -> add(spec.taskTemplate(), spec.extensions().ofTask(), keys));
+                    .forEach(spec -> addTaskImages(spec.taskTemplate(), spec.extensions().taskExtensions(), keys));
         }
         // A paused update leaves tasks of older revisions.
         for (Revision revision : view.revisions().all()) {
@@ -45,9 +45,9 @@ public final class NeededImages {
                             .filter(service ->
                                     service.revision().equals(revision.id()) || revision.isKeptForRollbackOf(service))
                             .isPresent()
-                    || view.tasksOf(revision.serviceId()).stream().anyMatch(task -> isOf(revision, task));
+                    || view.tasksOf(revision.serviceId()).stream().anyMatch(task -> isUsedByTask(revision, task));
             if (isInUse) {
-                add(revision.spec(), revision.extensions(), keys);
+                addTaskImages(revision.spec(), revision.extensions(), keys);
             }
             if (isInUse && !revision.managerDigest().isEmpty()) {
                 keys.add(revision.managerDigest());
@@ -57,28 +57,28 @@ public final class NeededImages {
                 .flatMap(revision -> revision.release().stream())
                 .map(release -> release.origin().stack())
                 .distinct()
-                .forEach(stack -> add(new StackHistory(stack, view), keys));
+                .forEach(stack -> addReleaseImages(new StackHistory(stack, view), keys));
         return keys;
     }
 
-    private static void add(StackHistory history, NavigableSet<String> keys) {
+    private static void addReleaseImages(StackHistory history, NavigableSet<String> keys) {
         Stream<StackRelease> good =
                 history.releases().stream().filter(StackRelease::hasSucceeded).limit(GOOD_RELEASES);
-        for (Member member : Stream.concat(good, history.previous().stream())
+        for (Member member : Stream.concat(good, history.defaultRollbackTarget().stream())
                 .flatMap(release -> history.members(release).stream())
                 .toList()) {
-            add(member.spec().taskTemplate(), member.spec().extensions().ofTask(), keys);
+            addTaskImages(member.spec().taskTemplate(), member.spec().extensions().taskExtensions(), keys);
             if (!member.managerDigest().isEmpty()) {
                 keys.add(member.managerDigest());
             }
         }
     }
 
-    private static boolean isOf(Revision revision, Task task) {
+    private static boolean isUsedByTask(Revision revision, Task task) {
         return !task.isReleased() && task.origin().revision().equals(revision.id());
     }
 
-    private static void add(TaskSpec spec, Optional<TaskExtensions> extensions, NavigableSet<String> keys) {
+    private static void addTaskImages(TaskSpec spec, Optional<TaskExtensions> extensions, NavigableSet<String> keys) {
         Stream.concat(
                         spec.containerSpec().stream().map(ContainerSpec::image),
                         extensions.stream()

@@ -23,12 +23,12 @@ final class PieceLocations {
     private Instant timeout = Instant.EPOCH;
     private Instant lastRequested = Instant.EPOCH;
 
-    void asked(Id<Node> node, Instant until) {
+    void recordQuery(Id<Node> node, Instant until) {
         asked.add(node);
         timeout = until;
     }
 
-    void has(Id<Node> node, List<String> pieces) {
+    void recordPieces(Id<Node> node, List<String> pieces) {
         asked.remove(node);
         for (String piece : pieces) {
             if (reported.getOrDefault(node, 0) < MOST_PIECES
@@ -38,7 +38,7 @@ final class PieceLocations {
         }
     }
 
-    void left(Id<Node> node) {
+    void removeNode(Id<Node> node) {
         asked.remove(node);
         reported.remove(node);
         holders.values().removeIf(nodes -> nodes.remove(node) && nodes.isEmpty());
@@ -49,11 +49,11 @@ final class PieceLocations {
     }
 
     /// Whether a node may still report that it has the image.
-    boolean isOpen(Instant now) {
+    boolean isAwaitingReports(Instant now) {
         return !asked.isEmpty() && now.isBefore(timeout);
     }
 
-    void requested(Instant now) {
+    void recordRequest(Instant now) {
         lastRequested = now;
     }
 

@@ -6,4 +6,4 @@ import io.panal.core.model.Node;
 /// A message to send to a node.
 ///
 /// @param session the node's session with this leader
-public record SharingEffect(Id<Node> node, String session, LeaderImageMessage word) {}
+public record SharingEffect(Id<Node> node, String session, LeaderImageMessage message) {}

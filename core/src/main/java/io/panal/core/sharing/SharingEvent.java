@@ -9,7 +9,7 @@ public sealed interface SharingEvent {
     View view();
 
     /// @param session the node's session with this leader
-    record MessageReceived(Id<Node> node, String session, NodeImageMessage word, View view) implements SharingEvent {}
+    record MessageReceived(Id<Node> node, String session, NodeImageMessage message, View view) implements SharingEvent {}
 
     record SessionClosed(Id<Node> node, String session, View view) implements SharingEvent {}
 

@@ -71,8 +71,8 @@ public final class AddressLeases implements DerivedIndex<AddressLeases> {
     }
 
     private AddressLeases after(Optional<? extends Stored<?>> previous, Optional<? extends Stored<?>> next) {
-        List<Task.Attachment> before = previous.map(AddressLeases::of).orElse(List.of());
-        List<Task.Attachment> now = next.map(AddressLeases::of).orElse(List.of());
+        List<Task.Attachment> before = previous.map(AddressLeases::attachmentsOf).orElse(List.of());
+        List<Task.Attachment> now = next.map(AddressLeases::attachmentsOf).orElse(List.of());
         if (previous.isPresent() && next.isEmpty() && previous.get() instanceof Network gone) {
             return new AddressLeases(networks.minus(gone.id()));
         }
@@ -82,34 +82,34 @@ public final class AddressLeases implements DerivedIndex<AddressLeases> {
         PSortedMap<Id<Network>, UsedAddresses> changed = networks;
         for (Task.Attachment gone : before) {
             if (!now.contains(gone)) {
-                changed = changed(changed, gone, UsedAddresses::without);
+                changed = applyToAttachment(changed, gone, UsedAddresses::without);
             }
         }
         for (Task.Attachment given : now) {
             if (!before.contains(given)) {
-                changed = changed(changed, given, UsedAddresses::with);
+                changed = applyToAttachment(changed, given, UsedAddresses::with);
             }
         }
         return new AddressLeases(changed);
     }
 
     private interface AddressOperation {
-        UsedAddresses of(UsedAddresses before, long address);
+        UsedAddresses apply(UsedAddresses before, long address);
     }
 
-    private static PSortedMap<Id<Network>, UsedAddresses> changed(
+    private static PSortedMap<Id<Network>, UsedAddresses> applyToAttachment(
             PSortedMap<Id<Network>, UsedAddresses> networks, Task.Attachment attachment, AddressOperation step) {
         UsedAddresses taken = networks.getOrDefault(attachment.network(), UsedAddresses.NOTHING);
         for (String text : attachment.addresses()) {
-            long address = Ipv4Addresses.number(text);
-            taken = address == Ipv4Addresses.NOTHING ? taken : step.of(taken, address);
+            long address = Ipv4Addresses.parse(text);
+            taken = address == Ipv4Addresses.NOTHING ? taken : step.apply(taken, address);
         }
         return taken.numbers().count() == 0 && taken.latest() == Ipv4Addresses.NOTHING
                 ? networks.minus(attachment.network())
                 : networks.plus(attachment.network(), taken);
     }
 
-    private static List<Task.Attachment> of(Stored<?> object) {
+    private static List<Task.Attachment> attachmentsOf(Stored<?> object) {
         return switch (object) {
             case Service service ->
                 service.endpoint().virtualIps().stream()
@@ -136,47 +136,47 @@ public final class AddressLeases implements DerivedIndex<AddressLeases> {
     }
 
     /// The last allocated address of each network, by the network's id.
-    Map<String, Long> latest() {
+    Map<String, Long> lastAllocatedByNetwork() {
         Map<String, Long> latest = new TreeMap<>();
         networks.forEach((network, taken) -> latest.put(network.value(), taken.latest()));
         return latest;
     }
 
-    /// Returns the same leases with other values of [#latest()].
-    AddressLeases remembering(Map<String, Long> latest) {
+    /// Returns the same leases with other values of [#lastAllocatedByNetwork()].
+    AddressLeases withLastAllocated(Map<String, Long> latest) {
         PSortedMap<Id<Network>, UsedAddresses> remembered = networks;
         for (Map.Entry<String, Long> each : latest.entrySet()) {
             Id<Network> network = new Id<>(each.getKey());
-            UsedAddresses taken = of(network);
+            UsedAddresses taken = usedIn(network);
             remembered = remembered.plus(network, new UsedAddresses(taken.numbers(), each.getValue(), taken.sharers()));
         }
         return new AddressLeases(remembered);
     }
 
-    private UsedAddresses of(Id<Network> network) {
+    private UsedAddresses usedIn(Id<Network> network) {
         return networks.getOrDefault(network, UsedAddresses.NOTHING);
     }
 
     public boolean isTaken(Id<Network> network, long address) {
-        return of(network).numbers().has(address);
+        return usedIn(network).numbers().has(address);
     }
 
     /// How many addresses are in use between `from` and `to`, both included.
     public long count(Id<Network> network, long from, long to) {
-        return of(network).numbers().count(from, to);
+        return usedIn(network).numbers().count(from, to);
     }
 
     /// The last allocated address, if it is between `from` and `to`, both included; else the highest one in use
     /// there.
-    public OptionalLong latest(Id<Network> network, long from, long to) {
-        UsedAddresses taken = of(network);
+    public OptionalLong lastAllocated(Id<Network> network, long from, long to) {
+        UsedAddresses taken = usedIn(network);
         return taken.latest() >= from && taken.latest() <= to
                 ? OptionalLong.of(taken.latest())
                 : taken.numbers().highest(from, to);
     }
 
     /// The first free address between `from` and `to`, both included.
-    public OptionalLong free(Id<Network> network, long from, long to) {
-        return of(network).numbers().free(from, to);
+    public OptionalLong firstFree(Id<Network> network, long from, long to) {
+        return usedIn(network).numbers().firstFree(from, to);
     }
 }

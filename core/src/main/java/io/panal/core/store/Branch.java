@@ -54,7 +54,7 @@ record Branch(Object[] elements, long[] numbers, Branch[] children, int[] ends) 
     Branch asRoot() {
         Branch root = this;
         while (root.width() > MOST) {
-            root = of(root.pieces(true));
+            root = of(root.split(true));
         }
         while (root.children.length == 1) {
             root = root.children[0];
@@ -67,7 +67,7 @@ record Branch(Object[] elements, long[] numbers, Branch[] children, int[] ends) 
     /// @param next for each child itself or its successor, which may have any width; the result owns the array
     /// @return a branch that may be too wide, or empty
     @SuppressWarnings("ReferenceEquality") // an unchanged child or element is the same object
-    Branch replaced(Branch[] next) {
+    Branch withChildren(Branch[] next) {
         Object[] firsts = elements;
         long[] firstNumbers = numbers;
         int[] moved = ends;
@@ -76,7 +76,7 @@ record Branch(Object[] elements, long[] numbers, Branch[] children, int[] ends) 
             Branch child = next[i];
             if (child != children[i]) {
                 if (child.width() > MOST || child.width() < Math.min(FEW, children[i].width())) {
-                    return balanced(next);
+                    return rebalance(next);
                 }
                 if (child.elements[0] != firsts[i]) {
                     firsts = firsts == elements ? Arrays.copyOf(elements, next.length) : firsts;
@@ -97,27 +97,27 @@ record Branch(Object[] elements, long[] numbers, Branch[] children, int[] ends) 
     }
 
     /// Cuts children that are too wide, drops empty ones, and joins a narrow one with its neighbour if both fit.
-    private static Branch balanced(Branch[] children) {
+    private static Branch rebalance(Branch[] children) {
         List<Branch> kept = new ArrayList<>(children.length + 1);
         for (int i = 0; i < children.length; i++) {
             Branch child = children[i];
             if (child.width() > MOST) {
-                kept.addAll(child.pieces(i == children.length - 1));
+                kept.addAll(child.split(i == children.length - 1));
             } else if (child.width() > 0) {
                 kept.add(
-                        !kept.isEmpty() && kept.getLast().joins(child)
-                                ? kept.removeLast().and(child)
+                        !kept.isEmpty() && kept.getLast().shouldMergeWith(child)
+                                ? kept.removeLast().mergeWith(child)
                                 : child);
             }
         }
         return of(kept);
     }
 
-    private boolean joins(Branch next) {
+    private boolean shouldMergeWith(Branch next) {
         return Math.min(width(), next.width()) < FEW && width() + next.width() <= MOST;
     }
 
-    private Branch and(Branch next) {
+    private Branch mergeWith(Branch next) {
         if (!isLeaf()) {
             List<Branch> both = new ArrayList<>(List.of(children));
             both.addAll(List.of(next.children));
@@ -131,7 +131,7 @@ record Branch(Object[] elements, long[] numbers, Branch[] children, int[] ends) 
     }
 
     /// @param isLast whether elements that are added in order will follow; the pieces before them then stay full
-    private List<Branch> pieces(boolean isLast) {
+    private List<Branch> split(boolean isLast) {
         int each = isLast ? MOST : Math.ceilDiv(width(), Math.ceilDiv(width(), MOST));
         List<Branch> pieces = new ArrayList<>();
         for (int from = 0; from < width(); from += each) {

@@ -87,7 +87,7 @@ public final class Draft {
         view = trial.view();
     }
 
-    public boolean changes(Stored<?> object) {
+    public boolean hasChangeFor(Stored<?> object) {
         return changes.containsKey(new Key(Kind.of(object).name(), object.id().value()));
     }
 

@@ -17,15 +17,15 @@ public record Footprint(
         long templateBytesPerNode) {
     public static final Footprint NONE = new Footprint(0, 0, 0, 0, 0, 0);
 
-    static Footprint requested(long bytes, long values) {
+    static Footprint ofRequested(long bytes, long values) {
         return new Footprint(bytes, 0, 0, values, 0, 0);
     }
 
-    static Footprint retained(long bytes) {
+    static Footprint ofRetained(long bytes) {
         return new Footprint(0, bytes, 0, 0, 0, 0);
     }
 
-    static Footprint history(long bytes) {
+    static Footprint ofHistory(long bytes) {
         return new Footprint(0, 0, bytes, 0, 0, 0);
     }
 

@@ -71,7 +71,7 @@ public final class Footprints {
         @Override
         public Footprint footprint() {
             long copies = readers > 0 ? COPIES_IN_TRANSIT : 1;
-            return Footprint.requested(OBJECT_BYTES + metadata.bytes() + copies * dataBytes, metadata.values());
+            return Footprint.ofRequested(OBJECT_BYTES + metadata.bytes() + copies * dataBytes, metadata.values());
         }
     }
 
@@ -80,7 +80,7 @@ public final class Footprints {
             implements Entry {
         @Override
         public Footprint footprint() {
-            return Footprint.retained(OBJECT_BYTES + specBytes * (isOnNodes ? COPIES_IN_TRANSIT : 1));
+            return Footprint.ofRetained(OBJECT_BYTES + specBytes * (isOnNodes ? COPIES_IN_TRANSIT : 1));
         }
     }
 
@@ -120,12 +120,12 @@ public final class Footprints {
     }
 
     private Optional<RevisionEntry> findRevision(Id<Revision> id) {
-        return as(RevisionEntry.class, byObject.find(keyOf(Kind.REVISION, id.value())));
+        return castEntry(RevisionEntry.class, byObject.find(keyOf(Kind.REVISION, id.value())));
     }
 
     /// Returns the outline of a secret or config; empty if it is no template.
     public Optional<TemplateOutline> findOutline(Stored<?> file) {
-        return as(FileEntry.class, byObject.find(keyOf(file))).flatMap(FileEntry::outline);
+        return castEntry(FileEntry.class, byObject.find(keyOf(file))).flatMap(FileEntry::outline);
     }
 
     /// Returns what a spec's templates become for all its tasks: those of its files, and those of its mounts.
@@ -156,7 +156,7 @@ public final class Footprints {
         return kind.name() + " " + id;
     }
 
-    private static <T extends Entry> Optional<T> as(Class<T> type, Optional<Entry> entry) {
+    private static <T extends Entry> Optional<T> castEntry(Class<T> type, Optional<Entry> entry) {
         return entry.filter(type::isInstance).map(type::cast);
     }
 
@@ -222,12 +222,12 @@ public final class Footprints {
             Optional<Entry> known = find(key);
             if (!known.equals(next)) {
                 entries.put(key, next);
-                known.ifPresent(entry -> count(entry, -1));
-                next.ifPresent(entry -> count(entry, 1));
+                known.ifPresent(entry -> adjustTotals(entry, -1));
+                next.ifPresent(entry -> adjustTotals(entry, 1));
             }
         }
 
-        private void count(Entry entry, int sign) {
+        private void adjustTotals(Entry entry, int sign) {
             Footprint footprint = entry.footprint();
             sum = sum.add(footprint, sign);
             stacks.put(
@@ -238,7 +238,7 @@ public final class Footprints {
                 for (String key : revision.files().files().keySet()) {
                     replace(
                             key,
-                            as(FileEntry.class, find(key))
+                            castEntry(FileEntry.class, find(key))
                                     .map(file -> new FileEntry(
                                             file.stack(),
                                             file.metadata(),
@@ -257,21 +257,21 @@ public final class Footprints {
                     HeapSize spec = HeapSize.of(network.spec());
                     yield new PlainEntry(
                             stackOf(network.spec().labels()),
-                            Footprint.requested(OBJECT_BYTES + COPIES_IN_TRANSIT * spec.bytes(), spec.values()));
+                            Footprint.ofRequested(OBJECT_BYTES + COPIES_IN_TRANSIT * spec.bytes(), spec.values()));
                 }
                 case Volume volume ->
                     new PlainEntry(
                             stackOf(volume.labels()),
-                            Footprint.retained(VOLUME_BYTES
+                            Footprint.ofRetained(VOLUME_BYTES
                                     + COPIES_IN_TRANSIT
                                             * HeapSize.of(volume.labels()).bytes()));
                 case Service service ->
-                    isUnchanged(service) ? find(keyOf(service)).orElseThrow() : measureService(service);
+                    hasSameFootprint(service) ? find(keyOf(service)).orElseThrow() : measureService(service);
                 case Revision carrier
-                when carrier.isOfStack() ->
+                when carrier.isStackHistory() ->
                     new PlainEntry(
                             carrier.historyStack(),
-                            Footprint.history(OBJECT_BYTES
+                            Footprint.ofHistory(OBJECT_BYTES
                                     + HeapSize.of(carrier.history()).bytes()));
                 case Revision revision -> measureRevision(revision);
                 case Stored<?> other -> throw new IllegalStateException("no footprint for " + other.id());
@@ -279,7 +279,7 @@ public final class Footprints {
         }
 
         private Entry measureFile(StoredFile file, Record spec) {
-            Optional<FileEntry> known = as(FileEntry.class, find(keyOf(file.object())));
+            Optional<FileEntry> known = castEntry(FileEntry.class, find(keyOf(file.object())));
             Optional<TemplateOutline> outline = known.flatMap(FileEntry::outline)
                     .or(() -> file.isTemplate() ? Optional.of(TemplateOutline.parse(file.data())) : Optional.empty());
             HeapSize size = HeapSize.of(spec, outline);
@@ -297,18 +297,18 @@ public final class Footprints {
                     spec,
                     labels,
                     view,
-                    file -> as(FileEntry.class, find(keyOf(file))).flatMap(FileEntry::outline));
+                    file -> castEntry(FileEntry.class, find(keyOf(file))).flatMap(FileEntry::outline));
         }
 
         /// Most changes of a service concern only its status.
-        private boolean isUnchanged(Service service) {
+        private boolean hasSameFootprint(Service service) {
             return previous.services()
                     .find(service.id())
                     .filter(known -> known.spec().equals(service.spec())
                             && known.previousSpec().equals(service.previousSpec())
                             && known.deployment().equals(service.deployment())
-                            && known.fallback().isPresent()
-                                    == service.fallback().isPresent())
+                            && known.automaticRollbackSpec().isPresent()
+                                    == service.automaticRollbackSpec().isPresent())
                     .isPresent();
         }
 
@@ -325,14 +325,14 @@ public final class Footprints {
             }
             Footprint present = measureSpec(service.spec(), service.isConfined());
             // A failed update brings the previous spec back without an admission.
-            long fallbackBytes = service.fallback()
+            long fallbackBytes = service.automaticRollbackSpec()
                     .map(spec -> Math.max(
                             0, measureSpec(spec, service.isConfined()).requestedBytes() - present.requestedBytes()))
                     .orElse(0L);
             long keptBytes =
                     HeapSize.of(service.previousSpec(), service.deployment()).bytes();
             return new PlainEntry(
-                    stackOf(service.spec().labels()), present.add(Footprint.retained(fallbackBytes + keptBytes), 1));
+                    stackOf(service.spec().labels()), present.add(Footprint.ofRetained(fallbackBytes + keptBytes), 1));
         }
 
         private Footprint measureSpec(ServiceSpec spec, boolean isConfined) {

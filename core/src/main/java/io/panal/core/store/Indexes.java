@@ -76,7 +76,7 @@ final class Indexes {
 
     /// Keeps the tasks of a slot next to each other.
     private static final PersistentSortedSet.Order<Task> BY_PLACE =
-            new PersistentSortedSet.Order<>(task -> (long) task.origin().slot(), Indexes::byPlace);
+            new PersistentSortedSet.Order<>(task -> (long) task.origin().slot(), Indexes::compareBySlot);
 
     private Indexes() {}
 
@@ -87,7 +87,7 @@ final class Indexes {
         tables.put(
                 Kind.NETWORK.name(),
                 Table.<Network>empty(List.of(
-                        new Index<>(BY_STACK, network -> stack(network.spec().labels())),
+                        new Index<>(BY_STACK, network -> stackKeys(network.spec().labels())),
                         new Index<>(
                                 BY_NAME,
                                 network -> network.departing()
@@ -102,22 +102,22 @@ final class Indexes {
                 Kind.SERVICE.name(),
                 Table.<Service>empty(List.of(
                         new Index<>(BY_NAME, service -> List.of(service.spec().name())),
-                        new Index<>(BY_NETWORK, Indexes::networks),
-                        new Index<>(BY_PORT, Indexes::ports),
-                        new Index<>(BY_STACK, service -> stack(service.spec().labels())),
-                        new Index<>(BY_FILE, Indexes::files),
+                        new Index<>(BY_NETWORK, Indexes::networkKeys),
+                        new Index<>(BY_PORT, Indexes::portKeys),
+                        new Index<>(BY_STACK, service -> stackKeys(service.spec().labels())),
+                        new Index<>(BY_FILE, Indexes::secretAndConfigIds),
                         new Index<>(BY_SECRET_NAME, Indexes::secretNames),
-                        new Index<>(BY_FOLLOWED, Indexes::followed),
-                        new Index<>(BY_HOST, Indexes::hosts),
-                        new Index<>(BY_LINK, Indexes::links),
-                        new Index<>(BY_STANDING, Indexes::standing))));
+                        new Index<>(BY_FOLLOWED, Indexes::restartTriggerNames),
+                        new Index<>(BY_HOST, Indexes::hostKeys),
+                        new Index<>(BY_LINK, Indexes::linkKeys),
+                        new Index<>(BY_STANDING, Indexes::propertyKeys))));
         tables.put(
                 Kind.REVISION.name(),
                 Table.<Revision>empty(List.of(
                         new Index<>(
                                 BY_SERVICE,
                                 revision -> List.of(revision.serviceId().value())),
-                        new Index<>(BY_STANDING, Indexes::standing))));
+                        new Index<>(BY_STANDING, Indexes::propertyKeys))));
         tables.put(
                 Kind.TASK.name(),
                 Table.<Task>empty(List.of(
@@ -128,15 +128,15 @@ final class Indexes {
                                         .map(Id::value)
                                         .map(List::of)
                                         .orElse(List.of())),
-                        new Index<>(BY_NETWORK, Indexes::networks),
-                        new Index<>(BY_FAILURE, Indexes::failures),
-                        new Index<>(BY_UNADDRESSED, task -> revisionIf(isUnaddressed(task), task)),
-                        new Index<>(BY_UNPLACED, task -> revisionIf(isUnplaced(task), task)),
-                        new Index<>(BY_STANDING, Indexes::standing))));
+                        new Index<>(BY_NETWORK, Indexes::networkKeys),
+                        new Index<>(BY_FAILURE, Indexes::failureKeys),
+                        new Index<>(BY_UNADDRESSED, task -> revisionKeyIf(isUnaddressed(task), task)),
+                        new Index<>(BY_UNPLACED, task -> revisionKeyIf(isUnplaced(task), task)),
+                        new Index<>(BY_STANDING, Indexes::propertyKeys))));
         tables.put(
                 Kind.SECRET.name(),
                 Table.<Secret>empty(List.of(
-                        new Index<>(BY_STACK, secret -> stack(secret.spec().labels())),
+                        new Index<>(BY_STACK, secret -> stackKeys(secret.spec().labels())),
                         new Index<>(BY_NAME, secret -> List.of(secret.spec().name())),
                         new Index<>(
                                 BY_STANDING,
@@ -146,7 +146,7 @@ final class Indexes {
         tables.put(
                 Kind.CONFIG.name(),
                 Table.<Config>empty(List.of(
-                        new Index<>(BY_STACK, config -> stack(config.spec().labels())),
+                        new Index<>(BY_STACK, config -> stackKeys(config.spec().labels())),
                         new Index<>(BY_NAME, config -> List.of(config.spec().name())))));
         tables.put(
                 Kind.GUEST.name(),
@@ -161,7 +161,7 @@ final class Indexes {
                                 node -> node.attachments().stream()
                                         .map(attachment -> attachment.network().value())
                                         .toList()),
-                        new Index<>(BY_STANDING, Indexes::standing))));
+                        new Index<>(BY_STANDING, Indexes::propertyKeys))));
         tables.put(
                 Kind.VOLUME.name(),
                 Table.<Volume>empty(List.of(
@@ -169,7 +169,7 @@ final class Indexes {
                                 BY_SECRET_NAME,
                                 volume -> secretNames(Label.BACKUP_TO, volume.labels())
                                         .toList()),
-                        new Index<>(BY_STACK, volume -> stack(volume.labels())),
+                        new Index<>(BY_STACK, volume -> stackKeys(volume.labels())),
                         new Index<>(BY_NAME, volume -> List.of(volume.name())),
                         new Index<>(
                                 BY_NODE,
@@ -193,28 +193,28 @@ final class Indexes {
                 .toList();
     }
 
-    private static List<String> stack(Map<String, String> labels) {
+    private static List<String> stackKeys(Map<String, String> labels) {
         String stack = labels.get(Deployment.STACK);
         return stack == null ? List.of() : List.of(stack);
     }
 
     /// The node to which a task of a global service is bound; empty for all others.
-    private static String boundTo(Task task) {
+    private static String globalNodeId(Task task) {
         return task.isGlobal() ? task.nodeId().map(Id::value).orElse("") : "";
     }
 
-    private static int byPlace(Task one, Task other) {
+    private static int compareBySlot(Task one, Task other) {
         int bySlot = Integer.compare(one.origin().slot(), other.origin().slot());
-        int byNode = bySlot == 0 && one.isGlobal() ? boundTo(one).compareTo(boundTo(other)) : bySlot;
+        int byNode = bySlot == 0 && one.isGlobal() ? globalNodeId(one).compareTo(globalNodeId(other)) : bySlot;
         return byNode != 0 ? byNode : one.id().compareTo(other.id());
     }
 
     /// The position of a slot's tasks in the index.
     ///
     /// @param node the node's id for a global service; empty for all others
-    static PersistentSortedSet.KeyRange<Task> place(int slot, String node) {
+    static PersistentSortedSet.KeyRange<Task> slotRange(int slot, String node) {
         return new PersistentSortedSet.KeyRange<>(
-                slot, slot, task -> task.isGlobal() ? boundTo(task).compareTo(node) : 0);
+                slot, slot, task -> task.isGlobal() ? globalNodeId(task).compareTo(node) : 0);
     }
 
     private static boolean isWaiting(Task task) {
@@ -230,30 +230,30 @@ final class Indexes {
     private static boolean isUnplaced(Task task) {
         return task.status().state() == TaskState.PENDING
                 && task.isDesired()
-                && task.status().is(TaskStatus.Reason.NO_SUITABLE_NODE);
+                && task.status().hasReason(TaskStatus.Reason.NO_SUITABLE_NODE);
     }
 
-    private static List<String> standing(Task task) {
+    private static List<String> propertyKeys(Task task) {
         if (task.fence().isPresent() && !task.isEnded()) {
             String service = task.fence().get().service();
-            return List.of(FENCED, fenced(service), fenced(service, task));
+            return List.of(FENCED, fencedServiceKey(service), fencedSlotKey(service, task));
         }
         return isWaiting(task) && !isUnaddressed(task) && !isUnplaced(task) ? List.of(WAITING) : List.of();
     }
 
-    static String fenced(String service) {
+    static String fencedServiceKey(String service) {
         return FENCED + " " + service;
     }
 
-    static String fenced(String service, Task task) {
-        return fenced(service) + " " + task.origin().slot() + " " + boundTo(task);
+    static String fencedSlotKey(String service, Task task) {
+        return fencedServiceKey(service) + " " + task.origin().slot() + " " + globalNodeId(task);
     }
 
-    private static List<String> revisionIf(boolean isListed, Task task) {
+    private static List<String> revisionKeyIf(boolean isListed, Task task) {
         return isListed ? List.of(task.origin().revision().value()) : List.of();
     }
 
-    private static List<String> networks(Task task) {
+    private static List<String> networkKeys(Task task) {
         return task.networksAttachments().isEmpty() || task.isReleased()
                 ? List.of()
                 : task.networksAttachments().stream()
@@ -262,14 +262,14 @@ final class Indexes {
     }
 
     /// The revision of a task that failed on its node.
-    private static List<String> failures(Task task) {
+    private static List<String> failureKeys(Task task) {
         boolean hasFailed =
                 task.status().state() == TaskState.FAILED || task.status().state() == TaskState.REJECTED;
-        return revisionIf(hasFailed && task.nodeId().isPresent(), task);
+        return revisionKeyIf(hasFailed && task.nodeId().isPresent(), task);
     }
 
     /// The networks in the service's spec, by id or name, and those in which it has a virtual address.
-    private static List<String> networks(Service service) {
+    private static List<String> networkKeys(Service service) {
         Stream<String> named = service.spec().desiredNetworks().stream().map(TaskSpec.NetworkTarget::target);
         Stream<String> given = service.endpoint().virtualIps().stream()
                 .map(vip -> vip.networkId().value());
@@ -279,8 +279,8 @@ final class Indexes {
         return Stream.of(named, given, ingress).flatMap(each -> each).distinct().toList();
     }
 
-    private static List<String> hosts(Service service) {
-        return Stream.concat(Stream.of(service.spec()), service.fallback().stream())
+    private static List<String> hostKeys(Service service) {
+        return Stream.concat(Stream.of(service.spec()), service.automaticRollbackSpec().stream())
                 .map(ServiceSpec::routeClaim)
                 .filter(claim -> !claim.equals(RouteClaim.NONE))
                 .flatMap(claim -> Stream.concat(Stream.of(ANY_HOST), claim.hosts().stream()))
@@ -288,36 +288,36 @@ final class Indexes {
                 .toList();
     }
 
-    private static List<String> links(Service service) {
+    private static List<String> linkKeys(Service service) {
         // A rollback needs the services of the previous spec again.
         Stream<String> previous = service.previousSpec().stream()
                 .flatMap(RouteLink.NEEDS::namesOf)
-                .map(name -> link(RouteLink.NEEDS, name));
+                .map(name -> linkKey(RouteLink.NEEDS, name));
         return Stream.concat(
                         Stream.of(RouteLink.values())
-                                .flatMap(link -> link.namesOf(service.spec()).map(name -> link(link, name))),
+                                .flatMap(link -> link.namesOf(service.spec()).map(name -> linkKey(link, name))),
                         previous)
                 .distinct()
                 .toList();
     }
 
-    static String link(RouteLink link, String name) {
+    static String linkKey(RouteLink link, String name) {
         return name + " " + link;
     }
 
-    private static List<String> ports(Service service) {
+    private static List<String> portKeys(Service service) {
         return Stream.concat(service.spec().ports().stream(), service.endpoint().ports().stream())
                 .filter(port -> port.publishedPort() != 0)
-                .map(port -> port(port.protocol(), port.publishedPort()))
+                .map(port -> portKey(port.protocol(), port.publishedPort()))
                 .distinct()
                 .toList();
     }
 
-    static String port(Protocol protocol, int number) {
+    static String portKey(Protocol protocol, int number) {
         return protocol.word() + number;
     }
 
-    private static List<String> files(Service service) {
+    private static List<String> secretAndConfigIds(Service service) {
         return service.spec().taskTemplate().containerSpec().stream()
                 .flatMap(container -> Stream.concat(
                         container.secrets().stream().map(reference -> reference.secretId()),
@@ -342,21 +342,21 @@ final class Indexes {
                 : Stream.of(name.strip(), labels.getOrDefault(Deployment.STACK, "") + "_" + name.strip());
     }
 
-    private static List<String> followed(Service service) {
+    private static List<String> restartTriggerNames(Service service) {
         return service.spec().extensions().dependsOn().entrySet().stream()
                 .filter(entry -> entry.getValue().restart())
                 .map(Map.Entry::getKey)
                 .toList();
     }
 
-    private static List<String> standing(Service service) {
-        List<String> ofMode = standingByMode(service);
+    private static List<String> propertyKeys(Service service) {
+        List<String> ofMode = modePropertyKeys(service);
         return service.spec().isFenced()
                 ? Stream.concat(ofMode.stream(), Stream.of(FENCED)).toList()
                 : ofMode;
     }
 
-    private static List<String> standingByMode(Service service) {
+    private static List<String> modePropertyKeys(Service service) {
         return switch (service.spec().mode()) {
             case Mode.Global _, Mode.GlobalJob _ -> List.of(EVERYWHERE);
             case Mode.Replicated mode ->
@@ -365,7 +365,7 @@ final class Indexes {
         };
     }
 
-    private static List<String> standing(Revision revision) {
+    private static List<String> propertyKeys(Revision revision) {
         return revision.release()
                         .filter(release -> release.judgement().isOpen())
                         .isPresent()
@@ -373,7 +373,7 @@ final class Indexes {
                 : List.of();
     }
 
-    private static List<String> standing(Node node) {
+    private static List<String> propertyKeys(Node node) {
         boolean hasLog = node.actsAsManager()
                 || node.membership().report().flatMap(Membership.Report::log).isPresent();
         return Stream.of(

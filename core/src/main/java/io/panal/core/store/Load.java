@@ -28,14 +28,14 @@ public record Load(
 
     /// @param more 1 if a task is added, -1 if one is removed
     /// @param desired change in the number of tasks that should run
-    public Load moved(Reservation reserved, int more, int desired) {
+    public Load adjust(Reservation reserved, int more, int desired) {
         PMap<String, Long> things = generic;
         for (var each : reserved.generic().entrySet()) {
-            things = counted(things, each.getKey(), more * each.getValue());
+            things = addToCount(things, each.getKey(), more * each.getValue());
         }
         PMap<String, Long> taken = ports;
         for (String port : reserved.ports()) {
-            taken = counted(taken, port, more);
+            taken = addToCount(taken, port, more);
         }
         return new Load(
                 node,
@@ -46,7 +46,7 @@ public record Load(
                 taken);
     }
 
-    private static PMap<String, Long> counted(PMap<String, Long> counts, String key, long more) {
+    private static PMap<String, Long> addToCount(PMap<String, Long> counts, String key, long more) {
         long next = counts.getOrDefault(key, 0L) + more;
         return next == 0 ? counts.minus(key) : counts.plus(key, next);
     }

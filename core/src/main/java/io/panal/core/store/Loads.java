@@ -22,21 +22,21 @@ public final class Loads implements DerivedIndex<Loads> {
     /// The tasks of a revision.
     ///
     /// @param tasks the number of tasks created from it, including ended ones
-    /// @param isThere whether the state contains the revision; a batch may delete it before its last task
-    private record RevisionUsage(Reservation reserved, int tasks, boolean isThere) {
+    /// @param isStored whether the state contains the revision; a batch may delete it before its last task
+    private record RevisionUsage(Reservation reserved, int tasks, boolean isStored) {
         static final RevisionUsage NONE = new RevisionUsage(Reservation.NOTHING, 0, false);
 
-        RevisionUsage moved(int more) {
-            return new RevisionUsage(reserved, tasks + more, isThere);
+        RevisionUsage addTasks(int more) {
+            return new RevisionUsage(reserved, tasks + more, isStored);
         }
 
         /// While the revision has tasks, the reservation stays the same, so that tasks release exactly what they
         /// reserved.
-        RevisionUsage known(Revision revision) {
+        RevisionUsage withRevisionStored(Revision revision) {
             return new RevisionUsage(tasks == 0 ? Reservation.of(revision) : reserved, tasks, true);
         }
 
-        RevisionUsage gone() {
+        RevisionUsage withRevisionDeleted() {
             return new RevisionUsage(reserved, tasks, false);
         }
     }
@@ -49,7 +49,7 @@ public final class Loads implements DerivedIndex<Loads> {
                     : Optional.empty();
         }
 
-        int desired() {
+        int desiredTaskCount() {
             return isDesired ? 1 : 0;
         }
     }
@@ -57,17 +57,17 @@ public final class Loads implements DerivedIndex<Loads> {
     private static final int NUMBERED = 9;
     private static final PersistentSortedSet.Order<Load> BY_TASKS = new PersistentSortedSet.Order<>(
             load -> (long) load.tasks() << Integer.SIZE
-                    | PersistentSortedSet.number(load.node().value(), 4),
+                    | PersistentSortedSet.sortKey(load.node().value(), 4),
             (one, other) -> one.tasks() != other.tasks()
                     ? Integer.compare(one.tasks(), other.tasks())
                     : one.node().compareTo(other.node()));
     private static final PersistentSortedSet.Order<Share> SHARES = new PersistentSortedSet.Order<>(
-            share -> PersistentSortedSet.number(share.node().value(), NUMBERED),
+            share -> PersistentSortedSet.sortKey(share.node().value(), NUMBERED),
             (one, other) -> one.node().compareTo(other.node()));
 
-    private static final PersistentSortedSet<Share> NO_SHARES = PersistentSortedSet.by(SHARES);
+    private static final PersistentSortedSet<Share> NO_SHARES = PersistentSortedSet.empty(SHARES);
 
-    static final Loads NONE = new Loads(PersistentStringMap.empty(), PersistentStringMap.empty(), PersistentSortedSet.by(BY_TASKS), PersistentStringMap.empty());
+    static final Loads NONE = new Loads(PersistentStringMap.empty(), PersistentStringMap.empty(), PersistentSortedSet.empty(BY_TASKS), PersistentStringMap.empty());
 
     /// The uses, by revision.
     private final PersistentStringMap<RevisionUsage> uses;
@@ -100,12 +100,12 @@ public final class Loads implements DerivedIndex<Loads> {
     }
 
     /// How many tasks of a service are on a node.
-    public int share(Id<Service> service, Id<Node> node) {
+    public int taskCount(Id<Service> service, Id<Node> node) {
         return tasksOn(node, sharesOf(service));
     }
 
     private static int tasksOn(Id<Node> node, PersistentSortedSet<Share> shares) {
-        return shares.find(SHARES.of(new Share(node, 0))).map(Share::tasks).orElse(0);
+        return shares.find(SHARES.rangeOf(new Share(node, 0))).map(Share::tasks).orElse(0);
     }
 
     private PersistentSortedSet<Share> sharesOf(Id<Service> service) {
@@ -127,22 +127,22 @@ public final class Loads implements DerivedIndex<Loads> {
         for (ObjectChange<T> move : moves) {
             switch (move.object()) {
                 case Task task ->
-                    next.task(
+                    next.onTaskChanged(
                             task,
                             move.previous().map(Task.class::cast),
                             move.next().map(Task.class::cast));
-                case Node node when move.added() > 0 -> next.listed.put(of(node.id()));
-                case Node node when move.added() < 0 -> next.listed.remove(of(node.id()));
+                case Node node when move.countDelta() > 0 -> next.listed.put(of(node.id()));
+                case Node node when move.countDelta() < 0 -> next.listed.remove(of(node.id()));
                 case Revision revision
-                when move.added() > 0 ->
-                    next.used.put(revision.id().value(), useOf(revision.id()).known(revision));
+                when move.countDelta() > 0 ->
+                    next.used.put(revision.id().value(), useOf(revision.id()).withRevisionStored(revision));
                 case Revision revision
-                when move.added() < 0 ->
-                    next.used.put(revision.id().value(), useOf(revision.id()).gone());
+                when move.countDelta() < 0 ->
+                    next.used.put(revision.id().value(), useOf(revision.id()).withRevisionDeleted());
                 case Stored<?> _ -> {}
             }
         }
-        return next.done();
+        return next.build();
     }
 
     /// Sums up changes, so that each node and service is stored once for all of its tasks.
@@ -155,7 +155,7 @@ public final class Loads implements DerivedIndex<Loads> {
 
         private record TaskDeltas(Id<Service> service, Map<Id<Node>, Integer> tasks) {}
 
-        void task(Task task, Optional<Task> previous, Optional<Task> next) {
+        void onTaskChanged(Task task, Optional<Task> previous, Optional<Task> next) {
             Optional<Contribution> was = previous.flatMap(Contribution::of);
             Optional<Contribution> is = next.flatMap(Contribution::of);
             int more = (next.isPresent() ? 1 : 0) - (previous.isPresent() ? 1 : 0);
@@ -165,18 +165,18 @@ public final class Loads implements DerivedIndex<Loads> {
             }
             Id<Revision> revision = task.origin().revision();
             RevisionUsage use = used.computeIfAbsent(revision.value(), _ -> useOf(revision));
-            used.put(revision.value(), use.moved(more));
+            used.put(revision.value(), use.addTasks(more));
             if (isMoved) {
-                was.ifPresent(part -> move(task.serviceId(), part, use.reserved(), -1));
-                is.ifPresent(part -> move(task.serviceId(), part, use.reserved(), 1));
+                was.ifPresent(part -> adjustLoad(task.serviceId(), part, use.reserved(), -1));
+                is.ifPresent(part -> adjustLoad(task.serviceId(), part, use.reserved(), 1));
             }
         }
 
         /// @param more 1 if a task is added, -1 if one is removed
-        private void move(Id<Service> service, Contribution part, Reservation reserved, int more) {
+        private void adjustLoad(Id<Service> service, Contribution part, Reservation reserved, int more) {
             Load known = loaded.get(part.node().value());
             Load load = known == null ? of(part.node()) : known;
-            loaded.put(part.node().value(), load.moved(reserved, more, more * part.desired()));
+            loaded.put(part.node().value(), load.adjust(reserved, more, more * part.desiredTaskCount()));
             if (part.isDesired()) {
                 shared.computeIfAbsent(service.value(), _ -> new TaskDeltas(service, new LinkedHashMap<>()))
                         .tasks()
@@ -184,21 +184,21 @@ public final class Loads implements DerivedIndex<Loads> {
             }
         }
 
-        Loads done() {
+        Loads build() {
             for (Load next : loaded.values()) {
-                ranking.find(BY_TASKS.of(of(next.node()))).ifPresent(previous -> {
+                ranking.find(BY_TASKS.rangeOf(of(next.node()))).ifPresent(previous -> {
                     listed.remove(previous);
                     listed.put(next);
                 });
             }
             return new Loads(
-                    uses.with(used, use -> use.tasks() == 0 && !use.isThere() ? Optional.empty() : Optional.of(use)),
+                    uses.with(used, use -> use.tasks() == 0 && !use.isStored() ? Optional.empty() : Optional.of(use)),
                     nodes.with(loaded, load -> load.isNone() ? Optional.empty() : Optional.of(load)),
-                    listed.done(),
-                    shares.with(shared, this::grown));
+                    listed.build(),
+                    shares.with(shared, this::applyDeltas));
         }
 
-        private Optional<PersistentSortedSet<Share>> grown(TaskDeltas growth) {
+        private Optional<PersistentSortedSet<Share>> applyDeltas(TaskDeltas growth) {
             PersistentSortedSet<Share> known = sharesOf(growth.service());
             PersistentSortedSet.Editor<Share> editor = known.edit();
             growth.tasks().forEach((node, more) -> {
@@ -209,7 +209,7 @@ public final class Loads implements DerivedIndex<Loads> {
                     editor.put(next);
                 }
             });
-            PersistentSortedSet<Share> next = editor.done();
+            PersistentSortedSet<Share> next = editor.build();
             return next.isEmpty() ? Optional.empty() : Optional.of(next);
         }
     }

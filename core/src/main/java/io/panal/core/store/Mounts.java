@@ -60,7 +60,7 @@ public final class Mounts implements DerivedIndex<Mounts> {
     }
 
     /// Returns the volumes of a service's first slot.
-    public Set<String> nameSetOf(Id<Service> service) {
+    public Set<String> firstSlotNames(Id<Service> service) {
         return byService
                 .find(service.value())
                 .map(Uses::firstNames)
@@ -84,7 +84,7 @@ public final class Mounts implements DerivedIndex<Mounts> {
             if (move.object() instanceof Service service
                     && !specOf(move.previous()).equals(specOf(move.next()))) {
                 List<List<VolumeUse>> uses = move.next().isEmpty() ? List.of() : VolumeUse.bySlot(service);
-                next = next.with(
+                next = next.withServiceMounts(
                         service.id(),
                         uses.stream().allMatch(List::isEmpty) ? List.of() : uses,
                         hasTemplates(service.spec()));
@@ -103,7 +103,7 @@ public final class Mounts implements DerivedIndex<Mounts> {
                 .anyMatch(text -> text.contains("{{"));
     }
 
-    private Mounts with(Id<Service> service, List<List<VolumeUse>> uses, boolean hasTemplates) {
+    private Mounts withServiceMounts(Id<Service> service, List<List<VolumeUse>> uses, boolean hasTemplates) {
         Optional<Uses> entry = unlessEmpty(uses)
                 .map(bySlot -> new Uses(
                         bySlot,
@@ -129,7 +129,7 @@ public final class Mounts implements DerivedIndex<Mounts> {
         Map<String, List<User>> users = new LinkedHashMap<>();
         slots.forEach((name, numbers) -> users.put(
                 name,
-                replaced(
+                replaceUser(
                         usersOf(name),
                         new User(
                                 service,
@@ -140,7 +140,7 @@ public final class Mounts implements DerivedIndex<Mounts> {
                 byVolume.with(users, Mounts::unlessEmpty));
     }
 
-    private static List<User> replaced(List<User> known, User next) {
+    private static List<User> replaceUser(List<User> known, User next) {
         List<User> all = new ArrayList<>(known);
         all.removeIf(user -> user.service().equals(next.service()));
         if (!next.slots().isEmpty()) {

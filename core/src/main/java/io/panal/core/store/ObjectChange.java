@@ -13,7 +13,7 @@ record ObjectChange<T>(Optional<T> previous, Optional<T> next) {
     }
 
     /// 1 if the object is new, -1 if it was deleted, otherwise 0.
-    int added() {
+    int countDelta() {
         return (next.isPresent() ? 1 : 0) - (previous.isPresent() ? 1 : 0);
     }
 }

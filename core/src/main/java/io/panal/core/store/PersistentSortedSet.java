@@ -20,10 +20,10 @@ final class PersistentSortedSet<E> {
     /// Sorts elements first by a number, then by a complete comparison.
     ///
     /// @param number never decreases from one element to the next
-    record Order<E>(ToLongFunction<? super E> number, Comparator<? super E> whole) {
-        KeyRange<E> of(E element) {
+    record Order<E>(ToLongFunction<? super E> number, Comparator<? super E> comparator) {
+        KeyRange<E> rangeOf(E element) {
             long position = number.applyAsLong(element);
-            return new KeyRange<>(position, position, other -> whole.compare(other, element));
+            return new KeyRange<>(position, position, other -> comparator.compare(other, element));
         }
     }
 
@@ -37,7 +37,7 @@ final class PersistentSortedSet<E> {
     /// Converts the first characters of a text to a number that sorts like the text.
     ///
     /// @param characters the number of characters, at most 9
-    static long number(String text, int characters) {
+    static long sortKey(String text, int characters) {
         long number = 0;
         for (int i = 0; i < characters; i++) {
             number = number << BITS | (i < text.length() ? Math.min(text.charAt(i), (1 << BITS) - 1) : 0);
@@ -55,7 +55,7 @@ final class PersistentSortedSet<E> {
         this.root = root;
     }
 
-    static <E> PersistentSortedSet<E> by(Order<E> order) {
+    static <E> PersistentSortedSet<E> empty(Order<E> order) {
         return new PersistentSortedSet<>(order, Branch.EMPTY);
     }
 
@@ -85,7 +85,7 @@ final class PersistentSortedSet<E> {
     }
 
     /// All elements in a range.
-    Collection<E> in(KeyRange<E> place) {
+    Collection<E> inRange(KeyRange<E> place) {
         return new Range(rank(place, 0), rank(place, 1));
     }
 
@@ -105,16 +105,16 @@ final class PersistentSortedSet<E> {
 
         /// Adds an element, or replaces the one that compares as equal.
         void put(E element) {
-            edits.add(new Edit<>(element, base.order.of(element), true));
+            edits.add(new Edit<>(element, base.order.rangeOf(element), true));
         }
 
         /// Removes the element that compares as equal, if there is one.
         void remove(E element) {
-            edits.add(new Edit<>(element, base.order.of(element), false));
+            edits.add(new Edit<>(element, base.order.rangeOf(element), false));
         }
 
         /// The set after all changes.
-        PersistentSortedSet<E> done() {
+        PersistentSortedSet<E> build() {
             if (edits.isEmpty()) {
                 return base;
             }
@@ -127,7 +127,7 @@ final class PersistentSortedSet<E> {
             }
             edits.subList(kept, edits.size()).clear();
             return new PersistentSortedSet<>(
-                    base.order, base.edited(base.root, edits, 0, kept).asRoot());
+                    base.order, base.applyEdits(base.root, edits, 0, kept).asRoot());
         }
     }
 
@@ -141,9 +141,9 @@ final class PersistentSortedSet<E> {
 
     /// @param edits sorted, and each for another element; those from `from` to before `to` belong to this branch
     /// @return a branch that may be too wide, or empty
-    private Branch edited(Branch branch, List<Edit<E>> edits, int from, int to) {
+    private Branch applyEdits(Branch branch, List<Edit<E>> edits, int from, int to) {
         if (branch.isLeaf()) {
-            return editedLeaf(branch, edits, from, to);
+            return applyEditsToLeaf(branch, edits, from, to);
         }
         Branch[] next = new Branch[branch.width()];
         System.arraycopy(branch.children(), 0, next, 0, next.length);
@@ -152,15 +152,15 @@ final class PersistentSortedSet<E> {
         for (int i = from + 1; i <= to; i++) {
             int following = i < to ? childOf(branch, edits.get(i).place(), child) : next.length;
             if (following != child) {
-                next[child] = edited(next[child], edits, first, i);
+                next[child] = applyEdits(next[child], edits, first, i);
                 child = following;
                 first = i;
             }
         }
-        return branch.replaced(next);
+        return branch.withChildren(next);
     }
 
-    private Branch editedLeaf(Branch leaf, List<Edit<E>> edits, int from, int to) {
+    private Branch applyEditsToLeaf(Branch leaf, List<Edit<E>> edits, int from, int to) {
         int[] found = new int[to - from];
         int width = leaf.width();
         boolean onlyReplaces = true;
@@ -290,13 +290,13 @@ final class PersistentSortedSet<E> {
                 throw new NoSuchElementException();
             }
             if (at == leaf.width()) {
-                seek();
+                descendToNextLeaf();
             }
             next++;
             return element(leaf, at++);
         }
 
-        private void seek() {
+        private void descendToNextLeaf() {
             leaf = root;
             at = next;
             while (!leaf.isLeaf()) {

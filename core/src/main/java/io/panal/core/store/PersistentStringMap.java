@@ -17,7 +17,7 @@ final class PersistentStringMap<V> {
 
     static <V> PersistentStringMap<V> empty() {
         // Names often begin alike, so their hash separates them sooner than their first characters.
-        return new PersistentStringMap<>(PersistentSortedSet.by(new PersistentSortedSet.Order<Entry<V>>(
+        return new PersistentStringMap<>(PersistentSortedSet.empty(new PersistentSortedSet.Order<Entry<V>>(
                 entry -> entry.key().hashCode(), (one, other) -> compare(one.key(), other.key()))));
     }
 
@@ -51,6 +51,6 @@ final class PersistentStringMap<V> {
                 find(key).ifPresent(previous -> editor.remove(new Entry<>(key, previous)));
             }
         });
-        return new PersistentStringMap<>(editor.done());
+        return new PersistentStringMap<>(editor.build());
     }
 }

@@ -37,11 +37,11 @@ public record PrunedFile(Stored<?> object, String name, Map<String, String> labe
 
     /// Returns the pruned secrets, or configs, of all stacks.
     public static <T> Stream<T> all(Class<T> type, View view) {
-        return objectsBelow(StackHistory.PRUNED, view).filter(type::isInstance).map(type::cast);
+        return prunedObjectsWithPrefix(StackHistory.PRUNED, view).filter(type::isInstance).map(type::cast);
     }
 
-    private static Stream<Stored<?>> objectsBelow(String prefix, View view) {
-        return view.revisions().beginningWith(prefix).stream()
+    private static Stream<Stored<?>> prunedObjectsWithPrefix(String prefix, View view) {
+        return view.revisions().findByIdPrefix(prefix).stream()
                 .flatMap(carrier -> carrier.history().stream())
                 .map(entry -> ((StackRecord.Pruned) entry.content()).object());
     }
@@ -54,7 +54,7 @@ public record PrunedFile(Stored<?> object, String name, Map<String, String> labe
     /// version.
     public Stream<Id<Revision>> copies(View view) {
         var history = new StackHistory(stack(), view);
-        return objectsBelow(history.idOfPruned("").value(), view)
+        return prunedObjectsWithPrefix(history.idOfPruned("").value(), view)
                 .filter(object.getClass()::isInstance)
                 .flatMap(kept -> of(kept).stream())
                 .filter(kept -> kept.stack().equals(stack()) && (kept.name.equals(name) || isSameVersion(kept)))

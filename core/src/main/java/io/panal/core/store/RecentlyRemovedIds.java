@@ -30,7 +30,7 @@ final class RecentlyRemovedIds {
         return List.copyOf(ids);
     }
 
-    boolean holds(Id<?> id) {
+    boolean contains(Id<?> id) {
         return ids.contains(id.value());
     }
 

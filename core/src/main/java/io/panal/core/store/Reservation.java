@@ -32,7 +32,7 @@ public record Reservation(long nanoCpus, long memoryBytes, Map<String, Long> gen
         return new Reservation(
                 reserved.nanoCpus(),
                 reserved.memoryBytes(),
-                counted(reserved.genericResources()),
+                countByKind(reserved.genericResources()),
                 revision.hostPorts().stream()
                         .filter(port -> port.publishedPort() != 0)
                         .flatMap(Reservation::keys)
@@ -45,7 +45,7 @@ public record Reservation(long nanoCpus, long memoryBytes, Map<String, Long> gen
     }
 
     /// Whether one of its ports overlaps with those of other reservations.
-    public boolean needsPortOf(Collection<String> taken) {
+    public boolean hasPortConflictWith(Collection<String> taken) {
         return ports.stream().anyMatch(key -> {
             if (key.endsWith("@")) {
                 return taken.contains(key.substring(0, key.length() - 1));
@@ -54,7 +54,7 @@ public record Reservation(long nanoCpus, long memoryBytes, Map<String, Long> gen
         });
     }
 
-    public static Map<String, Long> counted(List<TaskSpec.GenericResource> resources) {
+    public static Map<String, Long> countByKind(List<TaskSpec.GenericResource> resources) {
         Map<String, Long> counts = new TreeMap<>();
         for (TaskSpec.GenericResource resource : resources) {
             resource.namedResourceSpec().ifPresent(named -> counts.merge(named.kind(), 1L, Long::sum));

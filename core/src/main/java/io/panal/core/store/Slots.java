@@ -21,22 +21,22 @@ public final class Slots implements DerivedIndex<Slots> {
     public record Count(UsedNumbers taken, int running, int live) {
         static final Count NONE = new Count(UsedNumbers.NONE, 0, 0);
 
-        private Count moved(Optional<Task> previous, Optional<Task> next) {
-            int inSlot = change(previous, next, Slots::isInSlot);
+        private Count withTaskChange(Optional<Task> previous, Optional<Task> next) {
+            int inSlot = countDelta(previous, next, Slots::isInSlot);
             return new Count(
                     inSlot == 0
                             ? taken
-                            : taken.moved(
+                            : taken.adjust(
                                     next.or(() -> previous)
                                             .orElseThrow()
                                             .origin()
                                             .slot(),
                                     inSlot),
-                    running + change(previous, next, Slots::isRunning),
-                    live + change(previous, next, Task::isLive));
+                    running + countDelta(previous, next, Slots::isRunning),
+                    live + countDelta(previous, next, Task::isLive));
         }
 
-        private static int change(Optional<Task> previous, Optional<Task> next, Predicate<Task> counts) {
+        private static int countDelta(Optional<Task> previous, Optional<Task> next, Predicate<Task> counts) {
             return (next.filter(counts).isPresent() ? 1 : 0)
                     - (previous.filter(counts).isPresent() ? 1 : 0);
         }
@@ -59,7 +59,7 @@ public final class Slots implements DerivedIndex<Slots> {
         Map<String, Count> counts = new LinkedHashMap<>();
         for (ObjectChange<T> move : moves) {
             if (move.object() instanceof Task task) {
-                count(
+                recordTaskChange(
                         task.serviceId(),
                         move.previous().map(Task.class::cast),
                         move.next().map(Task.class::cast),
@@ -70,16 +70,16 @@ public final class Slots implements DerivedIndex<Slots> {
                 services.with(counts, count -> count.equals(Count.NONE) ? Optional.empty() : Optional.of(count)));
     }
 
-    private void count(Id<Service> service, Optional<Task> previous, Optional<Task> next, Map<String, Count> counts) {
-        if (previous.isPresent() && next.isPresent() && isSame(previous.get(), next.get())) {
+    private void recordTaskChange(Id<Service> service, Optional<Task> previous, Optional<Task> next, Map<String, Count> counts) {
+        if (previous.isPresent() && next.isPresent() && countsTheSame(previous.get(), next.get())) {
             return;
         }
         Count known = counts.get(service.value());
-        counts.put(service.value(), (known == null ? of(service) : known).moved(previous, next));
+        counts.put(service.value(), (known == null ? of(service) : known).withTaskChange(previous, next));
     }
 
     /// A task's service and slot never change.
-    private static boolean isSame(Task one, Task other) {
+    private static boolean countsTheSame(Task one, Task other) {
         return isInSlot(one) == isInSlot(other) && isRunning(one) == isRunning(other) && one.isLive() == other.isLive();
     }
 

@@ -74,8 +74,8 @@ public final class Snapshot {
                 release,
                 view.version(),
                 view.committedAt(),
-                view.leases().latest(),
-                view.removed().ids(),
+                view.leases().lastAllocatedByNetwork(),
+                view.recentlyRemovedIds().ids(),
                 view.decisions().entries(),
                 objects);
     }
@@ -96,43 +96,43 @@ public final class Snapshot {
         for (String name = from.nextName(); name != null; name = from.nextName()) {
             from.nextToken();
             if (name.equals("Objects")) {
-                Contents _ = readable(fields);
-                view = objects(from);
+                Contents _ = parseAndValidateHeader(fields);
+                view = readObjects(from);
             } else {
                 fields.set(name, from.readValueAs(JsonNode.class));
             }
         }
-        Contents contents = readable(fields);
+        Contents contents = parseAndValidateHeader(fields);
         return view.withCommittedAt(contents.committedAt())
-                .restored(
+                .completeSnapshotLoad(
                         contents.version(),
                         contents.latest(),
                         RecentlyRemovedIds.of(contents.removed()),
-                        DecisionHistory.EMPTY.with(contents.decisions()));
+                        DecisionHistory.EMPTY.withEntries(contents.decisions()));
     }
 
-    private static View objects(JsonParser from) {
+    private static View readObjects(JsonParser from) {
         View view = View.EMPTY;
         List<Stored<?>> run = new ArrayList<>();
         Kind<?> kind = Kind.CLUSTER;
         while (from.nextToken() != JsonToken.END_ARRAY) {
             Stored<?> object = from.readValueAs(Entry.class).object();
             if (run.size() == AT_ONCE || !kind.type().isInstance(object)) {
-                view = view.kept(kind, run);
+                view = view.withSnapshotObjects(kind, run);
                 run.clear();
                 kind = Kind.of(object);
             }
             run.add(object);
         }
-        return view.kept(kind, run);
+        return view.withSnapshotObjects(kind, run);
     }
 
-    private static Contents readable(ObjectNode fields) {
+    private static Contents parseAndValidateHeader(ObjectNode fields) {
         Contents contents = Codec.BINARY.bind(fields, Contents.class);
         if (contents.format() != 1) {
             throw new IllegalStateException("a snapshot of format %d".formatted(contents.format()));
         }
-        Release.mustRead(contents.needs());
+        Release.requireAtLeast(contents.needs());
         return contents;
     }
 }

@@ -16,13 +16,13 @@ public record StackHistory(String stack, View view) {
     /// Begins the id of each entry that keeps a pruned object.
     static final String PRUNED = "pruned/";
 
-    public Collection<Revision> carriers() {
-        return view.revisionsOf(Revision.ownerOf(stack));
+    public Collection<Revision> entryRevisions() {
+        return view.revisionsOf(Revision.historyOwnerId(stack));
     }
 
     /// The newest first.
     public List<StackRelease> releases() {
-        return carriers().stream()
+        return entryRevisions().stream()
                 .flatMap(carrier -> carrier.release().stream())
                 .sorted(Comparator.comparingInt(StackRelease::number).reversed())
                 .toList();
@@ -58,7 +58,7 @@ public record StackHistory(String stack, View view) {
 
     /// Where a rollback leads if it names no release: to the last good one, not counting repetitions of the
     /// newest.
-    public Optional<StackRelease> previous() {
+    public Optional<StackRelease> defaultRollbackTarget() {
         List<StackRelease> all = releases();
         return all.stream()
                 .skip(1)

@@ -32,7 +32,7 @@ public final class Table<T extends Stored<T>> {
 
     private static <T extends Stored<T>> PersistentSortedSet.Order<T> byId() {
         return new PersistentSortedSet.Order<>(
-                object -> PersistentSortedSet.number(object.id().value(), NUMBERED),
+                object -> PersistentSortedSet.sortKey(object.id().value(), NUMBERED),
                 (one, other) -> one.id().compareTo(other.id()));
     }
 
@@ -49,11 +49,11 @@ public final class Table<T extends Stored<T>> {
     static <T extends Stored<T>> Table<T> empty(List<Index<T>> indexes) {
         List<PersistentStringMap<PersistentSortedSet<T>>> entries = new ArrayList<>();
         indexes.forEach(_ -> entries.add(PersistentStringMap.empty()));
-        return new Table<>(indexes, PersistentSortedSet.by(Table.<T>byId()), List.copyOf(entries));
+        return new Table<>(indexes, PersistentSortedSet.empty(Table.<T>byId()), List.copyOf(entries));
     }
 
     public Optional<T> find(Id<T> id) {
-        long number = PersistentSortedSet.number(id.value(), NUMBERED);
+        long number = PersistentSortedSet.sortKey(id.value(), NUMBERED);
         return rows.find(new PersistentSortedSet.KeyRange<>(number, number, row -> row.id().compareTo(id)));
     }
 
@@ -68,8 +68,8 @@ public final class Table<T extends Stored<T>> {
     }
 
     /// The objects whose ids have this prefix, in the order of their ids.
-    public Collection<T> beginningWith(String beginning) {
-        return rows.in(new PersistentSortedSet.KeyRange<>(
+    public Collection<T> findByIdPrefix(String beginning) {
+        return rows.inRange(new PersistentSortedSet.KeyRange<>(
                 Long.MIN_VALUE,
                 Long.MAX_VALUE,
                 row -> row.id().value().startsWith(beginning)
@@ -87,18 +87,18 @@ public final class Table<T extends Stored<T>> {
     }
 
     /// The objects with this key, in the index's order.
-    Collection<T> under(String index, String key) {
-        return entry(index, key).all();
+    Collection<T> lookUp(String index, String key) {
+        return rowsWithKey(index, key).all();
     }
 
-    /// The objects with this key in a range of the index's order; see [PersistentSortedSet#in].
-    Collection<T> under(String index, String key, PersistentSortedSet.KeyRange<T> place) {
-        return entry(index, key).in(place);
+    /// The objects with this key in a range of the index's order; see [PersistentSortedSet#inRange].
+    Collection<T> lookUp(String index, String key, PersistentSortedSet.KeyRange<T> place) {
+        return rowsWithKey(index, key).inRange(place);
     }
 
     /// The last object with this key, in the index's order.
     Optional<T> last(String index, String key) {
-        return entry(index, key).last();
+        return rowsWithKey(index, key).last();
     }
 
     /// All keys of an index.
@@ -106,8 +106,8 @@ public final class Table<T extends Stored<T>> {
         return entries.get(position(index)).keys();
     }
 
-    private PersistentSortedSet<T> entry(String index, String key) {
-        return entry(position(index), key);
+    private PersistentSortedSet<T> rowsWithKey(String index, String key) {
+        return rowsWithKey(position(index), key);
     }
 
     private int position(String index) {
@@ -119,10 +119,10 @@ public final class Table<T extends Stored<T>> {
         throw new IllegalStateException("no index is called " + index);
     }
 
-    private PersistentSortedSet<T> entry(int index, String key) {
+    private PersistentSortedSet<T> rowsWithKey(int index, String key) {
         return entries.get(index)
                 .find(key)
-                .orElseGet(() -> PersistentSortedSet.by(indexes.get(index).order()));
+                .orElseGet(() -> PersistentSortedSet.empty(indexes.get(index).order()));
     }
 
     /// Returns the table after changes of objects; each object changes once.
@@ -137,15 +137,15 @@ public final class Table<T extends Stored<T>> {
         }
         List<PersistentStringMap<PersistentSortedSet<T>>> reindexed = new ArrayList<>(indexes.size());
         for (int i = 0; i < indexes.size(); i++) {
-            reindexed.add(reindexed(i, moves));
+            reindexed.add(updateIndex(i, moves));
         }
-        return new Table<>(indexes, moved.done(), reindexed);
+        return new Table<>(indexes, moved.build(), reindexed);
     }
 
-    private PersistentStringMap<PersistentSortedSet<T>> reindexed(int index, List<ObjectChange<T>> moves) {
+    private PersistentStringMap<PersistentSortedSet<T>> updateIndex(int index, List<ObjectChange<T>> moves) {
         Function<T, Collection<String>> keysOf = indexes.get(index).keys();
         Map<String, PersistentSortedSet.Editor<T>> editors = new LinkedHashMap<>();
-        Function<String, PersistentSortedSet.Editor<T>> begin = key -> entry(index, key).edit();
+        Function<String, PersistentSortedSet.Editor<T>> begin = key -> rowsWithKey(index, key).edit();
         for (ObjectChange<T> move : moves) {
             Collection<String> is = move.next().map(keysOf).orElse(List.of());
             is = is.size() > SEARCHED_KEYS_MAX ? new LinkedHashSet<>(is) : is;
@@ -159,7 +159,7 @@ public final class Table<T extends Stored<T>> {
             }
         }
         return entries.get(index).with(editors, editor -> {
-            PersistentSortedSet<T> left = editor.done();
+            PersistentSortedSet<T> left = editor.build();
             return left.isEmpty() ? Optional.empty() : Optional.of(left);
         });
     }

@@ -53,7 +53,7 @@ public record TaskFileSizes(Map<String, Integer> files, long copiedBytes, long t
             return new TaskFileSizes(files, copiedBytes, 0, 0);
         }
         var template = new FileTemplate(
-                TaskTemplate.ofLongest(labels),
+                TaskTemplate.forWorstCaseSize(labels),
                 spec.containerSpec().orElseThrow(),
                 StoredFile.contentsById(references));
         long templateBytes = 0;

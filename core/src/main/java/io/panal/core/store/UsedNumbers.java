@@ -22,12 +22,12 @@ public final class UsedNumbers {
     }
 
     /// The first of the 64 numbers that share a word with `number`.
-    private static long first(long number) {
+    private static long wordStart(long number) {
         return number & -Long.SIZE;
     }
 
     private long word(long number) {
-        Long word = words.get(first(number));
+        Long word = words.get(wordStart(number));
         return word == null ? 0 : word;
     }
 
@@ -41,14 +41,14 @@ public final class UsedNumbers {
     }
 
     /// @param more 1 if a user is added, -1 if one is removed
-    UsedNumbers moved(long number, int more) {
+    UsedNumbers adjust(long number, int more) {
         return more > 0 ? with(number) : without(number);
     }
 
     UsedNumbers with(long number) {
         return has(number)
                 ? new UsedNumbers(words, again.plus(number, again.getOrDefault(number, 0) + 1), count)
-                : new UsedNumbers(words.plus(first(number), word(number) | 1L << number), again, count + 1);
+                : new UsedNumbers(words.plus(wordStart(number), word(number) | 1L << number), again, count + 1);
     }
 
     UsedNumbers without(long number) {
@@ -60,7 +60,7 @@ public final class UsedNumbers {
             return this;
         }
         long left = word(number) & ~(1L << number);
-        return new UsedNumbers(left == 0 ? words.minus(first(number)) : words.plus(first(number), left), again, count - 1);
+        return new UsedNumbers(left == 0 ? words.minus(wordStart(number)) : words.plus(wordStart(number), left), again, count - 1);
     }
 
     @Override
@@ -75,14 +75,14 @@ public final class UsedNumbers {
 
     /// How many numbers are in use between `from` and `to`, both included.
     long count(long from, long to) {
-        return words.subMap(first(from), true, to, true).entrySet().stream()
-                .mapToLong(each -> Long.bitCount(each.getValue() & within(each.getKey(), from, to)))
+        return words.subMap(wordStart(from), true, to, true).entrySet().stream()
+                .mapToLong(each -> Long.bitCount(each.getValue() & rangeMask(each.getKey(), from, to)))
                 .sum();
     }
 
     OptionalLong highest(long from, long to) {
-        for (var each = words.floorEntry(to); each != null && each.getKey() >= first(from); ) {
-            long word = each.getValue() & within(each.getKey(), from, to);
+        for (var each = words.floorEntry(to); each != null && each.getKey() >= wordStart(from); ) {
+            long word = each.getValue() & rangeMask(each.getKey(), from, to);
             if (word != 0) {
                 return OptionalLong.of(each.getKey() + Long.SIZE - 1 - Long.numberOfLeadingZeros(word));
             }
@@ -92,18 +92,18 @@ public final class UsedNumbers {
     }
 
     /// The first unused number between `from` and `to`, both included.
-    public OptionalLong free(long from, long to) {
-        for (long at = from; at <= to; at = first(at) + Long.SIZE) {
-            long word = ~word(at) & within(first(at), at, to);
+    public OptionalLong firstFree(long from, long to) {
+        for (long at = from; at <= to; at = wordStart(at) + Long.SIZE) {
+            long word = ~word(at) & rangeMask(wordStart(at), at, to);
             if (word != 0) {
-                return OptionalLong.of(first(at) + Long.numberOfTrailingZeros(word));
+                return OptionalLong.of(wordStart(at) + Long.numberOfTrailingZeros(word));
             }
         }
         return OptionalLong.empty();
     }
 
     /// A mask for those of 64 numbers that are between `from` and `to`.
-    private static long within(long first, long from, long to) {
+    private static long rangeMask(long first, long from, long to) {
         long after = from <= first ? -1L : -1L << from;
         long before = to >= first + Long.SIZE - 1 ? -1L : ~(-2L << to);
         return after & before;

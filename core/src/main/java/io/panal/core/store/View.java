@@ -91,10 +91,10 @@ public final class View {
     ///
     /// @param kind the name of a [Kind]
     public Optional<? extends Stored<?>> find(String kind, String id) {
-        return found(Kind.of(kind), id);
+        return findInTable(Kind.of(kind), id);
     }
 
-    private <T extends Stored<T>> Optional<T> found(Kind<T> kind, String id) {
+    private <T extends Stored<T>> Optional<T> findInTable(Kind<T> kind, String id) {
         return table(kind).find(new Id<>(id));
     }
 
@@ -145,30 +145,30 @@ public final class View {
 
     /// The user with this key, also one that was removed.
     public Optional<User> userWithKey(String fingerprint) {
-        return users().under(Indexes.BY_KEY, fingerprint).stream().findFirst();
+        return users().lookUp(Indexes.BY_KEY, fingerprint).stream().findFirst();
     }
 
     public Optional<User> userNamed(String name) {
-        return users().under(Indexes.BY_NAME, name).stream().findFirst();
+        return users().lookUp(Indexes.BY_NAME, name).stream().findFirst();
     }
 
     /// Present from the first user on.
-    public Optional<UserAuthority> userAuthority() {
+    public Optional<UserAuthority> userCa() {
         return table(Kind.USER_AUTHORITY).find(UserAuthority.ID);
     }
 
     public Collection<Service> servicesOfStack(String stack) {
-        return services().under(Indexes.BY_STACK, stack);
+        return services().lookUp(Indexes.BY_STACK, stack);
     }
 
     /// Returns a stack's services, networks, secrets, configs or volumes; for users, those who may deploy it.
     public <T extends Stored<T>> Collection<T> inStack(Kind<T> kind, String stack) {
-        return table(kind).under(Indexes.BY_STACK, stack);
+        return table(kind).lookUp(Indexes.BY_STACK, stack);
     }
 
     /// Returns the services or volumes with a label that may mean a secret of this name, also after a rollback.
-    public <T extends Stored<T>> Collection<T> namingSecret(Kind<T> kind, String secret) {
-        return table(kind).under(Indexes.BY_SECRET_NAME, secret);
+    public <T extends Stored<T>> Collection<T> findSecretReferrers(Kind<T> kind, String secret) {
+        return table(kind).lookUp(Indexes.BY_SECRET_NAME, secret);
     }
 
     /// Returns the names of the stacks that have a deployer.
@@ -201,25 +201,25 @@ public final class View {
 
     /// The services whose labels ask for routes, also with Traefik's labels that the swarm does not read.
     public Collection<Service> servicesClaimingRoutes() {
-        return services().under(Indexes.BY_HOST, Indexes.ANY_HOST);
+        return services().lookUp(Indexes.BY_HOST, Indexes.ANY_HOST);
     }
 
     /// Those among them that name a host, or would after the rollback of their present update.
-    public Collection<Service> servicesClaiming(String host) {
-        return services().under(Indexes.BY_HOST, host);
+    public Collection<Service> servicesClaimingHost(String host) {
+        return services().lookUp(Indexes.BY_HOST, host);
     }
 
     public Collection<Service> servicesLinked(RouteLink link, String name) {
-        return services().under(Indexes.BY_LINK, Indexes.link(link, name));
+        return services().lookUp(Indexes.BY_LINK, Indexes.linkKey(link, name));
     }
 
     public Optional<Volume> volumeNamed(String name) {
-        return volumes().under(Indexes.BY_NAME, name).stream().findFirst();
+        return volumes().lookUp(Indexes.BY_NAME, name).stream().findFirst();
     }
 
     /// The volumes that a node owns, has owned or is receiving; see [Volume#nodes].
     public Collection<Volume> volumesOn(Id<Node> node) {
-        return volumes().under(Indexes.BY_NODE, node.value());
+        return volumes().lookUp(Indexes.BY_NODE, node.value());
     }
 
     /// The ids of the moves and restores that are under way.
@@ -227,8 +227,8 @@ public final class View {
         return volumes().keys(Indexes.BY_TRANSFER);
     }
 
-    public Collection<Volume> volumesIn(String transfer) {
-        return volumes().under(Indexes.BY_TRANSFER, transfer);
+    public Collection<Volume> volumesInTransfer(String transfer) {
+        return volumes().lookUp(Indexes.BY_TRANSFER, transfer);
     }
 
     /// The services that mount a named local volume, pinned or not.
@@ -240,12 +240,12 @@ public final class View {
 
     /// See [Node#isImpaired].
     public Collection<Node> impairedNodes() {
-        return nodes().under(Indexes.BY_STANDING, Indexes.IMPAIRED);
+        return nodes().lookUp(Indexes.BY_STANDING, Indexes.IMPAIRED);
     }
 
     /// The secrets with the label `Label.ALERT_FORMAT`.
     public Collection<Secret> alertSecrets() {
-        return secrets().under(Indexes.BY_STANDING, Indexes.RECEIVER);
+        return secrets().lookUp(Indexes.BY_STANDING, Indexes.RECEIVER);
     }
 
     public Memo memo() {
@@ -290,33 +290,33 @@ public final class View {
         return decisions;
     }
 
-    RecentlyRemovedIds removed() {
+    RecentlyRemovedIds recentlyRemovedIds() {
         return removed;
     }
 
     /// Whether a service, network, secret or config with this id was removed recently.
     public <T extends Stored<T>> boolean isRemoved(Kind<T> kind, Id<T> id) {
-        return removed.holds(id) && table(kind).find(id).isEmpty();
+        return removed.contains(id) && table(kind).find(id).isEmpty();
     }
 
     /// The nodes whose role is manager, in the order of their ids.
     public Collection<Node> managers() {
-        return nodes().under(Indexes.BY_STANDING, Indexes.MANAGER);
+        return nodes().lookUp(Indexes.BY_STANDING, Indexes.MANAGER);
     }
 
     /// The nodes that have a copy of the log or should get one, in the order of their ids.
-    public Collection<Node> logHolders() {
-        return nodes().under(Indexes.BY_STANDING, Indexes.WITH_LOG);
+    public Collection<Node> nodesWithRaftLog() {
+        return nodes().lookUp(Indexes.BY_STANDING, Indexes.WITH_LOG);
     }
 
     /// The nodes that have a manager's address, in the order of their ids.
-    public Collection<Node> enlistedManagers() {
-        return nodes().under(Indexes.BY_STANDING, Indexes.ENLISTED);
+    public Collection<Node> nodesWithManagerAddress() {
+        return nodes().lookUp(Indexes.BY_STANDING, Indexes.ENLISTED);
     }
 
     /// The nodes that have an address of their own in a network, in the order of their ids.
     public Collection<Node> nodesIn(Id<Network> network) {
-        return nodes().under(Indexes.BY_NETWORK, network.value());
+        return nodes().lookUp(Indexes.BY_NETWORK, network.value());
     }
 
     /// The networks in which any node has an address of its own.
@@ -326,11 +326,11 @@ public final class View {
 
     /// The containers on a node that belong to no service and are attached to networks of the swarm.
     public Collection<Guest> guestsOn(Id<Node> node) {
-        return guests().under(Indexes.BY_NODE, node.value());
+        return guests().lookUp(Indexes.BY_NODE, node.value());
     }
 
     public Collection<Guest> guestsIn(Id<Network> network) {
-        return guests().under(Indexes.BY_NETWORK, network.value());
+        return guests().lookUp(Indexes.BY_NETWORK, network.value());
     }
 
     /// All services that have tasks, including removed ones.
@@ -340,37 +340,37 @@ public final class View {
 
     /// In the order of their slots, then of their ids.
     public Collection<Task> tasksOf(Id<Service> service) {
-        return tasks().under(Indexes.BY_SERVICE, service.value());
+        return tasks().lookUp(Indexes.BY_SERVICE, service.value());
     }
 
     /// The tasks of one slot, in the order of their ids.
     ///
     /// @param node the node's id for a global service, whose slot is [Task.Origin#GLOBAL]; empty for all others
     public Collection<Task> tasksIn(Id<Service> service, int slot, String node) {
-        return tasks().under(Indexes.BY_SERVICE, service.value(), Indexes.place(slot, node));
+        return tasks().lookUp(Indexes.BY_SERVICE, service.value(), Indexes.slotRange(slot, node));
     }
 
     public Collection<Task> tasksOn(Id<Node> node) {
-        return tasks().under(Indexes.BY_NODE, node.value());
+        return tasks().lookUp(Indexes.BY_NODE, node.value());
     }
 
     /// The tasks with an address in a network, in the order of their ids.
     public Collection<Task> tasksIn(Id<Network> network) {
-        return tasks().under(Indexes.BY_NETWORK, network.value());
+        return tasks().lookUp(Indexes.BY_NETWORK, network.value());
     }
 
     /// The tasks that should run but have no node yet, in the order of their ids.
     ///
     /// @param retried tasks that have found no address or no node are included only for these revisions
     public Collection<Task> tasksWaiting(Collection<Id<Revision>> retried) {
-        Collection<Task> untried = tasks().under(Indexes.BY_STANDING, Indexes.WAITING);
+        Collection<Task> untried = tasks().lookUp(Indexes.BY_STANDING, Indexes.WAITING);
         if (retried.isEmpty()) {
             return untried;
         }
         List<Task> all = new ArrayList<>(untried);
         for (Id<Revision> revision : retried) {
-            all.addAll(tasks().under(Indexes.BY_UNADDRESSED, revision.value()));
-            all.addAll(tasks().under(Indexes.BY_UNPLACED, revision.value()));
+            all.addAll(tasks().lookUp(Indexes.BY_UNADDRESSED, revision.value()));
+            all.addAll(tasks().lookUp(Indexes.BY_UNPLACED, revision.value()));
         }
         all.sort(Comparator.comparing(Task::id));
         return all;
@@ -406,51 +406,51 @@ public final class View {
 
     /// The tasks of a revision that failed on their nodes or were rejected by them.
     public Collection<Task> failuresOf(Id<Revision> revision) {
-        return tasks().under(Indexes.BY_FAILURE, revision.value());
+        return tasks().lookUp(Indexes.BY_FAILURE, revision.value());
     }
 
     /// The services that run a task on every suitable node.
-    public Collection<Service> servicesEverywhere() {
-        return services().under(Indexes.BY_STANDING, Indexes.EVERYWHERE);
+    public Collection<Service> globalServices() {
+        return services().lookUp(Indexes.BY_STANDING, Indexes.EVERYWHERE);
     }
 
     public Collection<Service> servicesFenced() {
-        return services().under(Indexes.BY_STANDING, Indexes.FENCED);
+        return services().lookUp(Indexes.BY_STANDING, Indexes.FENCED);
     }
 
     /// The tasks that have a fence and have not ended.
     public Collection<Task> tasksFenced() {
-        return tasks().under(Indexes.BY_STANDING, Indexes.FENCED);
+        return tasks().lookUp(Indexes.BY_STANDING, Indexes.FENCED);
     }
 
     /// Those among them whose service has or had this name.
-    public Collection<Task> tasksFencedAs(String service) {
-        return tasks().under(Indexes.BY_STANDING, Indexes.fenced(service));
+    public Collection<Task> fencedTasksOfService(String service) {
+        return tasks().lookUp(Indexes.BY_STANDING, Indexes.fencedServiceKey(service));
     }
 
     /// Those among these that have the same slot as a task.
-    public Collection<Task> tasksFencedAs(String service, Task task) {
-        return tasks().under(Indexes.BY_STANDING, Indexes.fenced(service, task));
+    public Collection<Task> fencedTasksInSlot(String service, Task task) {
+        return tasks().lookUp(Indexes.BY_STANDING, Indexes.fencedSlotKey(service, task));
     }
 
     /// The services that scale by load, and are awake.
-    public Collection<Service> servicesScaling() {
-        return services().under(Indexes.BY_STANDING, Indexes.SCALING);
+    public Collection<Service> activeAutoscaledServices() {
+        return services().lookUp(Indexes.BY_STANDING, Indexes.SCALING);
     }
 
     /// The services that have or request this published port.
-    public Collection<Service> servicesAt(PortConfig.Protocol protocol, int publishedPort) {
-        return services().under(Indexes.BY_PORT, Indexes.port(protocol, publishedPort));
+    public Collection<Service> servicesPublishing(PortConfig.Protocol protocol, int publishedPort) {
+        return services().lookUp(Indexes.BY_PORT, Indexes.portKey(protocol, publishedPort));
     }
 
     /// The services that use a secret or config.
-    public Collection<Service> servicesWith(Id<?> file) {
-        return services().under(Indexes.BY_FILE, file.value());
+    public Collection<Service> servicesUsingFile(Id<?> file) {
+        return services().lookUp(Indexes.BY_FILE, file.value());
     }
 
     /// The services whose tasks restart after each update of the service with this name.
-    public Collection<Service> servicesFollowing(String name) {
-        return services().under(Indexes.BY_FOLLOWED, name);
+    public Collection<Service> servicesRestartedBy(String name) {
+        return services().lookUp(Indexes.BY_FOLLOWED, name);
     }
 
     /// The services that use a network, in the order of their ids: their specs name it, or they have an address in
@@ -460,34 +460,34 @@ public final class View {
         List<String> keys = List.of(
                 network.id().value(), network.spec().name(), network.spec().ingress() ? Indexes.INGRESS : "");
         for (String key : keys) {
-            services().under(Indexes.BY_NETWORK, key).forEach(service -> found.put(service.id(), service));
+            services().lookUp(Indexes.BY_NETWORK, key).forEach(service -> found.put(service.id(), service));
         }
         return found.values();
     }
 
     public Collection<Revision> revisionsOf(Id<Service> service) {
-        return revisions().under(Indexes.BY_SERVICE, service.value());
+        return revisions().lookUp(Indexes.BY_SERVICE, service.value());
     }
 
     /// The carriers of the releases whose verdict may still change.
     public Collection<Revision> openReleases() {
-        return revisions().under(Indexes.BY_STANDING, Indexes.OPEN);
+        return revisions().lookUp(Indexes.BY_STANDING, Indexes.OPEN);
     }
 
     public Optional<Service> serviceNamed(String name) {
-        return services().under(Indexes.BY_NAME, name).stream().findFirst();
+        return services().lookUp(Indexes.BY_NAME, name).stream().findFirst();
     }
 
     public Optional<Network> networkNamed(String name) {
-        return networks().under(Indexes.BY_NAME, name).stream().findFirst();
+        return networks().lookUp(Indexes.BY_NAME, name).stream().findFirst();
     }
 
     public Optional<Network> ingress() {
-        return networks().under(Indexes.BY_STANDING, Indexes.INGRESS).stream().findFirst();
+        return networks().lookUp(Indexes.BY_STANDING, Indexes.INGRESS).stream().findFirst();
     }
 
     public Optional<Secret> secretNamed(String name) {
-        return secrets().under(Indexes.BY_NAME, name).stream().findFirst();
+        return secrets().lookUp(Indexes.BY_NAME, name).stream().findFirst();
     }
 
     /// Finds the secret that a label names: first that of the stack in these labels, as in a compose file.
@@ -507,7 +507,7 @@ public final class View {
     }
 
     public Optional<Config> configNamed(String name) {
-        return configs().under(Indexes.BY_NAME, name).stream().findFirst();
+        return configs().lookUp(Indexes.BY_NAME, name).stream().findFirst();
     }
 
     /// The revision from which a task was created.
@@ -524,7 +524,7 @@ public final class View {
     /// Applies a batch. This never fails; each change increases the version by one.
     public View after(Batch batch) {
         View next = after(batch.changes(), batch.at());
-        DecisionHistory history = batch.decisions().isEmpty() ? decisions : decisions.with(batch.decisions());
+        DecisionHistory history = batch.decisions().isEmpty() ? decisions : decisions.withEntries(batch.decisions());
         return new View(next.version, next.tables, next.tallies, next.removed, history, Optional.of(batch.at()));
     }
 
@@ -540,7 +540,7 @@ public final class View {
     View after(List<Change> changes, Instant at) {
         View next = this;
         for (int from = 0; from < changes.size(); from = (int) (next.version - version)) {
-            next = next.afterRun(kindOf(changes.get(from)), changes.subList(from, changes.size()), at);
+            next = next.applyLeadingChanges(kindOf(changes.get(from)), changes.subList(from, changes.size()), at);
         }
         return next.withFootprints(footprints().after(changes, this, next));
     }
@@ -558,7 +558,7 @@ public final class View {
     }
 
     /// Applies the first changes together, as long as they concern different objects of one kind.
-    private <T extends Stored<T>> View afterRun(Kind<T> kind, List<Change> changes, Instant at) {
+    private <T extends Stored<T>> View applyLeadingChanges(Kind<T> kind, List<Change> changes, Instant at) {
         Table<T> table = table(kind);
         Set<String> ids = new LinkedHashSet<>();
         List<ObjectChange<T>> moves = new ArrayList<>();
@@ -570,7 +570,7 @@ public final class View {
                 T object = kind.type().cast(put);
                 Optional<T> previous = table.find(object.id());
                 Meta known = previous.isPresent() ? previous.get().meta() : object.meta();
-                moves.add(move(previous, object.stamped(known.stamped(version + ids.size(), at))));
+                moves.add(toObjectChange(previous, object.withMeta(known.withVersion(version + ids.size(), at))));
             } else if (change instanceof Change.Delete(String name, String id)
                     && name.equals(kind.name())
                     && ids.add(id)) {
@@ -592,23 +592,23 @@ public final class View {
     }
 
     @SuppressWarnings("unchecked") // the shared object has the same kind
-    private <T extends Stored<T>> ObjectChange<T> move(Optional<T> previous, T object) {
+    private <T extends Stored<T>> ObjectChange<T> toObjectChange(Optional<T> previous, T object) {
         return new ObjectChange<>(
                 previous,
-                Optional.of(object instanceof Task task ? (T) sharing(task, previous.map(Task.class::cast)) : object));
+                Optional.of(object instanceof Task task ? (T) internIds(task, previous.map(Task.class::cast)) : object));
     }
 
     /// A task that was read from bytes has copies of the ids in it, a third of its size. Sharing them saves
     /// memory.
-    private Task sharing(Task task, Optional<Task> previous) {
+    private Task internIds(Task task, Optional<Task> previous) {
         boolean isSameOrigin = previous.isPresent() && previous.get().origin().equals(task.origin());
         boolean isSameNode = previous.isPresent() && previous.get().nodeId().equals(task.nodeId());
-        return task.sharing(
-                isSameOrigin ? previous.get().origin() : shared(task.origin()),
-                isSameNode ? previous.get().nodeId() : task.nodeId().map(this::shared));
+        return task.withInternedIds(
+                isSameOrigin ? previous.get().origin() : internOrigin(task.origin()),
+                isSameNode ? previous.get().nodeId() : task.nodeId().map(this::internNodeId));
     }
 
-    private Task.Origin shared(Task.Origin origin) {
+    private Task.Origin internOrigin(Task.Origin origin) {
         return revisions()
                 .find(origin.revision())
                 .filter(revision -> revision.serviceId().equals(origin.serviceId()))
@@ -617,19 +617,19 @@ public final class View {
                 .orElse(origin);
     }
 
-    private Id<Node> shared(Id<Node> node) {
+    private Id<Node> internNodeId(Id<Node> node) {
         return nodes().find(node).map(Node::id).orElse(node);
     }
 
-    /// Completes a view to which [#kept] has added a snapshot's objects.
+    /// Completes a view to which [#withSnapshotObjects] has added a snapshot's objects.
     ///
-    /// @param latest see [AddressLeases#latest()]
-    View restored(long version, Map<String, Long> latest, RecentlyRemovedIds removed, DecisionHistory decisions) {
+    /// @param latest see [AddressLeases#lastAllocatedByNetwork()]
+    View completeSnapshotLoad(long version, Map<String, Long> latest, RecentlyRemovedIds removed, DecisionHistory decisions) {
         return new View(
                 version,
                 tables,
                 new Aggregates(
-                        tallies.leases().remembering(latest),
+                        tallies.leases().withLastAllocated(latest),
                         tallies.slots(),
                         tallies.loads(),
                         tallies.mounts(),
@@ -640,9 +640,9 @@ public final class View {
     }
 
     /// Adds different objects of one kind from a snapshot. They keep their versions and times.
-    <T extends Stored<T>> View kept(Kind<T> kind, List<Stored<?>> objects) {
+    <T extends Stored<T>> View withSnapshotObjects(Kind<T> kind, List<Stored<?>> objects) {
         List<ObjectChange<T>> moves = objects.stream()
-                .map(object -> move(Optional.empty(), kind.type().cast(object)))
+                .map(object -> toObjectChange(Optional.empty(), kind.type().cast(object)))
                 .toList();
         return new View(version, tablesAfter(kind, moves), tallies.after(moves), removed, decisions, committedAt);
     }

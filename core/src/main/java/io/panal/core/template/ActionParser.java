@@ -22,11 +22,11 @@ final class ActionParser {
 
     void expectEnd() {
         if (at < words.size()) {
-            throw TemplateFailure.unreadable("unexpected \"" + words.get(at) + "\" in command");
+            throw TemplateFailure.syntaxError("unexpected \"" + words.get(at) + "\" in command");
         }
     }
 
-    Pipeline pipeline() {
+    Pipeline parsePipeline() {
         var variables = new ArrayList<String>();
         int start = at;
         boolean declares = false;
@@ -51,20 +51,20 @@ final class ActionParser {
             variables.clear();
             at = start;
         }
-        return new Pipeline(List.copyOf(variables), declares, calls());
+        return new Pipeline(List.copyOf(variables), declares, parseCalls());
     }
 
-    private List<Call> calls() {
+    private List<Call> parseCalls() {
         var calls = new ArrayList<Call>();
         while (true) {
             var operands = new ArrayList<Operand>();
             skipBlank();
             while (at < words.size() && !peek().equals("|") && !peek().equals(")")) {
-                operands.add(operand());
+                operands.add(parseOperand());
                 skipBlank();
             }
             if (operands.isEmpty()) {
-                throw TemplateFailure.unreadable("missing value for command");
+                throw TemplateFailure.syntaxError("missing value for command");
             }
             calls.add(new Call(List.copyOf(operands)));
             if (!peek().equals("|")) {
@@ -74,66 +74,66 @@ final class ActionParser {
         }
     }
 
-    private Operand operand() {
+    private Operand parseOperand() {
         String word = take();
         char first = word.charAt(0);
         if (first == '(') {
             Parser.checkDepth(++depth);
-            Pipeline inside = pipeline();
+            Pipeline inside = parsePipeline();
             depth--;
             if (!peek().equals(")")) {
-                throw TemplateFailure.unreadable("unclosed left paren");
+                throw TemplateFailure.syntaxError("unclosed left paren");
             }
             at++;
-            return new Operand.Nested(inside, fields());
+            return new Operand.Nested(inside, parseFieldChain());
         }
         if (first == '.') {
             if (word.length() == 1) {
                 return new Operand.Dot();
             }
             at--;
-            return new Operand.Field(fields());
+            return new Operand.Field(parseFieldChain());
         }
         if (first == '$') {
-            return new Operand.Variable(word, fields());
+            return new Operand.Variable(word, parseFieldChain());
         }
-        return literal(word, first);
+        return parseLiteralOrFunction(word, first);
     }
 
-    private Operand literal(String word, char first) {
+    private Operand parseLiteralOrFunction(String word, char first) {
         if (first == '"' || first == '`' || first == '\'') {
             return first == '\''
-                    ? new Operand.Literal((long) unquoted(word).codePointAt(0))
-                    : new Operand.Literal(unquoted(word));
+                    ? new Operand.Literal((long) unquote(word).codePointAt(0))
+                    : new Operand.Literal(unquote(word));
         }
         if (Character.isDigit(first) || first == '-' || first == '+') {
-            return new Operand.Literal(number(word));
+            return new Operand.Literal(parseNumber(word));
         }
         return switch (word) {
             case "true" -> new Operand.Literal(true);
             case "false" -> new Operand.Literal(false);
             case "nil" -> new Operand.Literal(null);
             default -> {
-                if (!Functions.isKnown(word) && !added.contains(word)) {
-                    throw TemplateFailure.unreadable("function \"" + word + "\" not defined");
+                if (!Functions.isBuiltIn(word) && !added.contains(word)) {
+                    throw TemplateFailure.syntaxError("function \"" + word + "\" not defined");
                 }
                 yield new Operand.FunctionName(word);
             }
         };
     }
 
-    private static Object number(String word) {
+    private static Object parseNumber(String word) {
         try {
             if (word.indexOf('.') >= 0) {
                 return Double.valueOf(word);
             }
             return Long.decode(word);
         } catch (NumberFormatException _) {
-            throw TemplateFailure.unreadable("bad number syntax: \"" + word + "\"");
+            throw TemplateFailure.syntaxError("bad number syntax: \"" + word + "\"");
         }
     }
 
-    private List<String> fields() {
+    private List<String> parseFieldChain() {
         var names = new ArrayList<String>();
         while (peek().startsWith(".") && peek().length() > 1) {
             names.add(take().substring(1));
@@ -156,9 +156,9 @@ final class ActionParser {
     }
 
     /// The value of a quoted Go string.
-    static String unquoted(String word) {
+    static String unquote(String word) {
         if (word.length() < 2 || "\"`'".indexOf(word.charAt(0)) < 0) {
-            throw TemplateFailure.unreadable("unexpected \"" + word + "\"");
+            throw TemplateFailure.syntaxError("unexpected \"" + word + "\"");
         }
         String inside = word.substring(1, word.length() - 1);
         return word.charAt(0) == '`' || inside.indexOf('\\') < 0 ? inside : inside.translateEscapes();

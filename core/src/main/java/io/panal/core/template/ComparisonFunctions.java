@@ -8,19 +8,19 @@ import org.jspecify.annotations.Nullable;
 final class ComparisonFunctions {
     private ComparisonFunctions() {}
 
-    static boolean of(String name, List<@Nullable Object> arguments) {
+    static boolean evaluate(String name, List<@Nullable Object> arguments) {
         if (arguments.size() < 2) {
-            throw TemplateFailure.unfit("error calling " + name + ": missing argument for comparison");
+            throw TemplateFailure.executionError("error calling " + name + ": missing argument for comparison");
         }
         Object first = arguments.getFirst();
         Object second = arguments.get(1);
         return switch (name) {
             case "eq" -> anyEqual(first, arguments.subList(1, arguments.size()));
             case "ne" -> !isEqual(first, second);
-            case "lt" -> order(name, first, second) < 0;
-            case "le" -> order(name, first, second) <= 0;
-            case "gt" -> order(name, first, second) > 0;
-            default -> order(name, first, second) >= 0;
+            case "lt" -> compare(name, first, second) < 0;
+            case "le" -> compare(name, first, second) <= 0;
+            case "gt" -> compare(name, first, second) > 0;
+            default -> compare(name, first, second) >= 0;
         };
     }
 
@@ -41,18 +41,18 @@ final class ComparisonFunctions {
             return !GoText.isTrue(left) && !GoText.isTrue(right);
         }
         if (left != null && right != null && !GoText.typeOf(left).equals(GoText.typeOf(right))) {
-            throw TemplateFailure.unfit("error calling eq: incompatible types for comparison");
+            throw TemplateFailure.executionError("error calling eq: incompatible types for comparison");
         }
         return Objects.equals(left, right);
     }
 
-    private static int order(String name, @Nullable Object left, @Nullable Object right) {
+    private static int compare(String name, @Nullable Object left, @Nullable Object right) {
         if (left instanceof Number one && right instanceof Number other) {
             return Double.compare(one.doubleValue(), other.doubleValue());
         }
         if (left instanceof String one && right instanceof String other) {
             return one.compareTo(other);
         }
-        throw TemplateFailure.unfit("error calling " + name + ": incompatible types for comparison");
+        throw TemplateFailure.executionError("error calling " + name + ": incompatible types for comparison");
     }
 }

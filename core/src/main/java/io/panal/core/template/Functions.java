@@ -12,30 +12,30 @@ public final class Functions {
 
     private Functions() {}
 
-    static boolean isKnown(String name) {
+    static boolean isBuiltIn(String name) {
         return KNOWN.contains(name);
     }
 
     static @Nullable Object call(String name, List<@Nullable Object> arguments) {
         return switch (name) {
-            case "and", "or" -> logical(name.equals("and"), arguments);
-            case "not" -> !GoText.isTrue(one(name, arguments));
-            case "eq", "ne", "lt", "le", "gt", "ge" -> ComparisonFunctions.of(name, arguments);
-            case "len" -> length(one(name, arguments));
+            case "and", "or" -> evaluateAndOr(name.equals("and"), arguments);
+            case "not" -> !GoText.isTrue(singleArgument(name, arguments));
+            case "eq", "ne", "lt", "le", "gt", "ge" -> ComparisonFunctions.evaluate(name, arguments);
+            case "len" -> length(singleArgument(name, arguments));
             case "index" -> index(arguments);
             case "slice" -> slice(arguments);
             case "print" -> print(arguments);
             case "println" -> println(arguments);
-            case "printf" -> Printf.format(text(arguments, 0), arguments.subList(1, arguments.size()));
-            case "html" -> html(print(arguments));
+            case "printf" -> Printf.format(stringArgument(arguments, 0), arguments.subList(1, arguments.size()));
+            case "html" -> htmlEscape(print(arguments));
             case "js" ->
                 print(arguments).replace("\\", "\\\\").replace("'", "\\'").replace("\"", "\\\"");
-            case "urlquery" -> inQuery(print(arguments));
+            case "urlquery" -> urlQueryEscape(print(arguments));
             default -> throw new IllegalStateException("no function " + name);
         };
     }
 
-    private static String inQuery(String text) {
+    private static String urlQueryEscape(String text) {
         var out = new StringBuilder();
         for (byte each : text.getBytes(StandardCharsets.UTF_8)) {
             if (each > 0 && (Character.isLetterOrDigit(each) || "-_.~".indexOf(each) >= 0)) {
@@ -47,7 +47,7 @@ public final class Functions {
         return out.toString();
     }
 
-    private static @Nullable Object logical(boolean all, List<@Nullable Object> arguments) {
+    private static @Nullable Object evaluateAndOr(boolean all, List<@Nullable Object> arguments) {
         for (Object argument : arguments) {
             if (GoText.isTrue(argument) != all) {
                 return argument;
@@ -56,31 +56,31 @@ public final class Functions {
         return arguments.isEmpty() ? null : arguments.getLast();
     }
 
-    public static @Nullable Object one(String name, List<@Nullable Object> arguments) {
+    public static @Nullable Object singleArgument(String name, List<@Nullable Object> arguments) {
         if (arguments.size() != 1) {
             throw TemplateFailure.at(name, "wrong number of args for " + name + ": want 1 got " + arguments.size());
         }
         return arguments.getFirst();
     }
 
-    public static String text(List<@Nullable Object> arguments, int at) {
+    public static String stringArgument(List<@Nullable Object> arguments, int at) {
         if (at < 0 || at >= arguments.size()) {
-            throw TemplateFailure.unfit("wrong number of args: got " + arguments.size());
+            throw TemplateFailure.executionError("wrong number of args: got " + arguments.size());
         }
         return switch (arguments.get(at)) {
             case String text -> text;
             case null -> "";
             default ->
-                throw TemplateFailure.unfit(
+                throw TemplateFailure.executionError(
                         "wrong type for value; expected string; got " + GoText.typeOf(arguments.get(at)));
         };
     }
 
-    public static int whole(List<@Nullable Object> arguments, int at) {
+    public static int intArgument(List<@Nullable Object> arguments, int at) {
         if (at < arguments.size() && arguments.get(at) instanceof Long number) {
             return number.intValue();
         }
-        throw TemplateFailure.unfit("expected integer argument " + (at + 1));
+        throw TemplateFailure.executionError("expected integer argument " + (at + 1));
     }
 
     private static long length(@Nullable Object value) {
@@ -88,8 +88,8 @@ public final class Functions {
             case String text -> text.getBytes(StandardCharsets.UTF_8).length;
             case List<?> list -> list.size();
             case Map<?, ?> map -> map.size();
-            case null -> throw TemplateFailure.unfit("error calling len: len of nil pointer");
-            default -> throw TemplateFailure.unfit("error calling len: len of type " + GoText.typeOf(value));
+            case null -> throw TemplateFailure.executionError("error calling len: len of nil pointer");
+            default -> throw TemplateFailure.executionError("error calling len: len of type " + GoText.typeOf(value));
         };
     }
 
@@ -97,19 +97,19 @@ public final class Functions {
         Object value = arguments.isEmpty() ? null : arguments.getFirst();
         for (Object key : arguments.subList(Math.min(1, arguments.size()), arguments.size())) {
             value = switch (value) {
-                case null -> throw TemplateFailure.unfit("error calling index: index of untyped nil");
-                case Map<?, ?> map -> map.get(GoText.printed(key));
+                case null -> throw TemplateFailure.executionError("error calling index: index of untyped nil");
+                case Map<?, ?> map -> map.get(GoText.format(key));
                 case List<?> list -> {
                     int at = key instanceof Long number ? number.intValue() : -1;
                     if (at < 0 || at >= list.size()) {
-                        throw TemplateFailure.unfit("error calling index: index out of range: " + GoText.printed(key));
+                        throw TemplateFailure.executionError("error calling index: index out of range: " + GoText.format(key));
                     }
                     yield list.get(at);
                 }
                 case String text
                 when key instanceof Long at && at >= 0 && at < text.length() -> (long) text.charAt(at.intValue());
                 default ->
-                    throw TemplateFailure.unfit(
+                    throw TemplateFailure.executionError(
                             "error calling index: can't index item of type " + GoText.typeOf(value));
             };
         }
@@ -117,17 +117,17 @@ public final class Functions {
     }
 
     private static Object slice(List<@Nullable Object> arguments) {
-        int from = arguments.size() > 1 ? whole(arguments, 1) : 0;
+        int from = arguments.size() > 1 ? intArgument(arguments, 1) : 0;
         Object value = arguments.getFirst();
         int size =
-                value instanceof List<?> list ? list.size() : text(arguments, 0).length();
-        int to = arguments.size() > 2 ? whole(arguments, 2) : size;
+                value instanceof List<?> list ? list.size() : stringArgument(arguments, 0).length();
+        int to = arguments.size() > 2 ? intArgument(arguments, 2) : size;
         if (from < 0 || to > size || from > to) {
-            throw TemplateFailure.unfit("error calling slice: index out of range: " + to);
+            throw TemplateFailure.executionError("error calling slice: index out of range: " + to);
         }
         return value instanceof List<?> list
                 ? list.subList(from, to)
-                : text(arguments, 0).substring(from, to);
+                : stringArgument(arguments, 0).substring(from, to);
     }
 
     private static String print(List<@Nullable Object> arguments) {
@@ -139,7 +139,7 @@ public final class Functions {
             if (!wasText && !isText) {
                 out.append(' ');
             }
-            out.append(GoText.printed(argument));
+            out.append(GoText.format(argument));
             wasText = isText;
         }
         return out.toString();
@@ -148,12 +148,12 @@ public final class Functions {
     private static String println(List<@Nullable Object> arguments) {
         var out = new StringBuilder();
         for (Object argument : arguments) {
-            out.append(out.isEmpty() ? "" : " ").append(GoText.printed(argument));
+            out.append(out.isEmpty() ? "" : " ").append(GoText.format(argument));
         }
         return out.append('\n').toString();
     }
 
-    private static String html(String text) {
+    private static String htmlEscape(String text) {
         return text.replace("&", "&amp;")
                 .replace("<", "&lt;")
                 .replace(">", "&gt;")

@@ -32,11 +32,11 @@ public final class GoTemplate {
     /// Renders a template that a client has sent, with limited time and memory. A missing key is an error.
     ///
     /// @return empty if the template is invalid, does not match the data, or needs too much
-    public static Optional<String> bounded(
+    public static Optional<String> renderUntrusted(
             String text, Map<String, TemplateFunction> added, Row data, WorkBudget budget) {
         try {
             budget.spend(text.length());
-            return Optional.of(parse(text, added).text(data, TemplateExecution.Mode.STRICT, budget));
+            return Optional.of(parse(text, added).execute(data, TemplateExecution.Mode.STRICT, budget));
         } catch (TemplateFailure | IllegalArgumentException | IndexOutOfBoundsException | NoSuchElementException _) {
             // The JDK reports invalid escapes, invalid widths and missing arguments in these ways.
             return Optional.empty();
@@ -45,19 +45,19 @@ public final class GoTemplate {
 
     /// @throws TemplateFailure if the template does not match the data
     public String render(@Nullable Object data) {
-        return text(data, TemplateExecution.Mode.PLAIN, new WorkBudget(Long.MAX_VALUE));
+        return execute(data, TemplateExecution.Mode.PLAIN, new WorkBudget(Long.MAX_VALUE));
     }
 
     /// The column headers. Functions that would change the text have no effect.
     public String renderHeader(Row headers) {
-        return text(headers, TemplateExecution.Mode.HEADER, new WorkBudget(Long.MAX_VALUE));
+        return execute(headers, TemplateExecution.Mode.HEADER, new WorkBudget(Long.MAX_VALUE));
     }
 
-    private String text(@Nullable Object data, TemplateExecution.Mode manner, WorkBudget budget) {
+    private String execute(@Nullable Object data, TemplateExecution.Mode manner, WorkBudget budget) {
         try {
-            return new TemplateExecution(definitions, added, data, manner, budget).text(parts);
+            return new TemplateExecution(definitions, added, data, manner, budget).render(parts);
         } catch (TemplateFailure unfit) {
-            throw unfit.isUnreadable() ? unfit : unfit.in(text);
+            throw unfit.isSyntaxError() ? unfit : unfit.withPosition(text);
         }
     }
 }

@@ -11,12 +11,12 @@ public final class GoText {
     private GoText() {}
 
     /// A value as printed by a template; a null is `<no value>`.
-    static String shown(@Nullable Object value) {
-        return value == null ? "<no value>" : printed(value);
+    static String formatForOutput(@Nullable Object value) {
+        return value == null ? "<no value>" : format(value);
     }
 
     /// A value as printed by `%v`.
-    public static String printed(@Nullable Object value) {
+    public static String format(@Nullable Object value) {
         if (value instanceof String text) {
             return text;
         }
@@ -27,42 +27,42 @@ public final class GoText {
             return "<no value>";
         }
         if (value instanceof Double || value instanceof BigDecimal) {
-            return number(((Number) value).doubleValue());
+            return formatFloat(((Number) value).doubleValue());
         }
         if (value instanceof Row row) {
-            return printed(row.fields());
+            return formatMap(row.fields());
         }
         if (value instanceof Map<?, ?> map) {
-            return printed(map);
+            return formatMap(map);
         }
-        return value instanceof List<?> list ? printed(list) : value.toString();
+        return value instanceof List<?> list ? formatList(list) : value.toString();
     }
 
-    private static String printed(Map<?, ?> map) {
+    private static String formatMap(Map<?, ?> map) {
         var out = new StringBuilder("map[");
-        for (Map.Entry<String, @Nullable Object> entry : sorted(map).entrySet()) {
+        for (Map.Entry<String, @Nullable Object> entry : sortByKey(map).entrySet()) {
             out.append(out.length() == 4 ? "" : " ").append(entry.getKey());
-            out.append(':').append(printed(entry.getValue()));
+            out.append(':').append(format(entry.getValue()));
         }
         return out.append(']').toString();
     }
 
-    private static String printed(List<?> list) {
+    private static String formatList(List<?> list) {
         var out = new StringBuilder("[");
         for (Object element : list) {
-            out.append(out.length() == 1 ? "" : " ").append(printed(element));
+            out.append(out.length() == 1 ? "" : " ").append(format(element));
         }
         return out.append(']').toString();
     }
 
-    private static Map<String, @Nullable Object> sorted(Map<?, ?> map) {
+    private static Map<String, @Nullable Object> sortByKey(Map<?, ?> map) {
         var sorted = new TreeMap<String, @Nullable Object>();
         map.forEach((key, value) -> sorted.put(String.valueOf(key), value));
         return sorted;
     }
 
     /// A float as printed by Go's `%v`: the shortest form, with an exponent below 1e-4 and from 1e21.
-    static String number(double value) {
+    static String formatFloat(double value) {
         if (value == Math.rint(value) && Math.abs(value) < 1e15) {
             return Long.toString((long) value);
         }

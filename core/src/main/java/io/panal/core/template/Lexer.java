@@ -10,7 +10,7 @@ final class Lexer {
 
     private Lexer() {}
 
-    static List<Piece> pieces(String template) {
+    static List<Piece> splitPieces(String template) {
         var pieces = new ArrayList<Piece>();
         int at = 0;
         boolean trimStart = false;
@@ -28,7 +28,7 @@ final class Lexer {
             boolean trimEnd = template.startsWith("- ", start);
             addText(pieces, trimEnd ? text.stripTrailing() : text);
             start += trimEnd ? 1 : 0;
-            int close = closing(template, start);
+            int close = findActionEnd(template, start);
             int end = close;
             trimStart = end > start && template.startsWith(" -", end - 2);
             if (trimStart) {
@@ -48,7 +48,7 @@ final class Lexer {
         }
     }
 
-    private static int closing(String template, int start) {
+    private static int findActionEnd(String template, int start) {
         char quote = 0;
         for (int i = start; i < template.length(); i++) {
             char c = template.charAt(i);
@@ -64,19 +64,19 @@ final class Lexer {
                 if (template.startsWith("}}", i)) {
                     return i;
                 }
-                throw TemplateFailure.unreadable("bad character U+007D '}'");
+                throw TemplateFailure.syntaxError("bad character U+007D '}'");
             }
         }
-        throw TemplateFailure.unreadable(quote == '"' ? "unterminated quoted string" : "unclosed action");
+        throw TemplateFailure.syntaxError(quote == '"' ? "unterminated quoted string" : "unclosed action");
     }
 
     /// The tokens of an action: punctuation, quoted strings, numbers, names, and field chains such as `.Spec.Name`.
     /// Blanks between tokens are kept as one space, because `$x .Name` differs from `$x.Name`.
-    static List<String> words(String action) {
+    static List<String> tokenize(String action) {
         var words = new ArrayList<String>();
         int i = 0;
         while (i < action.length()) {
-            int end = wordEnd(action, i);
+            int end = tokenEnd(action, i);
             String word = action.substring(i, end);
             words.add(word.isBlank() ? " " : word);
             i = end;
@@ -84,7 +84,7 @@ final class Lexer {
         return words;
     }
 
-    private static int wordEnd(String action, int start) {
+    private static int tokenEnd(String action, int start) {
         char c = action.charAt(start);
         int i = start + 1;
         if (Character.isWhitespace(c)) {
@@ -113,7 +113,7 @@ final class Lexer {
         if ("()|,=".indexOf(c) >= 0) {
             return i;
         }
-        throw TemplateFailure.unreadable("unexpected bad character U+%04X '%c'".formatted((int) c, c));
+        throw TemplateFailure.syntaxError("unexpected bad character U+%04X '%c'".formatted((int) c, c));
     }
 
     private static boolean isNameLetter(char c) {

@@ -24,7 +24,7 @@ final class Parser {
     /// @param added names of functions besides Go's
     Parser(String template, Set<String> added) {
         this.added = added;
-        this.pieces = Lexer.pieces(template);
+        this.pieces = Lexer.splitPieces(template);
     }
 
     /// The named templates (`define`) in the text.
@@ -33,15 +33,15 @@ final class Parser {
     }
 
     List<TemplatePart> parse() {
-        List<TemplatePart> parts = block();
+        List<TemplatePart> parts = parseBlock();
         if (!closedBy.isEmpty()) {
-            throw TemplateFailure.unreadable("unexpected {{" + closedBy + "}}");
+            throw TemplateFailure.syntaxError("unexpected {{" + closedBy + "}}");
         }
         return parts;
     }
 
     /// The parts up to `end`, `else` or the end of the text; [#closedBy] says which.
-    private List<TemplatePart> block() {
+    private List<TemplatePart> parseBlock() {
         var parts = new ArrayList<TemplatePart>();
         while (at < pieces.size()) {
             Lexer.Piece piece = pieces.get(at++);
@@ -55,7 +55,7 @@ final class Parser {
                 return parts;
             }
             checkDepth(++depth);
-            action(word, piece.text(), parts);
+            parseAction(word, piece.text(), parts);
             depth--;
         }
         closedBy = "";
@@ -65,7 +65,7 @@ final class Parser {
     /// Keeps a template from using up the stack.
     static void checkDepth(int depth) {
         if (depth > DEEPEST) {
-            throw TemplateFailure.unreadable("nested more than " + DEEPEST + " times");
+            throw TemplateFailure.syntaxError("nested more than " + DEEPEST + " times");
         }
     }
 
@@ -77,59 +77,59 @@ final class Parser {
         return action.substring(0, end);
     }
 
-    private void action(String word, String text, List<TemplatePart> parts) {
+    private void parseAction(String word, String text, List<TemplatePart> parts) {
         String rest = text.substring(word.length());
         switch (word) {
-            case "if", "with", "range" -> parts.add(control(word, rest));
+            case "if", "with", "range" -> parts.add(parseControlStructure(word, rest));
             case "break" -> parts.add(new TemplatePart.Break());
             case "continue" -> parts.add(new TemplatePart.Continue());
-            case "define" -> definitions.put(ActionParser.unquoted(rest.strip()), closed("define"));
+            case "define" -> definitions.put(ActionParser.unquote(rest.strip()), parseBlockUntilEnd("define"));
             case "block" -> {
-                TemplatePart.Invoke invoke = invocation(rest);
-                definitions.put(invoke.name(), closed("block"));
+                TemplatePart.Invoke invoke = parseInvocation(rest);
+                definitions.put(invoke.name(), parseBlockUntilEnd("block"));
                 parts.add(invoke);
             }
-            case "template" -> parts.add(invocation(rest));
-            default -> parts.add(new TemplatePart.Output(pipeline(text)));
+            case "template" -> parts.add(parseInvocation(rest));
+            default -> parts.add(new TemplatePart.Output(parsePipeline(text)));
         }
     }
 
-    private TemplatePart.Invoke invocation(String rest) {
-        List<String> words = new ArrayList<>(Lexer.words(rest.strip()));
-        String name = ActionParser.unquoted(words.removeFirst());
+    private TemplatePart.Invoke parseInvocation(String rest) {
+        List<String> words = new ArrayList<>(Lexer.tokenize(rest.strip()));
+        String name = ActionParser.unquote(words.removeFirst());
         String data = String.join("", words).strip();
-        return new TemplatePart.Invoke(name, data.isEmpty() ? DOT : pipeline(data));
+        return new TemplatePart.Invoke(name, data.isEmpty() ? DOT : parsePipeline(data));
     }
 
-    private List<TemplatePart> closed(String what) {
-        List<TemplatePart> parts = block();
+    private List<TemplatePart> parseBlockUntilEnd(String what) {
+        List<TemplatePart> parts = parseBlock();
         if (!closedBy.equals("end")) {
-            throw TemplateFailure.unreadable(closedBy.isEmpty() ? "unexpected EOF" : "unexpected {{else}} in " + what);
+            throw TemplateFailure.syntaxError(closedBy.isEmpty() ? "unexpected EOF" : "unexpected {{else}} in " + what);
         }
         closedBy = "";
         return parts;
     }
 
-    private TemplatePart control(String word, String rest) {
+    private TemplatePart parseControlStructure(String word, String rest) {
         if (rest.isBlank()) {
-            throw TemplateFailure.unreadable("missing value for " + word);
+            throw TemplateFailure.syntaxError("missing value for " + word);
         }
-        Pipeline pipeline = pipeline(rest);
-        List<TemplatePart> then = block();
+        Pipeline pipeline = parsePipeline(rest);
+        List<TemplatePart> then = parseBlock();
         String closing = closedBy;
         List<TemplatePart> otherwise = List.of();
         if (closing.startsWith("else")) {
             String more = closing.substring(4).strip();
             if (more.isEmpty()) {
-                otherwise = closed(word);
+                otherwise = parseBlockUntilEnd(word);
             } else {
                 String next = firstWord(more);
                 checkDepth(++depth);
-                otherwise = List.of(control(next, more.substring(next.length())));
+                otherwise = List.of(parseControlStructure(next, more.substring(next.length())));
                 depth--;
             }
         } else if (closing.isEmpty()) {
-            throw TemplateFailure.unreadable("unexpected EOF");
+            throw TemplateFailure.syntaxError("unexpected EOF");
         }
         closedBy = "";
         return switch (word) {
@@ -139,9 +139,9 @@ final class Parser {
         };
     }
 
-    private Pipeline pipeline(String text) {
-        var words = new ActionParser(Lexer.words(text.strip()), added);
-        Pipeline pipeline = words.pipeline();
+    private Pipeline parsePipeline(String text) {
+        var words = new ActionParser(Lexer.tokenize(text.strip()), added);
+        Pipeline pipeline = words.parsePipeline();
         words.expectEnd();
         return pipeline;
     }

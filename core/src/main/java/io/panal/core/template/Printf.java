@@ -28,7 +28,7 @@ final class Printf {
     /// The most characters that width and precision can add.
     ///
     /// @param verb what follows a `%`
-    static long widest(String verb) {
+    static long maxPadding(String verb) {
         long sum = 0;
         long number = 0;
         for (int i = 0; i < verb.length() && "-+ #0123456789.".indexOf(verb.charAt(i)) >= 0; i++) {
@@ -39,7 +39,7 @@ final class Printf {
         return sum;
     }
 
-    private static String quoted(String text) {
+    private static String quote(String text) {
         var quoted = new StringBuilder("\"");
         for (int i = 0; i < text.length(); i++) {
             char c = text.charAt(i);
@@ -70,7 +70,7 @@ final class Printf {
                 out.append("%!(NOVERB)");
                 break;
             }
-            verb(format.substring(i + 1, end), format.charAt(end));
+            appendVerb(format.substring(i + 1, end), format.charAt(end));
             i = end + 1;
         }
         if (next < arguments.size()) {
@@ -80,14 +80,14 @@ final class Printf {
                 out.append(rest == next ? "" : ", ")
                         .append(GoText.typeOf(value))
                         .append('=');
-                out.append(GoText.printed(value));
+                out.append(GoText.format(value));
             }
             out.append(')');
         }
         return out.toString();
     }
 
-    private void verb(String flags, char verb) {
+    private void appendVerb(String flags, char verb) {
         if (verb == '%') {
             out.append('%');
             return;
@@ -98,52 +98,52 @@ final class Printf {
         }
         Object value = arguments.get(next++);
         int dot = flags.indexOf('.');
-        int precision = dot < 0 ? -1 : number(flags.substring(dot + 1));
-        String text = shape(value, verb, precision, flags);
+        int precision = dot < 0 ? -1 : parseIntOrZero(flags.substring(dot + 1));
+        String text = formatValue(value, verb, precision, flags);
         pad(text, dot < 0 ? flags : flags.substring(0, dot), value instanceof Number);
     }
 
-    private static int number(String digits) {
+    private static int parseIntOrZero(String digits) {
         return digits.isEmpty() ? 0 : Integer.parseInt(digits);
     }
 
-    private static String shape(@Nullable Object value, char verb, int precision, String flags) {
+    private static String formatValue(@Nullable Object value, char verb, int precision, String flags) {
         String text = switch (verb) {
-            case 'v', 's' -> cut(GoText.printed(value), verb == 's' ? precision : -1);
-            case 'q' -> quoted(GoText.printed(value));
+            case 'v', 's' -> truncate(GoText.format(value), verb == 's' ? precision : -1);
+            case 'q' -> quote(GoText.format(value));
             case 'T' -> GoText.typeOf(value);
-            case 't' -> value instanceof Boolean ? GoText.printed(value) : bad(value, verb);
-            case 'd' -> value instanceof Long number ? Long.toString(number) : bad(value, verb);
-            case 'c' -> value instanceof Long number ? Character.toString(number.intValue()) : bad(value, verb);
-            case 'o' -> value instanceof Long number ? Long.toString(number, 8) : bad(value, verb);
-            case 'b' -> value instanceof Long number ? Long.toString(number, 2) : bad(value, verb);
-            case 'x', 'X' -> hexadecimal(value, verb);
-            case 'f', 'F', 'e', 'E', 'g', 'G' -> decimal(value, verb, precision);
-            default -> bad(value, verb);
+            case 't' -> value instanceof Boolean ? GoText.format(value) : formatBadVerb(value, verb);
+            case 'd' -> value instanceof Long number ? Long.toString(number) : formatBadVerb(value, verb);
+            case 'c' -> value instanceof Long number ? Character.toString(number.intValue()) : formatBadVerb(value, verb);
+            case 'o' -> value instanceof Long number ? Long.toString(number, 8) : formatBadVerb(value, verb);
+            case 'b' -> value instanceof Long number ? Long.toString(number, 2) : formatBadVerb(value, verb);
+            case 'x', 'X' -> formatHex(value, verb);
+            case 'f', 'F', 'e', 'E', 'g', 'G' -> formatFloat(value, verb, precision);
+            default -> formatBadVerb(value, verb);
         };
         boolean positive = value instanceof Number number && number.doubleValue() >= 0;
         return positive && flags.indexOf('+') >= 0 ? "+" + text : text;
     }
 
-    private static String cut(String text, int precision) {
+    private static String truncate(String text, int precision) {
         return precision < 0 || text.length() <= precision ? text : text.substring(0, precision);
     }
 
-    private static String hexadecimal(@Nullable Object value, char verb) {
+    private static String formatHex(@Nullable Object value, char verb) {
         String text = switch (value) {
             case Long number -> Long.toString(number, 16);
             case String string -> HexFormat.of().formatHex(string.getBytes(StandardCharsets.UTF_8));
-            case null, default -> bad(value, verb);
+            case null, default -> formatBadVerb(value, verb);
         };
         return verb == 'X' ? text.toUpperCase(Locale.ROOT) : text;
     }
 
-    private static String decimal(@Nullable Object value, char verb, int precision) {
+    private static String formatFloat(@Nullable Object value, char verb, int precision) {
         if (!(value instanceof Double number)) {
-            return bad(value, verb);
+            return formatBadVerb(value, verb);
         }
         if (verb == 'g' || verb == 'G') {
-            return GoText.number(number);
+            return GoText.formatFloat(number);
         }
         if (verb == 'f' || verb == 'F') {
             return new BigDecimal(number)
@@ -154,8 +154,8 @@ final class Printf {
         return String.format(Locale.ROOT, "%." + (precision < 0 ? 6 : precision) + shape, number);
     }
 
-    private static String bad(@Nullable Object value, char verb) {
-        return "%!" + verb + "(" + GoText.typeOf(value) + "=" + GoText.printed(value) + ")";
+    private static String formatBadVerb(@Nullable Object value, char verb) {
+        return "%!" + verb + "(" + GoText.typeOf(value) + "=" + GoText.format(value) + ")";
     }
 
     private void pad(String text, String flags, boolean number) {
@@ -163,7 +163,7 @@ final class Printf {
         while (start < flags.length() && "-+ #0".indexOf(flags.charAt(start)) >= 0) {
             start++;
         }
-        int missing = number(flags.substring(start)) - text.codePointCount(0, text.length());
+        int missing = parseIntOrZero(flags.substring(start)) - text.codePointCount(0, text.length());
         boolean left = flags.indexOf('-') >= 0 && flags.indexOf('-') < start;
         int zero = flags.indexOf('0');
         boolean zeros = number && !left && zero >= 0 && zero < start;

@@ -51,7 +51,7 @@ final class TemplateExecution {
     }
 
     @Nullable
-    Object function(String name, List<@Nullable Object> arguments) {
+    Object callFunction(String name, List<@Nullable Object> arguments) {
         if (manner == Mode.STRICT) {
             charge(name, arguments);
         }
@@ -59,25 +59,25 @@ final class TemplateExecution {
         if (custom == null) {
             return Functions.call(name, arguments);
         }
-        return manner == Mode.HEADER ? Functions.text(arguments, arguments.size() - 1) : custom.call(arguments);
+        return manner == Mode.HEADER ? Functions.stringArgument(arguments, arguments.size() - 1) : custom.call(arguments);
     }
 
     /// Pays before a call for the longest text that it can make.
     private void charge(String name, List<@Nullable Object> arguments) {
         for (Object argument : arguments) {
-            spend(name.equals("index") ? STEP : STEP + GoText.printed(argument).length());
+            spend(name.equals("index") ? STEP : STEP + GoText.format(argument).length());
         }
         if (name.equals("join")) {
-            spend((long) arguments.size() * Functions.text(arguments, 0).length());
+            spend((long) arguments.size() * Functions.stringArgument(arguments, 0).length());
         } else if (name.equals("printf")) {
-            for (String verb : Functions.text(arguments, 0).split("%", -1)) {
-                spend(Printf.widest(verb));
+            for (String verb : Functions.stringArgument(arguments, 0).split("%", -1)) {
+                spend(Printf.maxPadding(verb));
             }
         }
     }
 
-    String text(List<TemplatePart> parts) {
-        block(parts, variables.get("$"));
+    String render(List<TemplatePart> parts) {
+        executeBlock(parts, variables.get("$"));
         return out.toString();
     }
 
@@ -86,7 +86,7 @@ final class TemplateExecution {
         out.append(text);
     }
 
-    ControlFlow block(List<TemplatePart> parts, @Nullable Object dot) {
+    ControlFlow executeBlock(List<TemplatePart> parts, @Nullable Object dot) {
         for (TemplatePart part : parts) {
             spend(STEP);
             Parser.checkDepth(++depth);
@@ -102,31 +102,31 @@ final class TemplateExecution {
     void invoke(String name, @Nullable Object data) {
         List<TemplatePart> parts = definitions.get(name);
         if (parts == null) {
-            throw TemplateFailure.unfit("template \"" + name + "\" not defined");
+            throw TemplateFailure.executionError("template \"" + name + "\" not defined");
         }
         Map<String, @Nullable Object> outer = variables;
         variables = new TreeMap<>();
         variables.put("$", data);
-        block(parts, data);
+        executeBlock(parts, data);
         variables = outer;
     }
 
-    ControlFlow range(TemplatePart.Range range, @Nullable Object dot) {
-        Object over = valueOnly(range.over(), dot);
+    ControlFlow executeRange(TemplatePart.Range range, @Nullable Object dot) {
+        Object over = evaluate(range.over(), dot);
         long steps = over instanceof Long count ? count : over instanceof Map<?, ?> map ? map.size() : 0;
         spend(Math.clamp(steps, 0, Integer.MAX_VALUE) * STEP);
         boolean any = false;
-        for (Map.Entry<Object, @Nullable Object> entry : entries(over).entrySet()) {
+        for (Map.Entry<Object, @Nullable Object> entry : rangeEntries(over).entrySet()) {
             any = true;
-            bind(range.over().variables(), entry);
-            if (block(range.body(), entry.getValue()) == ControlFlow.BREAK) {
+            bindLoopVariables(range.over().variables(), entry);
+            if (executeBlock(range.body(), entry.getValue()) == ControlFlow.BREAK) {
                 break;
             }
         }
-        return any ? ControlFlow.REACHED : block(range.otherwise(), dot);
+        return any ? ControlFlow.REACHED : executeBlock(range.otherwise(), dot);
     }
 
-    private void bind(List<String> names, Map.Entry<Object, @Nullable Object> entry) {
+    private void bindLoopVariables(List<String> names, Map.Entry<Object, @Nullable Object> entry) {
         if (names.size() == 1) {
             variables.put(names.getFirst(), entry.getValue());
         } else if (names.size() == 2) {
@@ -136,7 +136,7 @@ final class TemplateExecution {
     }
 
     /// The elements of a range: a map in the order of its keys, a list by index, or a number of steps.
-    private static Map<Object, @Nullable Object> entries(@Nullable Object over) {
+    private static Map<Object, @Nullable Object> rangeEntries(@Nullable Object over) {
         var entries = new TreeMap<Object, @Nullable Object>();
         if (over instanceof Map<?, ?> map) {
             map.forEach((key, value) -> entries.put(String.valueOf(key), value));
@@ -149,31 +149,31 @@ final class TemplateExecution {
                 entries.put(i, i);
             }
         } else if (over != null && over != Missing.VALUE) {
-            throw TemplateFailure.unfit("range can't iterate over " + GoText.shown(over));
+            throw TemplateFailure.executionError("range can't iterate over " + GoText.formatForOutput(over));
         }
         return entries;
     }
 
     @Nullable
-    Object value(Pipeline pipeline, @Nullable Object dot) {
-        Object value = valueOnly(pipeline, dot);
+    Object evaluateAndAssign(Pipeline pipeline, @Nullable Object dot) {
+        Object value = evaluate(pipeline, dot);
         for (String name : pipeline.variables()) {
             variables.put(name, value);
         }
         return value;
     }
 
-    private @Nullable Object valueOnly(Pipeline pipeline, @Nullable Object dot) {
+    private @Nullable Object evaluate(Pipeline pipeline, @Nullable Object dot) {
         Object value = null;
         boolean first = true;
         for (Call call : pipeline.calls()) {
-            value = call(call, dot, first ? List.of() : wrapped(value));
+            value = call(call, dot, first ? List.of() : singletonList(value));
             first = false;
         }
         return value;
     }
 
-    private static List<@Nullable Object> wrapped(@Nullable Object value) {
+    private static List<@Nullable Object> singletonList(@Nullable Object value) {
         var list = new ArrayList<@Nullable Object>(1);
         list.add(value);
         return list;
@@ -184,13 +184,13 @@ final class TemplateExecution {
         Operand first = call.words().getFirst();
         var arguments = new ArrayList<@Nullable Object>();
         for (Operand operand : call.words().subList(1, call.words().size())) {
-            arguments.add(operand.value(this, dot, List.of()));
+            arguments.add(operand.evaluate(this, dot, List.of()));
         }
         arguments.addAll(piped);
-        Object value = first.value(this, dot, arguments);
+        Object value = first.evaluate(this, dot, arguments);
         boolean takes = first instanceof Operand.FunctionName || first instanceof Operand.Field;
         if (!arguments.isEmpty() && !takes) {
-            throw TemplateFailure.unfit("can't give argument to non-function " + first.shown());
+            throw TemplateFailure.executionError("can't give argument to non-function " + first.describe());
         }
         return value;
     }
@@ -198,28 +198,28 @@ final class TemplateExecution {
     @Nullable
     Object variable(String name) {
         if (!variables.containsKey(name)) {
-            throw TemplateFailure.unreadable("undefined variable \"" + name + "\"");
+            throw TemplateFailure.syntaxError("undefined variable \"" + name + "\"");
         }
         return variables.get(name);
     }
 
     @Nullable
-    Object chain(@Nullable Object start, List<String> names, List<@Nullable Object> arguments) {
+    Object evaluateFieldChain(@Nullable Object start, List<String> names, List<@Nullable Object> arguments) {
         Object value = start;
         for (int i = 0; i < names.size(); i++) {
             boolean last = i == names.size() - 1;
-            value = field(value, names.subList(0, i + 1), last ? arguments : List.of());
+            value = evaluateField(value, names.subList(0, i + 1), last ? arguments : List.of());
             if (manner == Mode.STRICT && value == Missing.VALUE) {
-                throw TemplateFailure.unfit("map has no entry for key \"" + names.get(i) + "\"");
+                throw TemplateFailure.executionError("map has no entry for key \"" + names.get(i) + "\"");
             }
         }
         return value;
     }
 
-    private static @Nullable Object field(
+    private static @Nullable Object evaluateField(
             @Nullable Object holder, List<String> chain, List<@Nullable Object> arguments) {
         String name = chain.getLast();
-        Object value = member(holder, chain);
+        Object value = lookUpField(holder, chain);
         if (value instanceof TemplateFunction function) {
             return function.call(arguments);
         }
@@ -229,7 +229,7 @@ final class TemplateExecution {
         return value;
     }
 
-    private static @Nullable Object member(@Nullable Object holder, List<String> chain) {
+    private static @Nullable Object lookUpField(@Nullable Object holder, List<String> chain) {
         String name = chain.getLast();
         if (holder instanceof Row row && row.fields().containsKey(name)) {
             return row.fields().get(name);

@@ -13,12 +13,12 @@ public final class TemplateFailure extends RuntimeException {
         this.expression = expression;
     }
 
-    static TemplateFailure unreadable(String message) {
+    static TemplateFailure syntaxError(String message) {
         return new TemplateFailure("template: :1: " + message, true, "");
     }
 
     /// For a function whose arguments are invalid.
-    public static TemplateFailure unfit(String message) {
+    public static TemplateFailure executionError(String message) {
         return new TemplateFailure(message, false, "");
     }
 
@@ -28,7 +28,7 @@ public final class TemplateFailure extends RuntimeException {
     }
 
     /// The failure with its position in the template's text.
-    TemplateFailure in(String text) {
+    TemplateFailure withPosition(String text) {
         String before = text.substring(0, Math.max(0, text.indexOf(expression)));
         int column = before.length() - before.lastIndexOf('\n') - 1;
         String place = expression.isEmpty() ? "1" : before.split("\n", -1).length + ":" + column;
@@ -36,7 +36,7 @@ public final class TemplateFailure extends RuntimeException {
     }
 
     /// Whether the template itself is invalid, independent of its data.
-    public boolean isUnreadable() {
+    public boolean isSyntaxError() {
         return reading;
     }
 }

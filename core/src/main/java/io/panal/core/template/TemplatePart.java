@@ -28,9 +28,9 @@ sealed interface TemplatePart {
     record Output(Pipeline pipeline) implements TemplatePart {
         @Override
         public ControlFlow run(TemplateExecution run, @Nullable Object dot) {
-            Object value = run.value(pipeline, dot);
+            Object value = run.evaluateAndAssign(pipeline, dot);
             if (pipeline.variables().isEmpty()) {
-                run.write(GoText.shown(value));
+                run.write(GoText.formatForOutput(value));
             }
             return ControlFlow.REACHED;
         }
@@ -39,29 +39,29 @@ sealed interface TemplatePart {
     record If(Pipeline condition, List<TemplatePart> then, List<TemplatePart> otherwise) implements TemplatePart {
         @Override
         public ControlFlow run(TemplateExecution run, @Nullable Object dot) {
-            return run.block(GoText.isTrue(run.value(condition, dot)) ? then : otherwise, dot);
+            return run.executeBlock(GoText.isTrue(run.evaluateAndAssign(condition, dot)) ? then : otherwise, dot);
         }
     }
 
     record With(Pipeline value, List<TemplatePart> then, List<TemplatePart> otherwise) implements TemplatePart {
         @Override
         public ControlFlow run(TemplateExecution run, @Nullable Object dot) {
-            Object inside = run.value(value, dot);
-            return GoText.isTrue(inside) ? run.block(then, inside) : run.block(otherwise, dot);
+            Object inside = run.evaluateAndAssign(value, dot);
+            return GoText.isTrue(inside) ? run.executeBlock(then, inside) : run.executeBlock(otherwise, dot);
         }
     }
 
     record Range(Pipeline over, List<TemplatePart> body, List<TemplatePart> otherwise) implements TemplatePart {
         @Override
         public ControlFlow run(TemplateExecution run, @Nullable Object dot) {
-            return run.range(this, dot);
+            return run.executeRange(this, dot);
         }
     }
 
     record Invoke(String name, Pipeline data) implements TemplatePart {
         @Override
         public ControlFlow run(TemplateExecution run, @Nullable Object dot) {
-            run.invoke(name, run.value(data, dot));
+            run.invoke(name, run.evaluateAndAssign(data, dot));
             return ControlFlow.REACHED;
         }
     }
@@ -91,79 +91,79 @@ sealed interface TemplatePart {
         ///
         /// @param arguments the arguments of the call; only functions and fields accept any
         @Nullable
-        Object value(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments);
+        Object evaluate(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments);
 
         /// Its name in error messages.
-        String shown();
+        String describe();
 
         record Dot() implements Operand {
             @Override
-            public @Nullable Object value(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
+            public @Nullable Object evaluate(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
                 return dot;
             }
 
             @Override
-            public String shown() {
+            public String describe() {
                 return ".";
             }
         }
 
         record Literal(@Nullable Object constant) implements Operand {
             @Override
-            public @Nullable Object value(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
+            public @Nullable Object evaluate(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
                 return constant;
             }
 
             @Override
-            public String shown() {
-                return GoText.shown(constant);
+            public String describe() {
+                return GoText.formatForOutput(constant);
             }
         }
 
         record Field(List<String> names) implements Operand {
             @Override
-            public @Nullable Object value(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
-                return run.chain(dot, names, arguments);
+            public @Nullable Object evaluate(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
+                return run.evaluateFieldChain(dot, names, arguments);
             }
 
             @Override
-            public String shown() {
+            public String describe() {
                 return "." + String.join(".", names);
             }
         }
 
         record Variable(String name, List<String> names) implements Operand {
             @Override
-            public @Nullable Object value(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
-                return run.chain(run.variable(name), names, arguments);
+            public @Nullable Object evaluate(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
+                return run.evaluateFieldChain(run.variable(name), names, arguments);
             }
 
             @Override
-            public String shown() {
+            public String describe() {
                 return name;
             }
         }
 
         record FunctionName(String name) implements Operand {
             @Override
-            public @Nullable Object value(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
-                return run.function(name, arguments);
+            public @Nullable Object evaluate(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
+                return run.callFunction(name, arguments);
             }
 
             @Override
-            public String shown() {
+            public String describe() {
                 return name;
             }
         }
 
         record Nested(Pipeline pipeline, List<String> names) implements Operand {
             @Override
-            public @Nullable Object value(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
-                return run.chain(run.value(pipeline, dot), names, arguments);
+            public @Nullable Object evaluate(TemplateExecution run, @Nullable Object dot, List<@Nullable Object> arguments) {
+                return run.evaluateFieldChain(run.evaluateAndAssign(pipeline, dot), names, arguments);
             }
 
             @Override
-            public String shown() {
+            public String describe() {
                 return "(...)";
             }
         }

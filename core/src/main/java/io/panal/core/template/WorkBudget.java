@@ -11,7 +11,7 @@ public final class WorkBudget {
     void spend(long work) {
         left -= work;
         if (left < 0) {
-            throw TemplateFailure.unfit("the template needs too much work");
+            throw TemplateFailure.executionError("the template needs too much work");
         }
     }
 }

@@ -7,7 +7,7 @@ public final class Architectures {
     private Architectures() {}
 
     /// Converts the kernel's or Java's name to that of Go and of images: `amd64`, `arm64`.
-    public static String inGo(String name) {
+    public static String toGoName(String name) {
         return switch (name.toLowerCase(Locale.ROOT)) {
             case "x86_64" -> "amd64";
             case "aarch64" -> "arm64";

@@ -21,7 +21,7 @@ public final class Booleans {
     }
 
     /// Go's error message for a text that [#parse] refuses.
-    public static String refusal(String text) {
+    public static String parseError(String text) {
         return "strconv.ParseBool: parsing \"" + text + "\": invalid syntax";
     }
 }

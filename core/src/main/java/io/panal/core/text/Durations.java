@@ -36,7 +36,7 @@ public final class Durations {
     }
 
     /// Go's error message; empty if [#parse] accepts the text.
-    public static Optional<String> refusal(String text) {
+    public static Optional<String> parseError(String text) {
         return read(text, false) instanceof Result.Invalid(String reason)
                 ? Optional.of("time: " + reason + " \"" + text + "\"")
                 : Optional.empty();

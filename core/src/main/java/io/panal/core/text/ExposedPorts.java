@@ -31,7 +31,7 @@ public final class ExposedPorts {
     }
 
     /// The same text with its [#protocol].
-    public static String usual(String port) {
+    public static String normalize(String port) {
         return port.split("/", 2)[0] + "/" + protocol(port);
     }
 
@@ -49,7 +49,7 @@ public final class ExposedPorts {
     /// Each port that an image or its container exposes, once, as `number/protocol`.
     ///
     /// A text that names no port is left out, because Docker starts such a container too.
-    public static List<String> each(Collection<String> ofImage, Collection<String> ofContainer) {
+    public static List<String> expandAll(Collection<String> ofImage, Collection<String> ofContainer) {
         Map<String, BitSet> exposed = new TreeMap<>();
         Stream.concat(ofImage.stream(), ofContainer.stream())
                 .filter(port -> PROTOCOLS.contains(protocol(port)))

@@ -43,39 +43,39 @@ public final class Glob {
         this.parts = List.copyOf(parts);
     }
 
-    private static boolean isAny(int letter) {
+    private static boolean matchesAnyCharacter(int letter) {
         return true;
     }
 
-    private static boolean isInName(int letter) {
+    private static boolean isNotSlash(int letter) {
         return letter != '/';
     }
 
-    private static int[] letters(String pattern) throws Malformed {
+    private static int[] toCodePoints(String pattern) throws Malformed {
         if (pattern.length() > LONGEST_PATTERN) {
             throw new Malformed("a pattern is too long: more than %d characters".formatted(LONGEST_PATTERN));
         }
         return pattern.codePoints().toArray();
     }
 
-    private static Part letter(int expected) {
+    private static Part literal(int expected) {
         return new Part.One(letter -> letter == expected);
     }
 
     /// A pattern for a variable's value: `*` and `?` match any character, and a backslash escapes the next one.
-    public static Glob text(String pattern) throws Malformed {
+    public static Glob compileForText(String pattern) throws Malformed {
         List<Part> parts = new ArrayList<>();
-        int[] letters = letters(pattern);
+        int[] letters = toCodePoints(pattern);
         for (int i = 0; i < letters.length; i++) {
             boolean isKept = letters[i] == '\\' && i + 1 < letters.length;
             i += isKept ? 1 : 0;
             parts.add(
                     isKept
-                            ? letter(letters[i])
+                            ? literal(letters[i])
                             : switch (letters[i]) {
-                                case '*' -> new Part.Many(Glob::isAny);
-                                case '?' -> new Part.One(Glob::isAny);
-                                default -> letter(letters[i]);
+                                case '*' -> new Part.Many(Glob::matchesAnyCharacter);
+                                case '?' -> new Part.One(Glob::matchesAnyCharacter);
+                                default -> literal(letters[i]);
                             });
         }
         return new Glob(parts);
@@ -84,17 +84,17 @@ public final class Glob {
     /// A pattern for paths: `*` and `?` do not match slashes, `**` matches any number of directories.
     ///
     /// Source: Go's `path/filepath.Match`, and the Dockerfile reference for `**`.
-    public static Glob path(String pattern) throws Malformed {
+    public static Glob compileForPath(String pattern) throws Malformed {
         List<Part> parts = new ArrayList<>();
-        int[] letters = letters(pattern);
+        int[] letters = toCodePoints(pattern);
         int i = 0;
         while (i < letters.length) {
             boolean isDouble = letters[i] == '*' && i + 1 < letters.length && letters[i + 1] == '*';
             if (isDouble && i + 2 < letters.length && letters[i + 2] == '/') {
-                parts.addAll(List.of(new Part.OptionalGroup(2), new Part.Many(Glob::isAny), letter('/')));
+                parts.addAll(List.of(new Part.OptionalGroup(2), new Part.Many(Glob::matchesAnyCharacter), literal('/')));
                 i += 3;
             } else if (isDouble) {
-                parts.add(new Part.Many(Glob::isAny));
+                parts.add(new Part.Many(Glob::matchesAnyCharacter));
                 i += 2;
             } else if (letters[i] == '[') {
                 CharacterClassParser choice = new CharacterClassParser(pattern, letters, i + 1);
@@ -105,11 +105,11 @@ public final class Glob {
                 i += isKept ? 1 : 0;
                 parts.add(
                         isKept
-                                ? letter(letters[i])
+                                ? literal(letters[i])
                                 : switch (letters[i]) {
-                                    case '*' -> new Part.Many(Glob::isInName);
-                                    case '?' -> new Part.One(Glob::isInName);
-                                    default -> letter(letters[i]);
+                                    case '*' -> new Part.Many(Glob::isNotSlash);
+                                    case '?' -> new Part.One(Glob::isNotSlash);
+                                    default -> literal(letters[i]);
                                 });
                 i++;
             }
@@ -135,10 +135,10 @@ public final class Glob {
             at += isNegated ? 1 : 0;
             List<IntPredicate> ranges = new ArrayList<>();
             do {
-                int first = letter();
+                int first = readCharacter();
                 boolean isRange = peek() == '-';
                 at += isRange ? 1 : 0;
-                int last = isRange ? letter() : first;
+                int last = isRange ? readCharacter() : first;
                 ranges.add(letter -> letter >= first && letter <= last);
             } while (peek() != ']');
             at++;
@@ -152,7 +152,7 @@ public final class Glob {
             return letters[at];
         }
 
-        private int letter() throws Malformed {
+        private int readCharacter() throws Malformed {
             if (peek() == '-' || peek() == ']') {
                 throw new Malformed("syntax error in pattern: " + pattern);
             }
@@ -164,7 +164,7 @@ public final class Glob {
     }
 
     /// Adds the parts that can be reached without reading a character.
-    private void reach(BitSet next) {
+    private void addEpsilonClosure(BitSet next) {
         for (int i = next.nextSetBit(0); i >= 0 && i < parts.size(); i = next.nextSetBit(i + 1)) {
             switch (parts.get(i)) {
                 case Part.One _ -> {}
@@ -187,14 +187,14 @@ public final class Glob {
                 case Part.One _, Part.Many _, Part.OptionalGroup _ -> {}
             }
         }
-        reach(next);
+        addEpsilonClosure(next);
     }
 
     /// The ends of all matches that begin at a position, or at any later one.
-    private BitSet ends(int[] text, int from, boolean isAnywhere) {
+    private BitSet matchEnds(int[] text, int from, boolean isAnywhere) {
         BitSet first = new BitSet(parts.size() + 1);
         first.set(0);
-        reach(first);
+        addEpsilonClosure(first);
         BitSet ends = new BitSet();
         BitSet now = (BitSet) first.clone();
         BitSet next = new BitSet(parts.size() + 1);
@@ -215,17 +215,17 @@ public final class Glob {
 
     public boolean matches(String text) {
         int[] letters = text.codePoints().toArray();
-        return ends(letters, 0, false).get(letters.length);
+        return matchEnds(letters, 0, false).get(letters.length);
     }
 
     /// Whether the pattern matches a path or a directory above it.
-    public boolean covers(String path) {
+    public boolean matchesPathOrParent(String path) {
         int[] letters = path.codePoints().toArray();
-        return ends(letters, 0, false).stream()
+        return matchEnds(letters, 0, false).stream()
                 .anyMatch(end -> end > 0 && (end == letters.length || letters[end] == '/'));
     }
 
-    private static int[] reversed(int[] letters) {
+    private static int[] reverse(int[] letters) {
         int[] back = new int[letters.length];
         for (int i = 0; i < letters.length; i++) {
             back[i] = letters[letters.length - 1 - i];
@@ -234,9 +234,9 @@ public final class Glob {
     }
 
     /// Removes the beginning or end that the pattern matches: the shortest or the longest. Not for paths.
-    public String trimmed(String value, boolean isEnd, boolean isLongest) {
+    public String trimMatch(String value, boolean isEnd, boolean isLongest) {
         int[] letters = value.codePoints().toArray();
-        BitSet fitting = isEnd ? new Glob(parts.reversed()).ends(reversed(letters), 0, false) : ends(letters, 0, false);
+        BitSet fitting = isEnd ? new Glob(parts.reversed()).matchEnds(reverse(letters), 0, false) : matchEnds(letters, 0, false);
         if (fitting.isEmpty()) {
             return value;
         }
@@ -246,8 +246,8 @@ public final class Glob {
 
     /// Finds matches from left to right. Source: Go's `regexp.ReplaceAll`, which allows no empty match directly
     /// after another match.
-    private List<Span> found(int[] text, boolean isAll) {
-        BitSet endsOfReversed = new Glob(parts.reversed()).ends(reversed(text), 0, true);
+    private List<Span> findMatches(int[] text, boolean isAll) {
+        BitSet endsOfReversed = new Glob(parts.reversed()).matchEnds(reverse(text), 0, true);
         List<Span> found = new ArrayList<>();
         int last = 0;
         for (int at = 0; at <= text.length && (isAll || found.isEmpty()); ) {
@@ -256,7 +256,7 @@ public final class Glob {
                 break;
             }
             int start = text.length - mirrored;
-            int end = ends(text, start, false).length() - 1;
+            int end = matchEnds(text, start, false).length() - 1;
             if (end > last || start == 0) {
                 found.add(new Span(start, end));
             }
@@ -266,17 +266,17 @@ public final class Glob {
         return found;
     }
 
-    /// The number of matches that [#replaced] would replace. Not for paths.
+    /// The number of matches that [#replace] would replace. Not for paths.
     public int count(String value) {
-        return found(value.codePoints().toArray(), true).size();
+        return findMatches(value.codePoints().toArray(), true).size();
     }
 
     /// Replaces the first match, or all of them. Not for paths.
-    public String replaced(String value, String by, boolean isAll) {
+    public String replace(String value, String by, boolean isAll) {
         int[] letters = value.codePoints().toArray();
         StringBuilder text = new StringBuilder();
         int done = 0;
-        for (Span span : found(letters, isAll)) {
+        for (Span span : findMatches(letters, isAll)) {
             text.append(new String(letters, done, span.start() - done)).append(by);
             done = span.end();
         }

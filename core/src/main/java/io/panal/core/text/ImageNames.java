@@ -15,17 +15,17 @@ public final class ImageNames {
     /// The registry of a name. The first part is a host if it contains a dot, a colon or a capital letter, or is
     /// `localhost`.
     public static String domain(String name) {
-        String host = host(name);
+        String host = explicitHost(name);
         return host.isEmpty() || host.equals("index.docker.io") ? DEFAULT_DOMAIN : host;
     }
 
     /// What follows the registry in the full form: `library/nginx:1.27` for `nginx:1.27`.
     public static String remainder(String name) {
-        String rest = host(name).isEmpty() ? name : name.substring(name.indexOf('/') + 1);
+        String rest = explicitHost(name).isEmpty() ? name : name.substring(name.indexOf('/') + 1);
         return domain(name).equals(DEFAULT_DOMAIN) && !rest.contains("/") ? OFFICIAL + rest : rest;
     }
 
-    private static String host(String name) {
+    private static String explicitHost(String name) {
         String first = name.substring(0, Math.max(0, name.indexOf('/')));
         boolean isHost = first.contains(".")
                 || first.contains(":")
@@ -50,7 +50,7 @@ public final class ImageNames {
     }
 
     /// The name in docker's tables: familiar, and without the digest if it has a tag.
-    public static String inTables(String name) {
+    public static String displayName(String name) {
         return hasTag(name) ? withoutDigest(name) : familiar(name);
     }
 
@@ -66,7 +66,7 @@ public final class ImageNames {
     }
 
     /// Adds the tag `latest` if the name has neither tag nor digest.
-    public static String tagged(String name) {
+    public static String withDefaultTag(String name) {
         return name.isEmpty() || hasTag(name) || hasDigest(name) ? name : name + ":latest";
     }
 

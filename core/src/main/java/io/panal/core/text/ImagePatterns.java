@@ -13,7 +13,7 @@ public record ImagePatterns(List<String> patterns) {
     /// The client prints a line for each other repository that it finds among the digests.
     ///
     /// @param names short names, each with a tag or a digest
-    public List<String> shown(List<String> names) {
+    public List<String> filterNames(List<String> names) {
         List<String> repositories = names.stream()
                 .filter(this::matches)
                 .map(ImagePatterns::repository)
@@ -26,12 +26,12 @@ public record ImagePatterns(List<String> patterns) {
     private boolean matches(String name) {
         return patterns.isEmpty()
                 || patterns.stream()
-                        .map(ImagePatterns::expression)
+                        .map(ImagePatterns::toRegex)
                         .anyMatch(pattern ->
                                 name.matches(pattern) || repository(name).matches(pattern));
     }
 
-    private static String expression(String pattern) {
+    private static String toRegex(String pattern) {
         return "\\Q" + pattern.replace("\\E", "").replace("*", "\\E[^/]*\\Q").replace("?", "\\E[^/]\\Q") + "\\E";
     }
 

@@ -29,15 +29,15 @@ public final class Printable {
 
     /// Like [#lines(String)]; a longer text is cut and ends in three dots.
     public static String lines(String text, int charactersMax) {
-        return lines(cut(text, charactersMax));
+        return lines(truncate(text, charactersMax));
     }
 
     /// Like [#line(String)]; a longer text is cut and ends in three dots.
     public static String line(String text, int charactersMax) {
-        return line(cut(text, charactersMax));
+        return line(truncate(text, charactersMax));
     }
 
-    private static String cut(String text, int charactersMax) {
+    private static String truncate(String text, int charactersMax) {
         return text.length() <= charactersMax ? text : text.substring(0, charactersMax) + "...";
     }
 }

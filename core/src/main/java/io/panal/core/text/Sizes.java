@@ -32,7 +32,7 @@ public final class Sizes {
 
     /// Powers of 1024 with four digits: `23.54GiB`.
     public static String binary(long bytes) {
-        return scaled(bytes, 1024, BINARY, 4);
+        return formatWithUnit(bytes, 1024, BINARY, 4);
     }
 
     /// Powers of 1000 with three digits: `4.26MB`.
@@ -42,10 +42,10 @@ public final class Sizes {
 
     /// Powers of 1000 with this number of digits.
     public static String decimal(long bytes, int digits) {
-        return scaled(bytes, 1000, DECIMAL, digits);
+        return formatWithUnit(bytes, 1000, DECIMAL, digits);
     }
 
-    private static String scaled(long bytes, int base, List<String> units, int digits) {
+    private static String formatWithUnit(long bytes, int base, List<String> units, int digits) {
         double value = bytes;
         int unit = 0;
         while (value >= base && unit < units.size() - 1) {

@@ -17,7 +17,7 @@ public final class Suggestions {
     }
 
     /// The same question for messages about compose files, where one letter in three may be wrong.
-    public static String question(String word, Collection<String> known) {
+    public static String forComposeMessage(String word, Collection<String> known) {
         return nearest(word, known, (Math.min(word.length(), 12) + 1) / 3)
                 .map("; did you mean `%s`?"::formatted)
                 .orElse("");
@@ -29,7 +29,7 @@ public final class Suggestions {
         int least = mostMistakes + 1;
         for (String each : known) {
             if (Math.abs(each.length() - word.length()) < least) {
-                int mistakes = distance(word.toLowerCase(Locale.ROOT), each.toLowerCase(Locale.ROOT));
+                int mistakes = editDistance(word.toLowerCase(Locale.ROOT), each.toLowerCase(Locale.ROOT));
                 nearest = mistakes < least ? Optional.of(each) : nearest;
                 least = Math.min(least, mistakes);
             }
@@ -37,17 +37,17 @@ public final class Suggestions {
         return nearest;
     }
 
-    private static int distance(String one, String other) {
+    private static int editDistance(String one, String other) {
         int[][] distances = new int[one.length() + 1][other.length() + 1];
         for (int i = 0; i <= one.length(); i++) {
             for (int j = 0; j <= other.length(); j++) {
-                distances[i][j] = i == 0 || j == 0 ? i + j : step(one, other, distances, i, j);
+                distances[i][j] = i == 0 || j == 0 ? i + j : computeDistanceCell(one, other, distances, i, j);
             }
         }
         return distances[one.length()][other.length()];
     }
 
-    private static int step(String one, String other, int[][] distances, int i, int j) {
+    private static int computeDistanceCell(String one, String other, int[][] distances, int i, int j) {
         boolean isSame = one.charAt(i - 1) == other.charAt(j - 1);
         int least = Math.min(
                 distances[i - 1][j - 1] + (isSame ? 0 : 1), Math.min(distances[i - 1][j], distances[i][j - 1]) + 1);

@@ -38,7 +38,7 @@ public final class ErrorGate {
 
     /// The answers of the old tasks; later ones weigh more.
     private record Baseline(double requests, double errors, Instant at) {
-        Baseline followedBy(Baseline next) {
+        Baseline decayAndAdd(Baseline next) {
             double weight =
                     StrictMath.pow(0.5, Duration.between(at, next.at).abs().toMillis() / HALF_LIFE_MILLIS);
             return new Baseline(weight * requests + next.requests, weight * errors + next.errors, next.at);
@@ -56,7 +56,7 @@ public final class ErrorGate {
             this.startedAt = startedAt;
         }
 
-        RequestCounts seenBy(Predicate<Id<Node>> isWitness) {
+        RequestCounts totalForNodes(Predicate<Id<Node>> isWitness) {
             return seen.entrySet().stream()
                     .filter(entry -> isWitness.test(entry.getKey()))
                     .map(Map.Entry::getValue)
@@ -65,7 +65,7 @@ public final class ErrorGate {
     }
 
     /// Gives an update with the label the time to be judged, between its steps and after the last.
-    public static UpdateConfig slowed(UpdateConfig given, Service service, View view) {
+    public static UpdateConfig withMinimumMonitorTime(UpdateConfig given, Service service, View view) {
         if (service.spec().settings().find(Label.UPDATE_MAX_5XX).isEmpty()
                 || Routes.of(service.spec(), view).isEmpty()) {
             return given;
@@ -94,7 +94,7 @@ public final class ErrorGate {
     }
 
     /// @return the services whose updates fail by this report
-    public List<Id<Service>> reported(Id<Node> node, TrafficReport report, View view, Instant now) {
+    public List<Id<Service>> recordTraffic(Id<Node> node, TrafficReport report, View view, Instant now) {
         Map<Id<Service>, RequestCounts> ofNewTasks = new TreeMap<>();
         for (TrafficReport.OfTask entry : report.tasks()) {
             Optional<Task> task = view.tasks().find(entry.task());
@@ -113,7 +113,7 @@ public final class ErrorGate {
                 baselines.merge(
                         service.get().id(),
                         new Baseline((double) counts.requests(), (double) counts.errors(), now),
-                        Baseline::followedBy);
+                        Baseline::decayAndAdd);
             }
         }
         List<Id<Service>> failed = new ArrayList<>();
@@ -123,8 +123,8 @@ public final class ErrorGate {
                     .orElseGet(() -> new Trial(updatingSince(service).orElseThrow()));
             trials.put(service.id(), trial);
             trial.seen.merge(node, entry.getValue(), RequestCounts::plus);
-            if (trial.failure.isEmpty() && isTooMany(entry.getValue(), service)) {
-                judge(trial, service, view, now);
+            if (trial.failure.isEmpty() && exceedsErrorLimit(entry.getValue(), service)) {
+                failIfErrorsPersist(trial, service, view, now);
                 trial.failure.ifPresent(_ -> failed.add(service.id()));
             }
         }
@@ -137,16 +137,16 @@ public final class ErrorGate {
                 .isPresent();
     }
 
-    private void judge(Trial trial, Service service, View view, Instant now) {
+    private void failIfErrorsPersist(Trial trial, Service service, View view, Instant now) {
         Instant firstBad = trial.firstBad.orElse(now);
         trial.firstBad = Optional.of(firstBad);
-        RequestCounts all = trial.seenBy(_ -> true);
+        RequestCounts all = trial.totalForNodes(_ -> true);
         if (!firstBad.plus(LASTING).isAfter(now)
                 && all.errors() >= EVIDENCE_MIN
-                && isTooMany(all, service)
+                && exceedsErrorLimit(all, service)
                 && !isContradicted(trial, service, view)) {
             trial.failure = Optional.of("5xx from the new tasks for %d of %d requests, and from the old ones for %d%%"
-                    .formatted(all.errors(), all.requests(), Math.round(100 * oldShare(service))));
+                    .formatted(all.errors(), all.requests(), Math.round(100 * baselineErrorRate(service))));
         }
     }
 
@@ -156,17 +156,17 @@ public final class ErrorGate {
                         trial.seen.entrySet(),
                         Comparator.comparingLong(entry -> entry.getValue().errors()))
                 .getKey();
-        RequestCounts others = trial.seenBy(node -> !node.equals(accuser));
+        RequestCounts others = trial.totalForNodes(node -> !node.equals(accuser));
         return others.requests() >= EVIDENCE_MIN
-                && !isTooMany(others, service)
+                && !exceedsErrorLimit(others, service)
                 && view.managers().stream().noneMatch(manager -> manager.id().equals(accuser))
                 && view.tasksOf(service.id()).stream()
                         .noneMatch(task -> task.isLive() && task.nodeId().equals(Optional.of(accuser)));
     }
 
     /// The more the old tasks failed, the more two samples differ by chance.
-    private boolean isTooMany(RequestCounts counts, Service service) {
-        double old = oldShare(service);
+    private boolean exceedsErrorLimit(RequestCounts counts, Service service) {
+        double old = baselineErrorRate(service);
         double increase = counts.share(counts.errors()) - old;
         return increase > Math.min(old, (1 - old) / 2)
                 && service.spec()
@@ -176,14 +176,14 @@ public final class ErrorGate {
                         .isPresent();
     }
 
-    private double oldShare(Service service) {
+    private double baselineErrorRate(Service service) {
         return Optional.ofNullable(baselines.get(service.id()))
                 .map(old -> old.errors() / old.requests())
                 .orElse(0.0);
     }
 
     /// Forgets removed services and ended updates.
-    public void tidy(View view) {
+    public void evictStale(View view) {
         baselines.keySet().removeIf(id -> view.services().find(id).isEmpty());
         trials.keySet()
                 .removeIf(id -> view.services().find(id).flatMap(this::trialOf).isEmpty());

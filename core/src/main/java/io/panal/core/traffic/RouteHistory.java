@@ -55,25 +55,25 @@ public record RouteHistory(RequestCounts total, List<Sample> hour, List<Sample> 
     }
 
     /// @param counts the requests since the last tick
-    RouteHistory ticked(RequestCounts counts, Instant now) {
+    RouteHistory withTick(RequestCounts counts, Instant now) {
         if (failure.filter(known -> known.last().plus(FAILURE_TIMEOUT).isBefore(now))
                 .isPresent()) {
-            return withoutFailure().ticked(counts, now);
+            return withoutFailure().withTick(counts, now);
         }
         if (counts.requests() == 0) {
             return this;
         }
-        List<Sample> steps = after(now.minusSeconds((long) STEPS * STEP_SECONDS), hour);
-        boolean isSameStep = !steps.isEmpty() && step(steps.getLast().at()) == step(now);
+        List<Sample> steps = samplesSince(now.minusSeconds((long) STEPS * STEP_SECONDS), hour);
+        boolean isSameStep = !steps.isEmpty() && stepIndex(steps.getLast().at()) == stepIndex(now);
         steps.add(new Sample(now, isSameStep ? steps.removeLast().counts().plus(counts) : counts));
-        List<Sample> ticks = after(now.minus(RETENTION), last(TICKS - 1, recent));
+        List<Sample> ticks = samplesSince(now.minus(RETENTION), last(TICKS - 1, recent));
         ticks.add(new Sample(now, counts));
-        return new RouteHistory(total.plus(counts), steps, ticks, failure).judged(now);
+        return new RouteHistory(total.plus(counts), steps, ticks, failure).evaluateFailure(now);
     }
 
     /// Failures say nothing about tasks that have all started since, so they do not outlast an outage.
-    public RouteHistory ofPresentTasks(Service service, View view) {
-        if (failure.isEmpty() && failedShare(sum(recent), 0) == 0) {
+    public RouteHistory sinceCurrentTasksStarted(Service service, View view) {
+        if (failure.isEmpty() && failedShare(totalOf(recent), 0) == 0) {
             return this;
         }
         Instant start = view.tasksOf(service.id()).stream()
@@ -85,7 +85,7 @@ public record RouteHistory(RequestCounts total, List<Sample> hour, List<Sample> 
         return new RouteHistory(
                 total,
                 hour,
-                after(start, recent),
+                samplesSince(start, recent),
                 failure.filter(known -> !known.last().isBefore(start)));
     }
 
@@ -94,9 +94,9 @@ public record RouteHistory(RequestCounts total, List<Sample> hour, List<Sample> 
     }
 
     /// A failure ends, or becomes less severe, only at half the share at which it began, so that it does not flap.
-    private RouteHistory judged(Instant now) {
-        double usual = sum(after(now.minus(RETENTION), hour)).slow() > 0 ? USUAL_TIMEOUTS_OF_POLLS : USUAL_TIMEOUTS;
-        RequestCounts latest = sum(last(TICKS_OF_RECOVERY, recent));
+    private RouteHistory evaluateFailure(Instant now) {
+        double usual = totalOf(samplesSince(now.minus(RETENTION), hour)).slow() > 0 ? USUAL_TIMEOUTS_OF_POLLS : USUAL_TIMEOUTS;
+        RequestCounts latest = totalOf(last(TICKS_OF_RECOVERY, recent));
         if (failure.isPresent() && failedShare(latest, usual / 2) < BAD_SHARE / 2) {
             return withoutFailure();
         }
@@ -107,7 +107,7 @@ public record RouteHistory(RequestCounts total, List<Sample> hour, List<Sample> 
             return this;
         }
         Instant since = failure.map(Failure::since).orElse(bad.getFirst().at());
-        RequestCounts counts = sum(after(since, recent));
+        RequestCounts counts = totalOf(samplesSince(since, recent));
         double share = Math.max(failedShare(counts, usual), failedShare(latest, usual));
         boolean isCritical =
                 share >= CRITICAL_SHARE / (failure.filter(Failure::isCritical).isPresent() ? 2 : 1);
@@ -124,25 +124,25 @@ public record RouteHistory(RequestCounts total, List<Sample> hour, List<Sample> 
     }
 
     /// The last five minutes.
-    public RequestCounts lately(Instant now) {
-        return sum(after(now.minus(RETENTION), hour));
+    public RequestCounts recentTotals(Instant now) {
+        return totalOf(samplesSince(now.minus(RETENTION), hour));
     }
 
     /// The complete steps of 15 s from the first request of the last hour on, the oldest first.
     public List<RequestCounts> steps(Instant now) {
         NavigableMap<Long, RequestCounts> known = new TreeMap<>();
-        hour.forEach(sample -> known.put(step(sample.at()), sample.counts()));
-        long end = step(now);
+        hour.forEach(sample -> known.put(stepIndex(sample.at()), sample.counts()));
+        long end = stepIndex(now);
         return LongStream.range(known.isEmpty() ? end : Math.max(known.firstKey(), end - STEPS), end)
                 .mapToObj(step -> known.getOrDefault(step, RequestCounts.NONE))
                 .toList();
     }
 
-    private static long step(Instant at) {
+    private static long stepIndex(Instant at) {
         return at.getEpochSecond() / STEP_SECONDS;
     }
 
-    private static List<Sample> after(Instant start, List<Sample> samples) {
+    private static List<Sample> samplesSince(Instant start, List<Sample> samples) {
         return samples.stream()
                 .filter(sample -> !sample.at().isBefore(start))
                 .collect(Collectors.toCollection(ArrayList::new));
@@ -152,7 +152,7 @@ public record RouteHistory(RequestCounts total, List<Sample> hour, List<Sample> 
         return samples.subList(Math.max(0, samples.size() - count), samples.size());
     }
 
-    private static RequestCounts sum(List<Sample> samples) {
+    private static RequestCounts totalOf(List<Sample> samples) {
         return samples.stream().map(Sample::counts).reduce(RequestCounts.NONE, RequestCounts::plus);
     }
 }

@@ -35,8 +35,8 @@ public final class RouteTraffic {
 
     private Optional<Instant> tickAt = Optional.empty();
 
-    public void reported(TrafficReport report, View view, Instant now) {
-        Predicate<Key> exists = existing(view);
+    public void recordTraffic(TrafficReport report, View view, Instant now) {
+        Predicate<Key> exists = routeExistsIn(view);
         for (TrafficReport.OfRoute route : report.routes()) {
             var key = new Key(route.service(), route.name());
             if (histories.containsKey(key) || exists.test(key)) {
@@ -47,13 +47,13 @@ public final class RouteTraffic {
     }
 
     /// Tells whether a service has a route, and reads each service only once.
-    public static Predicate<Key> existing(View view) {
+    public static Predicate<Key> routeExistsIn(View view) {
         Map<Id<Service>, Set<String>> names = new TreeMap<>();
         return key ->
-                names.computeIfAbsent(key.service(), id -> names(id, view)).contains(key.name());
+                names.computeIfAbsent(key.service(), id -> routeNames(id, view)).contains(key.name());
     }
 
-    private static Set<String> names(Id<Service> id, View view) {
+    private static Set<String> routeNames(Id<Service> id, View view) {
         return view.services().find(id).stream()
                 .flatMap(service -> Routes.of(service.spec(), view).stream())
                 .map(Route::name)
@@ -70,14 +70,14 @@ public final class RouteTraffic {
             return Optional.empty();
         }
         heard.keySet().forEach(key -> histories.putLast(key, histories.getOrDefault(key, RouteHistory.NONE)));
-        histories.keySet().removeIf(existing(view).negate());
+        histories.keySet().removeIf(routeExistsIn(view).negate());
         while (histories.size() > ROUTES_MAX) {
             histories.pollFirstEntry();
         }
         histories.replaceAll((key, history) -> {
             Service service = view.services().require(key.service());
             RouteHistory next =
-                    history.ofPresentTasks(service, view).ticked(heard.getOrDefault(key, RequestCounts.NONE), now);
+                    history.sinceCurrentTasksStarted(service, view).withTick(heard.getOrDefault(key, RequestCounts.NONE), now);
             return isStopped(service) ? next.withoutFailure() : next;
         });
         boolean goesOn = !heard.isEmpty()

@@ -61,7 +61,7 @@ public record AffectedVolumes(List<String> names) {
         if (volume.transfer().isPresent()) {
             Volume.Transfer transfer = volume.transfer().get();
             return new AffectedVolumes(Stream.concat(
-                            view.volumesIn(transfer.id()).stream().map(Volume::name),
+                            view.volumesInTransfer(transfer.id()).stream().map(Volume::name),
                             transfer.backup().stream().flatMap(restore -> restore.together().stream()))
                     .toList());
         }

@@ -37,7 +37,7 @@ public enum BackupDependency {
     }
 
     /// Returns the words that continue "its backup ...".
-    public String predicate() {
+    public String description() {
         return predicate;
     }
 
@@ -80,7 +80,7 @@ public enum BackupDependency {
                 && (host.equalsIgnoreCase(volume.home().hostname())
                         || view.nodes()
                                 .find(owner)
-                                .filter(node -> isNamed(node, host))
+                                .filter(node -> isFixedAddressOf(node, host))
                                 .isPresent());
         Collection<Service> servers = servicesAt(host, port, view);
         if (servers.isEmpty()) {
@@ -94,8 +94,8 @@ public enum BackupDependency {
 
     /// Returns the services of this swarm that respond at an address, by a published port or by a route.
     private static Collection<Service> servicesAt(String host, int port, View view) {
-        Collection<Service> publishing = view.servicesAt(PortConfig.Protocol.TCP, port);
-        Collection<Service> routed = view.servicesClaiming(host);
+        Collection<Service> publishing = view.servicesPublishing(PortConfig.Protocol.TCP, port);
+        Collection<Service> routed = view.servicesClaimingHost(host);
         if (publishing.isEmpty()) {
             return routed;
         }
@@ -103,7 +103,7 @@ public enum BackupDependency {
                 || !routed.isEmpty()
                 || view.movingAddresses().stream()
                         .anyMatch(moving -> moving.address().equals(host))
-                || view.nodes().all().stream().anyMatch(node -> isNamed(node, host));
+                || view.nodes().all().stream().anyMatch(node -> isFixedAddressOf(node, host));
         return isOfSwarm ? Stream.concat(publishing.stream(), routed.stream()).toList() : List.of();
     }
 
@@ -119,8 +119,8 @@ public enum BackupDependency {
                             && volume.standby().flatMap(Standby::copy).isEmpty());
         }
         boolean writesToHost = service.spec().mounts().stream()
-                .anyMatch(mount -> (mount.isBind() && !mount.readOnly() && !SystemPaths.contain(mount.source()))
-                        || VolumeUse.boundData(mount).isPresent());
+                .anyMatch(mount -> (mount.isBind() && !mount.readOnly() && !SystemPaths.isSystemPath(mount.source()))
+                        || VolumeUse.writableBindDirectory(mount).isPresent());
         return writesToHost
                 && view.tasksOf(service.id()).stream()
                         .filter(task -> task.pace().runningSince().isPresent())
@@ -134,7 +134,7 @@ public enum BackupDependency {
         return host.equals("localhost") || host.equals("::1") || host.startsWith("127.");
     }
 
-    private static boolean isNamed(Node node, String host) {
+    private static boolean isFixedAddressOf(Node node, String host) {
         boolean isMoving = node.addressReport().stateOf(host).isPresent();
         return !isMoving
                 && (host.equalsIgnoreCase(node.hostname())

@@ -41,14 +41,14 @@ public final class Repositories {
 
     /// The file for one path. It keeps the numbers and the mistakes of the lines for messages, but no comment and no
     /// unknown line.
-    public static String derived(String file, String path) {
-        return file.lines().map(line -> derivedLine(line, path) + "\n").collect(Collectors.joining());
+    public static String deriveSettings(String file, String path) {
+        return file.lines().map(line -> deriveLine(line, path) + "\n").collect(Collectors.joining());
     }
 
     /// The derived file for one volume, from a secret, in base 64.
     public static String ofVolume(Secret secret, String volume) {
         String file = new String(Base64.getDecoder().decode(secret.spec().data()), StandardCharsets.UTF_8);
-        return Base64.getEncoder().encodeToString(derived(file, pathOf(volume)).getBytes(StandardCharsets.UTF_8));
+        return Base64.getEncoder().encodeToString(deriveSettings(file, pathOf(volume)).getBytes(StandardCharsets.UTF_8));
     }
 
     /// Returns the repository's location in a secret; empty if it has none.
@@ -60,7 +60,7 @@ public final class Repositories {
                 .reduce((_, last) -> last);
     }
 
-    private static String derivedLine(String line, String path) {
+    private static String deriveLine(String line, String path) {
         String[] parts = line.split("=", 2);
         if (line.isBlank() || line.startsWith("#")) {
             return "";

@@ -80,7 +80,7 @@ public final class RollbackChecks {
         } else if (losesStandby && runsWithoutStandby(service, after)) {
             warnings.add("the rollback ends the standby of service %s: its earlier volumes lack the label %s"
                     .formatted(service.spec().name(), Label.VOLUME_STANDBY));
-        } else if (staysMounted && previous.takesOverByItself() && !next.takesOverByItself()) {
+        } else if (staysMounted && previous.hasAutomaticFailover() && !next.hasAutomaticFailover()) {
             warnings.add(describeEnd("the automatic failover", volume, Label.VOLUME_TAKEOVER));
         }
         boolean losesSchedule =

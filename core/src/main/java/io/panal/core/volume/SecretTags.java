@@ -23,31 +23,31 @@ public record SecretTags(Secret repository, String volume) {
     /// Passwords and keys are smaller, and the leader must not spend its time on large files.
     private static final int CHARACTERS_MAX = 1 << 14;
 
-    public List<String> of(View view) {
-        return mounted(view)
+    public List<String> currentTags(View view) {
+        return mountedSecrets(view)
                 .limit(SECRETS_MAX)
-                .map(secret -> "secret=%s:%s".formatted(secret.spec().name(), sum(secret)))
+                .map(secret -> "secret=%s:%s".formatted(secret.spec().name(), contentHmac(secret)))
                 .toList();
     }
 
     /// The former names of the secrets whose contents the services no longer have. Before they are deployed, the
     /// secrets with those names count.
     public List<String> changedSince(List<String> tags, View view) {
-        List<String> present = mounted(view).map(this::sum).toList();
+        List<String> present = mountedSecrets(view).map(this::contentHmac).toList();
         return tags.stream()
                 .map(TAG::matcher)
                 .filter(Matcher::matches)
                 .limit(SECRETS_MAX)
                 .filter(tag -> view.servicesMounting(volume).isEmpty()
                         ? view.secretNamed(tag.group(1))
-                                .filter(secret -> !sum(secret).equals(tag.group(2)))
+                                .filter(secret -> !contentHmac(secret).equals(tag.group(2)))
                                 .isPresent()
                         : !present.contains(tag.group(2)))
                 .map(tag -> tag.group(1))
                 .toList();
     }
 
-    private Stream<Secret> mounted(View view) {
+    private Stream<Secret> mountedSecrets(View view) {
         return view.servicesMounting(volume).stream()
                 .flatMap(service -> service.spec().taskTemplate().containerSpec().stream())
                 .flatMap(container -> container.secrets().stream())
@@ -57,10 +57,10 @@ public record SecretTags(Secret repository, String volume) {
                 .filter(secret -> secret.spec().data().length() <= CHARACTERS_MAX);
     }
 
-    private String sum(Secret secret) {
+    private String contentHmac(Secret secret) {
         String file = new String(Base64.getDecoder().decode(repository.spec().data()), StandardCharsets.UTF_8);
         // Without a password no backup succeeds, and the node gets nothing that depends on the secret.
-        return Repositories.derived(file, "secrets/" + volume)
+        return Repositories.deriveSettings(file, "secrets/" + volume)
                 .lines()
                 .filter(line -> line.matches(Repositories.PASSWORD + "=[0-9a-f]+"))
                 .findFirst()

@@ -38,7 +38,7 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
         }
         Id<Node> owner = volume.owner().get();
         return view.memo().find(new GroupOf(volume.name(), owner)).or(() -> {
-            Optional<StandbyGroup> found = search(volume, view);
+            Optional<StandbyGroup> found = computeGroup(volume, view);
             found.filter(group -> group.volumes.size() >= VolumeClaims.MEMOIZED_VOLUMES_MIN)
                     .ifPresent(group ->
                             group.volumes.forEach(member -> view.memo().put(new GroupOf(member.name(), owner), group)));
@@ -50,9 +50,9 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
 
     private record GroupOf(String volume, Id<Node> owner) implements Memo.Key<StandbyGroup> {}
 
-    private static Optional<StandbyGroup> search(Volume volume, View view) {
+    private static Optional<StandbyGroup> computeGroup(Volume volume, View view) {
         VolumeClaims.Group group =
-                isIdle(volume, view) ? idleGroup(volume, view) : VolumeClaims.group(volume.name(), view);
+                isUnmountedWithStandby(volume, view) ? groupByStandbyId(volume, view) : VolumeClaims.group(volume.name(), view);
         List<Volume> volumes = group.volumes(view).stream()
                 .filter(other -> other.owner().equals(volume.owner()))
                 .toList();
@@ -62,17 +62,17 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
                 .map(interval -> new StandbyGroup(group, volumes, interval));
     }
 
-    private static boolean isIdle(Volume volume, View view) {
+    private static boolean isUnmountedWithStandby(Volume volume, View view) {
         return volume.standby().isPresent()
                 && view.mounts().usersOf(volume.name()).isEmpty();
     }
 
     /// Volumes stay together after their services were removed, because the stack may be deployed again.
-    private static VolumeClaims.Group idleGroup(Volume volume, View view) {
+    private static VolumeClaims.Group groupByStandbyId(Volume volume, View view) {
         Optional<String> id = volume.standby().map(Standby::id);
         return new VolumeClaims.Group(
                 view.volumesOn(volume.owner().orElseThrow()).stream()
-                        .filter(other -> other.standby().map(Standby::id).equals(id) && isIdle(other, view))
+                        .filter(other -> other.standby().map(Standby::id).equals(id) && isUnmountedWithStandby(other, view))
                         .map(Volume::name)
                         .collect(Collectors.toCollection(TreeSet::new)),
                 List.of());
@@ -140,7 +140,7 @@ public record StandbyGroup(VolumeClaims.Group group, List<Volume> volumes, Durat
     /// Returns whether the leader may fail over. A deployer's label cannot accept that loss for another stack.
     public boolean isAutomatic() {
         Set<String> consenting = volumes.stream()
-                .filter(volume -> VolumeSettings.of(volume).takesOverByItself())
+                .filter(volume -> VolumeSettings.of(volume).hasAutomaticFailover())
                 .map(StandbyGroup::stackOf)
                 .collect(Collectors.toCollection(TreeSet::new));
         if (consenting.isEmpty() || volumes.stream().map(StandbyGroup::stackOf).allMatch(consenting::contains)) {

@@ -11,7 +11,7 @@ public final class SystemPaths {
     private SystemPaths() {}
 
     /// Whether the path is the root, one of these, or below one.
-    public static boolean contain(String path) {
+    public static boolean isSystemPath(String path) {
         return path.equals("/") || ALL.stream().anyMatch(top -> (path + "/").startsWith(top + "/"));
     }
 }

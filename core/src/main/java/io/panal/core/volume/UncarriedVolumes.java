@@ -27,7 +27,7 @@ public final class UncarriedVolumes {
     /// @param isAllowed whether the service may run on a node
     public static Optional<String> refusal(
             VolumeUse use, Predicate<Node> isAllowed, UnclaimedVolumes unclaimed, View view) {
-        List<Node> holders = unclaimed.inDocker(use.name(), view);
+        List<Node> holders = unclaimed.nodesWithDockerCopy(use.name(), view);
         if (holders.isEmpty()
                 || ignoresDocker(use.labels())
                 || view.nodes().all().stream().noneMatch(isAllowed)) {
@@ -49,15 +49,15 @@ public final class UncarriedVolumes {
             return Optional.empty();
         }
         String arguments = "--node %s %s".formatted(servers.size() == 1 ? servers.getFirst() : "NODE", use.name());
-        return Optional.of(sentence(use.name(), String.join(" and ", servers), arguments));
+        return Optional.of(formatRefusal(use.name(), String.join(" and ", servers), arguments));
     }
 
     /// A node's reason to refuse a container.
-    public static String onThisServer(String name) {
-        return sentence(name, "this server", name);
+    public static String localRefusal(String name) {
+        return formatRefusal(name, "this server", name);
     }
 
-    private static String sentence(String name, String servers, String arguments) {
+    private static String formatRefusal(String name, String servers, String arguments) {
         return "volume %s is still in Docker on %s: stop what uses it there, and run `panal volume carry %s`; or, to start with an empty one, give the volume the label %s=true"
                 .formatted(name, servers, arguments, Label.VOLUME_IGNORE_DOCKER);
     }
@@ -76,7 +76,7 @@ public final class UncarriedVolumes {
 
     /// Whether the leader has had a node's report of a hand-over.
     public static boolean isInPanalOn(String name, Id<Node> node, UnclaimedVolumes unclaimed, View view) {
-        return unclaimed.inDocker(name, view).stream()
+        return unclaimed.nodesWithDockerCopy(name, view).stream()
                         .noneMatch(holder -> holder.id().equals(node))
                 && (unclaimed.has(node, name)
                         || view.volumeNamed(name)

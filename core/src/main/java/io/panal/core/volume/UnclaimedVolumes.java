@@ -22,7 +22,7 @@ public final class UnclaimedVolumes {
     private final Map<Id<Node>, Set<String>> inDocker = new TreeMap<>();
 
     /// Notes the room that a node has for more volumes.
-    public void measured(Id<Node> node, long bytes) {
+    public void recordFreeSpace(Id<Node> node, long bytes) {
         freeBytes.put(node, bytes);
     }
 
@@ -32,7 +32,7 @@ public final class UnclaimedVolumes {
     }
 
     /// Replaces what is known about a node. It stays known while the node is down.
-    public void reported(Id<Node> node, Map<String, Volume.Content> volumes) {
+    public void recordVolumes(Id<Node> node, Map<String, Volume.Content> volumes) {
         for (String previous : byNode.getOrDefault(node, Map.of()).keySet()) {
             byName.computeIfPresent(previous, (_, nodes) -> nodes.remove(node) && nodes.isEmpty() ? null : nodes);
         }
@@ -73,7 +73,7 @@ public final class UnclaimedVolumes {
     }
 
     /// Replaces the names under which Docker has files on a node's server, and the node has none.
-    public void reportedInDocker(Id<Node> node, List<String> names) {
+    public void recordDockerVolumes(Id<Node> node, List<String> names) {
         if (names.isEmpty()) {
             inDocker.remove(node);
         } else {
@@ -82,7 +82,7 @@ public final class UnclaimedVolumes {
     }
 
     /// The nodes of the swarm on whose servers only Docker has files under this name.
-    public List<Node> inDocker(String name, View view) {
+    public List<Node> nodesWithDockerCopy(String name, View view) {
         return inDocker.entrySet().stream()
                 .filter(node -> node.getValue().contains(name))
                 .flatMap(node -> view.nodes().find(node.getKey()).stream())

@@ -51,7 +51,7 @@ public final class VolumeClaims {
     private VolumeClaims() {}
 
     /// Runs a query about a task's mounts, through the view's memo if the task has many.
-    private static <V> V query(
+    private static <V> V cachedQuery(
             Task task, View view, BiFunction<Id<Revision>, Integer, Memo.Key<V>> key, Supplier<V> query) {
         return view.revisionOf(task).spec().mounts().size() < MEMOIZED_VOLUMES_MIN
                 ? query.get()
@@ -63,7 +63,7 @@ public final class VolumeClaims {
     public static List<Volume> of(Task task, View view) {
         return view.volumes().size() == 0
                 ? List.of()
-                : query(task, view, VolumesOfTask::new, () -> findVolumes(task, view));
+                : cachedQuery(task, view, VolumesOfTask::new, () -> findVolumes(task, view));
     }
 
     /// Returns whether a volume is among [#of].
@@ -87,8 +87,8 @@ public final class VolumeClaims {
                         .revision()
                         .equals(task.origin().revision());
         Set<String> names = isIndexed
-                ? view.mounts().nameSetOf(task.serviceId())
-                : query(
+                ? view.mounts().firstSlotNames(task.serviceId())
+                : cachedQuery(
                         task,
                         view,
                         NamesOfTask::new,
@@ -102,28 +102,28 @@ public final class VolumeClaims {
 
     private static List<Volume> findVolumes(Task task, View view) {
         Map<String, Volume> found = new LinkedHashMap<>();
-        for (VolumeUse use : desired(task, view)) {
+        for (VolumeUse use : pinningUses(task, view)) {
             view.volumeNamed(use.name()).ifPresent(volume -> found.put(use.name(), volume));
         }
         return List.copyOf(found.values());
     }
 
     /// The mounts of a task whose volumes are pinned, or will be when it gets a node.
-    public static List<VolumeUse> desired(Task task, View view) {
+    public static List<VolumeUse> pinningUses(Task task, View view) {
         List<VolumeUse> uses = uses(task, view);
         return uses.isEmpty() || (uses.size() == 1 && uses.getFirst().isPinned())
                 ? uses
-                : uses.stream().filter(use -> isBound(use, view)).toList();
+                : uses.stream().filter(use -> bindsToNode(use, view)).toList();
     }
 
-    private static boolean isBound(VolumeUse use, View view) {
+    private static boolean bindsToNode(VolumeUse use, View view) {
         return use.isPinned()
                 || (use.mayFollow() && view.volumeNamed(use.name()).isPresent());
     }
 
     /// All mounts of named local volumes of a task; none if its service was removed.
     public static List<VolumeUse> uses(Task task, View view) {
-        return query(task, view, UsesOfTask::new, () -> findUses(task, view));
+        return cachedQuery(task, view, UsesOfTask::new, () -> findUses(task, view));
     }
 
     private static List<VolumeUse> findUses(Task task, View view) {
@@ -149,7 +149,7 @@ public final class VolumeClaims {
     /// The services whose tasks run where the volume is.
     public static List<Service> users(String volume, View view) {
         return view.mounts().usersOf(volume).stream()
-                .filter(user -> user.uses().stream().anyMatch(use -> isBound(use, view)))
+                .filter(user -> user.uses().stream().anyMatch(use -> bindsToNode(use, view)))
                 .map(user -> view.services().require(user.service()))
                 .toList();
     }
@@ -157,7 +157,7 @@ public final class VolumeClaims {
     /// The tasks of a service that must run where the volume is, including ended ones.
     public static List<Task> pinnedTo(String volume, Mounts.User user, View view) {
         List<VolumeUse> uses = new ArrayList<>(user.uses());
-        uses.removeIf(use -> !isBound(use, view));
+        uses.removeIf(use -> !bindsToNode(use, view));
         List<Task> tasks = new ArrayList<>();
         if (uses.stream().anyMatch(use -> !use.isOfSlot())) {
             tasks.addAll(view.tasksOf(user.service()));
@@ -166,7 +166,7 @@ public final class VolumeClaims {
         }
         Id<Revision> present = view.services().require(user.service()).revision();
         tasks.removeIf(task -> !task.origin().revision().equals(present)
-                && uses(task, view).stream().noneMatch(use -> use.name().equals(volume) && isBound(use, view)));
+                && uses(task, view).stream().noneMatch(use -> use.name().equals(volume) && bindsToNode(use, view)));
         return tasks;
     }
 
@@ -176,14 +176,14 @@ public final class VolumeClaims {
         return volumes.stream()
                 .flatMap(name -> view.mounts().usersOf(name).stream())
                 .flatMap(user -> user.uses().stream()
-                        .filter(use -> isBound(use, view))
+                        .filter(use -> bindsToNode(use, view))
                         .map(use -> new Place(user.service(), use.isOfSlot() ? user.slots() : List.of())))
                 .distinct()
                 .flatMap(place -> place.slots().isEmpty()
                         ? view.tasksOf(place.service()).stream()
                         : place.slots().stream().flatMap(slot -> view.tasksIn(place.service(), slot, "").stream()))
                 .filter(task ->
-                        uses(task, view).stream().anyMatch(use -> volumes.contains(use.name()) && isBound(use, view)));
+                        uses(task, view).stream().anyMatch(use -> volumes.contains(use.name()) && bindsToNode(use, view)));
     }
 
     /// The labels that the mounts of all services give a volume.
@@ -201,7 +201,7 @@ public final class VolumeClaims {
     public static boolean lacksCommand(Service service, String volume, Setting<String> label, String command) {
         List<String> written = VolumeUse.all(service)
                 .filter(use -> use.name().equals(volume))
-                .map(use -> VolumeSettings.of(use.labels()).text(label))
+                .map(use -> VolumeSettings.of(use.labels()).stringValue(label))
                 .toList();
         return !command.isEmpty() && !written.isEmpty() && !written.contains(command);
     }
@@ -220,7 +220,7 @@ public final class VolumeClaims {
 
     /// The group of a volume, which contains the volume itself.
     public static Group group(String volume, View view) {
-        return group(new GroupOf(volume, false), use -> isBound(use, view), view);
+        return group(new GroupOf(volume, false), use -> bindsToNode(use, view), view);
     }
 
     /// The volumes whose files fit only to those of the same moment, because one task writes to several. A dump is
@@ -275,12 +275,12 @@ public final class VolumeClaims {
     }
 
     /// The tasks on a volume's node that mount it and have not ended.
-    public static List<Task> mounting(Volume volume, View view) {
-        return mounting(List.of(volume), view);
+    public static List<Task> tasksMounting(Volume volume, View view) {
+        return tasksMounting(List.of(volume), view);
     }
 
     /// The tasks that mount any of these volumes. It reads each node's tasks once.
-    public static List<Task> mounting(Collection<Volume> volumes, View view) {
+    public static List<Task> tasksMounting(Collection<Volume> volumes, View view) {
         Map<Id<Node>, Set<String>> byOwner = new LinkedHashMap<>();
         for (Volume volume : volumes) {
             volume.owner()

@@ -15,13 +15,13 @@ public final class VolumeWaits {
     private VolumeWaits() {}
 
     /// Why nobody can read the volume's data; empty if its owner can.
-    public static Optional<String> unreachable(Volume volume, View view) {
+    public static Optional<String> explainUnreachable(Volume volume, View view) {
         if (volume.owner().isEmpty()) {
             return Optional.of("volume %s is on no node: its data was given up or removed".formatted(volume.name()));
         }
         Optional<Node> owner = volume.owner().flatMap(view.nodes()::find);
         if (owner.isEmpty()) {
-            return Optional.of(lost(volume, view, "is on %s, which was removed from the swarm:"));
+            return Optional.of(formatLossMessage(volume, view, "is on %s, which was removed from the swarm:"));
         }
         if (owner.get().isDown()
                 && owner.get().isInPlannedStop()
@@ -31,11 +31,11 @@ public final class VolumeWaits {
                             .formatted(volume.name(), volume.home().hostname()));
         }
         if (owner.get().status().state() != Node.State.READY) {
-            return Optional.of(lost(volume, view, "is on %s, which is down: wait for the node, or"));
+            return Optional.of(formatLossMessage(volume, view, "is on %s, which is down: wait for the node, or"));
         }
         return switch (volume.condition().state()) {
             case MISSING ->
-                Optional.of(lost(
+                Optional.of(formatLossMessage(
                         volume,
                         view,
                         "is missing on %s, or has become empty: mount its disk or bring its directory back, or"));
@@ -67,10 +67,10 @@ public final class VolumeWaits {
         if (volume.standby().isEmpty() || !findDiskFault(volume, view).equals(Optional.of(Volume.DiskFault.FAILED))) {
             return Optional.empty();
         }
-        return Optional.of(lost(volume, view, "is on %s, whose disk takes no writes: repair it, or"));
+        return Optional.of(formatLossMessage(volume, view, "is on %s, whose disk takes no writes: repair it, or"));
     }
 
-    private static String lost(Volume volume, View view, String what) {
+    private static String formatLossMessage(Volume volume, View view, String what) {
         if (volume.standby().flatMap(Standby::copy).isPresent()) {
             return "volume %1$s %2$s start its standby with `panal volume takeover %1$s`"
                     .formatted(volume.name(), what.formatted(volume.home().hostname()));
@@ -85,7 +85,7 @@ public final class VolumeWaits {
     }
 
     /// The transfer of a volume that has one.
-    public static String underWay(Volume volume, View view) {
+    public static String describeTransfer(Volume volume, View view) {
         Volume.Transfer transfer = volume.transfer().orElseThrow();
         String activity = transfer.backup().isEmpty() ? "moving to" : "being restored on";
         return "volume %s is %s %s".formatted(volume.name(), activity, hostname(transfer.target(), view));
@@ -94,11 +94,11 @@ public final class VolumeWaits {
     /// Why a task cannot run on the owner, which is up.
     ///
     /// @param reason a clause about the node: `is drained`
-    public static String unsuitable(Volume volume, String reason, View view) {
+    public static String explainUnsuitableOwner(Volume volume, String reason, View view) {
         String where = "volume %s is on %s, which %s"
                 .formatted(volume.name(), volume.home().hostname(), reason);
         if (volume.transfer().isPresent()) {
-            return underWay(volume, view);
+            return describeTransfer(volume, view);
         }
         String failed = volume.transfers()
                 .last()
@@ -116,7 +116,7 @@ public final class VolumeWaits {
     }
 
     /// Two volumes of one task have different owners.
-    public static String apart(Volume one, Volume other) {
+    public static String explainDifferentOwners(Volume one, Volume other) {
         return "volume %1$s is on %2$s, but volume %3$s is on %4$s: bring them together with `panal volume move %1$s %4$s`"
                 .formatted(
                         one.name(),
@@ -126,7 +126,7 @@ public final class VolumeWaits {
     }
 
     /// Several nodes have files under the name of a volume that is not pinned yet.
-    public static String ambiguous(String name, List<Node> holders) {
+    public static String explainAmbiguousCopies(String name, List<Node> holders) {
         return "volume %1$s has files on %2$d nodes: see them with `panal volume copies %1$s`, and choose one with `panal volume adopt %1$s NODE`; or give it the label %3$s=false"
                 .formatted(name, holders.size(), Label.VOLUME_PIN);
     }

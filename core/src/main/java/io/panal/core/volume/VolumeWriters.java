@@ -30,7 +30,7 @@ public final class VolumeWriters {
 
     /// A service that writes to a volume beside another.
     private record ConflictingWriter(String volume, Service service) {
-        String advice() {
+        String conflictMessage() {
             return "volume %1$s has a writer, service %2$s, and two programs on the same files can destroy them: run `docker service rm %2$s`, or mount it read-only, or give the volume the label %3$s=many"
                     .formatted(volume, service.spec().name(), Label.VOLUME_WRITERS);
         }
@@ -39,15 +39,15 @@ public final class VolumeWriters {
     /// The service as a request leaves it, with the services that it may share volumes with.
     ///
     /// @param view before the request
-    public static Service deployed(Service next, Deployment asked, View view) {
+    public static Service applyDeployment(Service next, Deployment asked, View view) {
         Set<String> companions = new TreeSet<>(asked.companions());
         Set<String> neighbours = new TreeSet<>(asked.neighbours());
         view.services()
                 .find(next.id())
-                .ifPresent(previous -> sharers(previous, view)
-                        .filter(other -> areCompanions(previous, other) && bothWrite(previous, other))
+                .ifPresent(previous -> servicesSharingVolumes(previous, view)
+                        .filter(other -> mayWriteTogether(previous, other) && bothWrite(previous, other))
                         .forEach(other -> companions.add(other.spec().name())));
-        sharers(next, view)
+        servicesSharingVolumes(next, view)
                 .filter(other -> other.deployment().filter(asked::isSameAs).isPresent())
                 .forEach(other -> (bothWrite(next, other) ? companions : neighbours)
                         .add(other.spec().name()));
@@ -68,20 +68,20 @@ public final class VolumeWriters {
         return service.deployment()
                         .flatMap(deployment -> deployment.sharers().findAny())
                         .isPresent()
-                || sharers(service, view)
+                || servicesSharingVolumes(service, view)
                         .flatMap(other -> other.deployment().stream())
                         .flatMap(Deployment::sharers)
                         .anyMatch(service.spec().name()::equals);
     }
 
     /// Whether the stock client may still send other services of its file.
-    private static boolean isIncomplete(Service service) {
+    private static boolean isDeploymentIncomplete(Service service) {
         return service.deployment()
                 .filter(deployment -> !deployment.id().isEmpty() && !deployment.isListed())
                 .isPresent();
     }
 
-    private static Stream<Service> sharers(Service service, View view) {
+    private static Stream<Service> servicesSharingVolumes(Service service, View view) {
         return VolumeUse.all(service)
                 .flatMap(use -> view.mounts().usersOf(use.name()).stream())
                 .map(Mounts.User::service)
@@ -90,11 +90,11 @@ public final class VolumeWriters {
                 .map(view.services()::require);
     }
 
-    private static boolean areCompanions(Service one, Service other) {
-        return (one.deployment().isEmpty() && other.deployment().isEmpty()) || names(one, other) || names(other, one);
+    private static boolean mayWriteTogether(Service one, Service other) {
+        return (one.deployment().isEmpty() && other.deployment().isEmpty()) || listsAsCoWriter(one, other) || listsAsCoWriter(other, one);
     }
 
-    private static boolean names(Service one, Service other) {
+    private static boolean listsAsCoWriter(Service one, Service other) {
         return one.deployment()
                 .filter(deployment ->
                         deployment.companions().contains(other.spec().name()))
@@ -120,53 +120,53 @@ public final class VolumeWriters {
         return VolumeUse.all(next)
                 .filter(use -> use.isWritable() && !isIdle)
                 .flatMap(use -> {
-                    Optional<String> several = severalTasks(next, use, view);
+                    Optional<String> several = findMultiTaskConflict(next, use, view);
                     boolean isRefused = several.isPresent()
                             && Optional.ofNullable(previous.get(use.name()))
                                     .map(VolumeUse::isPinned)
                                     .orElseGet(() ->
-                                            !hasSharers(next, view) && !(isIncomplete(next) && !hasRun(next, view)));
+                                            !hasSharers(next, view) && !(isDeploymentIncomplete(next) && !hasRun(next, view)));
                     if (isRefused) {
                         return several.stream();
                     }
-                    return rivals(next, use, view)
+                    return conflictingWriters(next, use, view)
                             .filter(rival ->
-                                    !(wasActive && previous.containsKey(use.name())) && !mayJoin(next, rival.service()))
+                                    !(wasActive && previous.containsKey(use.name())) && !mayBeInSameFile(next, rival.service()))
                             .limit(1)
-                            .map(ConflictingWriter::advice);
+                            .map(ConflictingWriter::conflictMessage);
                 })
                 .findFirst();
     }
 
     /// Whether the rest of the deployment may show that both are in its file.
-    private static boolean mayJoin(Service next, Service other) {
+    private static boolean mayBeInSameFile(Service next, Service other) {
         String stack = next.spec().labels().getOrDefault(STACK, "");
-        return isIncomplete(next)
+        return isDeploymentIncomplete(next)
                 && !stack.isEmpty()
                 && stack.equals(other.spec().labels().get(STACK));
     }
 
-    private static Optional<String> severalTasks(Service next, VolumeUse use, View view) {
+    private static Optional<String> findMultiTaskConflict(Service next, VolumeUse use, View view) {
         return view.volumeNamed(use.name())
                 .filter(volume -> use.isScattered() && volume.owner().isPresent())
-                .map(volume -> severalTasks(
+                .map(volume -> multiTaskMessage(
                         next.spec().name(), use.name(), volume.home().hostname()));
     }
 
     /// Why a service may not have several tasks with a pinned volume.
-    public static String severalTasks(String service, String volume, String hostname) {
+    public static String multiTaskMessage(String service, String volume, String hostname) {
         return "volume %s is on %s and has one writer, and service %s would have several tasks. Give the volume a label: %s=many if they can share its files, or %s=false if each node may have its own. Or put {{.Task.Slot}} into its name"
                 .formatted(volume, hostname, service, Label.VOLUME_WRITERS, Label.VOLUME_PIN);
     }
 
     /// The reason for a new service that could not be refused, because the rest of its file was not known.
-    private static Optional<String> severalNewTasks(Service service, View view) {
+    private static Optional<String> findDeferredMultiTaskConflict(Service service, View view) {
         // All slots have the same scattered volumes, and this runs for each waiting task.
         Optional<String> several = Stream.of(service)
-                .filter(VolumeWriters::isIncomplete)
+                .filter(VolumeWriters::isDeploymentIncomplete)
                 .flatMap(
                         incomplete -> VolumeUse.of(incomplete, incomplete.spec().taskTemplate(), 1).stream())
-                .flatMap(use -> severalTasks(service, use, view).stream())
+                .flatMap(use -> findMultiTaskConflict(service, use, view).stream())
                 .findFirst();
         return several.isPresent() && !hasRun(service, view) && !hasSharers(service, view) ? several : Optional.empty();
     }
@@ -175,21 +175,21 @@ public final class VolumeWriters {
         return view.tasksOf(service.id()).stream().anyMatch(Task::isAssigned);
     }
 
-    private static Stream<ConflictingWriter> rivals(Service service, VolumeUse use, View view) {
-        if (VolumeUse.allowsWriters(use.labels())) {
+    private static Stream<ConflictingWriter> conflictingWriters(Service service, VolumeUse use, View view) {
+        if (VolumeUse.allowsManyWriters(use.labels())) {
             return Stream.empty();
         }
         return view.mounts().usersOf(use.name()).stream()
                 .filter(user -> !user.service().equals(service.id())
-                        && user.uses().stream().anyMatch(other -> collide(use, other)))
+                        && user.uses().stream().anyMatch(other -> conflicts(use, other)))
                 .map(user -> view.services().require(user.service()))
-                .filter(other -> isActive(other, view) && !areCompanions(service, other))
+                .filter(other -> isActive(other, view) && !mayWriteTogether(service, other))
                 .map(other -> new ConflictingWriter(use.name(), other));
     }
 
     /// Volumes that nobody pins behave as in Docker.
-    private static boolean collide(VolumeUse one, VolumeUse other) {
-        return other.isWritable() && !VolumeUse.allowsWriters(other.labels()) && (one.isPinned() || other.isPinned());
+    private static boolean conflicts(VolumeUse one, VolumeUse other) {
+        return other.isWritable() && !VolumeUse.allowsManyWriters(other.labels()) && (one.isPinned() || other.isPinned());
     }
 
     private static boolean isActive(Service service, View view) {
@@ -204,20 +204,20 @@ public final class VolumeWriters {
     }
 
     /// Why a task must not get a node; empty if it may. Of two rivals, that one goes on which runs, or else the older.
-    public static Optional<String> awaited(Task task, View view) {
+    public static Optional<String> findSchedulingConflict(Task task, View view) {
         return view.services()
                 .find(task.serviceId())
                 .flatMap(service -> VolumeClaims.uses(task, view).stream()
                         .filter(VolumeUse::isWritable)
-                        .flatMap(use -> rivals(service, use, view))
-                        .filter(rival -> runs(rival.service(), view)
-                                || (isOlder(rival.service(), service) && !runs(service, view)))
+                        .flatMap(use -> conflictingWriters(service, use, view))
+                        .filter(rival -> hasLiveAssignedTask(rival.service(), view)
+                                || (isOlder(rival.service(), service) && !hasLiveAssignedTask(service, view)))
                         .findFirst()
-                        .map(ConflictingWriter::advice)
-                        .or(() -> severalNewTasks(service, view)));
+                        .map(ConflictingWriter::conflictMessage)
+                        .or(() -> findDeferredMultiTaskConflict(service, view)));
     }
 
-    private static boolean runs(Service service, View view) {
+    private static boolean hasLiveAssignedTask(Service service, View view) {
         return view.tasksOf(service.id()).stream().anyMatch(task -> task.isLive() && task.isAssigned());
     }
 
@@ -234,11 +234,11 @@ public final class VolumeWriters {
     public static Optional<String> warning(Service next, View view) {
         return VolumeUse.all(next)
                 .filter(VolumeUse::isWritable)
-                .flatMap(use -> rivals(next, use, view))
+                .flatMap(use -> conflictingWriters(next, use, view))
                 .findFirst()
                 .map(rival -> "service %s waits unless %s is in the same file. The %s"
-                        .formatted(next.spec().name(), rival.service().spec().name(), rival.advice()))
-                .or(() -> severalNewTasks(next, view)
+                        .formatted(next.spec().name(), rival.service().spec().name(), rival.conflictMessage()))
+                .or(() -> findDeferredMultiTaskConflict(next, view)
                         .map("the tasks wait unless another service of the file mounts their volume: "::concat));
     }
 }

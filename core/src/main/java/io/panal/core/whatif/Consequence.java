@@ -64,7 +64,7 @@ public record Consequence(
         this(kind, severity, object, effect, "", 0, List.of(), Optional.empty());
     }
 
-    public Consequence withCure(String next) {
+    public Consequence withRemedy(String next) {
         return new Consequence(kind, severity, object, effect, next, tasks, to, dataAgeSeconds);
     }
 
@@ -72,7 +72,7 @@ public record Consequence(
         return new Consequence(kind, severity, object, effect, cure, count, to, dataAgeSeconds);
     }
 
-    Consequence withTo(List<String> hostnames) {
+    Consequence withDestinations(List<String> hostnames) {
         return new Consequence(kind, severity, object, effect, cure, tasks, hostnames, dataAgeSeconds);
     }
 

@@ -30,7 +30,7 @@ public record Forecast(List<Consequence> consequences) {
                             Severity.NOTE,
                             Subject.of(node),
                             "it is down already, so nothing more happens")
-                    .withCure("`panal doctor` says what is missing now")));
+                    .withRemedy("`panal doctor` says what is missing now")));
         }
         boolean hasQuorum = isDrain || SwarmConsequences.hasQuorumWithout(node, view);
         View after = view;

@@ -31,13 +31,13 @@ final class MountConsequences {
 
     private static Optional<Consequence> of(ContainerSpec.Mount mount, Service service, Task task, Scenario scenario) {
         boolean needsFence = !scenario.isDrain()
-                && FenceWarnings.unfenced(service.spec(), mount::equals).isPresent();
+                && FenceWarnings.findDoubleWriterRisk(service.spec(), mount::equals).isPresent();
         String fence = "`docker service update --label-add %s=true %s`"
                 .formatted(Label.FENCE, service.spec().name());
         Map<String, String> options = VolumeUse.driverOptions(mount);
         if (mount.isBind()) {
             // The label says that the directory is shared, which only the node knows.
-            return SystemPaths.contain(mount.source())
+            return SystemPaths.isSystemPath(mount.source())
                             || service.spec().labels().containsKey(Label.FENCE.key())
                     ? Optional.empty()
                     : warning(
@@ -77,11 +77,11 @@ final class MountConsequences {
     private static boolean isShared(ContainerSpec.Mount mount, Task task) {
         Map<String, String> options = VolumeUse.driverOptions(mount);
         return VolumeUse.boundPath(options).isPresent()
-                ? VolumeUse.boundData(mount).isPresent() && !task.status().hasLocalData()
+                ? VolumeUse.writableBindDirectory(mount).isPresent() && !task.status().hasLocalData()
                 : FenceWarnings.hasSharedOptions(mount);
     }
 
     private static Optional<Consequence> warning(Kind kind, Service service, String effect, String cure) {
-        return Optional.of(new Consequence(kind, Severity.WARNING, Subject.of(service), effect).withCure(cure));
+        return Optional.of(new Consequence(kind, Severity.WARNING, Subject.of(service), effect).withRemedy(cure));
     }
 }

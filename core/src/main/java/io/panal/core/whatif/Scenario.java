@@ -14,7 +14,7 @@ import java.time.Instant;
 /// @param after the same as `before` without a quorum, because nobody decides anything then
 record Scenario(Node node, boolean isDrain, boolean hasQuorum, View before, View after, Instant now) {
     /// Whether a task is on another node that is up.
-    boolean isElsewhere(Task task) {
+    boolean isOnSurvivor(Task task) {
         return task.isAssigned()
                 && task.nodeId()
                         .flatMap(before.nodes()::find)
@@ -27,24 +27,24 @@ record Scenario(Node node, boolean isDrain, boolean hasQuorum, View before, View
     }
 
     /// Whether a task of `after` runs or starts in the end.
-    boolean acts(Task task) {
+    boolean willRun(Task task) {
         return task.isLive()
-                && (isDrain ? task.isAssigned() : isElsewhere(task))
+                && (isDrain ? task.isAssigned() : isOnSurvivor(task))
                 && (hasQuorum || !task.isLeased())
                 && NodeSuitability.expectedRejection(task, after).isEmpty();
     }
 
     /// Whether a service that has tasks now is left without any. A job serves nobody.
-    boolean stops(Service service) {
+    boolean losesAllTasks(Service service) {
         return service.jobStatus().isEmpty()
                 && !before.loads().shares(service.id()).isEmpty()
-                && after.tasksOf(service.id()).stream().noneMatch(this::acts);
+                && after.tasksOf(service.id()).stream().noneMatch(this::willRun);
     }
 
     /// Whether a service says by its budget that it replicates itself, and keeps a member. The loss of too many is
     /// a consequence of its own.
     boolean keepsMembers(Service service) {
-        return service.spec().maxUnavailable().isPresent() && service.spec().replicas() != 1 && !stops(service);
+        return service.spec().maxUnavailable().isPresent() && service.spec().replicas() != 1 && !losesAllTasks(service);
     }
 
     String hostname(Id<Node> id) {

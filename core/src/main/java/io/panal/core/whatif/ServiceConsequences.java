@@ -46,17 +46,17 @@ final class ServiceConsequences {
         List<Consequence> all = new ArrayList<>();
         byService(Projection.tasksOn(scenario.node(), view).stream())
                 .forEach((id, tasks) -> all.addAll(
-                        new ServiceConsequences(scenario, view.services().require(id)).follow(tasks)));
+                        new ServiceConsequences(scenario, view.services().require(id)).predictOutcomes(tasks)));
         if (!scenario.hasQuorum()) {
             byService(view.tasksFenced().stream()
-                            .filter(task -> task.isLive() && task.isLeased() && scenario.isElsewhere(task)))
+                            .filter(task -> task.isLive() && task.isLeased() && scenario.isOnSurvivor(task)))
                     .forEach((id, tasks) -> view.services()
                             .find(id)
                             .ifPresent(service -> all.add(new Consequence(
                                             Kind.TASKS_FENCED,
                                             Severity.CRITICAL,
                                             Subject.of(service),
-                                            counted(tasks, "stop") + " on other nodes, because a fence needs a quorum")
+                                            formatTaskCount(tasks, "stop") + " on other nodes, because a fence needs a quorum")
                                     .withTasks(tasks.size()))));
         }
         return all;
@@ -66,11 +66,11 @@ final class ServiceConsequences {
         return tasks.collect(Collectors.groupingBy(Task::serviceId, LinkedHashMap::new, Collectors.toList()));
     }
 
-    private static String counted(List<Task> tasks, String verb) {
+    private static String formatTaskCount(List<Task> tasks, String verb) {
         return tasks.size() == 1 ? "1 task " + verb + "s" : tasks.size() + " tasks " + verb;
     }
 
-    private List<Consequence> follow(List<Task> tasks) {
+    private List<Consequence> predictOutcomes(List<Task> tasks) {
         List<Task> moved = new ArrayList<>();
         List<Task> waiting = new ArrayList<>();
         List<Task> staying = new ArrayList<>();
@@ -78,7 +78,7 @@ final class ServiceConsequences {
         List<Task> ended = new ArrayList<>();
         for (Task task : tasks) {
             Optional<Task> next = scenario.hasQuorum()
-                    ? Projection.slotOf(task, scenario.after())
+                    ? Projection.tasksInSameSlot(task, scenario.after())
                             .filter(Task::isLive)
                             .max(Comparator.comparing(Task::isAssigned))
                     : Optional.empty();
@@ -90,27 +90,27 @@ final class ServiceConsequences {
                     .isPresent()) {
                 rejected.add(next.get());
             } else {
-                (scenario.isElsewhere(next.get()) ? moved : staying).add(next.get());
+                (scenario.isOnSurvivor(next.get()) ? moved : staying).add(next.get());
             }
         }
         if (!moved.isEmpty()) {
-            found.add(moving(moved).withTasks(moved.size()));
+            found.add(describeMovedTasks(moved).withTasks(moved.size()));
             found.addAll(MountConsequences.of(service, tasks.getFirst(), scenario));
-            image(moved.getFirst());
+            checkImageAvailability(moved.getFirst());
         }
         if (!waiting.isEmpty()) {
-            found.add(waiting(waiting).withTasks(waiting.size()));
+            found.add(describeWaitingTasks(waiting).withTasks(waiting.size()));
         }
         if (!rejected.isEmpty()) {
-            found.add(rejection(rejected).withTasks(rejected.size()));
+            found.add(describeRejectedTasks(rejected).withTasks(rejected.size()));
         }
         if (!staying.isEmpty()) {
-            found.add(staying(staying).withTasks(staying.size()));
+            found.add(describeStayingTasks(staying).withTasks(staying.size()));
         }
         if (!ended.isEmpty()) {
-            found.add(ending(ended).withTasks(ended.size()));
+            found.add(describeEndedTasks(ended).withTasks(ended.size()));
         }
-        service.spec().maxUnavailable().ifPresent(this::members);
+        service.spec().maxUnavailable().ifPresent(this::checkDisruptionBudget);
         return found;
     }
 
@@ -120,18 +120,18 @@ final class ServiceConsequences {
 
     /// @param otherwise the severity if the service keeps a task
     private Consequence shortage(Kind kind, Severity otherwise, String effect) {
-        return scenario.stops(service)
+        return scenario.losesAllTasks(service)
                 ? consequence(kind, Severity.CRITICAL, "the service stops; " + effect)
                 : consequence(kind, otherwise, effect);
     }
 
-    private Consequence moving(List<Task> successors) {
+    private Consequence describeMovedTasks(List<Task> successors) {
         List<String> hosts = successors.stream()
                 .map(task -> scenario.hostname(task.nodeId().orElseThrow()))
                 .distinct()
                 .sorted()
                 .toList();
-        String effect = counted(successors, "move") + " to " + Problems.some(hosts);
+        String effect = formatTaskCount(successors, "move") + " to " + Problems.summarizeNames(hosts);
         if (!scenario.isDrain() && successors.getFirst().isLeased()) {
             effect += " after the fence's %d s"
                     .formatted(Fences.LEASE.plus(Fences.MARGIN).toSeconds());
@@ -144,10 +144,10 @@ final class ServiceConsequences {
                         || service.spec().maxUnavailable().isEmpty())) {
             effect += "; the service is away until then";
         }
-        return consequence(Kind.TASKS_MOVE, Severity.NOTE, effect).withTo(hosts);
+        return consequence(Kind.TASKS_MOVE, Severity.NOTE, effect).withDestinations(hosts);
     }
 
-    private Consequence waiting(List<Task> successors) {
+    private Consequence describeWaitingTasks(List<Task> successors) {
         View after = scenario.after();
         List<String> volumes = successors.stream()
                 .flatMap(task -> VolumeClaims.of(task, after).stream())
@@ -155,20 +155,20 @@ final class ServiceConsequences {
                 .map(Volume::name)
                 .distinct()
                 .toList();
-        String effect = counted(successors, "wait");
+        String effect = formatTaskCount(successors, "wait");
         Task first = successors.getFirst();
         if (scenario.keepsMembers(service)) {
             return consequence(Kind.TASKS_WAIT, Severity.NOTE, effect + " for the node to return");
         }
         if (!volumes.isEmpty()) {
-            return shortage(Kind.TASKS_WAIT, Severity.WARNING, effect + " for volume " + Problems.some(volumes));
+            return shortage(Kind.TASKS_WAIT, Severity.WARNING, effect + " for volume " + Problems.summarizeNames(volumes));
         }
         if (NodeSuitability.isBoundToDisk(first, after)) {
             return shortage(
                             Kind.TASKS_WAIT,
                             Severity.WARNING,
                             effect + " for a volume that binds a directory on the node's disk")
-                    .withCure(
+                    .withRemedy(
                             "keep the data in a volume without driver_opts, which can move and have the label `%s=60s`"
                                     .formatted(Label.VOLUME_STANDBY));
         }
@@ -176,79 +176,79 @@ final class ServiceConsequences {
                         Kind.TASKS_WAIT,
                         Severity.WARNING,
                         effect + ": " + first.status().err())
-                .withCure(
-                        first.status().is(TaskStatus.Reason.NO_SUITABLE_NODE)
-                                ? NodeSuitability.cure(first, after)
+                .withRemedy(
+                        first.status().hasReason(TaskStatus.Reason.NO_SUITABLE_NODE)
+                                ? NodeSuitability.suggestRemedy(first, after)
                                 : "");
     }
 
-    private Consequence rejection(List<Task> successors) {
+    private Consequence describeRejectedTasks(List<Task> successors) {
         String reason = NodeSuitability.expectedRejection(successors.getFirst(), scenario.after())
                 .orElseThrow();
-        return shortage(Kind.TASKS_WAIT, Severity.WARNING, counted(successors, "find") + " no suitable node: " + reason)
-                .withCure("provide that on another node");
+        return shortage(Kind.TASKS_WAIT, Severity.WARNING, formatTaskCount(successors, "find") + " no suitable node: " + reason)
+                .withRemedy("provide that on another node");
     }
 
-    private Consequence staying(List<Task> tasks) {
+    private Consequence describeStayingTasks(List<Task> tasks) {
         return DisruptionBudget.at(Instant.MAX, service, scenario.after())
-                .obstacle(tasks.getFirst())
-                .filter(absence -> !absence.isPassing())
+                .findBlockingMember(tasks.getFirst())
+                .filter(absence -> !absence.isTransient())
                 .map(absence -> consequence(
                                 Kind.TASKS_STAY,
                                 Severity.WARNING,
-                                counted(tasks, "stay") + ", because the disruption budget waits for "
+                                formatTaskCount(tasks, "stay") + ", because the disruption budget waits for "
                                         + absence.phrase())
-                        .withCure("leave the node running, and bring that task back"))
+                        .withRemedy("leave the node running, and bring that task back"))
                 .orElseGet(() -> consequence(
-                        Kind.TASKS_STAY, Severity.NOTE, counted(tasks, "stay") + " until the other members are ready"));
+                        Kind.TASKS_STAY, Severity.NOTE, formatTaskCount(tasks, "stay") + " until the other members are ready"));
     }
 
-    private Consequence ending(List<Task> tasks) {
-        String effect = counted(tasks, "end");
+    private Consequence describeEndedTasks(List<Task> tasks) {
+        String effect = formatTaskCount(tasks, "end");
         if (tasks.getFirst().isGlobal()) {
             return shortage(Kind.TASKS_END, Severity.NOTE, effect + ", because global tasks do not move")
-                    .withCure(
-                            scenario.stops(service)
+                    .withRemedy(
+                            scenario.losesAllTasks(service)
                                     ? "let it run on a second node: add one, or change its constraints"
                                     : "");
         }
         return scenario.hasQuorum()
                 ? shortage(Kind.TASKS_END, Severity.WARNING, effect + ", and the restart policy starts no other")
-                        .withCure("if it may run again: `docker service update --restart-condition on-failure %s`"
+                        .withRemedy("if it may run again: `docker service update --restart-condition on-failure %s`"
                                 .formatted(service.spec().name()))
                 : shortage(Kind.TASKS_END, Severity.WARNING, effect + ", and no leader starts another");
     }
 
     /// A drain keeps the budget, and a death does not ask.
-    private void members(int budget) {
+    private void checkDisruptionBudget(int budget) {
         if (scenario.isDrain()) {
             return;
         }
         Collection<Task> members = Members.of(service, scenario.before()).values();
         long missing = members.stream()
-                .filter(task -> !(task.status().isReady() && scenario.acts(task)))
+                .filter(task -> !(task.status().isReady() && scenario.willRun(task)))
                 .count();
         if (missing <= budget) {
             return;
         }
         long lasting = members.size()
                 - Members.of(service, scenario.after()).values().stream()
-                        .filter(scenario::acts)
+                        .filter(scenario::willRun)
                         .count();
         boolean isFatal = lasting > budget && 2 * lasting >= members.size();
         String effect = "%d of its %d members are missing at once, and it can spare %d%s"
                 .formatted(missing, members.size(), budget, isFatal ? "; no majority returns" : "");
         boolean isCrowded =
-                scenario.before().loads().share(service.id(), scenario.node().id()) > budget;
+                scenario.before().loads().taskCount(service.id(), scenario.node().id()) > budget;
         found.add(consequence(Kind.MEMBERS_LOST, isFatal ? Severity.CRITICAL : Severity.WARNING, effect)
-                .withCure((isCrowded
+                .withRemedy((isCrowded
                                 ? "give each member a node of its own: `panal node rebalance %s`"
                                 : "bring the other members back: `panal service why %s`")
                         .formatted(service.spec().name())));
     }
 
     /// The state knows of a node's images only by the tasks that it has run.
-    private void image(Task successor) {
+    private void checkImageAvailability(Task successor) {
         if (!SwarmConsequences.losesRegistry(scenario)) {
             return;
         }
@@ -258,13 +258,13 @@ final class ServiceConsequences {
                 && view.revisions().all().stream()
                         .filter(revision -> revision.spec().image().equals(image))
                         .flatMap(revision -> view.tasksFrom(revision.id()).stream())
-                        .noneMatch(task -> scenario.isElsewhere(task)
+                        .noneMatch(task -> scenario.isOnSurvivor(task)
                                 && task.pace().runningSince().isPresent())) {
             found.add(consequence(
                             Kind.IMAGE_LOST,
                             service.jobStatus().isPresent() ? Severity.WARNING : Severity.CRITICAL,
                             "its image is in the registry on this node, and no other node is known to have it")
-                    .withCure("run a second replica, or push the image to a registry outside the swarm"));
+                    .withRemedy("run a second replica, or push the image to a registry outside the swarm"));
         }
     }
 }

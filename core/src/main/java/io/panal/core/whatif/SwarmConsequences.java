@@ -23,17 +23,17 @@ final class SwarmConsequences {
 
     static List<Consequence> of(Scenario scenario) {
         List<Consequence> all = new ArrayList<>();
-        quorum(scenario).ifPresent(all::add);
+        predictQuorum(scenario).ifPresent(all::add);
         scenario.before()
                 .movingAddresses()
-                .forEach(address -> address(address, scenario).ifPresent(all::add));
+                .forEach(address -> predictAddressFailover(address, scenario).ifPresent(all::add));
         if (losesRegistry(scenario)) {
             all.add(new Consequence(
                             Kind.REGISTRY_LOST,
                             Severity.WARNING,
                             Subject.SWARM,
                             "the swarm's registry is lost; nodes still get from each other the images that they have")
-                    .withCure("afterwards, run `panal registry` on another manager, and push again"));
+                    .withRemedy("afterwards, run `panal registry` on another manager, and push again"));
         }
         return all;
     }
@@ -49,30 +49,30 @@ final class SwarmConsequences {
     static boolean hasQuorumWithout(Node node, View view) {
         return !node.membership().hasVote()
                 || Voters.isMajority(
-                        answeringWithout(node, view), voters(view).map(Node::id).toList());
+                        reachableVotersWithout(node, view), voters(view).map(Node::id).toList());
     }
 
     private static Stream<Node> voters(View view) {
-        return view.logHolders().stream().filter(node -> node.membership().hasVote());
+        return view.nodesWithRaftLog().stream().filter(node -> node.membership().hasVote());
     }
 
-    private static boolean isAnswering(Node voter) {
+    private static boolean isReachable(Node voter) {
         return voter.membership().reachable() && !voter.isDown();
     }
 
-    private static List<Id<Node>> answeringWithout(Node node, View view) {
+    private static List<Id<Node>> reachableVotersWithout(Node node, View view) {
         return voters(view)
-                .filter(SwarmConsequences::isAnswering)
+                .filter(SwarmConsequences::isReachable)
                 .map(Node::id)
                 .filter(id -> !id.equals(node.id()))
                 .toList();
     }
 
-    private static Optional<Consequence> quorum(Scenario scenario) {
+    private static Optional<Consequence> predictQuorum(Scenario scenario) {
         View view = scenario.before();
         Node node = scenario.node();
         long voters = voters(view).count();
-        String left = "%d of %d managers".formatted(answeringWithout(node, view).size(), voters);
+        String left = "%d of %d managers".formatted(reachableVotersWithout(node, view).size(), voters);
         if (hasQuorumWithout(node, view)) {
             return scenario.isDrain() || !node.membership().hasVote()
                     ? Optional.empty()
@@ -80,13 +80,13 @@ final class SwarmConsequences {
                             new Consequence(Kind.QUORUM_KEPT, Severity.NOTE, Subject.SWARM, left + " keep the quorum"));
         }
         List<String> away = voters(view)
-                .filter(voter -> !isAnswering(voter))
+                .filter(voter -> !isReachable(voter))
                 .map(Node::hostname)
                 .toList();
         String reason = voters == 1
                 ? "it is the only manager"
                 : left + " are no majority"
-                        + (away.isEmpty() ? "" : " (away already: %s)".formatted(Problems.some(away)));
+                        + (away.isEmpty() ? "" : " (away already: %s)".formatted(Problems.summarizeNames(away)));
         var lost = scenario.isDrain()
                 ? new Consequence(
                         Kind.QUORUM_KEPT,
@@ -99,14 +99,14 @@ final class SwarmConsequences {
                         Subject.SWARM,
                         "the quorum is lost, so nothing moves and nothing can be changed: " + reason);
         String join = view.nodes().size() < 3 ? "add nodes, and " : "";
-        return Optional.of(lost.withCure(
+        return Optional.of(lost.withRemedy(
                 away.isEmpty()
                         ? join + "have three managers: `docker node promote NODE`"
                         : "first bring back the managers that are away"));
     }
 
     /// keepalived needs no quorum, and chooses the holder itself.
-    private static Optional<Consequence> address(MovingAddress address, Scenario scenario) {
+    private static Optional<Consequence> predictAddressFailover(MovingAddress address, Scenario scenario) {
         if (scenario.node()
                 .addressReport()
                 .stateOf(address.address())
@@ -126,13 +126,13 @@ final class SwarmConsequences {
         return Optional.of(
                 heirs.isEmpty()
                         ? new Consequence(Kind.ADDRESS_LOST, Severity.CRITICAL, object, "no other node can hold it")
-                                .withCure(
+                                .withRemedy(
                                         "it needs a second active node in its subnet that meets its constraints: see `panal address ls`")
                         : new Consequence(
                                         Kind.ADDRESS_MOVES,
                                         Severity.NOTE,
                                         object,
-                                        "it moves to " + (heirs.size() == 1 ? "" : "one of ") + Problems.some(heirs))
-                                .withTo(heirs));
+                                        "it moves to " + (heirs.size() == 1 ? "" : "one of ") + Problems.summarizeNames(heirs))
+                                .withDestinations(heirs));
     }
 }

@@ -28,16 +28,16 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
     static List<Consequence> of(Scenario scenario) {
         return scenario.before().volumesOn(scenario.node().id()).stream()
                 .filter(volume -> volume.condition().state() != Volume.State.REMOVING)
-                .flatMap(volume -> new VolumeConsequences(scenario, volume).find().stream())
+                .flatMap(volume -> new VolumeConsequences(scenario, volume).predict().stream())
                 .toList();
     }
 
-    private Optional<Consequence> find() {
+    private Optional<Consequence> predict() {
         Volume next = scenario.after().volumes().find(volume.id()).orElse(volume);
         if (!volume.isOwnedBy(scenario.node().id())) {
             return volume.standby()
                     .filter(standby -> standby.node().equals(scenario.node().id()))
-                    .map(_ -> lostStandby());
+                    .map(_ -> describeStandbyLoss());
         }
         Optional<String> heir =
                 next.owner().filter(owner -> !volume.isOwnedBy(owner)).map(scenario::hostname);
@@ -53,15 +53,15 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
                     "it stays on the node; the other members of its service have their own"));
         }
         if (scenario.isDrain()) {
-            return Optional.of(drained(next, heir));
+            return Optional.of(predictDrain(next, heir));
         }
         return Optional.of(StandbyGroup.of(volume, scenario.before())
                 .filter(group -> group.copy().isPresent())
-                .map(group -> withStandby(group, heir))
-                .orElseGet(this::withoutStandby));
+                .map(group -> predictFailover(group, heir))
+                .orElseGet(this::predictLossWithoutStandby));
     }
 
-    private Consequence lostStandby() {
+    private Consequence describeStandbyLoss() {
         boolean isLast = StandbyGroup.of(volume, scenario.before())
                 .filter(group -> group.isLost(scenario.before()) && group.copy().isPresent())
                 .isPresent();
@@ -76,7 +76,7 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
                         Severity.CRITICAL,
                         "%s cannot serve it, and its only standby is on this node"
                                 .formatted(volume.home().hostname()))
-                .withCure("first bring that node back, or run `panal volume takeover %s`".formatted(volume.name()));
+                .withRemedy("first bring that node back, or run `panal volume takeover %s`".formatted(volume.name()));
     }
 
     private Consequence consequence(Kind kind, Severity severity, String effect) {
@@ -84,16 +84,16 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
     }
 
     /// It is as bad as what becomes of its services.
-    private Consequence waiting(String effect) {
+    private Consequence describeUnavailableVolume(String effect) {
         List<Service> users = VolumeClaims.users(volume.name(), scenario.before());
-        Severity ifUsed = users.stream().anyMatch(scenario::stops) ? Severity.CRITICAL : Severity.WARNING;
+        Severity ifUsed = users.stream().anyMatch(scenario::losesAllTasks) ? Severity.CRITICAL : Severity.WARNING;
         return consequence(
                 Kind.VOLUME_WAITS,
                 users.isEmpty() ? Severity.NOTE : ifUsed,
                 effect + (users.isEmpty() ? "; no service needs it" : ""));
     }
 
-    private Consequence drained(Volume next, Optional<String> heir) {
+    private Consequence predictDrain(Volume next, Optional<String> heir) {
         Optional<String> target = heir.or(() -> next.transfer().map(transfer -> scenario.hostname(transfer.target())));
         if (target.isPresent()) {
             return consequence(
@@ -101,17 +101,17 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
                             Severity.NOTE,
                             "it moves to %s with all its data%s"
                                     .formatted(target.get(), heir.isEmpty() ? ", when its task may stop" : ""))
-                    .withTo(List.of(target.get()));
+                    .withDestinations(List.of(target.get()));
         }
         String move = "`panal volume move %s NODE`".formatted(volume.name());
         return Transfers.movesAtDrain(volume, scenario.before())
-                ? waiting("it stays on the node with its data, because the drain cannot move it")
-                        .withCure(move + " moves it, or says why not")
-                : waiting("it stays on the node with its data")
-                        .withCure("run %s, or give it the label `%s=drain`".formatted(move, Label.VOLUME_MOVE));
+                ? describeUnavailableVolume("it stays on the node with its data, because the drain cannot move it")
+                        .withRemedy(move + " moves it, or says why not")
+                : describeUnavailableVolume("it stays on the node with its data")
+                        .withRemedy("run %s, or give it the label `%s=drain`".formatted(move, Label.VOLUME_MOVE));
     }
 
-    private Consequence withStandby(StandbyGroup group, Optional<String> heir) {
+    private Consequence predictFailover(StandbyGroup group, Optional<String> heir) {
         Duration age = group.lastWriteAt().isPresent()
                 ? group.loss(scenario.now())
                 : age(group.copy().orElseThrow().at());
@@ -122,8 +122,8 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
                             Kind.VOLUME_MOVES,
                             Severity.NOTE,
                             "%s takes over by itself, and the changes of the last %s are lost"
-                                    .formatted(standby, shown(age)))
-                    .withTo(List.of(heir.get()))
+                                    .formatted(standby, formatAge(age)))
+                    .withDestinations(List.of(heir.get()))
                     .withDataAge(age);
         }
         Optional<String> obstacle =
@@ -131,47 +131,47 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
         String command = "run `panal volume takeover %s`".formatted(volume.name());
         String effect = group.lastWriteAt().isPresent()
                 ? "%s lacks %s, ".formatted(standby, Standby.describeLoss(age))
-                : "%s is %s old, ".formatted(standby, shown(age));
+                : "%s is %s old, ".formatted(standby, formatAge(age));
         if (obstacle.isPresent()) {
-            return waiting(effect + "but cannot take over: " + obstacle.get())
+            return describeUnavailableVolume(effect + "but cannot take over: " + obstacle.get())
                     .withDataAge(age)
-                    .withCure("remove that cause; afterwards, " + command);
+                    .withRemedy("remove that cause; afterwards, " + command);
         }
         if (!group.isAutomatic()) {
-            return waiting(effect + "and waits for a command")
+            return describeUnavailableVolume(effect + "and waits for a command")
                     .withDataAge(age)
-                    .withCure("afterwards, %s; with the label `%s=auto` the leader does that"
+                    .withRemedy("afterwards, %s; with the label `%s=auto` the leader does that"
                             .formatted(command, Label.VOLUME_TAKEOVER));
         }
         Optional<String> reason =
                 Failovers.obstacleToAuto(group, scenario.after(), scenario.now().plus(Fences.LEASE));
         if (reason.isEmpty()) {
-            return waiting(effect + "and takes over by itself once a task needs it")
+            return describeUnavailableVolume(effect + "and takes over by itself once a task needs it")
                     .withDataAge(age);
         }
-        return waiting(effect + "and does not take over by itself: " + reason.get())
+        return describeUnavailableVolume(effect + "and does not take over by itself: " + reason.get())
                 .withDataAge(age)
-                .withCure("afterwards, " + command);
+                .withRemedy("afterwards, " + command);
     }
 
-    private Consequence withoutStandby() {
+    private Consequence predictLossWithoutStandby() {
         VolumeSettings settings = VolumeSettings.of(volume);
         String standby = settings.standbyInterval().isPresent()
                 ? explainMissingCopy()
                 : "give it a standby with the label `%s=60s`".formatted(Label.VOLUME_STANDBY);
         Optional<Duration> age = volume.backups().lastGood().map(backup -> age(backup.at()));
         if (age.isEmpty()) {
-            return waiting("it has no copy, so its data is lost unless the node returns")
-                    .withCure(standby + "; " + adviseBackup());
+            return describeUnavailableVolume("it has no copy, so its data is lost unless the node returns")
+                    .withRemedy(standby + "; " + adviseBackup());
         }
-        String effect = "its last backup is %s old".formatted(shown(age.get()));
+        String effect = "its last backup is %s old".formatted(formatAge(age.get()));
         Optional<BackupDependency> dependency = BackupDependency.of(volume, scenario.before());
         if (dependency.isPresent()) {
-            return waiting(effect + ", but " + dependency.get().predicate()).withCure(adviseBackup() + "; " + standby);
+            return describeUnavailableVolume(effect + ", but " + dependency.get().description()).withRemedy(adviseBackup() + "; " + standby);
         }
-        return waiting(effect)
+        return describeUnavailableVolume(effect)
                 .withDataAge(age.get())
-                .withCure("afterwards, run `panal volume restore %s`; %s".formatted(volume.name(), standby));
+                .withRemedy("afterwards, run `panal volume restore %s`; %s".formatted(volume.name(), standby));
     }
 
     private String adviseBackup() {
@@ -197,7 +197,7 @@ record VolumeConsequences(Scenario scenario, Volume volume) {
         return stamp.isAfter(scenario.now()) ? Duration.ZERO : Duration.between(stamp, scenario.now());
     }
 
-    private static String shown(Duration age) {
+    private static String formatAge(Duration age) {
         return age.toMinutes() < 2
                 ? age.toSeconds() + " s"
                 : Durations.human(age.toSeconds()).toLowerCase(Locale.ROOT);

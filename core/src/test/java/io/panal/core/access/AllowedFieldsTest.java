@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class AllowedFieldsTest {
     /// The paths of a record's fields that are not allowed, in lower case.
-    private static Stream<String> others(String path, Type type, Set<String> allowed) {
+    private static Stream<String> forbiddenFields(String path, Type type, Set<String> allowed) {
         List<String> known = allowed.stream()
                 .map(field -> field.toLowerCase(Locale.ROOT)
                         .replace("_dir", "directory")
@@ -29,12 +29,12 @@ class AllowedFieldsTest {
             return Stream.empty();
         }
         if (type instanceof ParameterizedType outer) {
-            return others(path, outer.getActualTypeArguments()[0], allowed);
+            return forbiddenFields(path, outer.getActualTypeArguments()[0], allowed);
         }
         return known.stream().noneMatch(field -> field.startsWith(path + "."))
                 ? Stream.of(path.replaceFirst("^.(tasktemplate.(containerspec.)?)?", ""))
                 : Stream.of(((Class<?>) type).getRecordComponents())
-                        .flatMap(field -> others(
+                        .flatMap(field -> forbiddenFields(
                                 path + "." + field.getName().toLowerCase(Locale.ROOT),
                                 field.getGenericType(),
                                 allowed));
@@ -43,12 +43,12 @@ class AllowedFieldsTest {
     @Test
     void eachFieldIsAllowedOrKnownToBeRefused() {
         assertThat(Stream.of(
-                                others("", ServiceSpec.class, AllowedFields.OF_SERVICE),
-                                others("", ServiceHostOptions.class, AllowedFields.OF_HOST)
+                                forbiddenFields("", ServiceSpec.class, AllowedFields.OF_SERVICE),
+                                forbiddenFields("", ServiceHostOptions.class, AllowedFields.OF_HOST)
                                         .map("host."::concat),
-                                others("", ServiceExtensions.Hooks.class, AllowedFields.OF_HOOKS)
+                                forbiddenFields("", ServiceExtensions.Hooks.class, AllowedFields.OF_HOOKS)
                                         .map("hooks."::concat),
-                                others("", Network.NetworkSpec.class, AllowedFields.OF_NETWORK))
+                                forbiddenFields("", Network.NetworkSpec.class, AllowedFields.OF_NETWORK))
                         .flatMap(paths -> paths))
                 .containsExactlyInAnyOrder("""
                         privileges.credentialspec privileges.selinuxcontext privileges.seccomp.profile
@@ -62,8 +62,8 @@ class AllowedFieldsTest {
 
     @ParameterizedTest
     @CsvSource({"scale.max,true", "https.request-header.X,true", "backup.to,true", "alert.format,false", "new,false"})
-    void theTableSaysWhichLabelsADeployerMaySet(String name, boolean isAllowed) {
-        assertThat(AllowedFields.forbidden(Map.of("io.panal." + name, "")).isEmpty())
+    void theLabelTableDeterminesWhichLabelsADeployerMaySet(String name, boolean isAllowed) {
+        assertThat(AllowedFields.findForbiddenLabel(Map.of("io.panal." + name, "")).isEmpty())
                 .isEqualTo(isAllowed);
     }
 }

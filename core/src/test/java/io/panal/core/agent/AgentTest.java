@@ -28,7 +28,7 @@ class AgentTest {
     private Instant now = NOW;
     private long generation;
 
-    private List<String> on(AgentEvent event) {
+    private List<String> deliver(AgentEvent event) {
         List<String> said = new ArrayList<>();
         for (AgentEffect effect : agent.on(event, now)) {
             said.add(
@@ -55,20 +55,20 @@ class AgentTest {
     }
 
     /// Advances the time, and wakes the agent if it asked for that.
-    private List<String> after(Duration pause) {
+    private List<String> advanceTime(Duration pause) {
         Instant then = now.plus(pause);
         List<String> said = new ArrayList<>();
         for (Instant at = agent.wakeAt().orElse(Instant.MAX);
                 !at.isAfter(then);
                 at = agent.wakeAt().orElse(Instant.MAX)) {
             now = at.isAfter(now) ? at : now;
-            said.addAll(on(new AgentEvent.Woken()));
+            said.addAll(deliver(new AgentEvent.Woken()));
         }
         now = then;
         return said;
     }
 
-    private AgentEvent ordered(TaskState... desired) {
+    private AgentEvent nextOrders(TaskState... desired) {
         List<Assignment> tasks = new ArrayList<>();
         for (TaskState each : desired) {
             TaskSpec spec = Codec.JSON.read(
@@ -104,268 +104,268 @@ class AgentTest {
                         Optional.empty()));
     }
 
-    private void running() {
-        on(new AgentEvent.Found(List.of()));
-        on(new AgentEvent.SessionOpened("session1"));
-        on(ordered(TaskState.RUNNING));
-        on(new AgentEvent.Prepared(TASK, "c1", List.of()));
-        on(new AgentEvent.Started(TASK, 7));
-        after(Duration.ofSeconds(1));
+    private void startTask() {
+        deliver(new AgentEvent.Found(List.of()));
+        deliver(new AgentEvent.SessionOpened("session1"));
+        deliver(nextOrders(TaskState.RUNNING));
+        deliver(new AgentEvent.Prepared(TASK, "c1", List.of()));
+        deliver(new AgentEvent.Started(TASK, 7));
+        advanceTime(Duration.ofSeconds(1));
     }
 
     @Test
-    void aTaskIsPreparedAndStartedAndToldOfWhenItRuns() {
-        on(new AgentEvent.SessionOpened("session1"));
+    void aTaskIsPreparedStartedAndReportedAsRunning() {
+        deliver(new AgentEvent.SessionOpened("session1"));
 
-        assertThat(on(ordered(TaskState.RUNNING))).containsExactly("connect", "prepare task1");
-        assertThat(on(new AgentEvent.Prepared(TASK, "c1", List.of()))).containsExactly("start c1");
-        assertThat(on(new AgentEvent.Started(TASK, 7))).containsExactly("tell running");
-        assertThat(after(Duration.ofHours(1))).isEmpty();
+        assertThat(deliver(nextOrders(TaskState.RUNNING))).containsExactly("connect", "prepare task1");
+        assertThat(deliver(new AgentEvent.Prepared(TASK, "c1", List.of()))).containsExactly("start c1");
+        assertThat(deliver(new AgentEvent.Started(TASK, 7))).containsExactly("tell running");
+        assertThat(advanceTime(Duration.ofHours(1))).isEmpty();
     }
 
     @Test
-    void aStepThatLastsIsToldOf() {
-        on(new AgentEvent.SessionOpened("session1"));
-        on(ordered(TaskState.RUNNING));
+    void aSlowStartupStepIsReported() {
+        deliver(new AgentEvent.SessionOpened("session1"));
+        deliver(nextOrders(TaskState.RUNNING));
 
-        assertThat(after(Duration.ofSeconds(3))).containsExactly("tell preparing");
-        on(new AgentEvent.Prepared(TASK, "c1", List.of()));
-        assertThat(after(Duration.ofSeconds(3))).containsExactly("tell starting");
-        assertThat(on(new AgentEvent.Started(TASK, 7))).containsExactly("tell running");
+        assertThat(advanceTime(Duration.ofSeconds(3))).containsExactly("tell preparing");
+        deliver(new AgentEvent.Prepared(TASK, "c1", List.of()));
+        assertThat(advanceTime(Duration.ofSeconds(3))).containsExactly("tell starting");
+        assertThat(deliver(new AgentEvent.Started(TASK, 7))).containsExactly("tell running");
     }
 
     @Test
-    void whatHappensInABurstIsToldTogether() {
-        running();
-        on(ordered(TaskState.SHUTDOWN));
-        on(new AgentEvent.SessionOpened("session2"));
+    void statusChangesInABurstAreReportedInOneBatch() {
+        startTask();
+        deliver(nextOrders(TaskState.SHUTDOWN));
+        deliver(new AgentEvent.SessionOpened("session2"));
 
-        assertThat(on(new AgentEvent.Exited(TASK, 143))).isEmpty();
-        assertThat(after(Duration.ofMillis(100))).containsExactly("tell shutdown");
+        assertThat(deliver(new AgentEvent.Exited(TASK, 143))).isEmpty();
+        assertThat(advanceTime(Duration.ofMillis(100))).containsExactly("tell shutdown");
     }
 
     @ParameterizedTest
     @ValueSource(ints = {3_600, -3_600})
-    void aClockThatIsSetKeepsNoNewsWaitingAndHastensNone(int seconds) {
-        on(new AgentEvent.SessionOpened("session1"));
-        on(ordered(TaskState.RUNNING));
+    void aClockJumpNeitherDelaysNorAdvancesReports(int seconds) {
+        deliver(new AgentEvent.SessionOpened("session1"));
+        deliver(nextOrders(TaskState.RUNNING));
         Duration by = Duration.ofSeconds(seconds);
         now = now.plus(by);
 
-        assertThat(on(new AgentEvent.ClockJumped(by))).isEmpty();
-        assertThat(after(Duration.ofMillis(150))).isEmpty();
-        assertThat(after(Duration.ofMillis(150))).containsExactly("tell preparing");
+        assertThat(deliver(new AgentEvent.ClockJumped(by))).isEmpty();
+        assertThat(advanceTime(Duration.ofMillis(150))).isEmpty();
+        assertThat(advanceTime(Duration.ofMillis(150))).containsExactly("tell preparing");
     }
 
     @Test
-    void aTaskWantedReadyWaitsForItsStart() {
-        on(new AgentEvent.SessionOpened("session1"));
-        on(ordered(TaskState.READY));
+    void aTaskWithDesiredStateReadyIsPreparedButNotStarted() {
+        deliver(new AgentEvent.SessionOpened("session1"));
+        deliver(nextOrders(TaskState.READY));
 
-        assertThat(on(new AgentEvent.Prepared(TASK, "c1", List.of()))).containsExactly("tell ready");
-        assertThat(on(ordered(TaskState.RUNNING))).containsExactly("start c1");
+        assertThat(deliver(new AgentEvent.Prepared(TASK, "c1", List.of()))).containsExactly("tell ready");
+        assertThat(deliver(nextOrders(TaskState.RUNNING))).containsExactly("start c1");
     }
 
     @Test
-    void aTaskWantedShutDownIsStoppedWithItsOwnGrace() {
-        running();
+    void aTaskWithDesiredStateShutdownIsStoppedWithItsGracePeriod() {
+        startTask();
 
-        assertThat(on(ordered(TaskState.SHUTDOWN))).containsExactly("stop c1 3");
-        assertThat(on(new AgentEvent.Exited(TASK, 143))).containsExactly("tell shutdown");
+        assertThat(deliver(nextOrders(TaskState.SHUTDOWN))).containsExactly("stop c1 3");
+        assertThat(deliver(new AgentEvent.Exited(TASK, 143))).containsExactly("tell shutdown");
     }
 
     @Test
-    void aContainerThatEndsByItselfIsToldWithItsExitCode() {
-        running();
+    void anUnexpectedExitIsReportedWithItsExitCode() {
+        startTask();
 
-        assertThat(on(new AgentEvent.Exited(TASK, 9))).containsExactly("tell failed task: non-zero exit (9)");
+        assertThat(deliver(new AgentEvent.Exited(TASK, 9))).containsExactly("tell failed task: non-zero exit (9)");
     }
 
-    private void warming() {
-        on(new AgentEvent.Found(List.of()));
-        on(new AgentEvent.SessionOpened("session1"));
-        on(ordered(TaskState.RUNNING));
-        on(new AgentEvent.Prepared(TASK, "c1", List.of()));
-        on(new AgentEvent.Warming(TASK, 7));
+    private void startTaskAwaitingHealth() {
+        deliver(new AgentEvent.Found(List.of()));
+        deliver(new AgentEvent.SessionOpened("session1"));
+        deliver(nextOrders(TaskState.RUNNING));
+        deliver(new AgentEvent.Prepared(TASK, "c1", List.of()));
+        deliver(new AgentEvent.Warming(TASK, 7));
     }
 
     @Test
     void theProcessOfATaskThatIsNotYetHealthyIsReportedOnce() {
-        on(new AgentEvent.Found(List.of()));
-        on(new AgentEvent.SessionOpened("session1"));
-        on(ordered(TaskState.RUNNING));
-        on(new AgentEvent.Prepared(TASK, "c1", List.of()));
-        assertThat(after(Duration.ofSeconds(3))).containsExactly("tell starting");
+        deliver(new AgentEvent.Found(List.of()));
+        deliver(new AgentEvent.SessionOpened("session1"));
+        deliver(nextOrders(TaskState.RUNNING));
+        deliver(new AgentEvent.Prepared(TASK, "c1", List.of()));
+        assertThat(advanceTime(Duration.ofSeconds(3))).containsExactly("tell starting");
 
-        on(new AgentEvent.Warming(TASK, 7));
+        deliver(new AgentEvent.Warming(TASK, 7));
 
-        assertThat(after(Duration.ofSeconds(3))).containsExactly("tell starting");
-        assertThat(after(Duration.ofSeconds(3))).isEmpty();
+        assertThat(advanceTime(Duration.ofSeconds(3))).containsExactly("tell starting");
+        assertThat(advanceTime(Duration.ofSeconds(3))).isEmpty();
     }
 
     @Test
     void aTaskWithAHealthCheckRunsOnceItIsHealthy() {
-        warming();
+        startTaskAwaitingHealth();
 
-        assertThat(on(new AgentEvent.Healthy(TASK))).containsExactly("tell running");
-        assertThat(on(new AgentEvent.Healthy(TASK))).isEmpty();
+        assertThat(deliver(new AgentEvent.Healthy(TASK))).containsExactly("tell running");
+        assertThat(deliver(new AgentEvent.Healthy(TASK))).isEmpty();
     }
 
     @Test
     void aTaskThatIsNotYetHealthyCanBeStopped() {
-        warming();
+        startTaskAwaitingHealth();
 
-        assertThat(on(ordered(TaskState.SHUTDOWN))).containsExactly("stop c1 3");
-        assertThat(on(new AgentEvent.Unhealthy(TASK, ""))).isEmpty();
-        assertThat(on(new AgentEvent.Exited(TASK, 143))).containsExactly("tell shutdown");
+        assertThat(deliver(nextOrders(TaskState.SHUTDOWN))).containsExactly("stop c1 3");
+        assertThat(deliver(new AgentEvent.Unhealthy(TASK, ""))).isEmpty();
+        assertThat(deliver(new AgentEvent.Exited(TASK, 143))).containsExactly("tell shutdown");
     }
 
     @Test
-    void anUnhealthyTaskIsEndedAndFails() {
-        running();
+    void anUnhealthyTaskIsStoppedAndFails() {
+        startTask();
 
-        assertThat(on(new AgentEvent.Unhealthy(TASK, "")))
+        assertThat(deliver(new AgentEvent.Unhealthy(TASK, "")))
                 .containsExactly("stop c1 3", "tell running unhealthy: it is being stopped");
-        assertThat(on(new AgentEvent.Unhealthy(TASK, ""))).isEmpty();
-        assertThat(after(Duration.ofSeconds(3))).isEmpty();
-        assertThat(on(new AgentEvent.Exited(TASK, 137)))
+        assertThat(deliver(new AgentEvent.Unhealthy(TASK, ""))).isEmpty();
+        assertThat(advanceTime(Duration.ofSeconds(3))).isEmpty();
+        assertThat(deliver(new AgentEvent.Exited(TASK, 137)))
                 .containsExactly("tell failed task: non-zero exit (137): dockerexec: unhealthy container");
     }
 
     @Test
-    void anUnhealthyTaskFailsEvenIfItEndsInGoodOrder() {
-        warming();
-        on(new AgentEvent.Unhealthy(TASK, ""));
+    void anUnhealthyTaskFailsEvenWithExitCodeZero() {
+        startTaskAwaitingHealth();
+        deliver(new AgentEvent.Unhealthy(TASK, ""));
 
-        assertThat(on(new AgentEvent.Exited(TASK, 0))).containsExactly("tell failed dockerexec: unhealthy container");
+        assertThat(deliver(new AgentEvent.Exited(TASK, 0))).containsExactly("tell failed dockerexec: unhealthy container");
     }
 
     @Test
     void anUnhealthyTaskFailsWithTheOutputOfItsCheck() {
-        running();
-        on(new AgentEvent.Unhealthy(TASK, "no table users"));
-        assertThat(after(Duration.ofSeconds(3))).isEmpty();
+        startTask();
+        deliver(new AgentEvent.Unhealthy(TASK, "no table users"));
+        assertThat(advanceTime(Duration.ofSeconds(3))).isEmpty();
 
-        assertThat(on(new AgentEvent.Exited(TASK, 137)))
+        assertThat(deliver(new AgentEvent.Exited(TASK, 137)))
                 .containsExactly("tell failed unhealthy: no table users"
                         + " (task: non-zero exit (137): dockerexec: unhealthy container)");
     }
 
     @Test
-    void aContainerFoundUnhealthyIsEndedOnceOrdersCome() {
-        on(new AgentEvent.Found(List.of(
+    void aContainerFoundUnhealthyIsStoppedOnceOrdersArrive() {
+        deliver(new AgentEvent.Found(List.of(
                 new AgentEvent.FoundTask(TASK, "c1", AgentEvent.FoundTask.Condition.UNHEALTHY, 7, 0, List.of()))));
-        assertThat(on(new AgentEvent.Unhealthy(TASK, "down"))).isEmpty();
-        on(new AgentEvent.SessionOpened("session1"));
+        assertThat(deliver(new AgentEvent.Unhealthy(TASK, "down"))).isEmpty();
+        deliver(new AgentEvent.SessionOpened("session1"));
 
-        assertThat(on(ordered(TaskState.RUNNING))).containsExactly("connect", "stop c1 3");
-        assertThat(on(new AgentEvent.Exited(TASK, 0)))
+        assertThat(deliver(nextOrders(TaskState.RUNNING))).containsExactly("connect", "stop c1 3");
+        assertThat(deliver(new AgentEvent.Exited(TASK, 0)))
                 .containsExactly("tell failed unhealthy: down (dockerexec: unhealthy container)");
     }
 
     @Test
-    void aKernelThatIsAsOrderedIsAcknowledgedInItsOwnSessionAlone() {
-        on(new AgentEvent.SessionOpened("session1"));
-        assertThat(on(ordered(TaskState.READY))).contains("connect");
-        assertThat(on(ordered(TaskState.READY))).doesNotContain("connect");
+    void appliedNetworkOrdersAreAcknowledgedOnlyInTheirOwnSession() {
+        deliver(new AgentEvent.SessionOpened("session1"));
+        assertThat(deliver(nextOrders(TaskState.READY))).contains("connect");
+        assertThat(deliver(nextOrders(TaskState.READY))).doesNotContain("connect");
 
-        assertThat(on(new AgentEvent.Connected("session1", 1))).containsExactly("acknowledge 1");
+        assertThat(deliver(new AgentEvent.Connected("session1", 1))).containsExactly("acknowledge 1");
 
-        on(new AgentEvent.SessionOpened("session2"));
-        assertThat(on(new AgentEvent.Connected("session1", 2))).isEmpty();
+        deliver(new AgentEvent.SessionOpened("session2"));
+        assertThat(deliver(new AgentEvent.Connected("session1", 2))).isEmpty();
     }
 
     @Test
-    void anEndThatComesBeforeTheStartIsToldOfStaysTheEnd() {
-        on(new AgentEvent.SessionOpened("session1"));
-        on(ordered(TaskState.RUNNING));
-        on(new AgentEvent.Prepared(TASK, "c1", List.of()));
+    void aLateStartEventDoesNotOverrideAnExit() {
+        deliver(new AgentEvent.SessionOpened("session1"));
+        deliver(nextOrders(TaskState.RUNNING));
+        deliver(new AgentEvent.Prepared(TASK, "c1", List.of()));
 
-        assertThat(on(new AgentEvent.Exited(TASK, 1))).containsExactly("tell failed task: non-zero exit (1)");
-        assertThat(on(new AgentEvent.Started(TASK, 7))).isEmpty();
+        assertThat(deliver(new AgentEvent.Exited(TASK, 1))).containsExactly("tell failed task: non-zero exit (1)");
+        assertThat(deliver(new AgentEvent.Started(TASK, 7))).isEmpty();
     }
 
     @Test
-    void whatCannotBePreparedIsRejectedWithTheReason() {
-        on(new AgentEvent.SessionOpened("session1"));
-        on(ordered(TaskState.RUNNING));
+    void aTaskThatCannotBePreparedIsRejectedWithTheReason() {
+        deliver(new AgentEvent.SessionOpened("session1"));
+        deliver(nextOrders(TaskState.RUNNING));
 
-        assertThat(on(new AgentEvent.Failed(TASK, "No such image: x")))
+        assertThat(deliver(new AgentEvent.Failed(TASK, "No such image: x")))
                 .containsExactly("tell rejected No such image: x");
     }
 
     @Test
-    void ordersThatAreRepeatedOrOldChangeNothing() {
-        running();
+    void ordersAreIdempotentAndStaleOrdersAreIgnored() {
+        startTask();
         long last = generation;
-        assertThat(on(ordered(TaskState.RUNNING))).isEmpty();
+        assertThat(deliver(nextOrders(TaskState.RUNNING))).isEmpty();
 
         generation = last - 1;
-        assertThat(on(ordered(TaskState.SHUTDOWN))).isEmpty();
+        assertThat(deliver(nextOrders(TaskState.SHUTDOWN))).isEmpty();
     }
 
     @Test
-    void whatIsFoundGoesOnUntilTheFirstOrdersAndIsThenAdopted() {
-        List<String> untouched = on(new AgentEvent.Found(List.of(
+    void anExistingContainerRunsUntilTheFirstOrdersAndIsThenAdopted() {
+        List<String> untouched = deliver(new AgentEvent.Found(List.of(
                 new AgentEvent.FoundTask(TASK, "c1", AgentEvent.FoundTask.Condition.RUNNING, 7, 0, List.of()))));
-        on(new AgentEvent.SessionOpened("session1"));
+        deliver(new AgentEvent.SessionOpened("session1"));
 
         assertThat(untouched).isEmpty();
-        assertThat(on(ordered(TaskState.RUNNING))).containsExactly("connect", "tell running");
+        assertThat(deliver(nextOrders(TaskState.RUNNING))).containsExactly("connect", "tell running");
     }
 
     @Test
-    void whatNoOrderNamesIsEndedAndTakenAway() {
-        running();
+    void aTaskMissingFromTheOrdersIsStoppedAndRemoved() {
+        startTask();
 
-        assertThat(on(ordered())).containsExactly("stop c1 10");
-        assertThat(on(new AgentEvent.Exited(TASK, 0))).containsExactly("remove c1", "tell shutdown");
-        assertThat(on(new AgentEvent.Removed(TASK))).isEmpty();
+        assertThat(deliver(nextOrders())).containsExactly("stop c1 10");
+        assertThat(deliver(new AgentEvent.Exited(TASK, 0))).containsExactly("remove c1", "tell shutdown");
+        assertThat(deliver(new AgentEvent.Removed(TASK))).isEmpty();
     }
 
     @Test
-    void aTaskNoLongerWantedWhileItIsPreparedIsTakenAwayWhenThatIsDone() {
-        on(new AgentEvent.SessionOpened("session1"));
-        on(ordered(TaskState.RUNNING));
+    void aTaskShutDownDuringPreparationIsRemovedAfterwards() {
+        deliver(new AgentEvent.SessionOpened("session1"));
+        deliver(nextOrders(TaskState.RUNNING));
 
-        assertThat(on(ordered(TaskState.SHUTDOWN))).isEmpty();
-        assertThat(on(new AgentEvent.Prepared(TASK, "c1", List.of()))).containsExactly("remove c1");
+        assertThat(deliver(nextOrders(TaskState.SHUTDOWN))).isEmpty();
+        assertThat(deliver(new AgentEvent.Prepared(TASK, "c1", List.of()))).containsExactly("remove c1");
         // The task's addresses are free from now on.
-        assertThat(on(new AgentEvent.Removed(TASK))).containsExactly("tell shutdown");
+        assertThat(deliver(new AgentEvent.Removed(TASK))).containsExactly("tell shutdown");
     }
 
     @Test
-    void aNewSessionIsToldEverythingOnceMore() {
-        running();
+    void allStatusesAreReportedAgainInANewSession() {
+        startTask();
 
-        assertThat(on(new AgentEvent.SessionOpened("session2"))).containsExactly("tell running");
+        assertThat(deliver(new AgentEvent.SessionOpened("session2"))).containsExactly("tell running");
     }
 
     @Test
-    void aStartThatWaitsForItsHooksIsAbandonedWhenTheTaskIsNoLongerWanted() {
-        on(new AgentEvent.SessionOpened("session1"));
-        on(ordered(TaskState.RUNNING));
-        assertThat(on(new AgentEvent.Prepared(TASK, "c1", List.of()))).containsExactly("start c1");
+    void aStartThatWaitsForHooksIsAbandonedOnShutdown() {
+        deliver(new AgentEvent.SessionOpened("session1"));
+        deliver(nextOrders(TaskState.RUNNING));
+        assertThat(deliver(new AgentEvent.Prepared(TASK, "c1", List.of()))).containsExactly("start c1");
 
-        assertThat(on(ordered(TaskState.SHUTDOWN))).contains("abandon c1");
-        assertThat(on(new AgentEvent.Failed(TASK, "the task is no longer desired")))
+        assertThat(deliver(nextOrders(TaskState.SHUTDOWN))).contains("abandon c1");
+        assertThat(deliver(new AgentEvent.Failed(TASK, "the task is no longer desired")))
                 .doesNotContain("start c1");
     }
 
     @Test
-    void aTaskThatIgnoresItsStopSignalSaysThatItWasKilled() {
-        running();
-        on(ordered(TaskState.SHUTDOWN));
+    void aTaskThatIgnoresItsStopSignalIsReportedAsKilled() {
+        startTask();
+        deliver(nextOrders(TaskState.SHUTDOWN));
 
-        assertThat(on(new AgentEvent.Exited(TASK, 137)))
+        assertThat(deliver(new AgentEvent.Exited(TASK, 137)))
                 .containsExactly("tell shutdown killed after its grace period (3s)");
     }
 
     @Test
-    void aTaskThatTheKernelHasKilledNamesMemory() {
-        running();
+    void anOomKilledTaskIsReportedAsOutOfMemory() {
+        startTask();
 
-        assertThat(on(new AgentEvent.Exited(TASK, 137, true)))
+        assertThat(deliver(new AgentEvent.Exited(TASK, 137, true)))
                 .containsExactly("tell failed out of memory (task: non-zero exit (137))");
     }
 }

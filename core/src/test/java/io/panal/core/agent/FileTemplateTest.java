@@ -25,13 +25,13 @@ class FileTemplateTest {
             {"ContainerSpec": {"Image": "web:1", "Env": ["COLOUR=blue=green", "EMPTY="],
               "Secrets": [{"SecretID": "s1", "SecretName": "db-3", "File": {"Name": "db", "Mode": 292}}],
               "Configs": [{"ConfigID": "c1", "ConfigName": "motto", "File": {"Name": "/etc/motto", "Mode": 292}}]}}""".getBytes(StandardCharsets.UTF_8), TaskSpec.class);
-    private static final Map<String, String> FILES = Map.of("s1", coded("hunter2"), "c1", coded("festina lente"));
+    private static final Map<String, String> FILES = Map.of("s1", encodeBase64("hunter2"), "c1", encodeBase64("festina lente"));
 
-    private static String coded(String text) {
+    private static String encodeBase64(String text) {
         return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static String filled(String text) {
+    private static String expand(String text) {
         ContainerSpec container = SPEC.containerSpec().orElseThrow();
         var order = new Assignment(
                 new Id<>("t1"),
@@ -54,41 +54,41 @@ class FileTemplateTest {
                 List.of());
         var template = new FileTemplate(order.template(new Id<>("n1"), here), container, FILES);
         return new String(
-                Base64.getDecoder().decode(template.filled(coded(text), 1000).orElseThrow()), StandardCharsets.UTF_8);
+                Base64.getDecoder().decode(template.expand(encodeBase64(text), 1000).orElseThrow()), StandardCharsets.UTF_8);
     }
 
     @Test
-    void eachTaskReadsWhatItIs() {
-        assertThat(filled("{{.Service.Name}}.{{ .Task.Slot }} on {{.Node.Hostname}}, {{.Service.Labels.tier}}\n"))
+    void placeholdersExpandToTheTasksServiceSlotAndNode() {
+        assertThat(expand("{{.Service.Name}}.{{ .Task.Slot }} on {{.Node.Hostname}}, {{.Service.Labels.tier}}\n"))
                 .isEqualTo("web.3 on bee, front\n");
     }
 
     @Test
-    void aTextInQuotesStandsForItself() {
-        assertThat(filled("{{\"{{\"}}json .}} of {{.Service.Name}}")).isEqualTo("{{json .}} of web");
+    void aQuotedStringExpandsLiterally() {
+        assertThat(expand("{{\"{{\"}}json .}} of {{.Service.Name}}")).isEqualTo("{{json .}} of web");
     }
 
     @Test
     void functionsReadTheServicesVariablesAndItsOtherFilesByTheirTargets() {
-        assertThat(filled("{{env \"COLOUR\"}}|{{env `EMPTY`}}|{{ secret \"db\" }}|{{config \"/etc/motto\"}}"))
+        assertThat(expand("{{env \"COLOUR\"}}|{{env `EMPTY`}}|{{ secret \"db\" }}|{{config \"/etc/motto\"}}"))
                 .isEqualTo("blue=green||hunter2|festina lente");
-        assertThat(filled("{{secret \"of another\"}}.")).isEqualTo(".");
+        assertThat(expand("{{secret \"of another\"}}.")).isEqualTo(".");
         assertThat(findMissing(
-                        coded("{{secret \"db\"}} {{env \"NONE\"}} {{secret \"of another\"}}"),
+                        encodeBase64("{{secret \"db\"}} {{env \"NONE\"}} {{secret \"of another\"}}"),
                         SPEC.containerSpec().orElseThrow()))
                 .contains("secret of another");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"{{if true}}", "{{.Node.Colour}}", "{{env COLOUR}}", "{{ .Task.ID"})
-    void whatNoTaskCouldFillInIsFound(String text) {
-        assertThat(FileTemplate.unknown(coded("a " + text))).isPresent();
-        assertThat(FileTemplate.unknown(coded("{{.Task.ID}} {{.Service.Labels.any}} {{env \"A\"}} } {")))
+    void anUnknownPlaceholderIsDetected(String text) {
+        assertThat(FileTemplate.findUnsupportedPlaceholder(encodeBase64("a " + text))).isPresent();
+        assertThat(FileTemplate.findUnsupportedPlaceholder(encodeBase64("{{.Task.ID}} {{.Service.Labels.any}} {{env \"A\"}} } {")))
                 .isEmpty();
     }
 
     private static Optional<String> findMissing(String data, ContainerSpec container) {
-        return new FileTemplate(TaskTemplate.ofAny(Map.of()), container, Map.of())
+        return new FileTemplate(TaskTemplate.forValidation(Map.of()), container, Map.of())
                 .findMissing(TemplateOutline.parse(data));
     }
 }

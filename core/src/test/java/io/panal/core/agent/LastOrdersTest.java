@@ -30,14 +30,14 @@ class LastOrdersTest {
     private final LastOrders manager = new LastOrders();
     private final LastOrders node = new LastOrders();
 
-    private static Downward carried(Downward word) {
+    private static Downward roundTrip(Downward word) {
         return Codec.BINARY.read(Codec.BINARY.write(word), Downward.class);
     }
 
-    private Assignments heard(Downward word) {
-        return switch (carried(word)) {
-            case Downward.Orders whole -> node.heard(whole);
-            case Downward.Changes news -> node.heard(news);
+    private Assignments receiveOnNode(Downward word) {
+        return switch (roundTrip(word)) {
+            case Downward.Orders whole -> node.decode(whole);
+            case Downward.Changes news -> node.decode(news);
             case Downward.Hosted _,
                     Downward.Welcome _,
                     Downward.Released _,
@@ -48,16 +48,16 @@ class LastOrdersTest {
         };
     }
 
-    private Assignments any(long generation) {
+    private Assignments randomOrders(long generation) {
         List<NetworkOrders.Overlay> overlays =
-                some("net").stream().map(this::overlay).toList();
-        List<Assignment> tasks = some("task").stream().map(this::task).toList();
+                randomNames("net").stream().map(this::overlay).toList();
+        List<Assignment> tasks = randomNames("task").stream().map(this::task).toList();
         return new Assignments(
                 generation,
                 tasks,
                 List.of(),
-                new NetworkOrders("192.168.0.1", 4789, overlays, guests(), known(), some("192.168.0.")),
-                some("manager"),
+                new NetworkOrders("192.168.0.1", 4789, overlays, randomGuests(), randomNetworks(), randomNames("192.168.0.")),
+                randomNames("manager"),
                 Duration.ofSeconds(1 + chance.nextInt(3)),
                 chance.nextBoolean() ? Node.Role.MANAGER : Node.Role.WORKER,
                 Assignments.Trust.UNSAID,
@@ -66,9 +66,9 @@ class LastOrdersTest {
                 Optional.empty());
     }
 
-    private List<Network> known() {
-        return some("net").stream()
-                .map(id -> Network.created(
+    private List<Network> randomNetworks() {
+        return randomNames("net").stream()
+                .map(id -> Network.create(
                         new Id<>(id),
                         Codec.JSON.read(
                                 "{\"Name\": \"app%d\"}"
@@ -78,17 +78,17 @@ class LastOrdersTest {
                 .toList();
     }
 
-    private List<Guest> guests() {
-        return some("guest").stream()
-                .map(id -> Guest.arrived(
+    private List<Guest> randomGuests() {
+        return randomNames("guest").stream()
+                .map(id -> Guest.create(
                         new Id<>(id),
                         new Id<>("node"),
                         id,
-                        new Task.Attachment(new Id<>("net1"), some("10.0.0."), some("name"))))
+                        new Task.Attachment(new Id<>("net1"), randomNames("10.0.0."), randomNames("name"))))
                 .toList();
     }
 
-    private List<String> some(String name) {
+    private List<String> randomNames(String name) {
         List<String> names = new ArrayList<>();
         for (int number = 0; number < 8; number++) {
             if (chance.nextBoolean()) {
@@ -109,22 +109,22 @@ class LastOrdersTest {
                 chance.nextBoolean(),
                 Optional.empty(),
                 "10.0.1.2/24",
-                some("10.0.1.1").stream()
+                randomNames("10.0.1.1").stream()
                         .map(ip -> new NetworkOrders.Peer(ip, "192.168.0." + chance.nextInt(3)))
                         .toList(),
-                some("service").stream().map(this::balanced).toList(),
-                some("named").stream()
-                        .map(ip -> new NetworkOrders.NamedAddress(ip, some("name")))
+                randomNames("service").stream().map(this::randomBalancedService).toList(),
+                randomNames("named").stream()
+                        .map(ip -> new NetworkOrders.NamedAddress(ip, randomNames("name")))
                         .toList());
     }
 
-    private NetworkOrders.BalancedService balanced(String id) {
+    private NetworkOrders.BalancedService randomBalancedService(String id) {
         return new NetworkOrders.BalancedService(
                 new Id<>(id),
                 "web",
                 List.of(),
                 "10.0.1.9",
-                some("web.1.").stream()
+                randomNames("web.1.").stream()
                         .map(name -> new NetworkOrders.Backend(name, "10.0.1.3", List.of()))
                         .toList(),
                 List.of());
@@ -153,7 +153,7 @@ class LastOrdersTest {
     @Test
     void aConfigThatManyTasksHaveIsSentOnce() {
         Map<String, String> files = Map.of("config", "A".repeat(1_000_000));
-        Assignments any = any(1);
+        Assignments any = randomOrders(1);
         var orders = new Assignments(
                 1,
                 IntStream.range(100, 200)
@@ -169,36 +169,36 @@ class LastOrdersTest {
                 Optional.empty(),
                 Optional.empty());
 
-        Downward word = manager.told("session", orders);
+        Downward word = manager.encode("session", orders);
 
         assertThat(Codec.BINARY.write(word).length).isLessThan(1_100_000);
-        assertThat(heard(word).equals(orders)).isTrue();
+        assertThat(receiveOnNode(word).equals(orders)).isTrue();
     }
 
     @Test
-    void aNodeHasWhatTheManagerToldWhateverChanged() {
+    void aNodeRebuildsTheManagersOrdersAfterAnyChange() {
         for (int generation = 1; generation <= 500; generation++) {
-            Assignments told = any(generation);
-            assertThat(heard(manager.told("session", told))).isEqualTo(told);
+            Assignments told = randomOrders(generation);
+            assertThat(receiveOnNode(manager.encode("session", told))).isEqualTo(told);
         }
     }
 
     @Test
     void aChangeOfOneServiceIsSmall() {
         List<NetworkOrders.BalancedService> many = IntStream.range(1_000, 3_000)
-                .mapToObj(number -> balanced("service" + number))
+                .mapToObj(number -> randomBalancedService("service" + number))
                 .toList();
-        Assignments first = with(1, many);
+        Assignments first = ordersWithServices(1, many);
         List<NetworkOrders.BalancedService> next = new ArrayList<>(many);
-        next.set(500, balanced("service1500"));
-        int whole = Codec.BINARY.write(manager.told("session", first)).length;
-        int change = Codec.BINARY.write(manager.told("session", with(2, next))).length;
+        next.set(500, randomBalancedService("service1500"));
+        int whole = Codec.BINARY.write(manager.encode("session", first)).length;
+        int change = Codec.BINARY.write(manager.encode("session", ordersWithServices(2, next))).length;
 
         assertThat(whole).isGreaterThan(100_000);
         assertThat(change).isLessThan(2_000);
     }
 
-    private Assignments with(long generation, List<NetworkOrders.BalancedService> services) {
+    private Assignments ordersWithServices(long generation, List<NetworkOrders.BalancedService> services) {
         NetworkOrders.Overlay overlay = new NetworkOrders.Overlay(
                 new Id<>("net1"),
                 "app",
@@ -227,23 +227,23 @@ class LastOrdersTest {
     }
 
     @Test
-    void changesOfOrdersThatANodeDoesNotHaveAreRefused() {
-        heard(manager.told("session", any(1)));
-        Downward lost = manager.told("session", any(2));
+    void aDeltaAfterALostDeltaIsRejected() {
+        receiveOnNode(manager.encode("session", randomOrders(1)));
+        Downward lost = manager.encode("session", randomOrders(2));
         assertThat(lost).isInstanceOf(Downward.Changes.class);
 
-        Downward next = manager.told("session", any(3));
-        assertThatThrownBy(() -> heard(next))
+        Downward next = manager.encode("session", randomOrders(3));
+        assertThatThrownBy(() -> receiveOnNode(next))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("does not have");
     }
 
     @Test
-    void aKnownServiceIsSentWithoutTheBackendsThatStay() {
-        Assignments previous = heard(manager.told("session", any(1)));
+    void aDeltaOmitsTheUnchangedBackendsOfAService() {
+        Assignments previous = receiveOnNode(manager.encode("session", randomOrders(1)));
         int spared = 0;
         for (int generation = 2; generation < 50; generation++) {
-            var news = (Downward.Changes) manager.told("session", any(generation));
+            var news = (Downward.Changes) manager.encode("session", randomOrders(generation));
             for (OrderChanges.Members members : news.changes().overlays()) {
                 for (NetworkOrders.BalancedService sent : members.services().put()) {
                     List<NetworkOrders.Backend> known = previous.network().overlays().stream()
@@ -260,14 +260,14 @@ class LastOrdersTest {
                     }
                 }
             }
-            previous = heard(news);
+            previous = receiveOnNode(news);
         }
         assertThat(spared).isPositive();
     }
 
     @Test
     void aNodeKeepsOneCopyOfAFileWhoseTasksArriveOneByOne() {
-        Assignments any = any(1);
+        Assignments any = randomOrders(1);
         List<Assignment> tasks = new ArrayList<>();
         List<Assignment> kept = List.of();
         for (int number = 1; number <= 2; number++) {
@@ -284,7 +284,7 @@ class LastOrdersTest {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty());
-            kept = heard(manager.told("session", orders)).tasks();
+            kept = receiveOnNode(manager.encode("session", orders)).tasks();
         }
 
         assertThat(kept.get(1).files().get("config"))
@@ -299,7 +299,7 @@ class LastOrdersTest {
                         .getBytes(StandardCharsets.UTF_8),
                 TaskSpec.class);
         var service = new Assignment.ServiceIdentity(new Id<>("web"), "web", Map.of());
-        Assignments orders = Stream.generate(() -> any(1))
+        Assignments orders = Stream.generate(() -> randomOrders(1))
                 .filter(sample -> sample.tasks().size() > 2)
                 .findFirst()
                 .orElseThrow()
@@ -316,14 +316,14 @@ class LastOrdersTest {
                         Map.of(),
                         "login"));
 
-        Downward message = manager.told("session", orders);
-        Assignments received = heard(message);
+        Downward message = manager.encode("session", orders);
+        Assignments received = receiveOnNode(message);
 
         assertThat(received).isEqualTo(orders);
         assertThat(received.tasks().getLast().spec())
                 .isSameAs(received.tasks().getFirst().spec());
         assertThat(Codec.BINARY.write(message).length).isLessThan(70_000);
-        assertThat(((Downward.Orders) new LastOrders("0.3.0").told("session", orders)).assignments())
+        assertThat(((Downward.Orders) new LastOrders("0.3.0").encode("session", orders)).assignments())
                 .isEqualTo(orders);
     }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LogRetentionTest {
     private record RetainedLog(String stack, Instant removedAt, long bytes) implements LogRetention.Log {}
 
-    private static RetainedLog kept(String stack, int second, long bytes) {
+    private static RetainedLog retainedLog(String stack, int second, long bytes) {
         return new RetainedLog(stack, Instant.ofEpochSecond(second), bytes);
     }
 
@@ -29,11 +29,11 @@ class LogRetentionTest {
         "0, 310, 0, 1234",
         "99, 0, 0, 2341"
     })
-    void oldLogsGoAndThenTheOldestOfTheLargestStack(int seconds, long bytes, long lacking, String expected) {
-        var logs = List.of(kept("noisy", 4, 100), kept("quiet", 1, 10), kept("noisy", 2, 100), kept("noisy", 3, 100));
+    void expiredLogsAreEvictedFirstAndThenTheOldestOfTheLargestStack(int seconds, long bytes, long lacking, String expected) {
+        var logs = List.of(retainedLog("noisy", 4, 100), retainedLog("quiet", 1, 10), retainedLog("noisy", 2, 100), retainedLog("noisy", 3, 100));
 
         var surplus =
-                new LogRetention(Duration.ofSeconds(seconds), bytes).surplus(logs, lacking, Instant.ofEpochSecond(10));
+                new LogRetention(Duration.ofSeconds(seconds), bytes).selectForDeletion(logs, lacking, Instant.ofEpochSecond(10));
 
         assertThat(surplus.stream()
                         .map(log -> "" + log.removedAt().getEpochSecond())
@@ -42,10 +42,10 @@ class LogRetentionTest {
     }
 
     @Test
-    void manyShortLogsPushOutOnlyEachOther() {
-        var logs = new ArrayList<>(List.of(kept("quiet", 0, 300 << 20)));
-        IntStream.rangeClosed(1, LogRetention.LOGS_MAX).forEach(second -> logs.add(kept("noisy", second, 1)));
+    void manySmallLogsOfAStackEvictOnlyThatStacksLogs() {
+        var logs = new ArrayList<>(List.of(retainedLog("quiet", 0, 300 << 20)));
+        IntStream.rangeClosed(1, LogRetention.LOGS_MAX).forEach(second -> logs.add(retainedLog("noisy", second, 1)));
 
-        assertThat(LogRetention.DEFAULT.surplus(logs, 0, Instant.EPOCH)).containsExactly(kept("noisy", 1, 1));
+        assertThat(LogRetention.DEFAULT.selectForDeletion(logs, 0, Instant.EPOCH)).containsExactly(retainedLog("noisy", 1, 1));
     }
 }

@@ -23,78 +23,78 @@ class PendingReportsTest {
         return new Id<>("task%03d".formatted(number));
     }
 
-    private void becomes(int number, TaskState state) {
+    private void changeState(int number, TaskState state) {
         news.add(task(number), TaskStatus.of(now, state, ""));
     }
 
     private void prepare(int tasks) {
         for (int number = 0; number < tasks; number++) {
-            becomes(number, TaskState.PREPARING);
+            changeState(number, TaskState.PREPARING);
         }
         now = now.plus(STEP_IS_TOLD);
-        assertThat(news.take(now)).hasSize(tasks);
+        assertThat(news.takeDue(now)).hasSize(tasks);
     }
 
-    private Duration untilTold() {
+    private Duration delayUntilReport() {
         return Duration.between(now, news.dueAt().orElseThrow());
     }
 
     @Test
-    void theMoreTasksAreOnTheirWayTheLongerABurstIsThatIsToldTogether() {
+    void theBatchDelayGrowsWithTheNumberOfStartingTasks() {
         prepare(31);
-        becomes(0, TaskState.RUNNING);
-        assertThat(untilTold()).isEqualTo(Duration.ofMillis(90));
+        changeState(0, TaskState.RUNNING);
+        assertThat(delayUntilReport()).isEqualTo(Duration.ofMillis(90));
         now = now.plusMillis(89);
-        assertThat(news.take(now)).isEmpty();
-        becomes(1, TaskState.RUNNING);
-        assertThat(news.take(now.plusMillis(1))).containsExactly(task(0), task(1));
+        assertThat(news.takeDue(now)).isEmpty();
+        changeState(1, TaskState.RUNNING);
+        assertThat(news.takeDue(now.plusMillis(1))).containsExactly(task(0), task(1));
     }
 
     @Test
-    void noBurstIsLongerThanASixthOfASecondNorShorterThanATwentyFifth() {
+    void theBatchDelayIsBetween40And160Milliseconds() {
         prepare(1_000);
-        becomes(0, TaskState.RUNNING);
-        assertThat(untilTold()).isEqualTo(Duration.ofMillis(160));
+        changeState(0, TaskState.RUNNING);
+        assertThat(delayUntilReport()).isEqualTo(Duration.ofMillis(160));
         for (int number = 1; number < 999; number++) {
-            becomes(number, TaskState.RUNNING);
+            changeState(number, TaskState.RUNNING);
         }
-        assertThat(untilTold()).isEqualTo(Duration.ofMillis(40));
+        assertThat(delayUntilReport()).isEqualTo(Duration.ofMillis(40));
     }
 
     @Test
-    void anEndWaitsForNoStartAndTakesTheRestAlong() {
+    void anExitFlushesTheBatchAfterTheMinimumDelay() {
         prepare(50);
-        becomes(0, TaskState.RUNNING);
-        becomes(1, TaskState.FAILED);
-        assertThat(untilTold()).isEqualTo(Duration.ofMillis(40));
-        assertThat(news.take(now.plusMillis(40))).containsExactly(task(0), task(1));
+        changeState(0, TaskState.RUNNING);
+        changeState(1, TaskState.FAILED);
+        assertThat(delayUntilReport()).isEqualTo(Duration.ofMillis(40));
+        assertThat(news.takeDue(now.plusMillis(40))).containsExactly(task(0), task(1));
     }
 
     @Test
-    void whatEndedBeforeItsStartWasToldOfIsAsUrgentAsAnEnd() {
+    void aLateStartDoesNotDelayTheReportOfAnExit() {
         prepare(50);
-        becomes(0, TaskState.FAILED);
-        becomes(0, TaskState.RUNNING);
-        assertThat(untilTold()).isEqualTo(Duration.ofMillis(40));
+        changeState(0, TaskState.FAILED);
+        changeState(0, TaskState.RUNNING);
+        assertThat(delayUntilReport()).isEqualTo(Duration.ofMillis(40));
     }
 
     @Test
-    void tasksThatAreGoneMakeNobodyWait() {
+    void removedTasksDoNotExtendTheBatchDelay() {
         prepare(50);
         for (int number = 1; number < 50; number++) {
             news.remove(task(number));
         }
-        becomes(0, TaskState.RUNNING);
-        assertThat(untilTold()).isEqualTo(Duration.ofMillis(40));
+        changeState(0, TaskState.RUNNING);
+        assertThat(delayUntilReport()).isEqualTo(Duration.ofMillis(40));
     }
 
     @Test
-    void afterAPauseNothingWaitsHoweverManyAreOnTheirWay() {
+    void theFirstChangeAfterAnIdlePeriodIsReportedImmediately() {
         prepare(50);
         now = now.plusSeconds(1);
         List<Id<Task>> told = new ArrayList<>();
-        becomes(7, TaskState.RUNNING);
-        told.addAll(news.take(now));
+        changeState(7, TaskState.RUNNING);
+        told.addAll(news.takeDue(now));
         assertThat(told).containsExactly(task(7));
     }
 }

@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Test;
 
 class ReportTest {
     @Test
-    void aNodeCannotSendCommandsToAUsersTerminal() {
+    void terminalEscapeCharactersInAnErrorAreReplaced() {
         TaskStatus status = TaskStatus.of(Instant.EPOCH, TaskState.FAILED, "started")
-                .because(TaskStatus.Reason.OTHER, "no\u001b[1m\nroom");
+                .withError(TaskStatus.Reason.OTHER, "no\u001b[1m\nroom");
 
         assertThat(new Report(new Id<>("task"), status).status().err()).isEqualTo("no?[1m\nroom");
     }

@@ -22,10 +22,10 @@ class SharedListTest {
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(ints = {1, 2, 3, 4})
-    void anyTwoVersionsDifferAsPlainListsDo(int seed) {
+    void theDiffOfAnyTwoVersionsMatchesThatOfPlainLists(int seed) {
         Random chance = new Random(seed);
         NavigableMap<String, Entry> model = new TreeMap<>();
-        PagedList<Entry> pages = PagedList.by(Entry::key);
+        PagedList<Entry> pages = PagedList.empty(Entry::key);
         List<List<Entry>> shared = new ArrayList<>();
         List<List<Entry>> plain = new ArrayList<>();
         for (int round = 0; round < 150; round++) {
@@ -37,7 +37,7 @@ class SharedListTest {
                 changes.put(key, shrinks ? Optional.empty() : Optional.of(drawn));
             }
             changes.forEach((key, next) -> model.compute(key, (_, _) -> next.orElse(null)));
-            pages = pages.with(changes);
+            pages = pages.withChanges(changes);
             shared.add(new SharedList<>(pages, ODD));
             plain.add(model.values().stream()
                     .flatMap(entry -> ODD.apply(entry).stream())
@@ -59,7 +59,7 @@ class SharedListTest {
         for (int i = 0; i < 10_000; i++) {
             all.put("key" + i, Optional.of(new Entry("key" + i, 1)));
         }
-        PagedList<Entry> before = PagedList.by(Entry::key).with(all);
+        PagedList<Entry> before = PagedList.empty(Entry::key).withChanges(all);
         all.clear();
         all.put("key5000", Optional.empty());
         AtomicInteger reads = new AtomicInteger();
@@ -69,7 +69,7 @@ class SharedListTest {
         };
 
         var difference = Difference.between(
-                new SharedList<>(before, counting), new SharedList<>(before.with(all), counting), Entry::key);
+                new SharedList<>(before, counting), new SharedList<>(before.withChanges(all), counting), Entry::key);
 
         assertThat(difference.gone()).containsExactly("key5000");
         assertThat(reads).hasValue(1);

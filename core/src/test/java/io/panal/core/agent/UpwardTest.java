@@ -30,16 +30,16 @@ class UpwardTest {
                 "{\"Unheard\":{}}",
                 "[]"
             })
-    void aNodeThatLeavesOutWhatIsNeededIsNotUnderstood(String said) {
+    void aMessageWithoutRequiredFieldsIsMalformed(String said) {
         byte[] message = said.getBytes(StandardCharsets.UTF_8);
 
         assertThatThrownBy(() -> Codec.JSON.read(message, Upward.class)).isInstanceOf(Codec.Malformed.class);
     }
 
     @Test
-    void aReportsTextsAreCutBeforeTheyFillTheLog() {
+    void longTextsInAReportAreTruncated() {
         TaskStatus status = TaskStatus.of(Instant.EPOCH, TaskState.FAILED, "m".repeat(2_000_000))
-                .because(TaskStatus.Reason.OTHER, "e".repeat(2_000_000));
+                .withError(TaskStatus.Reason.OTHER, "e".repeat(2_000_000));
 
         Report report = new Report(new Id<>("t"), status);
 
@@ -48,11 +48,11 @@ class UpwardTest {
     }
 
     @Test
-    void aReportFitsTheLogWhateverItSaysOfItsContainerAndPorts() {
+    void aReportsContainerAndPortFieldsAreLimitedInSize() {
         TaskStatus running = TaskStatus.of(Instant.EPOCH, TaskState.RUNNING, "started");
-        TaskStatus ofContainer = running.inContainer(new TaskStatus.ContainerStatus("c".repeat(2_000_000), 1, 0));
+        TaskStatus ofContainer = running.withContainer(new TaskStatus.ContainerStatus("c".repeat(2_000_000), 1, 0));
         var port = new PortConfig("p".repeat(1_000), PortConfig.Protocol.TCP, 80, 80, PortConfig.PublishMode.HOST);
-        TaskStatus ofPorts = running.publishing(Collections.nCopies(2_000, port));
+        TaskStatus ofPorts = running.withPorts(Collections.nCopies(2_000, port));
 
         assertThat(Codec.BINARY.write(new Report(new Id<>("t"), ofContainer))).hasSizeLessThan(5_000);
         assertThatThrownBy(() -> new Report(new Id<>("t"), ofPorts)).hasMessageContaining("more ports");

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class VolumeCustodyTest {
-    private static VolumeOrder.Role role(String text) {
+    private static VolumeOrder.Role parseRole(String text) {
         List<String> words = List.of(text.split(" "));
         return switch (words.getFirst()) {
             case "hold" -> new VolumeOrder.Hold();
@@ -62,7 +62,7 @@ class VolumeCustodyTest {
             release         | FILLED  | 0 | -       | RELEASED
             release         | FILLED  | 4 | -       | RELEASED
             """)
-    void onlyACopyOfThePresentEpochIsUsedAndNoOtherIsDeleted(
+    void onlyACopyOfTheCurrentEpochIsUsedAndOtherCopiesAreNotDeleted(
             String order, Volume.Content content, long epoch, String mark, VolumeCustody.Step step) {
         var held = new VolumeCustody.LocalState(
                 content,
@@ -72,7 +72,7 @@ class VolumeCustodyTest {
                 mark.equals("removed"),
                 mark.equals("vanished"));
 
-        assertThat(VolumeCustody.next(new VolumeOrder(new Id<>("id"), "rows", Map.of(), 3, role(order)), held))
+        assertThat(VolumeCustody.next(new VolumeOrder(new Id<>("id"), "rows", Map.of(), 3, parseRole(order)), held))
                 .isEqualTo(step);
     }
 }

@@ -22,27 +22,27 @@ import tools.jackson.databind.node.ObjectNode;
 class ClusterApiTest {
     private final ClusterApi api = new ClusterApi(() -> "freshfreshfreshfreshfresh", new FakeKeys());
 
-    private ApiResult ask(String method, String target, String body) {
+    private ApiResult send(String method, String target, String body) {
         int mark = target.indexOf('?');
         String path = mark < 0 ? target : target.substring(0, mark);
         String query = mark < 0 ? "" : target.substring(mark + 1);
         ApiResult result =
                 api.handle(new ApiRequest(method, path, Query.parse(query), body, ""), Swarm.view(), Swarm.STANDING);
-        return result instanceof ApiResult.StreamedList listed ? listed.collected() : result;
+        return result instanceof ApiResult.StreamedList listed ? listed.collect() : result;
     }
 
     private JsonNode get(String target) {
-        HttpResult answered = (HttpResult) ask("GET", target, "");
+        HttpResult answered = (HttpResult) send("GET", target, "");
         assertThat(answered.status()).as(target).isEqualTo(200);
         return answered.body().orElseThrow();
     }
 
-    private static List<String> texts(JsonNode list, String key) {
+    private static List<String> fieldValues(JsonNode list, String key) {
         return list.valueStream().map(node -> node.path(key).asString()).toList();
     }
 
     @Test
-    void aServiceComesBackAsItWasSentWithThreeGapsFilled() {
+    void inspectReturnsTheSubmittedSpecWithThreeDefaultsAdded() {
         assertThat(get("/services/web?insertDefaults=false").path("Spec").toString())
                 .isEqualTo("""
                         {"Name":"web","Labels":{"a":"b"},"TaskTemplate":{"ContainerSpec":{"Image":"reg:5000/web:1",\
@@ -55,23 +55,23 @@ class ClusterApiTest {
     /// Some tools send the spec, others the spec's fields together with all the rest.
     @ParameterizedTest
     @ValueSource(strings = {"/services/web", "/nodes/docker-swarm-worker-1", "/swarm"})
-    void whatInspectReturnsCanBeSentBack(String path) {
+    void anInspectResponseIsAcceptedAsAnUpdate(String path) {
         JsonNode shown = get(path + "?insertDefaults=true");
         JsonNode mixed = ((ObjectNode) shown.deepCopy()).setAll((ObjectNode) shown.path("Spec"));
         String target = path + "/update?version=1";
 
-        var plain = (ApiResult.Submit) ask("POST", target, shown.path("Spec").toString());
+        var plain = (ApiResult.Submit) send("POST", target, shown.path("Spec").toString());
 
-        assertThat(((ApiResult.Submit) ask("POST", target, mixed.toString())).command())
+        assertThat(((ApiResult.Submit) send("POST", target, mixed.toString())).command())
                 .isEqualTo(plain.command());
     }
 
     @Test
     void aMisspeltOptionOfAnOverlayGetsAWarning() {
-        var submit = (ApiResult.Submit) ask("POST", "/networks/create", """
+        var submit = (ApiResult.Submit) send("POST", "/networks/create", """
                 {"Name":"n","Driver":"overlay","Options":{"com.docker.network.driver.mtuu":"1400"}}""");
 
-        assertThat(submit.outcome(new Response.Done("id", 1, List.of()))
+        assertThat(submit.toHttpResult(new Response.Done("id", 1, List.of()))
                         .body()
                         .orElseThrow()
                         .toString())
@@ -87,7 +87,7 @@ class ClusterApiTest {
     void anOptionOfAnOverlayThatOnlyDockerHonoursIsRefused(String options) {
         String body = "{'Name':'n','Driver':'overlay',%s}".formatted(options).replace('\'', '"');
 
-        var answered = (HttpResult) ask("POST", "/networks/create", body);
+        var answered = (HttpResult) send("POST", "/networks/create", body);
 
         assertThat(answered.status()).isEqualTo(400);
         assertThat(answered.body().orElseThrow().toString()).contains("is not supported");
@@ -106,11 +106,11 @@ class ClusterApiTest {
                 .putObject("DriverOpts");
 
         options.put("colour", "red");
-        var submit = (ApiResult.Submit) ask("POST", target, spec.toString());
+        var submit = (ApiResult.Submit) send("POST", target, spec.toString());
         options.put("com.docker.network.endpoint.sysctls", "net.ipv4.conf.IFNAME.log_martians=1");
-        var refused = (HttpResult) ask("POST", target, spec.toString());
+        var refused = (HttpResult) send("POST", target, spec.toString());
 
-        assertThat(submit.outcome(new Response.Done("id", 1, List.of()))
+        assertThat(submit.toHttpResult(new Response.Done("id", 1, List.of()))
                         .body()
                         .orElseThrow()
                         .toString())
@@ -119,18 +119,18 @@ class ClusterApiTest {
     }
 
     @Test
-    void aJobTakesTheDefaultsThatInspectAdds() {
+    void aJobAcceptsTheDefaultsThatInspectAdds() {
         var spec = (ObjectNode) get("/services/web?insertDefaults=true").path("Spec");
         spec.putObject("Mode").putObject("GlobalJob");
 
-        var submit = (ApiResult.Submit) ask("POST", "/services/create", spec.toString());
+        var submit = (ApiResult.Submit) send("POST", "/services/create", spec.toString());
 
         assertThat(((Command.CreateService) submit.command()).spec().updateConfig())
                 .isEmpty();
     }
 
     @Test
-    void insertDefaultsSaysWhatTheGapsMean() {
+    void insertDefaultsFillsUnsetFields() {
         JsonNode spec = get("/services/web?insertDefaults=true").path("Spec");
 
         assertThat(spec.path("TaskTemplate").path("RestartPolicy").toString())
@@ -146,7 +146,7 @@ class ClusterApiTest {
     }
 
     @Test
-    void whatIsFilledInStandsWhereDockerWritesIt() {
+    void insertedDefaultsAreInDockersFieldOrder() {
         JsonNode spec = get("/services/web?insertDefaults=true").path("Spec");
 
         assertThat(spec.propertyNames())
@@ -159,8 +159,8 @@ class ClusterApiTest {
     }
 
     @Test
-    void namesAreResolvedToOneAddressUnlessTheSpecSaysOtherwise() {
-        Submit submit = (Submit) ask(
+    void theEndpointModeDefaultsToVip() {
+        Submit submit = (Submit) send(
                 "POST",
                 "/services/create",
                 Swarm.SPEC.replace("\"web\"", "\"open\"").replace("\"Mode\": \"vip\"", "\"Ports\": []"));
@@ -183,8 +183,8 @@ class ClusterApiTest {
             {"TotalCompletions":5}                       | {"MaxConcurrent":1,"TotalCompletions":5}
             {"MaxConcurrent":null,"TotalCompletions":3}  | {"MaxConcurrent":1,"TotalCompletions":3}
             """)
-    void aJobAlwaysHasBothItsNumbers(String sent, String read) {
-        var submit = (Submit) ask(
+    void aJobAlwaysHasMaxConcurrentAndTotalCompletions(String sent, String read) {
+        var submit = (Submit) send(
                 "POST",
                 "/services/create",
                 Swarm.SPEC.replace("\"web\"", "\"job\"").replace("\"Replicated\": {}", "\"ReplicatedJob\": " + sent));
@@ -202,11 +202,11 @@ class ClusterApiTest {
                 .isEqualTo("reg:5000/web:1");
         assertThat(task.path("Status").path("State").asString()).isEqualTo("running");
         assertThat(task.path("Status").path("PortStatus").toString()).isEqualTo("{}");
-        assertThat(texts(get("/tasks"), "Slot")).hasSize(2);
+        assertThat(fieldValues(get("/tasks"), "Slot")).hasSize(2);
     }
 
     @Test
-    void eachNodeSaysWhetherItHasRoomForOneMoreTask() {
+    void theNodeListOfAServiceShowsWhetherAnotherTaskFits() {
         assertThat(get("/panal/services/web/nodes").toString())
                 .isEqualTo("[{\"ID\":\"%s\",\"Hostname\":\"docker-swarm-manager-1\",\"Reason\":\"\"},"
                                 .formatted(Swarm.MANAGER)
@@ -216,16 +216,16 @@ class ClusterApiTest {
 
     @Test
     void aSecretNeverShowsItsData() {
-        var created = (Submit) ask("POST", "/secrets/create", "{\"Name\": \"s\", \"Data\": \"aGk=\"}");
+        var created = (Submit) send("POST", "/secrets/create", "{\"Name\": \"s\", \"Data\": \"aGk=\"}");
 
         assertThat(created.command()).isInstanceOf(Command.CreateSecret.class);
-        assertThat(created.outcome(new Response.Done("id", 1, List.of())))
+        assertThat(created.toHttpResult(new Response.Done("id", 1, List.of())))
                 .isEqualTo(HttpResult.json(201, Codec.JSON.parse("{\"ID\":\"id\"}".getBytes(StandardCharsets.UTF_8))));
     }
 
     @Test
     void rotatingATokenKeepsTheDigest() {
-        var submit = (Submit) ask("POST", "/swarm/update?version=1&rotateWorkerToken=true", "{}");
+        var submit = (Submit) send("POST", "/swarm/update?version=1&rotateWorkerToken=true", "{}");
 
         var command = (Command.UpdateCluster) submit.command();
         assertThat(command.fresh().tokens().worker()).isEqualTo("SWMTKN-1-digest-freshfreshfreshfreshfresh");
@@ -234,8 +234,8 @@ class ClusterApiTest {
     }
 
     @Test
-    void networksMayBeCalledByName() {
-        var submit = (Submit) ask(
+    void networksMayBeReferencedByName() {
+        var submit = (Submit) send(
                 "POST",
                 "/services/create",
                 Swarm.SPEC
@@ -263,9 +263,9 @@ class ClusterApiTest {
             /nodes    | {"role":{"manager":true}}                                        | 4t8t0u62f0ss68jjh81hqh1xn
             /nodes    | {"name":{"docker-swarm-w":true},"label":{"zone=a":true},"membership":{"accepted":true}} | uu5fsn7v0stccbljqk1zxzj2y
             """)
-    void filters(String path, String filters, String ids) {
+    void listEndpointsApplyFilters(String path, String filters, String ids) {
         String encoded = filters.replace("%", "%25").replace("+", "%2B").replace("&", "%26");
-        assertThat(String.join(" ", texts(get(path + "?filters=" + encoded), "ID")))
+        assertThat(String.join(" ", fieldValues(get(path + "?filters=" + encoded), "ID")))
                 .isEqualTo(ids == null ? "" : ids);
     }
 
@@ -303,8 +303,8 @@ class ClusterApiTest {
             POST   | /swarm/update?version=1                     | {"Name":"reimu"} | 400 | rpc error: code = InvalidArgument desc = swarm spec must be named "default"
             POST   | /swarm/update?version=1                     | {"CAConfig":{"NodeCertExpiry":600000000000}} | 400 | rpc error: code = InvalidArgument desc = minimum certificate expiry time is: 1h0m0s
             """)
-    void refusesInDockersWords(String method, String target, String body, int status, String message) {
-        HttpResult answered = (HttpResult) ask(method, target, body == null ? "" : body);
+    void rejectsRequestsWithDockersMessages(String method, String target, String body, int status, String message) {
+        HttpResult answered = (HttpResult) send(method, target, body == null ? "" : body);
 
         assertThat(answered.body().orElseThrow().path("message").asString()).isEqualTo(message);
         assertThat(answered.status()).isEqualTo(status);
@@ -351,7 +351,7 @@ class ClusterApiTest {
     }
 
     private void assertSpecRefused(String part, String replacement, int status, String message) {
-        HttpResult answered = (HttpResult) ask("POST", "/services/create", Swarm.SPEC.replace(part, replacement));
+        HttpResult answered = (HttpResult) send("POST", "/services/create", Swarm.SPEC.replace(part, replacement));
 
         assertThat(answered.body().orElseThrow().path("message").asString()).isEqualTo(message);
         assertThat(answered.status()).isEqualTo(status);
@@ -366,29 +366,29 @@ class ClusterApiTest {
             "Init": false      | "Image": {"a": 1}           | object into Go struct field ContainerSpec.TaskTemplate.ContainerSpec.Image of type string
             "Init": false      | "TTY": "very"               | string into Go struct field ContainerSpec.TaskTemplate.ContainerSpec.TTY of type bool
             """)
-    void saysWhatBelongsWhere(String part, String replacement, String message) {
+    void aTypeMismatchIsReportedWithTheFieldAndType(String part, String replacement, String message) {
         assertSpecRefused(part, replacement, 400, "json: cannot unmarshal " + message);
     }
 
     @Test
-    void saysWhyABodyIsNoJson() {
-        assertThat(ask("POST", "/services/create", "{} {}"))
-                .isEqualTo(HttpResult.refused(400, "unexpected content after JSON"));
-        assertThat(ask("POST", "/services/create", "\u0001"))
-                .isEqualTo(HttpResult.refused(400, "invalid character '\\x01' looking for beginning of value"));
-        assertThat(ask("POST", "/services/create", " "))
-                .isEqualTo(HttpResult.refused(400, "got EOF while reading request body"));
+    void malformedJsonIsRejectedWithTheReason() {
+        assertThat(send("POST", "/services/create", "{} {}"))
+                .isEqualTo(HttpResult.error(400, "unexpected content after JSON"));
+        assertThat(send("POST", "/services/create", "\u0001"))
+                .isEqualTo(HttpResult.error(400, "invalid character '\\x01' looking for beginning of value"));
+        assertThat(send("POST", "/services/create", " "))
+                .isEqualTo(HttpResult.error(400, "got EOF while reading request body"));
     }
 
     @Test
-    void onlyAManagerAnswersForTheCluster() {
+    void onlyAManagerServesClusterRequests() {
         ApiRequest nodes = ApiRequest.get("/nodes", "");
-        assertThat(api.handle(nodes, Swarm.base(), new SwarmStanding.Outside()))
-                .isEqualTo(HttpResult.refused(
+        assertThat(api.handle(nodes, Swarm.viewWithoutService(), new SwarmStanding.Outside()))
+                .isEqualTo(HttpResult.error(
                         503,
                         "This node is not a swarm manager. Use \"docker swarm init\" or \"docker swarm join\" "
                                 + "to connect this node to swarm and try again."));
-        assertThat(api.handle(ApiRequest.get("/containers/json", ""), Swarm.base(), new SwarmStanding.Worker()))
+        assertThat(api.handle(ApiRequest.get("/containers/json", ""), Swarm.viewWithoutService(), new SwarmStanding.Worker()))
                 .isEqualTo(new ApiResult.ForHost());
         assertThat(api.handle(ApiRequest.get("/services/web/logs", ""), Swarm.view(), Swarm.STANDING))
                 .isEqualTo(new ApiResult.ForHost());

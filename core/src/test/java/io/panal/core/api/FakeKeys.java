@@ -8,7 +8,7 @@ import java.util.List;
 /// Creates readable texts instead of keys.
 public final class FakeKeys implements KeyMaker {
     @Override
-    public Cluster.Rotation rotation(
+    public Cluster.Rotation prepareRotation(
             Cluster.RootCa present, String certificate, String key, List<ExternalCa> externals) {
         String next = certificate.isEmpty() ? "after " + present.caCertificate() : certificate;
         return new Cluster.Rotation(

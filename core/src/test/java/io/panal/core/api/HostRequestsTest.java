@@ -43,12 +43,12 @@ class HostRequestsTest {
             'DriverOpts':null,'GwPriority':0,'NetworkID':'','EndpointID':'','Gateway':'','IPAddress':'','IPPrefixLen':0,
             'IPv6Gateway':'','GlobalIPv6Address':'','GlobalIPv6PrefixLen':0,'DNSNames':null}}}}""";
 
-    private static HostRequests.ParsedBody<CreateContainer> creation(String body, int minor) {
-        return HostRequests.creation(body.replace('\'', '"'), minor);
+    private static HostRequests.ParsedBody<CreateContainer> parseCreateRequest(String body, int minor) {
+        return HostRequests.readContainerCreate(body.replace('\'', '"'), minor);
     }
 
-    private static CreateContainer creation(String body) {
-        return creation(body, NEWEST).body();
+    private static CreateContainer parseCreateRequest(String body) {
+        return parseCreateRequest(body, NEWEST).body();
     }
 
     private static <T extends Record> T read(String body, Class<T> type) {
@@ -62,16 +62,16 @@ class HostRequestsTest {
                 "{'HostConfig':{'ReadonlyRootfs':true},'hostconfig':{'capdrop':['ALL']}}",
                 "{'HostConfig':{'ReadonlyRootfs':true,'readonlyrootfs':null,'CapDrop':['ALL']}}"
             })
-    void aRepeatedFieldLiftsNoLimitOfTheFirst(String body) {
-        HostConfig read = creation(body).hostConfig();
+    void aDuplicateFieldDoesNotDropEarlierRestrictions(String body) {
+        HostConfig read = parseCreateRequest(body).hostConfig();
 
         assertThat(read.files().readonlyRootfs()).isTrue();
         assertThat(read.rights().capDrop()).containsExactly("ALL");
     }
 
     @Test
-    void whatClientsSendUnaskedIsTaken() {
-        HostRequests.ParsedBody<CreateContainer> read = creation(OF_DOCKER_RUN, NEWEST);
+    void defaultFieldsOfClientsAreAcceptedWithoutWarnings() {
+        HostRequests.ParsedBody<CreateContainer> read = parseCreateRequest(OF_DOCKER_RUN, NEWEST);
 
         assertThat(read.warnings()).isEmpty();
         assertThat(read.body().config().command().cmd()).containsExactly("true");
@@ -91,8 +91,8 @@ class HostRequestsTest {
                 "{'HostConfig':{'Isolation':'hyperv'}} | --isolation hyperv is not supported",
                 "{'HostConfig':{'CpuRealtimePeriod':1000}} | --cpu-rt-period 1000 is not supported",
             })
-    void whatCannotBeHadIsRefusedByItsOption(String body, String text) {
-        assertThatThrownBy(() -> creation(body)).hasMessageContaining(text);
+    void anUnsupportedOptionIsRejectedByName(String body, String text) {
+        assertThatThrownBy(() -> parseCreateRequest(body)).hasMessageContaining(text);
     }
 
     @ParameterizedTest
@@ -107,8 +107,8 @@ class HostRequestsTest {
                 "{'hostConfig':{'restartPolicy':{'names':'always'}}} | HostConfig.RestartPolicy.names is ignored",
                 "{'NetworkingConfig':{'EndpointsConfig':{'a':{'Speed':1},'b':{'Speed':2}}}} | NetworkingConfig.EndpointsConfig.Speed is ignored",
             })
-    void whatDockerPassesOverGetsAWarningAndHasNoEffect(String body, String text) {
-        HostRequests.ParsedBody<CreateContainer> read = creation(body, NEWEST);
+    void aFieldThatDockerIgnoresGetsAWarningAndHasNoEffect(String body, String text) {
+        HostRequests.ParsedBody<CreateContainer> read = parseCreateRequest(body, NEWEST);
 
         assertThat(read.warnings()).singleElement().asString().startsWith(text);
         assertThat(read.body().hostConfig().names().dns()).isEmpty();
@@ -117,7 +117,7 @@ class HostRequestsTest {
 
     @Test
     void nullStandsForANetworkWithoutSettings() {
-        assertThat(creation("{'NetworkingConfig':{'EndpointsConfig':{'a':null}}}", 43)
+        assertThat(parseCreateRequest("{'NetworkingConfig':{'EndpointsConfig':{'a':null}}}", 43)
                         .body()
                         .networkingConfig()
                         .endpointsConfig())
@@ -135,13 +135,13 @@ class HostRequestsTest {
                 "{'HostConfig':{'Memory':5.5}} | number 5.5 into Go struct field CreateRequest.HostConfig.Memory of type int64",
                 "{'HostConfig':{'RestartPolicy':'always'}} | string into Go struct field CreateRequest.HostConfig.RestartPolicy of type container.RestartPolicy",
             })
-    void aValueOfAnotherTypeIsRefusedInDockersWords(String body, String text) {
-        assertThatThrownBy(() -> creation(body)).hasMessage("invalid JSON: json: cannot unmarshal " + text);
+    void aValueOfTheWrongTypeIsRejectedWithDockersMessage(String body, String text) {
+        assertThatThrownBy(() -> parseCreateRequest(body)).hasMessage("invalid JSON: json: cannot unmarshal " + text);
     }
 
     @Test
-    void aNameCountsWhateverItsCapitalsAre() {
-        CreateContainer body = creation("""
+    void fieldNamesAreCaseInsensitive() {
+        CreateContainer body = parseCreateRequest("""
                 {'env':['A=1'],'healthcheck':{'test':['NONE']},'hostconfig':{'privileged':true,'Restartpolicy':{'name':'always'},
                 'logConfig':{'type':'none'},'portBindings':{'80/tcp':[{'hostPort':'8080'}]}}}""");
 
@@ -155,17 +155,17 @@ class HostRequestsTest {
     }
 
     @Test
-    void oneWordStandsForAListOfItWhereDockerTakesIt() {
-        CreateContainer body = creation("{'Cmd':'id','HostConfig':{'CapAdd':'NET_ADMIN'}}");
+    void aStringIsAcceptedAsAListWhereDockerAllowsIt() {
+        CreateContainer body = parseCreateRequest("{'Cmd':'id','HostConfig':{'CapAdd':'NET_ADMIN'}}");
 
         assertThat(body.config().command().cmd()).containsExactly("id");
         assertThat(body.hostConfig().rights().capAdd()).containsExactly("NET_ADMIN");
-        assertThatThrownBy(() -> creation("{'Env':'A=1'}")).hasMessageContaining("of type []string");
+        assertThatThrownBy(() -> parseCreateRequest("{'Env':'A=1'}")).hasMessageContaining("of type []string");
     }
 
     @Test
-    void whatDockerTakesAndNoLinuxHasIsLeftOutAndTold() {
-        assertThat(creation("{'HostConfig':{'KernelMemory':67108864,'CpuPercent':50}}", NEWEST)
+    void optionsThatLinuxLacksAreIgnoredWithAWarning() {
+        assertThat(parseCreateRequest("{'HostConfig':{'KernelMemory':67108864,'CpuPercent':50}}", NEWEST)
                         .warnings())
                 .containsExactly(
                         "--kernel-memory is ignored: current kernels have no such limit.",
@@ -173,24 +173,24 @@ class HostRequestsTest {
     }
 
     @Test
-    void whatClientsNoteInABodyForThemselvesIsTaken() {
+    void clientInternalFieldsAreAccepted() {
         assertThatCode(() -> {
                     read("{'containerId':'4f1c','Cmd':['id'],'AttachStdout':true}", CreateExecution.class);
-                    creation("{'name':'web','platform':'linux/amd64','Image':'busy:1'}");
+                    parseCreateRequest("{'name':'web','platform':'linux/amd64','Image':'busy:1'}");
                 })
                 .doesNotThrowAnyException();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"null", "''", "0", "false", "[]", "{}", "{'Size':0}"})
-    void aFieldThatSaysNothingNeedNotBeKnown(String value) {
-        assertThat(creation("{'HostConfig':{'OfTomorrow':%s}}".formatted(value), NEWEST)
+    void anUnknownFieldWithAZeroValueGetsNoWarning(String value) {
+        assertThat(parseCreateRequest("{'HostConfig':{'OfTomorrow':%s}}".formatted(value), NEWEST)
                         .warnings())
                 .isEmpty();
     }
 
     @Test
-    void anUpdateWarnsOfWhatOnlyACreationCanSet() {
+    void anUpdateWarnsAboutCreateOnlyOptions() {
         assertThat(HostRequests.read("{\"devices\":[{\"PathOnHost\":\"/dev/null\"}]}", UpdateContainer.class)
                         .warnings())
                 .containsExactly("--device is ignored: it cannot be changed after the container was created.");
@@ -201,21 +201,21 @@ class HostRequestsTest {
     }
 
     @Test
-    void anEmptyBodySaysNothingButOfAContainer() {
+    void anEmptyBodyIsAcceptedExceptForContainerCreation() {
         assertThat(read("", CreateVolume.class).name()).isEmpty();
         assertThat(read("null", ConnectContainer.class).endpointConfig()).isEmpty();
-        assertThatThrownBy(() -> creation("")).hasMessage("invalid JSON: got EOF while reading request body");
-        assertThatThrownBy(() -> creation("{'Image'")).hasMessageStartingWith("invalid JSON: ");
+        assertThatThrownBy(() -> parseCreateRequest("")).hasMessage("invalid JSON: got EOF while reading request body");
+        assertThatThrownBy(() -> parseCreateRequest("{'Image'")).hasMessageStartingWith("invalid JSON: ");
     }
 
     @Test
-    void anOlderClientGetsWhatItsVersionHad() {
+    void anOlderClientGetsTheBehaviourOfItsApiVersion() {
         String body = """
                 {'Healthcheck':{'StartInterval':5000000000},'HostConfig':{'AutoRemove':true,'Mounts':[
                 {'Type':'bind','Target':'/a','ReadOnly':true,'BindOptions':{'CreateMountpoint':true},'VolumeOptions':{'NoCopy':true}}]},
                 'NetworkingConfig':{'EndpointsConfig':{'a':{'MacAddress':'02:42:ac:11:00:02'}}}}""";
 
-        CreateContainer old = creation(body, 24).body();
+        CreateContainer old = parseCreateRequest(body, 24).body();
 
         var mount = old.hostConfig().files().mounts().getFirst();
         assertThat(old.hostConfig().autoRemove()).isFalse();
@@ -225,33 +225,33 @@ class HostRequestsTest {
         assertThat(mount.bindOptions().orElseThrow().readOnlyNonRecursive()).isTrue();
         assertThat(old.networkingConfig().endpointsConfig().get("a").macAddress())
                 .isEmpty();
-        assertThatThrownBy(() -> creation(body))
+        assertThatThrownBy(() -> parseCreateRequest(body))
                 .hasMessage("VolumeOptions must not be specified on mount type \"bind\"");
     }
 
     @Test
-    void whatIsKeptOfAHostConfigIsReadAsItWas() {
-        var asked = creation("""
+    void aHostConfigSurvivesASerializationRoundTrip() {
+        var asked = parseCreateRequest("""
                 {'Image':'a','HostConfig':{'MaskedPaths':[],'PidsLimit':5,'Init':false,'Memory':7000000,'Dns':['1.1.1.1'],
                 'Devices':[{'PathOnHost':'/dev/null'}],'Tmpfs':{'/t':''}}}""").hostConfig();
         var tree = Codec.JSON.tree(asked);
 
-        assertThat(HostRequests.part(tree, HostConfig.class)).isEqualTo(asked);
+        assertThat(HostRequests.readTrustedPart(tree, HostConfig.class)).isEqualTo(asked);
         assertThat(List.copyOf(tree.propertyNames()))
                 .containsExactlyInAnyOrder("MaskedPaths", "PidsLimit", "Init", "Memory", "Dns", "Devices", "Tmpfs");
     }
 
     @Test
-    void imagesAreMountedAndWaysOutChosenSince148() {
+    void imageMountsAndGatewayPriorityRequireApi148() {
         String mount = "{'Image':'a','HostConfig':{'Mounts':[{'Type':'image','Source':'b','Target':'/c'}]}}";
         String way = "{'Image':'a','NetworkingConfig':{'EndpointsConfig':{'n':{'GwPriority':5}}}}";
 
-        assertThat(creation(mount).hostConfig().files().mounts().getFirst().type())
+        assertThat(parseCreateRequest(mount).hostConfig().files().mounts().getFirst().type())
                 .isEqualTo("image");
-        assertThatThrownBy(() -> creation(mount, 47)).hasMessage("Mount type \"Image\" needs API v1.48 or newer");
-        assertThat(creation(way).networkingConfig().endpointsConfig().get("n").gwPriority())
+        assertThatThrownBy(() -> parseCreateRequest(mount, 47)).hasMessage("Mount type \"Image\" needs API v1.48 or newer");
+        assertThat(parseCreateRequest(way).networkingConfig().endpointsConfig().get("n").gwPriority())
                 .isEqualTo(5);
-        assertThat(creation(way, 47)
+        assertThat(parseCreateRequest(way, 47)
                         .body()
                         .networkingConfig()
                         .endpointsConfig()
@@ -261,21 +261,21 @@ class HostRequestsTest {
     }
 
     @Test
-    void clientsAreToldWhatTheNextVersionTakesAway() {
+    void anEmptyPortBindingGetsADeprecationWarningSinceApi152() {
         String body = "{'Image':'a','HostConfig':{'PortBindings':{'80/tcp':[]}}}";
 
-        assertThat(creation(body, 51).warnings()).isEmpty();
-        assertThat(creation(body, 52).warnings()).singleElement().asString().contains("80/tcp");
+        assertThat(parseCreateRequest(body, 51).warnings()).isEmpty();
+        assertThat(parseCreateRequest(body, 52).warnings()).singleElement().asString().contains("80/tcp");
     }
 
     @Test
     void networksMayBeWithoutIpv4Since148() {
-        assertThat(HostRequests.network("{\"Name\":\"a\",\"EnableIPv4\":false}", 47)
+        assertThat(HostRequests.readNetworkCreate("{\"Name\":\"a\",\"EnableIPv4\":false}", 47)
                         .body()
                         .kind()
                         .enableIpv4())
                 .isEmpty();
-        assertThat(HostRequests.network("{\"Name\":\"a\",\"EnableIPv4\":false}", 48)
+        assertThat(HostRequests.readNetworkCreate("{\"Name\":\"a\",\"EnableIPv4\":false}", 48)
                         .body()
                         .kind()
                         .enableIpv4())

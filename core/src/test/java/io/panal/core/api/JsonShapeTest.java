@@ -17,43 +17,43 @@ import tools.jackson.databind.JsonNode;
 
 /// The expected texts are Go's, as dockerd 20.10.24 returns them, except for the names of types.
 class JsonShapeTest {
-    private static JsonNode fit(String body) {
-        return JsonShape.fit(Codec.JSON.parse(body.getBytes(StandardCharsets.UTF_8)), ServiceSpec.class)
+    private static JsonNode normalizeServiceSpec(String body) {
+        return JsonShape.validate(Codec.JSON.parse(body.getBytes(StandardCharsets.UTF_8)), ServiceSpec.class)
                 .tree();
     }
 
     @Test
-    void aNameCountsWhateverItsCapitals() {
+    void fieldNamesAreCaseInsensitive() {
         // The Python SDK writes the mode in lower-case letters.
-        assertThat(fit("{\"name\":\"a\",\"Mode\":{\"replicated\":{\"REPLICAS\":2}}}")
+        assertThat(normalizeServiceSpec("{\"name\":\"a\",\"Mode\":{\"replicated\":{\"REPLICAS\":2}}}")
                         .toString())
                 .isEqualTo("{\"Name\":\"a\",\"Mode\":{\"Replicated\":{\"Replicas\":2}}}");
-        assertThat(fit("{\"tasktemplate\":{\"containerspec\":{\"dnsconfig\":{\"nameservers\":[]}}}}")
+        assertThat(normalizeServiceSpec("{\"tasktemplate\":{\"containerspec\":{\"dnsconfig\":{\"nameservers\":[]}}}}")
                         .toString())
                 .isEqualTo("{\"TaskTemplate\":{\"ContainerSpec\":{\"DNSConfig\":{\"Nameservers\":[]}}}}");
     }
 
     @Test
-    void aUsersOwnWordsKeepTheirCapitals() {
+    void mapKeysKeepTheirCase() {
         String body = "{\"Labels\":{\"name\":\"x\",\"Name\":\"y\"}}";
 
-        assertThat(fit(body).toString()).isEqualTo(body);
+        assertThat(normalizeServiceSpec(body).toString()).isEqualTo(body);
     }
 
     @Test
-    void aServicesUnknownFieldsGetWarningsInTheAnswer() {
+    void aServicesUnknownFieldsGetWarningsInTheResponse() {
         String body = """
                 {"name":"low","Mode":{"mode":"REPLICATED","Replicated":{"Replicas":2}},
                 "TaskTemplate":{"ContainerSpec":{"Image":"web"},"Resources":{"Reservation":{"MemoryBytes":9}}}}""";
         var request = new ApiRequest("POST", "/services/create", Query.parse(""), body, "");
 
         var submit = (ApiResult.Submit)
-                new ClusterApi(() -> "id", new FakeKeys()).handle(request, Swarm.base(), Swarm.STANDING);
+                new ClusterApi(() -> "id", new FakeKeys()).handle(request, Swarm.viewWithoutService(), Swarm.STANDING);
 
         ServiceSpec spec = ((Command.CreateService) submit.command()).spec();
         assertThat(spec.mode()).isEqualTo(new ServiceSpec.Mode.Replicated(Optional.of(2L)));
         assertThat(spec.taskTemplate().resources().orElseThrow().reservations()).isEmpty();
-        assertThat(submit.outcome(new Response.Done("id", 1, List.of()))
+        assertThat(submit.toHttpResult(new Response.Done("id", 1, List.of()))
                         .body()
                         .orElseThrow()
                         .path("Warnings")
@@ -65,9 +65,9 @@ class JsonShapeTest {
     }
 
     @Test
-    void nullSaysNothing() {
-        assertThat(fit("null").toString()).isEqualTo("{}");
-        assertThat(fit("{\"Name\":null,\"Mode\":null}").toString()).isEqualTo("{\"Name\":null,\"Mode\":null}");
+    void nullIsAcceptedAsAnUnsetValue() {
+        assertThat(normalizeServiceSpec("null").toString()).isEqualTo("{}");
+        assertThat(normalizeServiceSpec("{\"Name\":null,\"Mode\":null}").toString()).isEqualTo("{\"Name\":null,\"Mode\":null}");
     }
 
     @ParameterizedTest(name = "{0}: {1}")
@@ -84,17 +84,17 @@ class JsonShapeTest {
             {"Labels":{"a":1}}                            | number into Go struct field ServiceSpec.Labels of type string
             """)
     void refusesAValueOfAnotherType(String body, String message) {
-        assertThatThrownBy(() -> fit(body))
+        assertThatThrownBy(() -> normalizeServiceSpec(body))
                 .isInstanceOfSatisfying(
                         ApiRefusal.class,
                         refusal -> assertThat(refusal.response())
-                                .isEqualTo(ApiResult.HttpResult.refused(400, "json: cannot unmarshal " + message)));
+                                .isEqualTo(ApiResult.HttpResult.error(400, "json: cannot unmarshal " + message)));
     }
 
     @Test
-    void aNumberBelowZeroIsRefusedOnlyWhereTheApiHasNone() {
+    void aNegativeNumberIsAcceptedInASignedField() {
         String body = "{\"UpdateConfig\":{\"Delay\":-1}}";
 
-        assertThat(fit(body).toString()).isEqualTo(body);
+        assertThat(normalizeServiceSpec(body).toString()).isEqualTo(body);
     }
 }

@@ -21,7 +21,7 @@ class ParametersTest {
     }
 
     @Test
-    void whatIsSaidIsReadByItsType() {
+    void eachParameterIsParsedByItsType() {
         BuildParameters.Order order = read(
                 "t=a&t=b&q=1&nocache=0&memory=64&buildargs=%7B%22A%22:%22b%22,%22C%22:null%7D&cachefrom=%5B%22x%22%5D&bogus=1",
                 BuildParameters.Order.class, NEWEST);
@@ -56,14 +56,14 @@ class ParametersTest {
             labels=%7B%22a%22:1%7D | error reading labels: json: cannot unmarshal number into Go value of type string
             cachefrom=x         | error reading cache-from: invalid character 'x' looking for beginning of value
             """)
-    void whatCannotBeReadIsRefusedInDockersWords(String query, String refusal) {
+    void anInvalidValueIsRejectedWithDockersMessage(String query, String refusal) {
         assertThatThrownBy(() -> read(query, BuildParameters.Order.class, NEWEST))
                 .hasMessage(refusal);
     }
 
     @ParameterizedTest(name = "1.{0}: {1}")
     @CsvSource({"47, false", "48, true", "52, true"})
-    void whatAVersionDoesNotHaveIsNotTaken(int minor, boolean taken) {
+    void aParameterOfANewerApiVersionIsIgnored(int minor, boolean taken) {
         var asked = read("platform=" + ARM, ImageParameters.History.class, minor);
 
         assertThat(asked.platform())

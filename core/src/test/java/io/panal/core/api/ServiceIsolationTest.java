@@ -30,7 +30,7 @@ class ServiceIsolationTest {
                 "'Privileges':{'Seccomp':{'Mode':'custom','Profile':'{}'}} | not in base 64",
                 "'Privileges':{'AppArmor':{'Mode':'web'}} | neither default nor disabled",
             })
-    void whatNoNodeCanDoForAServiceIsRefused(String spec, String text) {
+    void unsupportedIsolationOptionsAreRejected(String spec, String text) {
         assertThatThrownBy(() -> check(spec)).hasMessageContaining(text);
     }
 
@@ -42,7 +42,7 @@ class ServiceIsolationTest {
                 "'Privileges':{'SELinuxContext':{'Disable':true},'AppArmor':{'Mode':'disabled'}}",
                 "'Privileges':{'Seccomp':{'Mode':'custom','Profile':'e30='}}"
             })
-    void whatNodesDoIsTaken(String spec) {
+    void supportedIsolationOptionsAreAccepted(String spec) {
         assertThatCode(() -> check(spec)).doesNotThrowAnyException();
     }
 }

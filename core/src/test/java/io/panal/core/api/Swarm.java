@@ -41,30 +41,30 @@ final class Swarm {
     static View view() {
         var api = new ClusterApi(() -> "m2pvvvr5pe89fft5yqj7874at", new FakeKeys());
         var created = (ApiResult.Submit)
-                api.handle(new ApiRequest("POST", "/services/create", Query.parse(""), SPEC, ""), base(), STANDING);
+                api.handle(new ApiRequest("POST", "/services/create", Query.parse(""), SPEC, ""), viewWithoutService(), STANDING);
         var command = (Command.CreateService) created.command();
         var revision = new Id<Revision>("r1");
-        return after(
-                base(),
+        return withObjects(
+                viewWithoutService(),
                 new Revision(
                         revision, Meta.UNSTAMPED, command.id(), command.spec().taskTemplate(), List.of(), ""),
-                Service.created(command.id(), command.spec(), revision, Instant.EPOCH),
+                Service.create(command.id(), command.spec(), revision, Instant.EPOCH),
                 task("lru3iqjhxemd9rzo9x4ajtms7", command.id(), revision, TaskState.RUNNING),
                 task("mjvqf5btmejhh8tfq99sbio8t", command.id(), new Id<>("r0"), TaskState.SHUTDOWN));
     }
 
     private static Task task(String id, Id<Service> service, Id<Revision> revision, TaskState state) {
-        return Task.created(
+        return Task.create(
                         new Id<>(id),
                         new Task.Origin(service, 1, revision, 0),
                         state == TaskState.RUNNING ? TaskState.RUNNING : TaskState.SHUTDOWN,
                         NOW)
                 .assignedTo(WORKER, NOW)
-                .seen(TaskStatus.of(NOW, state, "started"));
+                .withReportedStatus(TaskStatus.of(NOW, state, "started"));
     }
 
-    static View base() {
-        return after(
+    static View viewWithoutService() {
+        return withObjects(
                 View.EMPTY,
                 new Cluster(
                         new Id<>("zqegs45hm7s1qvzfvzszhbghc"),
@@ -79,17 +79,17 @@ final class Swarm {
                                 ""),
                         new Cluster.Addressing(List.of(), 24, 4789),
                         Optional.empty()),
-                Node.admitted(MANAGER, Node.Role.MANAGER, "192.168.66.100")
-                        .registered(description("docker-swarm-manager-1"), "192.168.66.100")
-                        .managingAt("192.168.66.100:2377"),
-                Node.admitted(WORKER, Node.Role.WORKER, "192.168.66.103")
-                        .registered(description("docker-swarm-worker-1"), "192.168.66.103"),
-                Network.created(
+                Node.create(MANAGER, Node.Role.MANAGER, "192.168.66.100")
+                        .markReady(description("docker-swarm-manager-1"), "192.168.66.100")
+                        .withManagerAddress("192.168.66.100:2377"),
+                Node.create(WORKER, Node.Role.WORKER, "192.168.66.103")
+                        .markReady(description("docker-swarm-worker-1"), "192.168.66.103"),
+                Network.create(
                                 new Id<>("p8q0lecq33k3tzoc94ujxxwrr"),
                                 Codec.JSON.read(
                                         "{\"Name\": \"ov1\", \"Driver\": \"overlay\"}".getBytes(StandardCharsets.UTF_8),
                                         Network.NetworkSpec.class))
-                        .allocated(new Network.Allocation(
+                        .withAllocation(new Network.Allocation(
                                 4098, List.of(Network.Subnet.of("10.0.2.0/24", "", "10.0.2.1")))));
     }
 
@@ -103,7 +103,7 @@ final class Swarm {
                 List.of());
     }
 
-    static View after(View view, Stored<?>... objects) {
+    static View withObjects(View view, Stored<?>... objects) {
         return view.after(new Batch(
                 NOW,
                 Arrays.<Stored<?>>stream(objects).<Change>map(Change.Put::new).toList()));

@@ -32,14 +32,14 @@ class CodecTest {
             "EndpointSpec":{"Mode":"vip","Ports":[{"Protocol":"tcp","TargetPort":80,"PublishedPort":8000,"PublishMode":"ingress"}]}}""";
 
     @Test
-    void aSpecComesBackAsItWasSent() {
+    void aSpecSurvivesAJsonRoundTrip() {
         ServiceSpec spec = Codec.JSON.read(bytes(SENT), ServiceSpec.class);
 
         assertThat(Codec.JSON.parse(Codec.JSON.write(spec))).isEqualTo(Codec.JSON.parse(bytes(SENT)));
     }
 
     @Test
-    void theBinaryFormKeepsEverything() {
+    void aCommandSurvivesABinaryRoundTrip() {
         ServiceSpec spec = Codec.JSON.read(bytes(SENT), ServiceSpec.class);
         Command command = new Command.CreateService(new Id<>("abc"), spec, "");
 
@@ -50,14 +50,14 @@ class CodecTest {
     @Test
     void onlyARecordsComponentsAreStored() {
         var origin = new Task.Origin(new Id<>("service"), 1, new Id<>("revision"), 0);
-        Task task = Task.created(new Id<>("task"), origin, TaskState.RUNNING, Instant.EPOCH);
+        Task task = Task.create(new Id<>("task"), origin, TaskState.RUNNING, Instant.EPOCH);
 
         assertThat(Codec.BINARY.parse(Codec.BINARY.write(task)).propertyNames())
                 .containsExactly("ID", "Meta", "Origin", "DesiredState", "Pace", "Status");
     }
 
     @Test
-    void whatIsAbsentOrNullReadsAsEmpty() {
+    void absentAndNullFieldsAreReadAsEmpty() {
         ServiceSpec spec = Codec.JSON.read(
                 bytes(
                         "{\"Name\":null,\"TaskTemplate\":{\"ContainerSpec\":{\"Image\":\"x\",\"Env\":null}},\"Networks\":null}"),
@@ -78,13 +78,13 @@ class CodecTest {
         "2026-11-22T18:58:20Z, 2026-11-22T18:58:20Z",
         "0001-01-01T00:00:00Z, 0001-01-01T00:00:00Z"
     })
-    void aTimeHasNoZerosAtItsEndAsInGo(Instant at, String written) {
+    void aTimestampHasNoTrailingZerosAsInGo(Instant at, String written) {
         assertThat(Codec.JSON.tree(at).asString()).isEqualTo(written);
         assertThat(Codec.JSON.read(Codec.JSON.write(at), Instant.class)).isEqualTo(at);
     }
 
     @Test
-    void aPortWithoutWordsIsTcpThroughTheMesh() {
+    void aPortDefaultsToTcpAndIngress() {
         PortConfig port = Codec.JSON.read(bytes("{\"TargetPort\":80}"), PortConfig.class);
 
         assertThat(port.protocol()).isEqualTo(PortConfig.Protocol.TCP);
@@ -92,7 +92,7 @@ class CodecTest {
     }
 
     @Test
-    void malformedBytesAreToldApartFromBugs() {
+    void malformedInputThrowsADedicatedException() {
         assertThatThrownBy(() -> Codec.JSON.read(bytes("{\"Name\":"), ServiceSpec.class))
                 .isInstanceOf(Codec.Malformed.class);
     }
@@ -103,7 +103,7 @@ class CodecTest {
 
     /// A leader that cannot write a batch stops.
     @Test
-    void halfACharacterIsStoredAsAReplacement() {
+    void anUnpairedSurrogateIsStoredAsTheReplacementCharacter() {
         for (String form : List.of("%s", "a%sb", "x".repeat(9000) + "%s")) {
             for (char half : List.of(Character.MIN_HIGH_SURROGATE, Character.MIN_LOW_SURROGATE)) {
                 byte[] stored = Codec.BINARY.write(List.of(form.formatted(half)));

@@ -20,8 +20,8 @@ class InstantTextsTest {
             Instant moment = Instant.ofEpochSecond(
                     chance.nextLong(-62_167_219_200L, 253_402_300_800L), chance.nextInt(1_000_000_000) / step * step);
 
-            assertThat(InstantTexts.text(moment)).isEqualTo(moment.toString().replaceFirst("(\\.\\d*?)0*Z", "$1Z"));
-            assertThat(InstantTexts.parse(InstantTexts.text(moment))).isEqualTo(moment);
+            assertThat(InstantTexts.format(moment)).isEqualTo(moment.toString().replaceFirst("(\\.\\d*?)0*Z", "$1Z"));
+            assertThat(InstantTexts.parse(InstantTexts.format(moment))).isEqualTo(moment);
         }
     }
 
@@ -34,7 +34,7 @@ class InstantTextsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "2026-02-30T00:00:00Z", "2026-01-01T25:00:00Z", "2026-01-01T00:00:0xZ"})
-    void refusesWhatIsNoTime(String text) {
+    void rejectsInvalidTimestamps(String text) {
         assertThatThrownBy(() -> InstantTexts.parse(text)).isInstanceOf(DateTimeException.class);
     }
 }

@@ -20,7 +20,7 @@ class PackedFilesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "..", "../x", "/x", "d/..", "d/../x", "d//x", "link/x", "link", "missing/x", "a\0b"})
-    void noPathLeadsOutOfTheTreeOrThroughALink(String path) {
+    void aPathThatEscapesTheTreeOrCrossesASymlinkIsRejected(String path) {
         List<Entry> entries = List.of(
                 TOP, entry("d", Kind.DIRECTORY, 0755), entry("link", Kind.LINK, 0777), entry(path, Kind.FILE, 0644));
 
@@ -28,7 +28,7 @@ class PackedFilesTest {
     }
 
     @Test
-    void theTopIsNoLinkAndNoFileSetsItsUser() {
+    void aSymlinkRootAndSetuidFilesAreRejected() {
         assertThatThrownBy(() -> new PackedFiles(List.of(entry("", Kind.LINK, 0777))))
                 .hasMessageContaining("is not allowed");
         assertThatThrownBy(() -> new PackedFiles(List.of(TOP, entry("x", Kind.FILE, 04755))))
@@ -36,8 +36,8 @@ class PackedFilesTest {
     }
 
     @Test
-    void contentThatIsCutOffIsDamaged() {
-        byte[] whole = new PackedFiles(List.of(TOP)).packed();
+    void truncatedContentIsRejected() {
+        byte[] whole = new PackedFiles(List.of(TOP)).serialize();
 
         assertThatThrownBy(() -> PackedFiles.of(Arrays.copyOf(whole, whole.length - 1)))
                 .hasMessageContaining("end too early");

@@ -25,20 +25,20 @@ class ReleaseTest {
 
     private record House(Map<String, Room> rooms) {}
 
-    private static House with(Room room) {
+    private static House houseWith(Room room) {
         return new House(Map.of("one", room));
     }
 
     @Test
-    void aValueNeedsTheNewestReleaseOfWhatItHolds() {
-        assertThat(Release.neededBy(with(new Hall(List.of(new Door("a", Optional.empty(), 0))))))
+    void aValueRequiresTheNewestReleaseAmongItsParts() {
+        assertThat(Release.neededBy(houseWith(new Hall(List.of(new Door("a", Optional.empty(), 0))))))
                 .isEmpty();
-        assertThat(Release.neededBy(with(new Hall(List.of(new Door("a", Optional.empty(), 1))))))
+        assertThat(Release.neededBy(houseWith(new Hall(List.of(new Door("a", Optional.empty(), 1))))))
                 .contains("0.2.0");
-        assertThat(Release.neededBy(with(
+        assertThat(Release.neededBy(houseWith(
                         new Hall(List.of(new Door("a", Optional.of("red"), 1), new Door("b", Optional.empty(), 1))))))
                 .contains("0.3.0");
-        assertThat(Release.neededBy(List.of(with(new Cellar()), with(new Hall(List.of())))))
+        assertThat(Release.neededBy(List.of(houseWith(new Cellar()), houseWith(new Hall(List.of())))))
                 .contains("0.10.0");
     }
 
@@ -56,10 +56,10 @@ class ReleaseTest {
     }
 
     @Test
-    void aNodeStopsAtWhatItWouldMisread() {
-        Release.mustRead("");
-        Release.mustRead(Release.CURRENT);
-        assertThatThrownBy(() -> Release.mustRead("99.0.0"))
+    void dataThatRequiresANewerReleaseIsRejected() {
+        Release.requireAtLeast("");
+        Release.requireAtLeast(Release.CURRENT);
+        assertThatThrownBy(() -> Release.requireAtLeast("99.0.0"))
                 .hasMessageContaining("install 99.0.0 or later on this node");
     }
 }

@@ -40,11 +40,11 @@ class DecisionHistoryTest {
 
     @ParameterizedTest
     @CsvSource({"ROUTINE, shop, 1001", "CHANGE, shop, 1001", "POSTPONEMENT, shop, 1001", "FAILOVER, bank, 1000"})
-    void aFloodDoesNotDisplaceAFailover(Category category, String stack, int size) {
+    void manyOtherDecisionsDoNotEvictAFailover(Category category, String stack, int size) {
         List<DecisionEntry> failover = entries(1, Category.FAILOVER, _ -> "shop");
         List<DecisionEntry> flood = entries(2 * FULL, category, _ -> stack);
 
-        assertThat(DecisionHistory.EMPTY.with(failover).with(flood).entries())
+        assertThat(DecisionHistory.EMPTY.withEntries(failover).withEntries(flood).entries())
                 .hasSize(size)
                 .startsWith(failover.getFirst())
                 .endsWith(flood.getLast());
@@ -53,9 +53,9 @@ class DecisionHistoryTest {
     @Test
     void manyOldStacksLeaveRoomForANewOne() {
         List<DecisionEntry> recent = entries(100, Category.ROUTINE, _ -> "shop");
-        DecisionHistory full = DecisionHistory.EMPTY.with(entries(FULL, Category.ROUTINE, number -> "test" + number));
+        DecisionHistory full = DecisionHistory.EMPTY.withEntries(entries(FULL, Category.ROUTINE, number -> "test" + number));
 
-        assertThat(full.with(recent).entries()).hasSize(FULL).containsAll(recent);
+        assertThat(full.withEntries(recent).entries()).hasSize(FULL).containsAll(recent);
     }
 
     @Test
@@ -88,8 +88,8 @@ class DecisionHistoryTest {
 
     @ParameterizedTest
     @CsvSource({"0, none", "1, 1s", "48000, 48s"})
-    void theLineOfAFailoverSaysWhatMayBeLost(long millis, String loss) {
-        Volume volume = Volume.named(new Id<>("id"), "shop_db", Map.of());
+    void aFailoversLogLineStatesThePossibleDataLoss(long millis, String loss) {
+        Volume volume = Volume.create(new Id<>("id"), "shop_db", Map.of());
         var failover = new Decision.Failover(
                 volume, "a", "b", VolumeReason.NODE_DOWN, Duration.ofMillis(millis), Decision.Initiator.LEADER);
 

@@ -27,13 +27,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.node.ObjectNode;
 
 class AlertPlanTest {
-    private static final Node NODE = Node.admitted(new Id<>("w"), Node.Role.WORKER, "10.0.0.2");
+    private static final Node NODE = Node.create(new Id<>("w"), Node.Role.WORKER, "10.0.0.2");
     private static final Problem DOWN =
             Problem.of(Problem.Subject.of(NODE), Condition.critical(Kind.NODES, "down", ""));
     private static final Problem FULL = Problem.of(Problem.Subject.of(NODE), Condition.critical(Kind.DISK, "full", ""));
     private static final Problem WAITS = Problem.of(
                     new Problem.Subject("service", "s", "web"), Condition.critical(Kind.SERVICES, "waits", ""))
-            .following(Optional.of(NODE));
+            .withRootCause(Optional.of(NODE));
 
     private Receiver receiver = receiver(Map.of(Label.ALERT_FORMAT.key(), "json"));
     private AlertPlan plan = new AlertPlan(receiver, Duration.ZERO);
@@ -41,12 +41,12 @@ class AlertPlanTest {
     private boolean isDown;
 
     private static Receiver receiver(Map<String, String> labels) {
-        return new Receiver(Secret.created(
+        return new Receiver(Secret.create(
                 new Id<>("r"), new Secret.SecretSpec("r", labels, "eA==", Optional.empty(), Optional.empty())));
     }
 
     /// The messages that arrive while the list stays the same.
-    private List<String> during(int seconds, Problem... problems) {
+    private List<String> alertsDuring(int seconds, Problem... problems) {
         List<String> arrived = new ArrayList<>();
         for (int second = 0; second < seconds; second++) {
             now = now.plusSeconds(1);
@@ -55,10 +55,10 @@ class AlertPlanTest {
                         message.body(receiver.format(), new Id<>("s".repeat(25)), Instant.EPOCH),
                         StandardCharsets.UTF_8);
                 if (isDown || body.length() > 2000 || body.contains("forbidden")) {
-                    plan.failed(message, new AlertPlan.Failure("refused", !isDown), now);
+                    plan.onDeliveryFailed(message, new AlertPlan.Failure("refused", !isDown), now);
                     return;
                 }
-                plan.sent(message, Instant.EPOCH, now);
+                plan.onDelivered(message, Instant.EPOCH, now);
                 arrived.add(Stream.concat(
                                 message.firing().stream().map(problem -> "+" + problem.cause()),
                                 message.resolved().stream().map(problem -> "-" + problem.cause()))
@@ -69,55 +69,55 @@ class AlertPlanTest {
     }
 
     @Test
-    void aProblemThatPassesIsNotSent() {
-        assertThat(during(25, DOWN)).isEmpty();
-        assertThat(during(60)).isEmpty();
-        assertThat(during(25, DOWN)).isEmpty();
+    void aTransientProblemIsNotSent() {
+        assertThat(alertsDuring(25, DOWN)).isEmpty();
+        assertThat(alertsDuring(60)).isEmpty();
+        assertThat(alertsDuring(25, DOWN)).isEmpty();
     }
 
     @Test
     void aLostNodeIsOneMessageAndItsReturnAnother() {
-        assertThat(during(600, DOWN, WAITS)).containsExactly("+down");
-        assertThat(during(5, WAITS)).isEmpty();
-        assertThat(during(60)).containsExactly("-down");
+        assertThat(alertsDuring(600, DOWN, WAITS)).containsExactly("+down");
+        assertThat(alertsDuring(5, WAITS)).isEmpty();
+        assertThat(alertsDuring(60)).containsExactly("-down");
     }
 
     @Test
-    void aNewLeaderSendsOnlyTheEnd() {
-        during(40, DOWN);
+    void aNewLeaderSendsOnlyTheResolutionOfAnOpenAlert() {
+        alertsDuring(40, DOWN);
         receiver = new Receiver(receiver.secret().withAlerts(plan.state()));
         plan = new AlertPlan(receiver, now);
 
-        assertThat(during(20)).isEmpty();
-        assertThat(during(100, DOWN)).isEmpty();
-        assertThat(during(20)).containsExactly("-down");
+        assertThat(alertsDuring(20)).isEmpty();
+        assertThat(alertsDuring(100, DOWN)).isEmpty();
+        assertThat(alertsDuring(20)).containsExactly("-down");
     }
 
     @Test
     void aNewLeaderResolvesNoRouteBeforeItHasCountedItsRequests() {
-        during(40, Problem.of(WAITS.object(), Condition.critical(Kind.ROUTES, "5xx", "")));
+        alertsDuring(40, Problem.of(WAITS.object(), Condition.critical(Kind.ROUTES, "5xx", "")));
         receiver = new Receiver(receiver.secret().withAlerts(plan.state()));
         plan = new AlertPlan(receiver, now);
 
-        assertThat(during(110)).isEmpty();
-        assertThat(during(20)).containsExactly("-5xx");
+        assertThat(alertsDuring(110)).isEmpty();
+        assertThat(alertsDuring(20)).containsExactly("-5xx");
     }
 
     @Test
-    void aConditionIsNotResolvedBecauseItsNodeIsSilent() {
-        during(40, FULL);
+    void aConditionStaysOpenWhileItsNodeIsDown() {
+        alertsDuring(40, FULL);
 
-        assertThat(during(100, DOWN)).containsExactly("+down");
+        assertThat(alertsDuring(100, DOWN)).containsExactly("+down");
     }
 
     @Test
-    void aReceiverThatReturnsGetsWhatStillLasts() {
+    void aRecoveredReceiverGetsOnlyTheProblemsStillOpen() {
         isDown = true;
-        during(100, DOWN, FULL);
+        alertsDuring(100, DOWN, FULL);
         assertThat(plan.state().error()).isEqualTo("refused");
         isDown = false;
 
-        assertThat(during(15, FULL)).containsExactly("+full");
+        assertThat(alertsDuring(15, FULL)).containsExactly("+full");
         assertThat(plan.state().error()).isEmpty();
     }
 
@@ -125,64 +125,64 @@ class AlertPlanTest {
     void aStuckLeaderSendsNoPing() {
         receiver = receiver(Map.of(Label.ALERT_FORMAT.key(), "ping"));
 
-        assertThat(during(100, DOWN)).hasSize(2);
-        assertThat(during(100, Problem.of(Problem.Subject.of(NODE), Condition.critical(Kind.LEADER, "stuck", ""))))
+        assertThat(alertsDuring(100, DOWN)).hasSize(2);
+        assertThat(alertsDuring(100, Problem.of(Problem.Subject.of(NODE), Condition.critical(Kind.LEADER, "stuck", ""))))
                 .isEmpty();
     }
 
     @Test
-    void aWarningThatBecomesCriticalIsSentAgainAndItsWayBackIsNot() {
+    void anEscalationToCriticalIsSentButADowngradeIsNot() {
         Problem filling = Problem.of(Problem.Subject.of(NODE), Condition.warning(Kind.DISK, "filling", ""));
-        assertThat(during(40, filling)).containsExactly("+filling");
-        assertThat(during(40, FULL)).containsExactly("+full");
-        assertThat(during(40, filling)).isEmpty();
-        assertThat(during(40, FULL)).isEmpty();
+        assertThat(alertsDuring(40, filling)).containsExactly("+filling");
+        assertThat(alertsDuring(40, FULL)).containsExactly("+full");
+        assertThat(alertsDuring(40, filling)).isEmpty();
+        assertThat(alertsDuring(40, FULL)).isEmpty();
     }
 
     @Test
     void aLostNodeHidesNoServiceThatFailsLater() {
-        during(100, DOWN);
+        alertsDuring(100, DOWN);
         Problem late = Problem.of(
                         WAITS.object(),
                         Condition.critical(Kind.SERVICES, "late", "")
                                 .withSince(DOWN.since().plusSeconds(100)))
-                .following(Optional.of(NODE));
-        assertThat(during(40, DOWN, late)).containsExactly("+late");
+                .withRootCause(Optional.of(NODE));
+        assertThat(alertsDuring(40, DOWN, late)).containsExactly("+late");
     }
 
     @Test
-    void aDrainedNodeIsNotSaidToBeBack() {
-        during(40, DOWN);
-        assertThat(during(40, Problem.of(DOWN.object(), Condition.note(Kind.NODES, "down", ""))))
+    void aDrainedNodeIsNotReportedAsRecovered() {
+        alertsDuring(40, DOWN);
+        assertThat(alertsDuring(40, Problem.of(DOWN.object(), Condition.note(Kind.NODES, "down", ""))))
                 .containsExactly("-down (still so, but now only a note)");
     }
 
     /// So many problems of one sort, and then others.
-    private static Problem[] many(int count, Condition each, Problem... others) {
+    private static Problem[] manyProblems(int count, Condition each, Problem... others) {
         Stream<Problem> all = IntStream.range(0, count)
                 .mapToObj(number -> Problem.of(WAITS.object(), each.withSubject("n" + number)));
         return Stream.concat(all, Stream.of(others)).toArray(Problem[]::new);
     }
 
     @Test
-    void fiftyOpenWarningsSilenceNoDeadNodeAndTheOthersAreCounted() {
+    void fiftyOpenWarningsDoNotSuppressANodeFailureAndExcessWarningsAreCounted() {
         Condition late = Condition.warning(Kind.VOLUMES, "late", "");
         String count = "alerts leave out 550 of the warnings, because 50 are open";
-        assertThat(String.join("", during(60, many(50, late)))).isEqualTo("+late".repeat(50));
-        assertThat(during(60, many(600, late, DOWN))).containsExactly("+down+" + count);
-        assertThat(during(60, many(50, late, DOWN))).containsExactly("-" + count);
+        assertThat(String.join("", alertsDuring(60, manyProblems(50, late)))).isEqualTo("+late".repeat(50));
+        assertThat(alertsDuring(60, manyProblems(600, late, DOWN))).containsExactly("+down+" + count);
+        assertThat(alertsDuring(60, manyProblems(50, late, DOWN))).containsExactly("-" + count);
     }
 
     @Test
-    void allCriticalProblemsPassAlthoughNotAllAreStored() {
-        assertThat(String.join("", during(200, many(600, Condition.critical(Kind.SERVICES, "fails", "")))))
+    void allCriticalProblemsAreSentAlthoughNotAllAreStored() {
+        assertThat(String.join("", alertsDuring(200, manyProblems(600, Condition.critical(Kind.SERVICES, "fails", "")))))
                 .isEqualTo("+fails".repeat(600));
         assertThat(plan.state().problems()).hasSize(500);
     }
 
     @Test
     void aFullListKeepsItsCriticalProblemsAndCountsTheRest() {
-        List<Problem> listed = Problems.limited(List.of(many(600, Condition.warning(Kind.VOLUMES, "late", ""), WAITS)));
+        List<Problem> listed = Problems.truncate(List.of(manyProblems(600, Condition.warning(Kind.VOLUMES, "late", ""), WAITS)));
         assertThat(listed).hasSize(501).contains(WAITS);
         assertThat(listed.getLast().cause()).contains("101 more");
     }
@@ -192,28 +192,28 @@ class AlertPlanTest {
     void aReceiverOf2000CharactersGetsEveryAlertAndTheCriticalOneFirst(String format, String character) {
         receiver = receiver(Map.of(Label.ALERT_FORMAT.key(), format));
         String text = character.repeat(1000);
-        assertThat(during(60, many(20, Condition.warning(Kind.VOLUMES, text, text), DOWN)))
+        assertThat(alertsDuring(60, manyProblems(20, Condition.warning(Kind.VOLUMES, text, text), DOWN)))
                 .hasSize(21)
                 .startsWith("+down");
         assertThat(plan.state().error()).isEmpty();
     }
 
     @Test
-    void aRefusedProblemBlocksNeitherItsNeighbourNorLaterOnes() {
+    void aRejectedAlertBlocksNoOtherAlert() {
         Condition refused = Condition.critical(Kind.SERVICES, "forbidden", "");
-        assertThat(during(60, many(1, refused, FULL))).containsExactly("+full");
-        assertThat(during(60, many(1, refused, FULL, DOWN))).containsExactly("+down");
+        assertThat(alertsDuring(60, manyProblems(1, refused, FULL))).containsExactly("+full");
+        assertThat(alertsDuring(60, manyProblems(1, refused, FULL, DOWN))).containsExactly("+down");
         assertThat(plan.state().error()).isEqualTo("refused");
     }
 
     @Test
     void alertmanagerGetsAnOpenAlertEachMinute() {
         receiver = receiver(Map.of(Label.ALERT_FORMAT.key(), "alertmanager"));
-        assertThat(during(160, DOWN)).containsExactly("+down", "", "");
+        assertThat(alertsDuring(160, DOWN)).containsExactly("+down", "", "");
     }
 
     @Test
-    void theLabelsOfThePreviousReleaseBecomeTheRecord() {
+    void alertStateInThePreviousReleasesLabelsIsMigrated() {
         ObjectNode stored = (ObjectNode) Codec.JSON.tree(receiver.secret());
         stored.remove("Alerts");
         stored.withObject("/Spec/Labels")
@@ -224,6 +224,6 @@ class AlertPlanTest {
         assertThat(secret.spec().labels()).containsOnlyKeys(Label.ALERT_FORMAT.key());
         assertThat(secret.alerts()).contains(new SentAlerts(List.of(DOWN), "refused", Optional.of(Instant.EPOCH)));
         assertThat(Codec.BINARY.read(Codec.BINARY.write(secret), Secret.class)).isEqualTo(secret);
-        assertThat(secret.relabelled(Map.of()).alerts()).isEmpty();
+        assertThat(secret.withLabels(Map.of()).alerts()).isEmpty();
     }
 }

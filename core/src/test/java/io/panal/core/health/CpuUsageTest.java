@@ -23,17 +23,17 @@ class CpuUsageTest {
             the machine's limit   | 6   | 2 1 1     | 0 0 0     | WARNING .*held at its limit of 2 cores > give.*
             the task's limit      | 0   | 0.2 1 0   | 0.1 1 1   | NOTE .*its own limit of about 0.1 cores.*cpu 1 web`
             """)
-    void onlyWaitingIsAProblem(String state, double idle, String host, String task, String expected) {
+    void onlyWaitingForTheCpuIsAProblem(String state, double idle, String host, String task, String expected) {
         var use = new CpuUsage(
                 2,
                 idle,
-                share(host),
-                share(task),
-                List.of(new CpuUsage.ContainerUsage("web.1", "web", false, share(task))));
+                parseShare(host),
+                parseShare(task),
+                List.of(new CpuUsage.ContainerUsage("web.1", "web", false, parseShare(task))));
 
         assertThat(use.conditions().stream()
                         .map(found -> "%s %s > %s"
-                                .formatted(found.severity(), found.cause(), Remedy.vetted(found.cure(), "web"::equals)))
+                                .formatted(found.severity(), found.cause(), Remedy.sanitize(found.cure(), "web"::equals)))
                         .collect(Collectors.joining("\n")))
                 .as(state)
                 .matches(expected);
@@ -41,14 +41,14 @@ class CpuUsageTest {
 
     @ParameterizedTest
     @CsvSource({"0.01, true", "0.01, false", "0.3, true"})
-    void aVictimOfOtherMachinesGetsNoLimit(double cores, boolean isServer) {
+    void noCpuLimitIsAdvisedForATaskStarvedByOtherMachines(double cores, boolean isServer) {
         var share = new Share(cores, 1, 0);
         var use = new CpuUsage(2, 0, share, share, List.of(new CpuUsage.ContainerUsage("db.1", "db", isServer, share)));
 
         assertThat(use.conditions()).extracting(Condition::cure).containsExactly(Remedy.ADD_PROCESSORS.text());
     }
 
-    private static Share share(String numbers) {
+    private static Share parseShare(String numbers) {
         String[] words = numbers.split(" ", -1);
         return new Share(Double.parseDouble(words[0]), Double.parseDouble(words[1]), Double.parseDouble(words[2]));
     }

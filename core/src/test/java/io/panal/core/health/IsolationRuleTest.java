@@ -16,7 +16,7 @@ class IsolationRuleTest {
             SILENT SILENT ALIVE | true  | false
             ALIVE ALIVE         | true  | false
             """)
-    void aSwarmThatHasOnlyLostItsLeaderKeepsItsNodes(String neighbours, boolean hasGuards, boolean isCutOff) {
+    void losingOnlyTheLeaderDoesNotCountAsIsolation(String neighbours, boolean hasGuards, boolean isCutOff) {
         var responses = Stream.of(neighbours.split(" "))
                 .map(PartitionCheck.Neighbour::valueOf)
                 .toList();

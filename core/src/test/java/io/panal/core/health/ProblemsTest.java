@@ -43,12 +43,12 @@ class ProblemsTest {
                 new Node.TlsInfo("", "", ""),
                 List.of());
         var report = new Membership.Report("", Optional.empty(), Optional.empty(), "", "", List.of(conditions));
-        return Node.admitted(new Id<>(name), phase.wantsVote() ? Node.Role.MANAGER : Node.Role.WORKER, "")
-                .registered(description, "")
-                .observedAs(new Membership(phase, Optional.empty(), responds, Optional.empty(), Optional.of(report)));
+        return Node.create(new Id<>(name), phase.shouldBeVoter() ? Node.Role.MANAGER : Node.Role.WORKER, "")
+                .markReady(description, "")
+                .withMembership(new Membership(phase, Optional.empty(), responds, Optional.empty(), Optional.of(report)));
     }
 
-    private List<Problem> after(int seconds, Kind kind) {
+    private List<Problem> problemsAfter(int seconds, Kind kind) {
         View view = View.EMPTY.after(
                 new Batch(NOW, objects.stream().<Change>map(Change.Put::new).toList()));
         return Problems.of(new Observation(view, new Id<>("a"), NOW.plusSeconds(seconds), Duration.ZERO)).stream()
@@ -56,7 +56,7 @@ class ProblemsTest {
                 .toList();
     }
 
-    private static String told(List<Problem> problems) {
+    private static String describe(List<Problem> problems) {
         return problems.stream()
                 .map(problem -> "%s %s > %s".formatted(problem.severity(), problem.cause(), problem.cure()))
                 .collect(Collectors.joining("; "));
@@ -70,11 +70,11 @@ class ProblemsTest {
             3 | 2 | 20 | WARNING only 2 of 3 managers respond: if one more fails.*
             5 | 4 | 20 | WARNING only 4 of 5 managers respond > repair m5
             """)
-    void aMissingVoteCountsWhenARestartIsOver(int managers, int answering, int seconds, String expected) {
+    void anUnreachableManagerIsReportedAfterTheRestartGracePeriod(int managers, int answering, int seconds, String expected) {
         IntStream.rangeClosed(1, managers)
                 .forEach(number -> objects.add(node("m" + number, Phase.VOTER, number <= answering)));
 
-        assertThat(told(after(seconds, Kind.QUORUM))).matches(expected);
+        assertThat(describe(problemsAfter(seconds, Kind.QUORUM))).matches(expected);
     }
 
     @ParameterizedTest(name = "{0}: {1}")
@@ -88,39 +88,39 @@ class ProblemsTest {
             no backup   | WARNING the last backup of volume db failed, and there is no good one: full.*
             late        | WARNING the backup of volume db is overdue: there is no good one.*
             """)
-    void whatEndangersAVolumeIsFoundAndOnlyLostDataIsGivenUp(String state, String expected) {
+    void volumeRisksAreReportedAndDiscardingIsAdvisedOnlyForLostData(String state, String expected) {
         Node node = node("w", Phase.WORKER, false);
-        Volume volume = Volume.named(
+        Volume volume = Volume.create(
                         new Id<>("v"), "db", Map.of("io.panal.backup.to", "r", "io.panal.backup.schedule", "0 * * * *"))
                 .pinnedTo(node);
         var failure =
                 new Volume.Outcome("", state.equals("long ago") ? NOW.minus(Duration.ofDays(2)) : NOW, "full", "");
         if (!state.equals("removed")) {
-            objects.add(state.equals("down") ? node.heard(Node.State.DOWN, "") : node);
+            objects.add(state.equals("down") ? node.withState(Node.State.DOWN, "") : node);
         }
         objects.add(
                 switch (state) {
                     case "missing" -> volume.withCondition(new Volume.Condition(Volume.State.MISSING, 0, ""));
-                    case "move failed", "long ago" -> volume.transferEnded(failure);
-                    case "no backup" -> volume.withBackups(volume.backups().ended(failure));
+                    case "move failed", "long ago" -> volume.withTransferEnded(failure);
+                    case "no backup" -> volume.withBackups(volume.backups().withRunEnded(failure));
                     case "late" ->
-                        volume.withBackups(volume.backups().settled(Optional.of(NOW.minus(Duration.ofHours(3)))));
+                        volume.withBackups(volume.backups().withSettledUntil(Optional.of(NOW.minus(Duration.ofHours(3)))));
                     default -> volume;
                 });
 
-        assertThat(told(after(1, Kind.VOLUMES))).matches(expected);
-        assertThat(told(after(1, Kind.NODES))).doesNotContain("node rm");
+        assertThat(describe(problemsAfter(1, Kind.VOLUMES))).matches(expected);
+        assertThat(describe(problemsAfter(1, Kind.NODES))).doesNotContain("node rm");
     }
 
     @Test
-    void theNodeThatNobodyReachesIsBlamedOnce() {
+    void aNodeThatNoPeerReachesIsReportedOnce() {
         Condition lost = Condition.warning(Kind.PEERS, "", "");
         objects.add(node("a", Phase.VOTER, true, lost.withSubject("c")));
         objects.add(node("b", Phase.WORKER, false, lost.withSubject("c"), lost.withSubject("d")));
         objects.add(node("c", Phase.WORKER, false, lost.withSubject("a")));
-        objects.add(node("d", Phase.WORKER, false).heard(Node.State.DOWN, ""));
+        objects.add(node("d", Phase.WORKER, false).withState(Node.State.DOWN, ""));
 
-        assertThat(after(1, Kind.PEERS))
+        assertThat(problemsAfter(1, Kind.PEERS))
                 .extracting(Problem::cause)
                 .containsExactly("node c: packets of overlay networks are lost between it and a, b");
     }
@@ -133,13 +133,13 @@ class ProblemsTest {
                 node("b", Phase.WORKER, false, clock),
                 node("c", Phase.WORKER, false, clock)));
 
-        assertThat(after(1, Kind.CLOCK))
+        assertThat(problemsAfter(1, Kind.CLOCK))
                 .extracting(problem -> problem.object().name())
                 .containsExactly("a");
     }
 
     @Test
-    void heartbeatsThatHaveWaitedAreNoWrongClock() {
+    void delayedHeartbeatsDoNotCountAsClockSkew() {
         var skew = new ClockSkew();
 
         assertThat(IntStream.of(0, 5, 10).mapToObj(sent -> skew.measure(NOW.plusSeconds(sent), NOW.plusSeconds(40))))
@@ -149,14 +149,14 @@ class ProblemsTest {
 
     @ParameterizedTest(name = "managers {0} and {1}: {2}")
     @CsvSource({"SILENT,REFUSES,true", "SILENT,SILENT,false", "SILENT,LISTENS,false", "REFUSES,REFUSES,false"})
-    void aNewSwarmIsAdvisedOnlyToAManagerThatIsNotCutOff(
+    void forceNewClusterIsAdvisedOnlyToAManagerThatIsNotIsolated(
             Candidacy.ProbeResult one, Candidacy.ProbeResult other, boolean isAdvised) {
         assertThat(LostLeader.of(Map.of("b", one, "c", other)).cure().contains("--force-new-cluster"))
                 .isEqualTo(isAdvised);
     }
 
     @Test
-    void aSlowLeaderFollowsFromItsHostsProcessors() {
+    void aSlowLeaderIsAttributedToCpuStarvationOfItsHost() {
         objects.add(node(
                 "a",
                 Phase.VOTER,
@@ -164,7 +164,7 @@ class ProblemsTest {
                 Condition.critical(Kind.LEADER, "slow", ""),
                 Condition.warning(Kind.PROCESSES, "starved", "limit").withSubject(Condition.STALL)));
 
-        assertThat(told(after(0, Kind.PROCESSES))).isEqualTo("CRITICAL node a: starved > limit");
-        assertThat(after(0, Kind.LEADER)).extracting(Problem::follows).containsExactly("a");
+        assertThat(describe(problemsAfter(0, Kind.PROCESSES))).isEqualTo("CRITICAL node a: starved > limit");
+        assertThat(problemsAfter(0, Kind.LEADER)).extracting(Problem::follows).containsExactly("a");
     }
 }

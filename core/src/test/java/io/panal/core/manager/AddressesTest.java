@@ -1,6 +1,6 @@
 package io.panal.core.manager;
 
-import static io.panal.core.manager.FakeCluster.replicated;
+import static io.panal.core.manager.FakeCluster.replicatedSpec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.codec.Codec;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class AddressesTest {
-    private static Command.CreateNetwork network(String name, String subnet) {
+    private static Command.CreateNetwork createNetworkCommand(String name, String subnet) {
         Optional<Network.Ipam> ipam = subnet.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Network.Ipam("", Map.of(), List.of(Network.Subnet.of(subnet, "", ""))));
@@ -33,18 +33,18 @@ class AddressesTest {
                 new Network.NetworkSpec(name, Map.of(), "overlay", Map.of(), false, true, false, false, ipam));
     }
 
-    private static String on(String network) {
+    private static String networksJson(String network) {
         return ", \"Networks\": [{\"Target\": \"%s\"}]".formatted(network);
     }
 
     @Test
-    void eachNetworkHasItsOwnSubnetAndNumber() {
+    void eachNetworkHasItsOwnSubnetAndVxlanId() {
         FakeCluster cluster = FakeCluster.of(0);
-        cluster.ask(network("one", ""));
-        cluster.ask(network("two", ""));
+        cluster.submit(createNetworkCommand("one", ""));
+        cluster.submit(createNetworkCommand("two", ""));
 
         assertThat(cluster.view.networks().all())
-                .filteredOn(network -> !network.isOfNode())
+                .filteredOn(network -> !network.isNodeLocal())
                 .extracting(
                         network -> network.spec().name(),
                         network -> network.allocation().orElseThrow().vxlanId(),
@@ -59,11 +59,11 @@ class AddressesTest {
     }
 
     @Test
-    void aNetworkOfTheNodesOwnIsNamedWithoutGivingAddresses() {
+    void aNodeLocalNetworkIsAttachedWithoutAllocatingAddresses() {
         FakeCluster cluster = FakeCluster.of(1);
         Network host = cluster.view.networkNamed("host").orElseThrow();
         Id<Service> web =
-                cluster.create(replicated("web", 1, "web:1", on(host.id().value())));
+                cluster.create(replicatedSpec("web", 1, "web:1", networksJson(host.id().value())));
         cluster.settle();
 
         assertThat(host.spec().labels()).containsEntry("com.docker.swarm.predefined", "true");
@@ -82,10 +82,10 @@ class AddressesTest {
     @Test
     void theDefaultIngressNetworkDoublesWhenItIsFull() {
         FakeCluster cluster = FakeCluster.of(0);
-        cluster.ask(network("between", "10.0.1.0/24"));
+        cluster.submit(createNetworkCommand("between", "10.0.1.0/24"));
 
         for (int i = 1; i < 1100; i++) {
-            cluster.ask(new Command.AdmitNode(new Id<>("late" + i), Node.Role.WORKER, "192.168.0.2", Optional.empty()));
+            cluster.submit(new Command.AdmitNode(new Id<>("late" + i), Node.Role.WORKER, "192.168.0.2", Optional.empty()));
         }
 
         assertThat(cluster.view
@@ -101,70 +101,70 @@ class AddressesTest {
     }
 
     @Test
-    void anIngressNetworkWithASubnetOfItsUserKeepsItsSize() {
+    void anIngressNetworkWithACustomSubnetKeepsItsSize() {
         FakeCluster cluster = FakeCluster.of(7);
-        cluster.ask(
+        cluster.submit(
                 new Command.RemoveNetwork(cluster.view.ingress().orElseThrow().id()));
         byte[] spec = """
                 {"Name": "own", "Driver": "overlay", "Ingress": true, "IPAM": {"Config": [{"Subnet": "10.7.0.0/29"}]}}
                 """.getBytes(StandardCharsets.UTF_8);
 
-        cluster.ask(new Command.CreateNetwork(new Id<>("own"), Codec.JSON.read(spec, Network.NetworkSpec.class)));
+        cluster.submit(new Command.CreateNetwork(new Id<>("own"), Codec.JSON.read(spec, Network.NetworkSpec.class)));
 
         assertThat(cluster.settle().view.nodesIn(new Id<>("own"))).hasSize(5);
     }
 
     @Test
-    void aFullNetworkIsToldAndNothingLeaks() {
+    void anExhaustedSubnetIsReportedAndNoAddressLeaks() {
         FakeCluster cluster = FakeCluster.of(0);
-        cluster.ask(network("small", "10.7.0.0/29"));
-        Id<Service> web = cluster.create(replicated("web", 6, "web:1", on("small")));
+        cluster.submit(createNetworkCommand("small", "10.7.0.0/29"));
+        Id<Service> web = cluster.create(replicatedSpec("web", 6, "web:1", networksJson("small")));
         cluster.settle();
 
         // The subnet has eight addresses. Without those for the network, gateway, broadcast and service, four are
         // left.
-        assertThat(cluster.running(web)).hasSize(4);
-        assertThat(cluster.live(web))
+        assertThat(cluster.runningTasks(web)).hasSize(4);
+        assertThat(cluster.liveTasks(web))
                 .anyMatch(task -> task.status().err().equals("network small has no free address: 5 of 5 are in use"));
 
         for (int round = 0; round < 5; round++) {
-            cluster.update(web, replicated("web", 0, "web:1", on("small")));
+            cluster.update(web, replicatedSpec("web", 0, "web:1", networksJson("small")));
             cluster.settle();
-            cluster.update(web, replicated("web", 3, "web:1", on("small")));
+            cluster.update(web, replicatedSpec("web", 3, "web:1", networksJson("small")));
             cluster.settle();
-            assertThat(cluster.running(web)).hasSize(3);
+            assertThat(cluster.runningTasks(web)).hasSize(3);
         }
     }
 
     @Test
-    void aTaskThatWaitsForAnAddressGoesOnWhenOneIsFree() {
+    void aTaskThatWaitsForAnAddressStartsWhenOneIsFreed() {
         FakeCluster cluster = FakeCluster.of(0);
-        cluster.ask(network("small", "10.7.0.0/29"));
-        Id<Service> first = cluster.create(replicated("first", 2, "web:1", on("small")));
-        Id<Service> second = cluster.create(replicated("second", 2, "web:1", on("small")));
+        cluster.submit(createNetworkCommand("small", "10.7.0.0/29"));
+        Id<Service> first = cluster.create(replicatedSpec("first", 2, "web:1", networksJson("small")));
+        Id<Service> second = cluster.create(replicatedSpec("second", 2, "web:1", networksJson("small")));
         cluster.settle();
-        assertThat(cluster.running(second)).hasSize(1);
+        assertThat(cluster.runningTasks(second)).hasSize(1);
 
-        cluster.update(first, replicated("first", 1, "web:1", on("small")));
+        cluster.update(first, replicatedSpec("first", 1, "web:1", networksJson("small")));
         cluster.settle();
 
-        assertThat(cluster.running(second)).hasSize(2);
+        assertThat(cluster.runningTasks(second)).hasSize(2);
     }
 
     @Test
     void threeHundredTasksAreOnTwoSubnetsOfANetwork() {
         FakeCluster cluster = FakeCluster.of(2);
-        create(
+        createNetwork(
                 cluster,
                 "wide",
                 false,
                 Network.Subnet.of("10.7.0.0/24", "", ""),
                 Network.Subnet.of("10.8.0.0/24", "", ""));
-        Id<Service> web = cluster.create(replicated("web", 300, "web:1", on("wide")));
+        Id<Service> web = cluster.create(replicatedSpec("web", 300, "web:1", networksJson("wide")));
         cluster.settle();
 
-        assertThat(cluster.running(web)).hasSize(300);
-        List<String> given = cluster.running(web).stream()
+        assertThat(cluster.runningTasks(web)).hasSize(300);
+        List<String> given = cluster.runningTasks(web).stream()
                 .flatMap(task -> task.networksAttachments().stream())
                 .flatMap(attachment -> attachment.addresses().stream())
                 .toList();
@@ -175,40 +175,40 @@ class AddressesTest {
     }
 
     @Test
-    void gatewayAndAuxiliaryAddressesAreNobodysAndTheRangeIsKept() {
+    void allocationSkipsGatewayAndAuxiliaryAddressesAndStaysInTheIpRange() {
         FakeCluster cluster = FakeCluster.of(0);
-        create(
+        createNetwork(
                 cluster,
                 "kept",
                 false,
                 new Network.Subnet(
                         "10.7.0.0/24", "10.7.0.64/29", "", Map.of("router", "10.7.0.66", "other", "10.7.0.2")));
-        Id<Service> web = cluster.create(replicated("web", 9, "web:1", on("kept")));
+        Id<Service> web = cluster.create(replicatedSpec("web", 9, "web:1", networksJson("kept")));
         cluster.settle();
 
         assertThat(subnets(cluster, "kept").getFirst().gateway()).isEqualTo("10.7.0.64");
-        assertThat(cluster.running(web))
+        assertThat(cluster.runningTasks(web))
                 .flatExtracting(task -> task.networksAttachments().getFirst().addresses())
                 .containsExactlyInAnyOrder(
                         "10.7.0.67/24", "10.7.0.68/24", "10.7.0.69/24", "10.7.0.70/24", "10.7.0.71/24");
-        assertThat(cluster.live(web))
+        assertThat(cluster.liveTasks(web))
                 .anyMatch(task -> task.status().err().equals("network kept has no free address: 6 of 6 are in use"));
     }
 
     @Test
     void anIpv6AddressEndsWithTheIpv4Address() {
         FakeCluster cluster = FakeCluster.of(0);
-        create(
+        createNetwork(
                 cluster,
                 "named",
                 true,
                 Network.Subnet.of("fd00:1::/64", "", ""),
                 Network.Subnet.of("10.7.0.0/24", "", ""));
-        create(cluster, "ours", true);
-        Id<Service> web = cluster.create(replicated("web", 1, "web:1", on("named")));
+        createNetwork(cluster, "ours", true);
+        Id<Service> web = cluster.create(replicatedSpec("web", 1, "web:1", networksJson("named")));
         cluster.settle();
 
-        assertThat(cluster.running(web)
+        assertThat(cluster.runningTasks(web)
                         .getFirst()
                         .networksAttachments()
                         .getFirst()
@@ -222,26 +222,26 @@ class AddressesTest {
     }
 
     @Test
-    void whatIsChosenStaysAwayFromWhatTheNodesHaveAndRouteTo() {
+    void automaticSubnetsAvoidTheHostsSubnetsAndRoutes() {
         FakeCluster cluster = FakeCluster.of(1);
         Id<Node> node = cluster.nodes.keySet().iterator().next();
-        cluster.routes(node, List.of("10.0.0.0/22", "10.0.5.0/24", "192.168.1.0/24"));
-        create(cluster, "one", false);
-        create(cluster, "two", false);
+        cluster.setHostSubnets(node, List.of("10.0.0.0/22", "10.0.5.0/24", "192.168.1.0/24"));
+        createNetwork(cluster, "one", false);
+        createNetwork(cluster, "two", false);
         assertThat(subnets(cluster, "one").getFirst().subnet()).isEqualTo("10.0.4.0/24");
         assertThat(subnets(cluster, "two").getFirst().subnet()).isEqualTo("10.0.6.0/24");
 
-        cluster.routes(node, List.of("10.0.0.0/8"));
-        create(cluster, "three", false);
+        cluster.setHostSubnets(node, List.of("10.0.0.0/8"));
+        createNetwork(cluster, "three", false);
         assertThat(subnets(cluster, "three").getFirst().subnet())
                 .as("a route to all of the pool leaves no other way")
                 .isEqualTo("10.0.1.0/24");
     }
 
     @Test
-    void theVxlanIdIsAsAskedAndThatOfOthersNever() {
+    void aRequestedVxlanIdIsUsedAndNeverShared() {
         FakeCluster cluster = FakeCluster.of(0);
-        cluster.ask(new Command.CreateNetwork(
+        cluster.submit(new Command.CreateNetwork(
                 new Id<>("chosenid"),
                 new Network.NetworkSpec(
                         "chosen",
@@ -253,7 +253,7 @@ class AddressesTest {
                         false,
                         false,
                         Optional.empty())));
-        create(cluster, "next", false);
+        createNetwork(cluster, "next", false);
 
         assertThat(cluster.view
                         .networkNamed("chosen")
@@ -272,22 +272,22 @@ class AddressesTest {
     }
 
     @Test
-    void aRemovedNetworkServesTasksThatAreStillEndingAndItsNumberIsNobodyElses() {
+    void aRemovedNetworkKeepsItsVxlanIdUntilItsTasksHaveStopped() {
         FakeCluster cluster = FakeCluster.of(1);
-        cluster.ask(network("back", "10.7.0.0/24"));
-        Id<Service> web = cluster.create(replicated("web", 2, "web:1", on("back")));
+        cluster.submit(createNetworkCommand("back", "10.7.0.0/24"));
+        Id<Service> web = cluster.create(replicatedSpec("web", 2, "web:1", networksJson("back")));
         cluster.settle();
         cluster.nodes.values().forEach(node -> node.ends = false);
 
-        cluster.ask(new Command.RemoveService(web));
-        assertThat(cluster.ask(new Command.RemoveNetwork(new Id<>("backid")))).isInstanceOf(Response.Done.class);
+        cluster.submit(new Command.RemoveService(web));
+        assertThat(cluster.submit(new Command.RemoveNetwork(new Id<>("backid")))).isInstanceOf(Response.Done.class);
         assertThat(cluster.view.networkNamed("back")).isEmpty();
-        assertThat(cluster.ask(new Command.RemoveNetwork(new Id<>("backid")))).isInstanceOf(Response.Missing.class);
+        assertThat(cluster.submit(new Command.RemoveNetwork(new Id<>("backid")))).isInstanceOf(Response.Missing.class);
         assertThat(cluster.nodes.values())
                 .allMatch(node -> node.told.orElseThrow().network().overlays().stream()
                         .anyMatch(overlay -> overlay.name().equals("back")));
-        cluster.ask(new Command.CreateNetwork(
-                new Id<>("nextid"), network("back", "10.7.0.0/24").spec()));
+        cluster.submit(new Command.CreateNetwork(
+                new Id<>("nextid"), createNetworkCommand("back", "10.7.0.0/24").spec()));
         assertThat(cluster.view
                         .networkNamed("back")
                         .orElseThrow()
@@ -305,29 +305,29 @@ class AddressesTest {
     /// commit.
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void nothingLeaksHoweverServicesAndNetworksComeAndGo(long seed) {
+    void nothingLeaksUnderRandomServiceAndNetworkChurn(long seed) {
         FakeCluster cluster = FakeCluster.of(2);
         Random random = new Random(seed);
         Map<String, Id<Service>> services = new TreeMap<>();
         for (int step = 0; step < 60; step++) {
             String name = "n" + random.nextInt(3);
-            cluster.ask(new Command.CreateNetwork(
+            cluster.submit(new Command.CreateNetwork(
                     new Id<>(name + step),
-                    network(name, "10.7%s.0.0/28".formatted(name.substring(1))).spec()));
+                    createNetworkCommand(name, "10.7%s.0.0/28".formatted(name.substring(1))).spec()));
             Id<Service> previous = services.remove(name);
             if (previous == null) {
-                services.put(name, cluster.create(replicated(name, random.nextInt(16), "web:1", on(name))));
+                services.put(name, cluster.create(replicatedSpec(name, random.nextInt(16), "web:1", networksJson(name))));
             } else {
-                cluster.ask(new Command.RemoveService(previous));
+                cluster.submit(new Command.RemoveService(previous));
                 cluster.view
                         .networkNamed(name)
-                        .ifPresent(network -> cluster.ask(new Command.RemoveNetwork(network.id())));
+                        .ifPresent(network -> cluster.submit(new Command.RemoveNetwork(network.id())));
             }
             cluster.nodes.values().forEach(node -> node.ends = random.nextInt(3) > 0);
             cluster.advance(Duration.ofMillis(random.nextInt(900)));
         }
         cluster.nodes.values().forEach(node -> node.ends = true);
-        services.values().forEach(service -> cluster.ask(new Command.RemoveService(service)));
+        services.values().forEach(service -> cluster.submit(new Command.RemoveService(service)));
         cluster.settle();
         for (FakeNode node : cluster.nodes.values()) {
             assertThat(node.told.orElseThrow().network().overlays())
@@ -337,9 +337,9 @@ class AddressesTest {
         assertThat(cluster.view.networks().all()).noneMatch(Network::departing);
     }
 
-    private static void create(FakeCluster cluster, String name, boolean ipv6, Network.Subnet... subnets) {
+    private static void createNetwork(FakeCluster cluster, String name, boolean ipv6, Network.Subnet... subnets) {
         var ipam = new Network.Ipam("default", Map.of(), List.of(subnets));
-        assertThat(cluster.ask(new Command.CreateNetwork(
+        assertThat(cluster.submit(new Command.CreateNetwork(
                         new Id<>(name + "id"),
                         new Network.NetworkSpec(
                                 name, Map.of(), "overlay", Map.of(), false, false, false, ipv6, Optional.of(ipam)))))
@@ -356,18 +356,18 @@ class AddressesTest {
     }
 
     @Test
-    void aNetworkGoesAsSoonAsNoServiceNamesIt() {
+    void aNetworkCanBeRemovedOnceNoServiceUsesIt() {
         FakeCluster cluster = FakeCluster.of(1);
-        cluster.ask(network("back", ""));
-        Id<Service> web = cluster.create(replicated("web", 2, "web:1", on("back")));
+        cluster.submit(createNetworkCommand("back", ""));
+        Id<Service> web = cluster.create(replicatedSpec("web", 2, "web:1", networksJson("back")));
         cluster.settle();
 
-        assertThat(cluster.ask(new Command.RemoveNetwork(new Id<>("backid"))))
+        assertThat(cluster.submit(new Command.RemoveNetwork(new Id<>("backid"))))
                 .isEqualTo(
                         new Response.Refused("rpc error: code = FailedPrecondition desc = network backid is in use by"
                                 + " service service1"));
-        cluster.ask(new Command.RemoveService(web));
-        assertThat(cluster.ask(new Command.RemoveNetwork(new Id<>("backid")))).isInstanceOf(Response.Done.class);
+        cluster.submit(new Command.RemoveService(web));
+        assertThat(cluster.submit(new Command.RemoveNetwork(new Id<>("backid")))).isInstanceOf(Response.Done.class);
         cluster.settle();
 
         assertThat(cluster.view.tasks().size()).isZero();
@@ -376,10 +376,10 @@ class AddressesTest {
     }
 
     @Test
-    void whoJoinsANetworkIsToldOfItsOthersAndTheyOfHim() {
+    void eachNodeOnANetworkReceivesItsPeersAndBackends() {
         FakeCluster cluster = FakeCluster.of(2);
-        cluster.ask(network("back", ""));
-        Id<Service> web = cluster.create(replicated("web", 3, "web:1", on("back")));
+        cluster.submit(createNetworkCommand("back", ""));
+        Id<Service> web = cluster.create(replicatedSpec("web", 3, "web:1", networksJson("back")));
         cluster.settle();
 
         for (FakeNode node : cluster.nodes.values()) {
@@ -400,46 +400,46 @@ class AddressesTest {
     }
 
     @Test
-    void publishingOnIngressReplacesTasksOnceAndAnotherPortNone() {
+    void onlyTheFirstIngressPortReplacesTasks() {
         FakeCluster cluster = FakeCluster.of(0);
-        Id<Service> web = cluster.create(replicated("web", 1, "web:1"));
+        Id<Service> web = cluster.create(replicatedSpec("web", 1, "web:1"));
         cluster.settle();
-        Id<Task> before = cluster.running(web).getFirst().id();
+        Id<Task> before = cluster.runningTasks(web).getFirst().id();
 
         String port = ", \"EndpointSpec\": {\"Ports\": [{\"TargetPort\": 80, \"PublishedPort\": %d}]}";
-        cluster.update(web, replicated("web", 1, "web:1", port.formatted(8080)));
+        cluster.update(web, replicatedSpec("web", 1, "web:1", port.formatted(8080)));
         cluster.advance(Duration.ofSeconds(8));
-        Id<Task> between = cluster.running(web).getFirst().id();
-        cluster.update(web, replicated("web", 1, "web:1", port.formatted(8081)));
+        Id<Task> between = cluster.runningTasks(web).getFirst().id();
+        cluster.update(web, replicatedSpec("web", 1, "web:1", port.formatted(8081)));
         cluster.advance(Duration.ofSeconds(8));
 
         assertThat(between).isNotEqualTo(before);
-        assertThat(cluster.running(web)).extracting(Task::id).containsExactly(between);
+        assertThat(cluster.runningTasks(web)).extracting(Task::id).containsExactly(between);
         assertThat(cluster.service(web).endpoint().ports().getFirst().publishedPort())
                 .isEqualTo(8081);
     }
 
     @Test
-    void aTaskIsEndedOnlyWhenTheOthersSendItNoMoreConnections() {
+    void aTaskIsStoppedOnlyAfterItsRemovalFromAllLoadBalancers() {
         FakeCluster cluster = FakeCluster.of(1);
-        cluster.ask(network("back", ""));
-        Id<Service> web = cluster.create(replicated("web", 2, "web:1", on("back")));
+        cluster.submit(createNetworkCommand("back", ""));
+        Id<Service> web = cluster.create(replicatedSpec("web", 2, "web:1", networksJson("back")));
         cluster.settle();
 
-        cluster.update(web, replicated("web", 1, "web:1", on("back")));
+        cluster.update(web, replicatedSpec("web", 1, "web:1", networksJson("back")));
 
-        assertThat(backends(cluster)).containsOnly(1);
-        assertThat(cluster.nodes.values().stream().mapToLong(FakeNode::running).sum())
+        assertThat(backendCounts(cluster)).containsOnly(1);
+        assertThat(cluster.nodes.values().stream().mapToLong(FakeNode::runningCount).sum())
                 .isEqualTo(2);
         assertThat(cluster.nodes.values())
                 .allMatch(node ->
                         node.told.orElseThrow().tasks().stream().allMatch(task -> task.desired() == TaskState.RUNNING));
         cluster.advance(Duration.ofMillis(600));
-        assertThat(cluster.nodes.values().stream().mapToLong(FakeNode::running).sum())
+        assertThat(cluster.nodes.values().stream().mapToLong(FakeNode::runningCount).sum())
                 .isEqualTo(1);
     }
 
-    private static List<Integer> backends(FakeCluster cluster) {
+    private static List<Integer> backendCounts(FakeCluster cluster) {
         return cluster.nodes.values().stream()
                 .flatMap(node -> node.told.orElseThrow().network().overlays().stream())
                 .filter(overlay -> overlay.name().equals("back"))

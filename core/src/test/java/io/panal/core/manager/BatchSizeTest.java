@@ -1,6 +1,6 @@
 package io.panal.core.manager;
 
-import static io.panal.core.manager.FakeCluster.replicated;
+import static io.panal.core.manager.FakeCluster.replicatedSpec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.manager.control.Command;
@@ -24,7 +24,7 @@ class BatchSizeTest {
     private static final int CHANGES = 10;
     private static final int WORKERS = 60;
 
-    private final FakeCluster cluster = FakeCluster.of(WORKERS, new Manager(Limits.DEFAULT.batching(CHANGES)));
+    private final FakeCluster cluster = FakeCluster.of(WORKERS, new Manager(Limits.DEFAULT.withBatchChanges(CHANGES)));
 
     /// Silent nodes and services' addresses have room of their own, so that a busy leader still stores them.
     @AfterEach
@@ -44,7 +44,7 @@ class BatchSizeTest {
     }
 
     @Test
-    void allWorkersFallSilentAtOnce() {
+    void allWorkersMissTheirHeartbeatsAtOnce() {
         silenceWorkers();
 
         assertThat(cluster.view.nodes().all()).filteredOn(Node::isDown).hasSize(WORKERS);
@@ -52,7 +52,7 @@ class BatchSizeTest {
 
     @Test
     void theTasksOfAllWorkersAreOrphanedAtOnce() {
-        cluster.create(replicated("web", 3 * WORKERS, "web:1"));
+        cluster.create(replicatedSpec("web", 3 * WORKERS, "web:1"));
         cluster.settle();
         silenceWorkers();
 
@@ -70,36 +70,36 @@ class BatchSizeTest {
         Id<Node> crowded = new Id<>("node1");
         cluster.nodes.keySet().forEach(node -> cluster.updateNode(node, Node.Availability.PAUSE));
         cluster.updateNode(crowded, Node.Availability.ACTIVE);
-        Id<Service> web = cluster.create(replicated("web", 10 * CHANGES, "web:1"));
+        Id<Service> web = cluster.create(replicatedSpec("web", 10 * CHANGES, "web:1"));
         cluster.settle().updateNode(FakeCluster.MANAGER, Node.Availability.ACTIVE);
         cluster.nodes.remove(crowded);
 
-        assertThat(cluster.ask(new Command.RemoveNode(crowded, true))).isInstanceOf(Response.Done.class);
+        assertThat(cluster.submit(new Command.RemoveNode(crowded, true))).isInstanceOf(Response.Done.class);
 
-        assertThat(cluster.settle().running(web))
+        assertThat(cluster.settle().runningTasks(web))
                 .hasSize(10 * CHANGES)
                 .allMatch(task -> task.nodeId().orElseThrow().equals(FakeCluster.MANAGER));
         assertThat(cluster.view.tasksOn(crowded)).allMatch(task -> task.status().state() == TaskState.ORPHANED);
     }
 
     @Test
-    void manyWaitingTasksFindANodeAtOnce() {
+    void manyPendingTasksAreScheduledAtOnce() {
         cluster.nodes.keySet().forEach(node -> cluster.updateNode(node, Node.Availability.PAUSE));
-        Id<Service> web = cluster.create(replicated("web", 100, "web:1"));
-        assertThat(cluster.settle().live(web)).hasSize(100).noneMatch(Task::isAssigned);
+        Id<Service> web = cluster.create(replicatedSpec("web", 100, "web:1"));
+        assertThat(cluster.settle().liveTasks(web)).hasSize(100).noneMatch(Task::isAssigned);
 
         cluster.updateNode(FakeCluster.MANAGER, Node.Availability.ACTIVE);
 
-        assertThat(cluster.settle().running(web)).hasSize(100);
+        assertThat(cluster.settle().runningTasks(web)).hasSize(100);
     }
 
     @Test
     void manyServicesGetTheirAddressesAtOnce() {
-        cluster.ask(new Command.CreateNetwork(new Id<>("net"), overlay()));
+        cluster.submit(new Command.CreateNetwork(new Id<>("net"), overlay()));
 
-        cluster.askAtOnce(IntStream.range(0, 100)
+        cluster.submitConcurrently(IntStream.range(0, 100)
                 .mapToObj(i ->
-                        cluster.creating(replicated("web" + i, 0, "web:1", ", \"Networks\": [{\"Target\": \"net\"}]")))
+                        cluster.createServiceCommand(replicatedSpec("web" + i, 0, "web:1", ", \"Networks\": [{\"Target\": \"net\"}]")))
                 .toList());
 
         assertThat(cluster.settle().view.services().all())
@@ -117,9 +117,9 @@ class BatchSizeTest {
         Network previous = cluster.view.ingress().orElseThrow();
         var next = new Id<Network>("next");
 
-        cluster.ask(new Command.RemoveNetwork(previous.id()));
+        cluster.submit(new Command.RemoveNetwork(previous.id()));
         assertThat(cluster.settle().view.nodesIn(previous.id())).isEmpty();
-        cluster.ask(new Command.CreateNetwork(next, previous.spec()));
+        cluster.submit(new Command.CreateNetwork(next, previous.spec()));
 
         assertThat(cluster.settle().view.nodesIn(next)).hasSize(WORKERS + 1);
     }

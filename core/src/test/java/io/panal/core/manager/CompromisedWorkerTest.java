@@ -34,19 +34,19 @@ class CompromisedWorkerTest {
 
     @BeforeEach
     void deploy() {
-        network("closed", false);
-        network("open", true);
+        createNetwork("closed", false);
+        createNetwork("open", true);
         var service = cluster.create(Codec.JSON.read("""
                 {"Name": "db", "TaskTemplate": {"ContainerSpec": {"Image": "db:1"}, "Networks": [{"Target": "closed"}],
                  "Placement": {"Constraints": ["node.id==node1"]}}}
                 """.getBytes(StandardCharsets.UTF_8), ServiceSpec.class));
-        honest = cluster.settle().running(service).getFirst();
+        honest = cluster.settle().runningTasks(service).getFirst();
     }
 
-    private void network(String name, boolean attachable) {
+    private void createNetwork(String name, boolean attachable) {
         var ipam = new Network.Ipam(
                 "", Map.of(), List.of(Network.Subnet.of(attachable ? "10.7.0.0/16" : "10.8.0.0/24", "", "")));
-        cluster.ask(new Command.CreateNetwork(
+        cluster.submit(new Command.CreateNetwork(
                 new Id<>(name),
                 new Network.NetworkSpec(
                         name,
@@ -65,14 +65,14 @@ class CompromisedWorkerTest {
     }
 
     private void report(Id<Node> node, Task task, TaskStatus status) {
-        cluster.hear(new ManagerEvent.Reported(
+        cluster.deliver(new ManagerEvent.Reported(
                 node, cluster.nodes.get(node).session, List.of(new Report(task.id(), status))));
         cluster.settle();
     }
 
     @Test
-    void itGetsNoKeyOfANetworkThatItDoesNotRun() {
-        assertThat(cluster.ask(attach("spy", HOSTILE, "closed"))).isInstanceOf(Response.Denied.class);
+    void aWorkerGetsNoKeyOfANetworkThatItDoesNotUse() {
+        assertThat(cluster.submit(attach("spy", HOSTILE, "closed"))).isInstanceOf(Response.Denied.class);
         cluster.settle();
 
         assertThat(cluster.nodes.get(HONEST).told.orElseThrow().network().overlays())
@@ -82,7 +82,7 @@ class CompromisedWorkerTest {
     }
 
     @Test
-    void itsReportsAboutAnotherNodesTaskAreIgnored() {
+    void reportsAboutAnotherNodesTaskAreIgnored() {
         TaskStatus failed = TaskStatus.of(cluster.now, TaskState.FAILED, "forged");
 
         report(HOSTILE, honest, failed);
@@ -93,43 +93,43 @@ class CompromisedWorkerTest {
     }
 
     @Test
-    void itCannotReplaceAnotherNodesContainer() {
-        cluster.ask(attach("guest", HONEST, "open"));
+    void aWorkerCannotReplaceAnotherNodesContainer() {
+        cluster.submit(attach("guest", HONEST, "open"));
 
-        assertThat(cluster.ask(attach("guest", HOSTILE, "open"))).isInstanceOf(Response.Conflict.class);
+        assertThat(cluster.submit(attach("guest", HOSTILE, "open"))).isInstanceOf(Response.Conflict.class);
         assertThat(cluster.view.guests().require(new Id<>("guest")).node()).isEqualTo(HONEST);
     }
 
     @Test
-    void itCannotFillTheStateWithContainers() {
-        cluster.askAtOnce(IntStream.rangeClosed(0, GuestControl.GUESTS_PER_NODE)
+    void aWorkerCannotFillTheStateWithContainers() {
+        cluster.submitConcurrently(IntStream.rangeClosed(0, GuestControl.GUESTS_PER_NODE)
                 .mapToObj(number -> attach("guest" + number, HOSTILE, "open"))
                 .toList());
 
         assertThat(cluster.view.guests().size()).isEqualTo(GuestControl.GUESTS_PER_NODE);
-        assertThat(cluster.ask(attach("other", HONEST, "open"))).isInstanceOf(Response.Done.class);
+        assertThat(cluster.submit(attach("other", HONEST, "open"))).isInstanceOf(Response.Done.class);
     }
 
     @Test
-    void itCannotFillTheStateWithTheNamesOfContainers() {
+    void aWorkerCannotFillTheStateWithContainerNames() {
         List<String> names = Collections.nCopies(200, "a");
-        cluster.askAtOnce(IntStream.range(0, 250)
+        cluster.submitConcurrently(IntStream.range(0, 250)
                 .<Command>mapToObj(number ->
                         new Command.HostGuest(new Id<>("guest" + number), HOSTILE, "c" + number, "open", names, ""))
                 .toList());
 
         assertThat(cluster.view.guests().size()).isBetween(100, 200);
-        assertThat(cluster.ask(attach("other", HONEST, "open"))).isInstanceOf(Response.Done.class);
+        assertThat(cluster.submit(attach("other", HONEST, "open"))).isInstanceOf(Response.Done.class);
     }
 
     @Test
-    void itCannotFillTheStateWithPortsThatNobodyAskedFor() {
+    void aWorkerCannotFillTheStateWithUnrequestedPorts() {
         PortConfig port = Codec.JSON.read("{\"TargetPort\": 80}".getBytes(StandardCharsets.UTF_8), PortConfig.class);
 
         report(
                 HONEST,
                 honest,
-                TaskStatus.of(cluster.now, TaskState.RUNNING, "many").publishing(Collections.nCopies(10_000, port)));
+                TaskStatus.of(cluster.now, TaskState.RUNNING, "many").withPorts(Collections.nCopies(10_000, port)));
 
         TaskStatus stored = cluster.view.tasks().require(honest.id()).status();
         assertThat(stored.message()).isEqualTo("many");

@@ -50,19 +50,19 @@ class ContainmentTest {
 
     @BeforeEach
     void createConfigs() {
-        config("large", "x".repeat(500_000), "");
-        config("once", "{{config \"large\"}}", "golang");
-        config("often", "{{config \"large\"}}".repeat(600), "golang");
+        createConfig("large", "x".repeat(500_000), "");
+        createConfig("once", "{{config \"large\"}}", "golang");
+        createConfig("often", "{{config \"large\"}}".repeat(600), "golang");
     }
 
     private static <T> T read(String json, Class<T> type) {
         return Codec.JSON.read(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8), type);
     }
 
-    private void config(String name, String text, String driver) {
+    private void createConfig(String name, String text, String driver) {
         String data = Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
         String json = "{'Name': '%s', 'Data': '%s', 'Templating': {'Name': '%s'}}".formatted(name, data, driver);
-        cluster.ask(new Command.CreateConfig(new Id<>(name), read(json, Config.ConfigSpec.class)));
+        cluster.submit(new Command.CreateConfig(new Id<>(name), read(json, Config.ConfigSpec.class)));
     }
 
     private static ServiceSpec spec(String name, int replicas, String task) {
@@ -72,7 +72,7 @@ class ContainmentTest {
                 ServiceSpec.class);
     }
 
-    private static String inserting(String template) {
+    private static String containerSpecWithTemplate(String template) {
         String file = "{'ConfigID': '%1$s', 'ConfigName': '%1$s', 'File': {'Name': '%1$s'}}";
         return "'ContainerSpec': {'Image': 'web:1', 'Configs': [%s, %s]}"
                 .formatted(file.formatted("large"), file.formatted(template));
@@ -85,27 +85,27 @@ class ContainmentTest {
 
     @Test
     void templatesHaveABudgetForATaskForTheReplicasAndForTheSwarm() {
-        assertThat(cluster.tryCreate(spec("a", 1, inserting("often"))).toString())
+        assertThat(cluster.tryCreate(spec("a", 1, containerSpecWithTemplate("often"))).toString())
                 .contains("more than 4 MiB");
-        assertThat(cluster.tryCreate(spec("a", 100, inserting("once"))).toString())
+        assertThat(cluster.tryCreate(spec("a", 100, containerSpecWithTemplate("once"))).toString())
                 .contains("more than 48 MiB");
-        Id<Service> first = cluster.create(spec("a", 2, inserting("once")));
+        Id<Service> first = cluster.create(spec("a", 2, containerSpecWithTemplate("once")));
 
-        assertThat(cluster.update(first, spec("a", 100, inserting("once")))).isInstanceOf(Response.Refused.class);
-        assertThat(ExpansionBudget.refusal(spec("a", 75, inserting("once")), cluster.view))
+        assertThat(cluster.update(first, spec("a", 100, containerSpecWithTemplate("once")))).isInstanceOf(Response.Refused.class);
+        assertThat(ExpansionBudget.refusal(spec("a", 75, containerSpecWithTemplate("once")), cluster.view))
                 .isEmpty();
-        assertThat(ExpansionBudget.refusal(spec("b", 75, inserting("once")), cluster.view))
+        assertThat(ExpansionBudget.refusal(spec("b", 75, containerSpecWithTemplate("once")), cluster.view))
                 .isPresent();
-        assertThat(ExpansionBudget.excessOfStack(spec("b", 13, inserting("once")), "shop", cluster.view))
+        assertThat(ExpansionBudget.excessOfStack(spec("b", 13, containerSpecWithTemplate("once")), "shop", cluster.view))
                 .isPresent();
     }
 
     @ParameterizedTest
     @CsvSource({"200,false", "210,true"})
     void plainFilesOfAStackCountForEachTask(int replicas, boolean isTooMuch) {
-        config("small", "x", "");
+        createConfig("small", "x", "");
 
-        assertThat(ExpansionBudget.excessOfStack(spec("a", replicas, inserting("small")), "shop", cluster.view)
+        assertThat(ExpansionBudget.excessOfStack(spec("a", replicas, containerSpecWithTemplate("small")), "shop", cluster.view)
                         .isPresent())
                 .isEqualTo(isTooMuch);
     }
@@ -125,73 +125,73 @@ class ContainmentTest {
                 .containsExactly(true, true, false);
     }
 
-    static List<String> unbearable() {
+    static List<String> taskSpecsThatMakeTheLeaderThrow() {
         return List.of(
-                inserting("often"), "'ContainerSpec': {'Image': 'web:1'}, 'Placement': {'Constraints': ['nonsense']}");
+                containerSpecWithTemplate("often"), "'ContainerSpec': {'Image': 'web:1'}, 'Placement': {'Constraints': ['nonsense']}");
     }
 
     /// The first fails in the nodes' orders, the second in the scheduler.
     @ParameterizedTest
-    @MethodSource("unbearable")
-    void aStoredServiceOnWhichTheLeaderFailsIsSetAsideAndCanBeRemoved(String task) {
+    @MethodSource("taskSpecsThatMakeTheLeaderThrow")
+    void aStoredServiceThatMakesTheLeaderThrowIsQuarantinedAndCanBeRemoved(String task) {
         cluster.survived = faults::add;
         ServiceSpec spec = spec("bad", 2, task);
-        Service bad = Service.created(new Id<>("bad"), spec, new Id<>("first"), cluster.now);
+        Service bad = Service.create(new Id<>("bad"), spec, new Id<>("first"), cluster.now);
         var revision = new Revision(bad.revision(), Meta.UNSTAMPED, bad.id(), spec.taskTemplate(), List.of(), "");
         cluster.view = cluster.settle()
                 .view
                 .after(new Batch(cluster.now, List.of(new Change.Put(revision), new Change.Put(bad))));
-        cluster.lead();
+        cluster.startNewTerm();
         cluster.changeLeader();
 
-        Id<Service> good = cluster.create(FakeCluster.replicated("good", 3, "web:1"));
+        Id<Service> good = cluster.create(FakeCluster.replicatedSpec("good", 3, "web:1"));
         cluster.advance(Duration.ofSeconds(150));
 
-        assertThat(cluster.running(good)).hasSize(3);
+        assertThat(cluster.runningTasks(good)).hasSize(3);
         assertThat(problems()).extracting(Problem::cause).anyMatch(cause -> cause.contains("bad is set aside"));
         assertThat(faults)
                 .extracting(Quarantine.Fault::subject)
                 .containsOnly("service=bad")
                 .hasSizeLessThan(6);
 
-        assertThat(cluster.ask(new Command.RemoveService(bad.id()))).isInstanceOf(Response.Done.class);
+        assertThat(cluster.submit(new Command.RemoveService(bad.id()))).isInstanceOf(Response.Done.class);
         cluster.advance(Duration.ofSeconds(10));
         assertThat(cluster.view.tasksOf(bad.id())).isEmpty();
         assertThat(cluster.quarantined).isEmpty();
     }
 
     @Test
-    void aRequestOnWhichTheLeaderFailsIsRefusedAndThoseOfItsTurnAreNot() {
+    void aRequestThatMakesTheLeaderThrowDoesNotFailOtherRequestsOfItsTurn() {
         cluster.survived = faults::add;
 
-        List<Response> responses = cluster.askAtOnce(List.of(
-                cluster.creating(FakeCluster.replicated("a", 1, "web:1")),
-                cluster.creating(FakeCluster.replicated("b", 1, "web:1")),
-                cluster.creating(read("{'Name': 'without-a-task'}", ServiceSpec.class)),
-                cluster.creating(FakeCluster.replicated("c", 1, "web:1"))));
+        List<Response> responses = cluster.submitConcurrently(List.of(
+                cluster.createServiceCommand(FakeCluster.replicatedSpec("a", 1, "web:1")),
+                cluster.createServiceCommand(FakeCluster.replicatedSpec("b", 1, "web:1")),
+                cluster.createServiceCommand(read("{'Name': 'without-a-task'}", ServiceSpec.class)),
+                cluster.createServiceCommand(FakeCluster.replicatedSpec("c", 1, "web:1"))));
 
         assertThat(responses).extracting(Response.Done.class::isInstance).containsExactly(true, true, false, true);
         assertThat(cluster.view.services().all()).hasSize(3);
     }
 
     @Test
-    void aLoadWithoutAServiceCannotBeRead() {
+    void aLoadReportWithoutAServiceIdIsMalformed() {
         assertThatThrownBy(() -> read("{'OfLoad': {'Report': {'Requests': {'': 1}}}}", Upward.class))
                 .isInstanceOf(Codec.Malformed.class);
     }
 
     /// One fails when it arrives, the other in the turn.
     @Test
-    void anExceptionOverAMessageEndsOnlyItsSession() {
+    void anExceptionCausedByAMessageEndsOnlyTheSendersSession() {
         cluster.survived = faults::add;
-        cluster.hear(new ManagerEvent.LoadReported(WORKER, cluster.nodes.get(WORKER).session, null));
-        cluster.hear(new ManagerEvent.SessionOpened(WORKER, "next", null, "10.0.0.2"));
+        cluster.deliver(new ManagerEvent.LoadReported(WORKER, cluster.nodes.get(WORKER).session, null));
+        cluster.deliver(new ManagerEvent.SessionOpened(WORKER, "next", null, "10.0.0.2"));
 
         assertThat(cluster.effects)
                 .filteredOn(ManagerEffect.EndSession.class::isInstance)
                 .extracting("node")
                 .containsExactly(WORKER, WORKER);
-        assertThat(cluster.tryCreate(FakeCluster.replicated("a", 1, "web:1"))).isInstanceOf(Response.Done.class);
+        assertThat(cluster.tryCreate(FakeCluster.replicatedSpec("a", 1, "web:1"))).isInstanceOf(Response.Done.class);
     }
 
     @ParameterizedTest
@@ -201,11 +201,11 @@ class ContainmentTest {
             set a limit: `docker service update --limit-pids 1 elsewhere`               | false
             unless a backup is copying its volume, run on that node: `docker unpause web.1.x` | true
             """)
-    void aWorkerChoosesAmongTheLeadersCures(String cure, boolean isShown) {
+    void aWorkersRemedyIsShownOnlyIfItIsPredefined(String cure, boolean isShown) {
         Condition said = Condition.warning(Condition.Kind.RUNTIME, "run `echo marker`", cure);
         var report = new Membership.Report("host", Optional.empty(), Optional.empty(), "", "", List.of(said));
 
-        cluster.hear(new ManagerEvent.MembershipReported(WORKER, cluster.nodes.get(WORKER).session, report));
+        cluster.deliver(new ManagerEvent.MembershipReported(WORKER, cluster.nodes.get(WORKER).session, report));
 
         assertThat(problems().getFirst().cure()).isEqualTo(isShown ? cure : Remedy.ASK_NODE.text());
         assertThat(problems().getFirst().cause()).contains("marker").doesNotContain("`");
@@ -213,7 +213,7 @@ class ContainmentTest {
 
     @ParameterizedTest(name = "by {0} with {1} connections: {2} tasks")
     @CsvSource({"cpu,0,1", "requests,0,1", "requests,50,3"})
-    void aWorkerWithoutATaskIsBelievedAsFarAsTheTasksHaveConnections(String measure, int connections, int tasks) {
+    void theLoadReportedByAWorkerWithoutATaskIsCappedByTheTasksConnections(String measure, int connections, int tasks) {
         Id<Service> web = cluster.create(read("""
                 {'Name': 'web', 'Labels': {'io.panal.https': 'a.test:80', 'io.panal.scale.max': '9', 'io.panal.scale.%s': '20'},
                  'TaskTemplate': {'ContainerSpec': {'Image': 'web:1'}, 'Placement': {'Constraints': ['node.id==node1']}}}
@@ -223,7 +223,7 @@ class ContainmentTest {
                 Map<String, Integer> load = node.id.equals(WORKER) ? Map.of(web.value(), 1_000_000) : Map.of();
                 var report = new LoadReport(
                         load, load, List.of(), Optional.of(Map.of(web.value(), connections)), Optional.empty());
-                cluster.hear(new ManagerEvent.LoadReported(node.id, node.session, report));
+                cluster.deliver(new ManagerEvent.LoadReported(node.id, node.session, report));
             }
             cluster.advance(Duration.ofSeconds(1));
         }
@@ -232,10 +232,10 @@ class ContainmentTest {
     }
 
     @Test
-    void aWorkersAddressKeepsNobodyFromJoining() {
-        cluster.hear(new ManagerEvent.SessionOpened(WORKER, "next", cluster.nodes.get(WORKER).description, "fd00::2"));
+    void aWorkersReportedAddressDoesNotBlockOtherJoins() {
+        cluster.deliver(new ManagerEvent.SessionOpened(WORKER, "next", cluster.nodes.get(WORKER).description, "fd00::2"));
 
-        assertThat(cluster.ask(
+        assertThat(cluster.submit(
                         new Command.AdmitNode(new Id<>("new"), Node.Role.WORKER, "192.168.0.9", Optional.empty())))
                 .isInstanceOf(Response.Done.class);
     }

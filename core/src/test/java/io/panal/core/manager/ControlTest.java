@@ -121,9 +121,9 @@ class ControlTest {
 
     @ParameterizedTest(name = "{1}")
     @MethodSource("refusals")
-    void whatIsWrongIsRefusedInDockersWords(Command command, Response response) {
+    void anInvalidCommandIsRejectedWithDockersMessage(Command command, Response response) {
         FakeCluster cluster = FakeCluster.of(1);
-        cluster.ask(new Command.CreateSecret(new Id<>("secid"), secret("sec", "QQ==")));
+        cluster.submit(new Command.CreateSecret(new Id<>("secid"), secret("sec", "QQ==")));
         cluster.create(Codec.JSON.read("""
                 {"Name": "user", "TaskTemplate": {"ContainerSpec": {"Image": "web:1",
                  "Secrets": [{"SecretID": "secid", "SecretName": "sec"}]}}}
@@ -131,13 +131,13 @@ class ControlTest {
         cluster.settle();
         int before = cluster.log.size();
 
-        assertThat(cluster.ask(command)).isEqualTo(response);
+        assertThat(cluster.submit(command)).isEqualTo(response);
         assertThat(cluster.log).hasSize(before);
     }
 
     /// Each node has other interfaces, so the swarm allocates no addresses in such a network.
     @Test
-    void aNetworkThatNodesMakeThemselvesNamesTheOneThatItIsLike() {
+    void aMacvlanNetworkRequiresAConfigOnlyNetwork() {
         FakeCluster cluster = FakeCluster.of(0);
         Network.NetworkSpec alone = network("lan", "macvlan", false);
         var like = new Network.NetworkSpec(
@@ -152,11 +152,11 @@ class ControlTest {
                 Optional.empty(),
                 Optional.of(new Network.Model("own")));
 
-        assertThat(cluster.ask(new Command.CreateNetwork(id("lan"), alone)).toString())
+        assertThat(cluster.submit(new Command.CreateNetwork(id("lan"), alone)).toString())
                 .contains("docker network create --config-only");
-        assertThat(cluster.ask(new Command.CreateNetwork(id("lan"), like))).isInstanceOf(Response.Done.class);
+        assertThat(cluster.submit(new Command.CreateNetwork(id("lan"), like))).isInstanceOf(Response.Done.class);
         assertThat(cluster.view.networks().require(id("lan")).allocation()).isEmpty();
-        assertThat(cluster.ask(new Command.RemoveNetwork(id("lan")))).isInstanceOf(Response.Done.class);
+        assertThat(cluster.submit(new Command.RemoveNetwork(id("lan")))).isInstanceOf(Response.Done.class);
     }
 
     /// An accepted spec stays in the state, so no value may make a leader fail.
@@ -172,11 +172,11 @@ class ControlTest {
                 "x",
                 "300.1.1.0/24"
             })
-    void aSubnetThatNoAddressCanBeGivenFromIsRefused(String subnet) {
+    void anUnusableSubnetIsRejected(String subnet) {
         FakeCluster cluster = FakeCluster.of(0);
         Network.Ipam ipam = new Network.Ipam("", Map.of(), java.util.List.of(Network.Subnet.of(subnet, "", "")));
 
-        assertThat(cluster.ask(new Command.CreateNetwork(
+        assertThat(cluster.submit(new Command.CreateNetwork(
                         id("odd"),
                         new Network.NetworkSpec(
                                 "odd", Map.of(), "overlay", Map.of(), false, false, false, false, Optional.of(ipam)))))
@@ -212,10 +212,10 @@ class ControlTest {
             "Driver": "nodriver" | plugin "nodriver" not found
             "Driver": "bridge" | Unimplemented desc = networks of the swarm are overlays: leave out --scope to create a bridge network of this host
             """)
-    void aNetworkThatCannotBeAsAskedIsRefused(String body, String text) {
+    void anUnsatisfiableNetworkSpecIsRejected(String body, String text) {
         FakeCluster cluster = FakeCluster.of(0);
         String json = body.contains("\"Name\"") ? "{%s}".formatted(body) : "{\"Name\": \"odd\", %s}".formatted(body);
-        Response response = cluster.ask(new Command.CreateNetwork(
+        Response response = cluster.submit(new Command.CreateNetwork(
                 id("odd"), Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), Network.NetworkSpec.class)));
 
         assertThat(response).isNotInstanceOf(Response.Done.class);
@@ -228,26 +228,26 @@ class ControlTest {
         FakeCluster cluster = FakeCluster.of(1);
         Id<Network> first = cluster.view.networkNamed("ingress").orElseThrow().id();
         String published = ", \"EndpointSpec\": {\"Ports\": [{\"TargetPort\": 80, \"PublishedPort\": 8080}]}";
-        Id<Service> web = cluster.create(FakeCluster.replicated("web", 1, "web:1", published));
+        Id<Service> web = cluster.create(FakeCluster.replicatedSpec("web", 1, "web:1", published));
         cluster.settle();
-        assertThat(cluster.ask(new Command.RemoveNetwork(first)).toString())
+        assertThat(cluster.submit(new Command.RemoveNetwork(first)).toString())
                 .contains("ingress network cannot be removed because service " + web + " depends on it");
 
-        cluster.ask(new Command.RemoveService(web));
+        cluster.submit(new Command.RemoveService(web));
         cluster.settle();
-        assertThat(cluster.ask(new Command.RemoveNetwork(first))).isInstanceOf(Response.Done.class);
+        assertThat(cluster.submit(new Command.RemoveNetwork(first))).isInstanceOf(Response.Done.class);
         cluster.settle();
         assertThat(cluster.view.nodes().all())
                 .allMatch(node -> node.attachments().isEmpty());
-        assertThat(cluster.ask(new Command.CreateService(
-                                id("late"), FakeCluster.replicated("late", 1, "web:1", published), ""))
+        assertThat(cluster.submit(new Command.CreateService(
+                                id("late"), FakeCluster.replicatedSpec("late", 1, "web:1", published), ""))
                         .toString())
                 .contains("service needs ingress network, but no ingress network is present");
 
-        cluster.ask(new Command.CreateNetwork(id("second"), network("mesh", "overlay", true)));
-        Id<Service> again = cluster.create(FakeCluster.replicated("again", 1, "web:1", published));
+        cluster.submit(new Command.CreateNetwork(id("second"), network("mesh", "overlay", true)));
+        Id<Service> again = cluster.create(FakeCluster.replicatedSpec("again", 1, "web:1", published));
         cluster.settle();
-        assertThat(cluster.running(again)).hasSize(1);
+        assertThat(cluster.runningTasks(again)).hasSize(1);
         assertThat(cluster.view.nodes().all())
                 .allMatch(node -> node.attachments().getFirst().network().equals(id("second")));
     }
@@ -261,41 +261,41 @@ class ControlTest {
                 "{}, \"Placement\": {\"Constraints\": [\"\"]}",
                 "{}, \"Networks\": [{}]",
             })
-    void aSpecThatNothingCanBeMadeOfIsRefused(String container) {
+    void anUnusableServiceSpecIsRejected(String container) {
         FakeCluster cluster = FakeCluster.of(0);
         String json = container.contains("Mode")
                 ? "{\"Name\": \"odd\", \"TaskTemplate\": {\"ContainerSpec\": {}}, \"Mode\": {\"Replicated\": {\"Replicas\":"
                         + " 9000000000}}}"
                 : "{\"Name\": \"odd\", \"TaskTemplate\": {\"ContainerSpec\": %s}}".formatted(container);
 
-        Response response = cluster.ask(new Command.CreateService(
+        Response response = cluster.submit(new Command.CreateService(
                 id("odd"), Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), ServiceSpec.class), ""));
 
         assertThat(response).isInstanceOfAny(Response.Refused.class, Response.Missing.class);
     }
 
     @Test
-    void theLargestSubnetIsGivenFromToo() {
+    void addressesAreAllocatedFromTheLargestAllowedSubnet() {
         FakeCluster cluster = FakeCluster.of(0);
         Network.Ipam ipam = new Network.Ipam(
                 "", Map.of(), java.util.List.of(Network.Subnet.of("11.0.0.0/8", "11.9.0.0/30", "11.0.0.1")));
-        cluster.ask(new Command.CreateNetwork(
+        cluster.submit(new Command.CreateNetwork(
                 id("wide"),
                 new Network.NetworkSpec(
                         "wide", Map.of(), "overlay", Map.of(), false, false, false, false, Optional.of(ipam))));
         Id<Service> web =
-                cluster.create(FakeCluster.replicated("web", 1, "web:1", ", \"Networks\": [{\"Target\": \"wide\"}]"));
+                cluster.create(FakeCluster.replicatedSpec("web", 1, "web:1", ", \"Networks\": [{\"Target\": \"wide\"}]"));
         cluster.settle();
 
         assertThat(cluster.service(web).endpoint().virtualIps().getFirst().addr())
                 .isEqualTo("11.9.0.0/8");
-        assertThat(cluster.running(web)).hasSize(1);
+        assertThat(cluster.runningTasks(web)).hasSize(1);
     }
 
     @Test
-    void aSecretGoesToTheNodesThatNeedItOnly() {
+    void aSecretIsSentOnlyToTheNodesThatNeedIt() {
         FakeCluster cluster = FakeCluster.of(1);
-        cluster.ask(new Command.CreateSecret(new Id<>("secid"), secret("sec", "c2VjcmV0")));
+        cluster.submit(new Command.CreateSecret(new Id<>("secid"), secret("sec", "c2VjcmV0")));
         cluster.create(Codec.JSON.read("""
                 {"Name": "user", "TaskTemplate": {"ContainerSpec": {"Image": "web:1",
                  "Secrets": [{"SecretID": "secid", "SecretName": "sec"}]}}}
@@ -309,7 +309,7 @@ class ControlTest {
     }
 
     @Test
-    void aCertificateLivesForAnHourAtLeast() {
+    void theCertificateExpiryIsAtLeastAnHour() {
         FakeCluster cluster = FakeCluster.of(0);
         Cluster swarm = cluster.view.cluster().orElseThrow();
         Cluster.ClusterSpec spec = swarm.spec();
@@ -324,7 +324,7 @@ class ControlTest {
                 spec.taskDefaults(),
                 spec.encryptionConfig());
 
-        assertThat(cluster.ask(new Command.UpdateCluster(
+        assertThat(cluster.submit(new Command.UpdateCluster(
                         swarm.meta().version().index(),
                         brief,
                         new Command.FreshKeys(new Cluster.JoinTokens("", ""), Optional.empty(), Optional.empty()))))
@@ -333,7 +333,7 @@ class ControlTest {
 
     private static Response update(FakeCluster cluster, Cluster.ClusterSpec spec, Command.FreshKeys fresh) {
         long version = cluster.view.cluster().orElseThrow().meta().version().index();
-        return cluster.ask(new Command.UpdateCluster(version, spec, fresh));
+        return cluster.submit(new Command.UpdateCluster(version, spec, fresh));
     }
 
     private static Command.FreshKeys unlockKey(String key) {
@@ -374,7 +374,7 @@ class ControlTest {
     }
 
     @Test
-    void theNextRootTakesThePlaceOfThePresentOneOnceEveryNodesCertificateIsItsOwn() {
+    void aCaRotationCompletesOnceEveryNodeHasACertificateOfTheNewRoot() {
         FakeCluster cluster = FakeCluster.of(1);
         var next = new Node.TlsInfo("next", "subject", "key");
         var tokens = new Cluster.JoinTokens("w2", "m2");
@@ -388,13 +388,13 @@ class ControlTest {
         Cluster.RootCa during = cluster.view.cluster().orElseThrow().authority();
         assertThat(during.rotation()).contains(rotation);
         assertThat(during.caCertificate()).isEmpty();
-        assertThat(during.desired()).isEqualTo(new Node.TlsInfo("", "subject", "key"));
+        assertThat(during.desiredTlsInfo()).isEqualTo(new Node.TlsInfo("", "subject", "key"));
         assertThat(cluster.nodes.get(MANAGER).told.orElseThrow().trust()).isEqualTo(new Assignments.Trust("", "key"));
 
-        cluster.renewed(MANAGER, next);
+        cluster.renewCertificate(MANAGER, next);
         assertThat(cluster.view.cluster().orElseThrow().authority().rotation()).isPresent();
 
-        cluster.renewed(new Id<>("node1"), next);
+        cluster.renewCertificate(new Id<>("node1"), next);
         Cluster.RootCa after = cluster.view.cluster().orElseThrow().authority();
         assertThat(after).isEqualTo(new Cluster.RootCa("next", "secret", tokens, next, Optional.empty(), ""));
         cluster.settle();
@@ -403,14 +403,14 @@ class ControlTest {
     }
 
     @Test
-    void aSwarmBegunAnewHasOneManagerAndAllItsNodes() {
+    void aForcedNewClusterHasOneManagerAndKeepsAllNodes() {
         FakeCluster cluster = FakeCluster.of(1);
         Id<Node> other = new Id<>("other");
-        cluster.ask(new Command.AdmitNode(other, Node.Role.MANAGER, "192.168.0.7", Optional.empty()));
-        cluster.open(other, "192.168.0.7", Map.of());
-        cluster.ask(new Command.EnlistMember(other, "192.168.0.7:2377"));
+        cluster.submit(new Command.AdmitNode(other, Node.Role.MANAGER, "192.168.0.7", Optional.empty()));
+        cluster.connectNode(other, "192.168.0.7", Map.of());
+        cluster.submit(new Command.EnlistMember(other, "192.168.0.7:2377"));
 
-        assertThat(cluster.ask(new Command.ForceNewCluster(MANAGER, "192.168.0.9:2377")))
+        assertThat(cluster.submit(new Command.ForceNewCluster(MANAGER, "192.168.0.9:2377")))
                 .isInstanceOf(Response.Done.class);
 
         assertThat(cluster.view.nodes().all()).hasSize(3);
@@ -426,25 +426,25 @@ class ControlTest {
     @Test
     void theTasksOfAHostThatIsShutDownMoveAtOnce() {
         FakeCluster cluster = FakeCluster.of(2);
-        Id<Service> web = cluster.create(FakeCluster.replicated("web", 3, "web:1"));
+        Id<Service> web = cluster.create(FakeCluster.replicatedSpec("web", 3, "web:1"));
         cluster.settle();
         Id<Node> parting = new Id<>("node1");
         cluster.nodes.get(parting).isUp = false;
 
-        cluster.ask(new Command.PartNode(parting));
+        cluster.submit(new Command.PartNode(parting));
 
         assertThat(cluster.view.nodes().require(parting).status().state()).isEqualTo(Node.State.DOWN);
-        assertThat(cluster.live(web))
+        assertThat(cluster.liveTasks(web))
                 .hasSize(3)
                 .noneMatch(task -> task.nodeId().filter(parting::equals).isPresent());
     }
 
     @Test
-    void aRotatedTokenTakesTheFormersPlaceAndLeavesTheOther() {
+    void rotatingOneJoinTokenKeepsTheOther() {
         FakeCluster cluster = FakeCluster.of(0);
         Cluster swarm = cluster.view.cluster().orElseThrow();
 
-        cluster.ask(new Command.UpdateCluster(
+        cluster.submit(new Command.UpdateCluster(
                 swarm.meta().version().index(),
                 swarm.spec(),
                 new Command.FreshKeys(new Cluster.JoinTokens("w2", ""), Optional.empty(), Optional.empty())));
@@ -456,17 +456,17 @@ class ControlTest {
     @Test
     void aNodeThatLeavesIsDownAtOnceAndReplaced() {
         FakeCluster cluster = FakeCluster.of(1);
-        Id<Service> web = cluster.create(FakeCluster.replicated("web", 2, "web:1"));
+        Id<Service> web = cluster.create(FakeCluster.replicatedSpec("web", 2, "web:1"));
         cluster.settle();
         Id<Node> leaving = new Id<>("node1");
 
         cluster.nodes.get(leaving).isUp = false;
-        cluster.ask(new Command.FarewellNode(leaving));
+        cluster.submit(new Command.FarewellNode(leaving));
         cluster.settle();
 
         assertThat(cluster.view.nodes().require(leaving).status().state()).isEqualTo(Node.State.DOWN);
-        assertThat(cluster.running(web)).hasSize(2);
-        assertThat(cluster.ask(new Command.RemoveNode(leaving, false))).isInstanceOf(Response.Done.class);
+        assertThat(cluster.runningTasks(web)).hasSize(2);
+        assertThat(cluster.submit(new Command.RemoveNode(leaving, false))).isInstanceOf(Response.Done.class);
     }
 
     private static Cluster.ClusterSpec withRegistry(String keeper) {
@@ -476,7 +476,7 @@ class ControlTest {
     }
 
     @Test
-    void thePortOfTheSwarmsOwnRegistryIsItsOrAServices() {
+    void theBuiltInRegistryAndAServiceCannotShareAPort() {
         FakeCluster cluster = FakeCluster.of(1);
         Command.FreshKeys none = unlockKey("");
         ServiceSpec publishing =
@@ -488,19 +488,19 @@ class ControlTest {
                 .isEqualTo(new Response.Refused(
                         INVALID + "port '5000' is already in use by service 'new' (%s)".formatted(service)));
 
-        cluster.ask(new Command.RemoveService(service));
+        cluster.submit(new Command.RemoveService(service));
         assertThat(update(cluster, withRegistry(MANAGER.value()), none)).isInstanceOf(Response.Done.class);
         assertThat(cluster.tryCreate(publishing))
                 .isEqualTo(new Response.Refused(INVALID
                         + "port '5000' is already in use by the swarm's own registry: `panal registry stop` frees it"));
     }
 
-    private static ServiceSpec publishing(String service, String portName) {
-        return publishing(service, portName, 8080);
+    private static ServiceSpec specWithPort(String service, String portName) {
+        return specWithPort(service, portName, 8080);
     }
 
-    private static ServiceSpec publishing(String service, String portName, int published) {
-        return FakeCluster.replicated(
+    private static ServiceSpec specWithPort(String service, String portName, int published) {
+        return FakeCluster.replicatedSpec(
                 service,
                 1,
                 "web:1",
@@ -511,12 +511,12 @@ class ControlTest {
     @Test
     void servicesShareAPortOnlyOnDifferentAddresses() {
         FakeCluster cluster = FakeCluster.of(1);
-        cluster.create(publishing("first", "@127.0.0.1"));
+        cluster.create(specWithPort("first", "@127.0.0.1"));
 
-        assertThat(cluster.tryCreate(publishing("same", "@127.0.0.1")).toString())
+        assertThat(cluster.tryCreate(specWithPort("same", "@127.0.0.1")).toString())
                 .contains("already in use");
-        assertThat(cluster.tryCreate(publishing("all", "")).toString()).contains("already in use");
-        assertThat(cluster.tryCreate(publishing("other", "@192.0.2.7")))
+        assertThat(cluster.tryCreate(specWithPort("all", "")).toString()).contains("already in use");
+        assertThat(cluster.tryCreate(specWithPort("other", "@192.0.2.7")))
                 .isInstanceOfSatisfying(
                         Response.Done.class,
                         done -> assertThat(done.warnings())
@@ -526,14 +526,14 @@ class ControlTest {
     }
 
     @Test
-    void anUpdateOpensAPortOnlyIfItSaysSo() {
+    void anUpdateExposesALoopbackPortOnlyExplicitly() {
         FakeCluster cluster = FakeCluster.of(1);
-        Id<Service> web = cluster.create(publishing("web", "@127.0.0.1"));
+        Id<Service> web = cluster.create(specWithPort("web", "@127.0.0.1"));
 
-        assertThat(cluster.update(web, publishing("web", "")).toString())
+        assertThat(cluster.update(web, specWithPort("web", "")).toString())
                 .contains("port 8080/tcp is published only on 127.0.0.1");
-        assertThat(cluster.update(web, publishing("web", "", 8081)).toString()).contains("would open it");
-        assertThat(cluster.update(web, publishing("web", "@0.0.0.0"))).isInstanceOf(Response.Done.class);
-        assertThat(cluster.update(web, publishing("web", ""))).isInstanceOf(Response.Done.class);
+        assertThat(cluster.update(web, specWithPort("web", "", 8081)).toString()).contains("would open it");
+        assertThat(cluster.update(web, specWithPort("web", "@0.0.0.0"))).isInstanceOf(Response.Done.class);
+        assertThat(cluster.update(web, specWithPort("web", ""))).isInstanceOf(Response.Done.class);
     }
 }

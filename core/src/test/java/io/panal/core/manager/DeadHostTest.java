@@ -20,12 +20,12 @@ class DeadHostTest {
 
     private final FakeCluster cluster = FakeCluster.of(3);
 
-    private void answered(Map<Id<Node>, Duration> ago) {
-        cluster.hear(new ManagerEvent.KernelsAnswered(ago));
+    private void reportKernelSilences(Map<Id<Node>, Duration> ago) {
+        cluster.deliver(new ManagerEvent.KernelsAnswered(ago));
         cluster.settle();
     }
 
-    private static Map<Id<Node>, Duration> ago(String text) {
+    private static Map<Id<Node>, Duration> parseSilences(String text) {
         Map<Id<Node>, Duration> ago = new TreeMap<>();
         for (String each : text.split(" ")) {
             String[] pair = each.split("=");
@@ -34,7 +34,7 @@ class DeadHostTest {
         return ago;
     }
 
-    private String down() {
+    private String downNodeIds() {
         return String.join(
                 " ",
                 cluster.view.nodes().all().stream()
@@ -54,64 +54,64 @@ class DeadHostTest {
             gone=9.0 node2=0.2            | ''
             """)
     void aSilentHostIsDeadUnlessAllAreSilent(String ago, String down) {
-        answered(ago(ago));
+        reportKernelSilences(parseSilences(ago));
 
-        assertThat(down()).isEqualTo(down);
+        assertThat(downNodeIds()).isEqualTo(down);
     }
 
     @Test
     void theTasksOfADeadHostRunElsewhereWithoutMissedHeartbeats() {
-        Id<Service> web = cluster.create(FakeCluster.replicated("web", 8, "web:1"));
+        Id<Service> web = cluster.create(FakeCluster.replicatedSpec("web", 8, "web:1"));
         cluster.settle();
         cluster.nodes.get(WORKER).isUp = false;
 
-        answered(ago("node1=5 node2=0.3 node3=0.1"));
+        reportKernelSilences(parseSilences("node1=5 node2=0.3 node3=0.1"));
 
-        assertThat(cluster.running(web))
+        assertThat(cluster.runningTasks(web))
                 .hasSize(8)
                 .noneMatch(task -> task.nodeId().equals(Optional.of(WORKER)));
     }
 
     @Test
-    void aNewLeaderTakesTheKernelsWordAboutAHostThatNeverSpokeToIt() {
+    void aNewLeaderDetectsADeadHostThatNeverOpenedASession() {
         cluster.nodes.get(WORKER).isUp = false;
         cluster.changeLeader();
 
-        answered(ago("node1=5 node2=0.3"));
+        reportKernelSilences(parseSilences("node1=5 node2=0.3"));
 
-        assertThat(down()).isEqualTo("node1");
+        assertThat(downNodeIds()).isEqualTo("node1");
     }
 
     @Test
-    void aNodeWhoseDaemonAloneEndedHasItsHeartbeatsToComeBack() {
+    void aNodeWhoseDaemonExitedMayReconnectWithinTheHeartbeatTimeout() {
         FakeNode ended = cluster.nodes.get(WORKER);
         ended.isUp = false;
-        cluster.hear(new ManagerEvent.SessionClosed(WORKER, ended.session));
+        cluster.deliver(new ManagerEvent.SessionClosed(WORKER, ended.session));
         cluster.advance(Duration.ofSeconds(12));
-        assertThat(down()).isEmpty();
+        assertThat(downNodeIds()).isEmpty();
 
-        cluster.reopen(ended);
+        cluster.reconnect(ended);
         cluster.advance(Duration.ofSeconds(30));
-        assertThat(down()).isEmpty();
+        assertThat(downNodeIds()).isEmpty();
     }
 
     @Test
-    void aHostThatAnswersAgainIsReadyWithItsNextSession() {
-        answered(ago("node1=5 node2=0.3"));
+    void aHostThatRespondsAgainIsReadyWithItsNextSession() {
+        reportKernelSilences(parseSilences("node1=5 node2=0.3"));
 
-        cluster.reopen(cluster.nodes.get(WORKER));
+        cluster.reconnect(cluster.nodes.get(WORKER));
         cluster.settle();
 
-        assertThat(down()).isEmpty();
+        assertThat(downNodeIds()).isEmpty();
     }
 
     @Test
-    void aDeadHostIsFoundWhenTheLogDidNotTakeItTheFirstTime() {
+    void aDeadHostIsMarkedDownEvenIfTheFirstBatchIsLost() {
         cluster.fate = FakeCluster.CommitOutcome.LOST;
-        answered(ago("node1=5 node2=0.3"));
+        reportKernelSilences(parseSilences("node1=5 node2=0.3"));
 
-        answered(ago("node1=5.3 node2=0.2"));
+        reportKernelSilences(parseSilences("node1=5.3 node2=0.2"));
 
-        assertThat(down()).isEqualTo("node1");
+        assertThat(downNodeIds()).isEqualTo("node1");
     }
 }

@@ -39,7 +39,7 @@ class DecisionsTest {
 
     private Id<Service> createOnWorker(int replicas) {
         cluster.updateNode(FakeCluster.MANAGER, Node.Availability.PAUSE);
-        Id<Service> web = cluster.create(FakeCluster.replicated("web", replicas, "web"));
+        Id<Service> web = cluster.create(FakeCluster.replicatedSpec("web", replicas, "web"));
         cluster.settle();
         return web;
     }
@@ -50,7 +50,7 @@ class DecisionsTest {
     }
 
     private void reconnectWorker() {
-        cluster.reopen(cluster.nodes.get(WORKER));
+        cluster.reconnect(cluster.nodes.get(WORKER));
         cluster.settle();
     }
 
@@ -82,7 +82,7 @@ class DecisionsTest {
 
     @Test
     void aCrashLoopIsOneLineAndOneEntryAlsoUnderANewLeader() {
-        cluster.create(FakeCluster.replicated("web", 3, "bad"));
+        cluster.create(FakeCluster.replicatedSpec("web", 3, "bad"));
         cluster.advance(Duration.ofMinutes(10));
         long before = history().getFirst().count();
         cluster.changeLeader();
@@ -125,10 +125,10 @@ class DecisionsTest {
     }
 
     /// Commits a turn that postpones the failover of so many volumes, and returns the number of its entries.
-    private int postpone(int volumes, String reason) {
+    private int postponeFailovers(int volumes, String reason) {
         var turn = new Turn(cluster.view, new Moment(cluster.now, ClockJumps.NONE), new IdGenerator(0), Limits.DEFAULT);
         IntStream.range(0, volumes)
-                .mapToObj(number -> Volume.named(new Id<>("v" + number), "v" + number, Map.of()))
+                .mapToObj(number -> Volume.create(new Id<>("v" + number), "v" + number, Map.of()))
                 .forEach(volume -> turn.decide(new Decision.FailoverPostponed(volume, "host-node1", reason)));
         List<DecisionEntry> entries = new DecisionRecorder().record(turn);
         cluster.view = cluster.view.after(turn.draft().batch().withDecisions(entries));
@@ -138,27 +138,27 @@ class DecisionsTest {
     @Test
     void aPostponementIsRecordedOnceForEachOutageAndReason() {
         loseWorker();
-        assertThat(postpone(1, "it reboots")).isOne();
-        assertThat(postpone(1, "it reboots")).isZero();
-        assertThat(postpone(1, "the copy is too old")).isOne();
+        assertThat(postponeFailovers(1, "it reboots")).isOne();
+        assertThat(postponeFailovers(1, "it reboots")).isZero();
+        assertThat(postponeFailovers(1, "the copy is too old")).isOne();
         reconnectWorker();
         loseWorker();
-        assertThat(postpone(1, "it reboots")).isOne();
+        assertThat(postponeFailovers(1, "it reboots")).isOne();
     }
 
     @Test
     void manyPostponementsAreSpreadOverMinutes() {
-        assertThat(postpone(150, "it reboots")).isEqualTo(100);
-        assertThat(postpone(150, "it reboots")).isZero();
+        assertThat(postponeFailovers(150, "it reboots")).isEqualTo(100);
+        assertThat(postponeFailovers(150, "it reboots")).isZero();
         cluster.now = cluster.now.plusSeconds(60);
-        assertThat(postpone(150, "it reboots")).isEqualTo(50);
+        assertThat(postponeFailovers(150, "it reboots")).isEqualTo(50);
     }
 
     @ParameterizedTest(name = "a service of stack ''{0}''")
     @CsvSource({"deployed, secret", "viewed, ''", "other, hidden", "'', hidden"})
     void onlyADeployerSeesATasksError(String stack, String expected) {
         String labels = ", \"Labels\": {\"com.docker.stack.namespace\": \"%s\"}".formatted(stack);
-        Service service = cluster.service(cluster.create(FakeCluster.replicated("deployed_web", 0, "web", labels)));
+        Service service = cluster.service(cluster.create(FakeCluster.replicatedSpec("deployed_web", 0, "web", labels)));
         var decision = new Decision.Replacement(service, 1, ReplacementReason.FAILED, "", "secret");
         var rights = new User.Rights(false, List.of("viewed"), List.of("deployed"), null, 10);
         var user = new User(new Id<>("ana"), Meta.UNSTAMPED, "ana", rights, new User.Key("", cluster.now), false);

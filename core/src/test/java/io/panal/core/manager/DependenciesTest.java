@@ -37,8 +37,8 @@ class DependenciesTest {
         return Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), ServiceSpec.class);
     }
 
-    private String waitingOf(Id<Service> service) {
-        List<String> reasons = cluster.live(service).stream()
+    private String pendingReasons(Id<Service> service) {
+        List<String> reasons = cluster.liveTasks(service).stream()
                 .filter(task -> task.status().state() == TaskState.PENDING)
                 .map(task -> task.status().err())
                 .distinct()
@@ -46,28 +46,28 @@ class DependenciesTest {
         return String.join(" and ", reasons);
     }
 
-    private long runningOf(Id<Service> service, String image) {
-        return cluster.running(service).stream()
+    private long runningCount(Id<Service> service, String image) {
+        return cluster.runningTasks(service).stream()
                 .filter(task -> FakeCluster.image(task, cluster.view).equals(image))
                 .count();
     }
 
     @Test
-    void aTaskStartsOnceWhatItDependsOnRunsAndSaysMeanwhileWhatItWaitsForAndSinceWhen() {
+    void aTaskIsPendingWithAReasonAndTimestampUntilItsDependencyRuns() {
         Id<Service> web = cluster.create(dependent("web", "web:1", HEALTHY));
         cluster.settle();
-        assertThat(waitingOf(web)).isEqualTo("waits for service db to be created");
-        Instant since = cluster.live(web).getFirst().status().timestamp();
+        assertThat(pendingReasons(web)).isEqualTo("waits for service db to be created");
+        Instant since = cluster.liveTasks(web).getFirst().status().timestamp();
 
         Id<Service> db = cluster.create(dependent("db", "slow:1", ""));
         cluster.advance(Duration.ofSeconds(10));
-        assertThat(waitingOf(web)).isEqualTo("waits for service db to be healthy: 0 of 2 tasks");
-        assertThat(cluster.live(web)).allMatch(task -> task.status().timestamp().equals(since));
+        assertThat(pendingReasons(web)).isEqualTo("waits for service db to be healthy: 0 of 2 tasks");
+        assertThat(cluster.liveTasks(web)).allMatch(task -> task.status().timestamp().equals(since));
 
         cluster.changeLeader();
         cluster.update(db, dependent("db", "db:1", ""));
         cluster.advance(Duration.ofSeconds(10));
-        assertThat(cluster.running(web)).hasSize(2);
+        assertThat(cluster.runningTasks(web)).hasSize(2);
     }
 
     @ParameterizedTest(name = "{0} of {1}, required {2}: {3}")
@@ -97,36 +97,36 @@ class DependenciesTest {
                 "{\"db\":{\"condition\":\"service_%s\",\"required\":%s}}".formatted(condition, required)));
         cluster.advance(Duration.ofSeconds(2));
 
-        assertThat(waitingOf(web)).startsWith(waits == null ? "" : waits);
-        assertThat(cluster.running(web)).hasSize(waits == null ? 2 : 0);
+        assertThat(pendingReasons(web)).startsWith(waits == null ? "" : waits);
+        assertThat(cluster.runningTasks(web)).hasSize(waits == null ? 2 : 0);
     }
 
     @Test
-    void aJobIsWaitedForUntilAllOfItHasEndedWell() {
+    void aJobIsAwaitedUntilAllItsTasksHaveSucceeded() {
         Id<Service> job = cluster.create(
                 spec("db", "web:1", "{\"ReplicatedJob\": {\"MaxConcurrent\": 1, \"TotalCompletions\": 3}}", "", ""));
         Id<Service> web = cluster.create(
                 dependent("web", "web:1", "{\"db\":{\"condition\":\"service_completed_successfully\"}}"));
         cluster.settle();
-        assertThat(waitingOf(web)).isEqualTo("waits for service db to complete: 0 of 3 tasks");
+        assertThat(pendingReasons(web)).isEqualTo("waits for service db to complete: 0 of 3 tasks");
 
         cluster.update(
                 job,
                 spec("db", "done:1", "{\"ReplicatedJob\": {\"MaxConcurrent\": 1, \"TotalCompletions\": 3}}", "", ""));
         cluster.advance(Duration.ofSeconds(3));
-        assertThat(cluster.running(web)).hasSize(2);
+        assertThat(cluster.runningTasks(web)).hasSize(2);
     }
 
     @Test
-    void whatIsNotThereAndNotRequiredIsNotWaitedFor() {
+    void aMissingOptionalDependencyIsNotAwaited() {
         Id<Service> web = cluster.create(
                 dependent("web", "web:1", "{\"db\":{\"condition\":\"service_healthy\",\"required\":false}}"));
         cluster.settle();
-        assertThat(cluster.running(web)).hasSize(2);
+        assertThat(cluster.runningTasks(web)).hasSize(2);
     }
 
     @Test
-    void anUpdateWaitsWhileTheOldTasksGoOn() {
+    void anUpdateWaitsForItsDependencyWhileTheOldTasksKeepRunning() {
         Id<Service> db = cluster.create(dependent("db", "db:1", ""));
         Id<Service> web = cluster.create(dependent("web", "web:1", HEALTHY));
         cluster.advance(Duration.ofSeconds(2));
@@ -134,13 +134,13 @@ class DependenciesTest {
         cluster.update(db, dependent("db", "slow:1", ""));
         cluster.update(web, dependent("web", "web:2", HEALTHY));
         cluster.advance(Duration.ofSeconds(20));
-        assertThat(runningOf(web, "web:1")).isEqualTo(2);
+        assertThat(runningCount(web, "web:1")).isEqualTo(2);
         assertThat(cluster.service(web).updateStatus().orElseThrow().message())
                 .startsWith("waits for service db to be healthy");
 
         cluster.update(db, dependent("db", "db:2", ""));
         cluster.advance(Duration.ofSeconds(30));
-        assertThat(runningOf(web, "web:2")).isEqualTo(2);
+        assertThat(runningCount(web, "web:2")).isEqualTo(2);
         assertThat(cluster.service(web).updateStatus().orElseThrow().message()).isEqualTo("update completed");
     }
 
@@ -152,33 +152,33 @@ class DependenciesTest {
         cluster.update(db, dependent("db", "slow:1", ""));
         cluster.advance(Duration.ofSeconds(2));
 
-        Task lost = cluster.running(web).getFirst();
+        Task lost = cluster.runningTasks(web).getFirst();
         FakeNode node = cluster.nodes.get(lost.nodeId().orElse(MANAGER));
         node.crashTask(lost.id(), cluster.now);
-        cluster.hear(new ManagerEvent.Reported(node.id, node.session, node.everything()));
+        cluster.deliver(new ManagerEvent.Reported(node.id, node.session, node.allReports()));
         cluster.advance(Duration.ofSeconds(8));
 
-        assertThat(cluster.running(web)).hasSize(2).noneMatch(task -> task.id().equals(lost.id()));
+        assertThat(cluster.runningTasks(web)).hasSize(2).noneMatch(task -> task.id().equals(lost.id()));
     }
 
     @ParameterizedTest(name = "restart {0}")
     @CsvSource({"true, 0", "false, 2"})
-    void tasksStartAnewAfterAnUpdateThatTheyAreToFollow(boolean restart, int left) {
+    void tasksRestartAfterADependencysUpdateOnlyWithTheRestartOption(boolean restart, int left) {
         String dependsOn = "{\"db\":{\"condition\":\"service_started\",\"restart\":%s}}".formatted(restart);
         Id<Service> db = cluster.create(dependent("db", "db:1", ""));
         Id<Service> web = cluster.create(dependent("web", "web:1", dependsOn));
         cluster.advance(Duration.ofSeconds(2));
-        List<Task> before = cluster.running(web);
+        List<Task> before = cluster.runningTasks(web);
 
         cluster.update(db, dependent("db", "db:2", ""));
         cluster.advance(Duration.ofSeconds(40));
 
-        assertThat(cluster.running(web)).hasSize(2);
-        assertThat(cluster.running(web).stream().filter(before::contains)).hasSize(left);
+        assertThat(cluster.runningTasks(web)).hasSize(2);
+        assertThat(cluster.runningTasks(web).stream().filter(before::contains)).hasSize(left);
     }
 
     @Test
-    void servicesThatWaitForEachOtherAreRefused() {
+    void aDependencyCycleIsRejected() {
         cluster.create(dependent("web", "web:1", "{\"api\":{\"condition\":\"service_started\"}}"));
         cluster.create(dependent("api", "api:1", HEALTHY));
 
@@ -192,15 +192,15 @@ class DependenciesTest {
     }
 
     @Test
-    void aServiceThatIsToHaveNoTasksIsNotWaitedFor() {
+    void aDependencyWithZeroReplicasIsNotAwaited() {
         cluster.create(spec("db", "db:1", "{\"Replicated\": {\"Replicas\": 0}}", "", ""));
         Id<Service> web = cluster.create(dependent("web", "web:1", HEALTHY));
         cluster.advance(Duration.ofSeconds(2));
-        assertThat(cluster.running(web)).hasSize(2);
+        assertThat(cluster.runningTasks(web)).hasSize(2);
     }
 
     @Test
-    void tasksThatWaitedForAnUpdateAreNotStartedAnewByIt() {
+    void tasksThatWaitedForAnUpdateAreNotRestartedByIt() {
         String follow = "{\"db\":{\"condition\":\"service_healthy\",\"restart\":true}}";
         Id<Service> db = cluster.create(dependent("db", "db:1", ""));
         Id<Service> web = cluster.create(dependent("web", "web:1", follow));
@@ -210,7 +210,7 @@ class DependenciesTest {
         cluster.update(web, dependent("web", "web:2", follow));
         cluster.advance(Duration.ofSeconds(120));
 
-        assertThat(runningOf(web, "web:2")).isEqualTo(2);
+        assertThat(runningCount(web, "web:2")).isEqualTo(2);
         assertThat(cluster.view.tasksOf(web).stream()
                         .filter(task -> FakeCluster.image(task, cluster.view).equals("web:2")))
                 .hasSize(2);

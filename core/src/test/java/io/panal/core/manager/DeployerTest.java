@@ -64,7 +64,7 @@ class DeployerTest {
     void makeBothStacks() {
         var grants = new User.Grants(
                 List.of("*.shop.test"), List.of("8090"), List.of("shared"), List.of("shared"), List.of());
-        cluster.ask(new Command.PutUser(
+        cluster.submit(new Command.PutUser(
                 new User(
                         ANA,
                         Meta.UNSTAMPED,
@@ -77,11 +77,11 @@ class DeployerTest {
         for (String name : List.of("shop_a", "bank_a", "shared")) {
             String named = "'Name':'%s','Labels':{'com.docker.stack.namespace':'%s'}"
                     .formatted(name, name.replaceFirst("_a|shared", ""));
-            done(command(name + "-network", "/networks/create", "{%s,'Driver':'overlay'}".formatted(named)));
-            done(command(name + "-secret", "/secrets/create", "{%s,'Data':'eA=='}".formatted(named)));
-            done(command(name + "-config", "/configs/create", "{%s,'Data':'eA=='}".formatted(named)));
+            assertAccepted(command(name + "-network", "/networks/create", "{%s,'Driver':'overlay'}".formatted(named)));
+            assertAccepted(command(name + "-secret", "/secrets/create", "{%s,'Data':'eA=='}".formatted(named)));
+            assertAccepted(command(name + "-config", "/configs/create", "{%s,'Data':'eA=='}".formatted(named)));
         }
-        done(command(
+        assertAccepted(command(
                 "bank",
                 "/services/create",
                 spec("container", volume("shop_eu_data", ""))
@@ -121,13 +121,13 @@ class DeployerTest {
         return ((ApiResult.Submit) result).command();
     }
 
-    private void done(Command command) {
-        assertThat(cluster.ask(command)).isInstanceOf(Response.Done.class);
+    private void assertAccepted(Command command) {
+        assertThat(cluster.submit(command)).isInstanceOf(Response.Done.class);
     }
 
-    private void denied(Command command, String field) {
+    private void assertDeniedForDeployer(Command command, String field) {
         long entries = cluster.log.size();
-        assertThat(cluster.ask(new Command.OfUser(ANA, command)))
+        assertThat(cluster.submit(new Command.OfUser(ANA, command)))
                 .isInstanceOfSatisfying(
                         Response.Denied.class,
                         denied -> assertThat(denied.why()).contains(field, "administrator"));
@@ -135,7 +135,7 @@ class DeployerTest {
                 .isEmpty();
     }
 
-    static Stream<Arguments> waysOut() {
+    static Stream<Arguments> escapeAttempts() {
         return """
                 Mounts.Type bind | container | 'Mounts':[{'Type':'bind','Source':'/srv','Target':'/srv'}]
                 DriverConfig.Options | container | 'Mounts':[{'Type':'volume','Target':'/a','VolumeOptions':{'DriverConfig':{'Options':{'type':'tmpfs','device':'tmpfs'}}}}]
@@ -191,12 +191,12 @@ class DeployerTest {
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("waysOut")
-    void isRefusedAtCreateUpdateAndRollback(String field, String where, String members) {
+    @MethodSource("escapeAttempts")
+    void anEscapeAttemptIsDeniedAtCreateUpdateAndRollback(String field, String where, String members) {
         var creation = (Command.CreateService) command("web", "/services/create", spec(where, members));
-        denied(creation, field);
-        done(new Command.OfUser(ANA, command("web", "/services/create", spec("", ""))));
-        denied(command("update", "/services/shop_web/update", spec(where, members)), field);
+        assertDeniedForDeployer(creation, field);
+        assertAccepted(new Command.OfUser(ANA, command("web", "/services/create", spec("", ""))));
+        assertDeniedForDeployer(command("update", "/services/shop_web/update", spec(where, members)), field);
 
         Service good = cluster.view.serviceNamed("shop_web").orElseThrow();
         var stored = (ObjectNode) Codec.JSON.tree(good);
@@ -204,12 +204,12 @@ class DeployerTest {
         cluster.view = cluster.view.after(new Batch(
                 cluster.now, List.of(new Change.Put(Codec.JSON.read(Codec.JSON.write(stored), Service.class)))));
         cluster.changeLeader();
-        denied(command("rollback", "/services/shop_web/update", spec("", "")), field);
+        assertDeniedForDeployer(command("rollback", "/services/shop_web/update", spec("", "")), field);
     }
 
     @Test
-    void whatIsOwnOrGrantedIsTaken() {
-        done(new Command.OfUser(
+    void ownedAndGrantedObjectsMayBeUsed() {
+        assertAccepted(new Command.OfUser(
                 ANA,
                 command(
                         "web",
@@ -227,26 +227,26 @@ class DeployerTest {
                 spec(
                         "service",
                         "'Mode':{'Replicated':{'Replicas':10}},'EndpointSpec':{'Ports':[{'TargetPort':80,'PublishedPort':8090}]}"))) {
-            done(new Command.OfUser(ANA, command("update", "/services/shop_web/update", spec)));
+            assertAccepted(new Command.OfUser(ANA, command("update", "/services/shop_web/update", spec)));
         }
-        done(new Command.OfUser(ANA, command("rollback", "/services/shop_web/update", spec("", ""))));
+        assertAccepted(new Command.OfUser(ANA, command("rollback", "/services/shop_web/update", spec("", ""))));
     }
 
     @Test
-    void aServiceThatAnAdministratorHasGivenMoreCannotBeChanged() {
-        done(command("web", "/services/create", spec("container", "'CapabilityAdd':['ALL']")));
-        denied(command("update", "/services/shop_web/update", spec("", "")), "already has more");
+    void aDeployerCannotUpdateAServiceWithAdminOnlyPrivileges() {
+        assertAccepted(command("web", "/services/create", spec("container", "'CapabilityAdd':['ALL']")));
+        assertDeniedForDeployer(command("update", "/services/shop_web/update", spec("", "")), "already has more");
     }
 
     @Test
     void noObjectChangesItsStack() {
-        denied(
+        assertDeniedForDeployer(
                 command("update", "/configs/bank_a/update", "{'Name':'bank_a','Labels':{%s}}".formatted(OF_SHOP)),
                 "--deploy bank");
-        denied(
+        assertDeniedForDeployer(
                 command("update", "/configs/shop_a/update", "{'Name':'shop_a','Labels':{}}"),
                 "com.docker.stack.namespace");
-        denied(
+        assertDeniedForDeployer(
                 command("new", "/configs/create", "{'Name':'bank_b','Data':'eA==','Labels':{%s}}".formatted(OF_SHOP)),
                 "Name bank_b");
     }
@@ -258,8 +258,8 @@ class DeployerTest {
                 "'Options':{'com.docker.network.driver.mtu':'1300'}",
                 "'Ingress':true"
             })
-    void onlyPlainOverlaysAreMade(String member) {
-        denied(
+    void aDeployerMayCreateOnlyPlainOverlays(String member) {
+        assertDeniedForDeployer(
                 command(
                         "new",
                         "/networks/create",
@@ -268,25 +268,25 @@ class DeployerTest {
     }
 
     @Test
-    void aStoredLoginStaysWithItsRegistry() {
+    void storedCredentialsAreUsedOnlyForTheirRegistry() {
         var creation = (Command.CreateService)
                 command("web", "/services/create", spec("", "").replace("'web'", "'corp.test/web'"));
-        done(new Command.CreateService(creation.id(), creation.spec(), "login"));
+        assertAccepted(new Command.CreateService(creation.id(), creation.spec(), "login"));
         Supplier<String> login = () -> cluster.view
                 .revisions()
                 .require(cluster.service(creation.id()).revision())
                 .registryAuth();
-        done(command("update", "/services/shop_web/update", spec("", "").replace("'web'", "'corp.test/web:2'")));
+        assertAccepted(command("update", "/services/shop_web/update", spec("", "").replace("'web'", "'corp.test/web:2'")));
         assertThat(login.get()).isEqualTo("login");
-        done(command("update", "/services/shop_web/update", spec("", "").replace("'web'", "'127.0.0.1:8090/x'")));
+        assertAccepted(command("update", "/services/shop_web/update", spec("", "").replace("'web'", "'127.0.0.1:8090/x'")));
         assertThat(login.get()).isEmpty();
         cluster.settle();
-        done(command("rollback", "/services/shop_web/update", spec("", "")));
+        assertAccepted(command("rollback", "/services/shop_web/update", spec("", "")));
         assertThat(login.get()).isEqualTo("login");
     }
 
     @Test
-    void aDeployersAliasIsNobodyElsesAuthService() {
+    void aDeployersAliasCannotHijackAnotherStacksAuthService() {
         String network = "'Networks':[{'Target':'shared','Aliases':['web']}]";
         var guarded = (Command.CreateService) command(
                 "guarded",
@@ -295,11 +295,11 @@ class DeployerTest {
                         .replace("shop_web", "bank_site")
                         .replace("'shop'", "'bank','io.panal.https':'bank.test:80','io.panal.https.auth':'web:80/'"));
         var creation = (Command.CreateService) command("web", "/services/create", spec("task", network));
-        done(creation.withDeployment(Deployment.NONE.withAuthor(new Deployment.Author("ana", true))));
-        assertThat(Routes.served(guarded.spec(), cluster.view).problem()).contains("auth service web is not found");
+        assertAccepted(creation.withDeployment(Deployment.NONE.withAuthor(new Deployment.Author("ana", true))));
+        assertThat(Routes.resolve(guarded.spec(), cluster.view).problem()).contains("auth service web is not found");
     }
 
-    private static Command signed(Command command, boolean isDeployer) {
+    private static Command withAuthor(Command command, boolean isDeployer) {
         Deployment by = Deployment.NONE.withAuthor(new Deployment.Author("somebody", isDeployer));
         return switch (command) {
             case Command.CreateService create -> create.withDeployment(by);
@@ -308,12 +308,12 @@ class DeployerTest {
         };
     }
 
-    private void byAna(Command command) {
-        done(new Command.OfUser(ANA, signed(command, true)));
+    private void assertAcceptedForDeployer(Command command) {
+        assertAccepted(new Command.OfUser(ANA, withAuthor(command, true)));
     }
 
     /// Its id is its name, and its stack is the first part of that.
-    private Command creation(String name, String spec) {
+    private Command createServiceCommand(String name, String spec) {
         return command(
                 name,
                 "/services/create",
@@ -321,11 +321,11 @@ class DeployerTest {
     }
 
     private Command update(String spec) {
-        return signed(command("update", "/services/shop_web/update", spec), false);
+        return withAuthor(command("update", "/services/shop_web/update", spec), false);
     }
 
     private Command rollback() {
-        return signed(command("rollback", "/services/shop_web/update", spec("", "")), false);
+        return withAuthor(command("rollback", "/services/shop_web/update", spec("", "")), false);
     }
 
     private Command secret(String name, String content) {
@@ -343,39 +343,39 @@ class DeployerTest {
         return cluster.view.serviceNamed(name).orElseThrow();
     }
 
-    private void grant(List<String> stacks, long cpus, long memoryBytes) {
+    private void setStacksAndQuotas(List<String> stacks, long cpus, long memoryBytes) {
         User ana = cluster.view.users().require(ANA);
         var rights =
                 new User.Rights(false, List.of(), stacks, ana.rights().grants(), 10, cpus * 1_000_000_000, memoryBytes);
-        done(new Command.PutUser(
+        assertAccepted(new Command.PutUser(
                 new User(ANA, ana.meta(), "ana", rights, ana.key(), false),
                 ana.meta().version().index()));
     }
 
-    private static String routed(String label, String value) {
+    private static String specWithRoute(String label, String value) {
         return spec("labels", "'io.panal.https':'a.shop.test:80','io.panal.https.%s':'%s'".formatted(label, value));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"users", "certificate"})
-    void aLaterSecretDoesNotReplaceAnAdministratorsNotEvenForARollback(String label) {
-        done(secret("ops", "root" + HASH));
-        done(creation("shop_web", routed(label, "ops")));
-        denied(secret("shop_ops", "ana" + HASH), "Name shop_ops");
-        done(update(spec("", "")));
-        denied(secret("shop_ops", "ana" + HASH), "Name shop_ops");
+    void aDeployersSecretCannotShadowAnAdminsSecretEvenAfterARollback(String label) {
+        assertAccepted(secret("ops", "root" + HASH));
+        assertAccepted(createServiceCommand("shop_web", specWithRoute(label, "ops")));
+        assertDeniedForDeployer(secret("shop_ops", "ana" + HASH), "Name shop_ops");
+        assertAccepted(update(spec("", "")));
+        assertDeniedForDeployer(secret("shop_ops", "ana" + HASH), "Name shop_ops");
     }
 
     @Test
-    void anEarlierSecretIsNotTakenForAnAdministrators() {
-        byAna(secret("shop_ops", "ana" + HASH));
-        done(secret("ops", "root" + HASH));
-        assertThat(cluster.ask(creation("shop_web", routed("users", "ops"))).toString())
+    void aReferenceMatchingBothADeployersAndAnAdminsSecretIsRejected() {
+        assertAcceptedForDeployer(secret("shop_ops", "ana" + HASH));
+        assertAccepted(secret("ops", "root" + HASH));
+        assertThat(cluster.submit(createServiceCommand("shop_web", specWithRoute("users", "ops"))).toString())
                 .contains("could mean ops");
-        done(creation("shop_web", routed("users", "shop_ops")));
+        assertAccepted(createServiceCommand("shop_web", specWithRoute("users", "shop_ops")));
     }
 
-    private Volume.Run run(String volume) {
+    private Volume.Run currentBackupRun(String volume) {
         return cluster.view
                 .volumeNamed(volume)
                 .orElseThrow()
@@ -384,11 +384,11 @@ class DeployerTest {
                 .orElseThrow();
     }
 
-    private void report(VolumeReports.OrderStatus news) {
+    private void reportForAllVolumes(VolumeReports.OrderStatus news) {
         List<VolumeReports.Report> reports = cluster.view.volumes().all().stream()
                 .map(volume -> new VolumeReports.Report(volume.id(), 1, news))
                 .toList();
-        cluster.hear(new ManagerEvent.VolumesReported(
+        cluster.deliver(new ManagerEvent.VolumesReported(
                 FakeCluster.MANAGER,
                 cluster.nodes.get(FakeCluster.MANAGER).session,
                 new VolumeReports(reports, Map.of())));
@@ -396,31 +396,31 @@ class DeployerTest {
     }
 
     private void backUp(String repository) {
-        report(new VolumeReports.Kept(1, 1, ""));
+        reportForAllVolumes(new VolumeReports.Kept(1, 1, ""));
         cluster.advance(Duration.ofSeconds(30)).settle();
-        report(new VolumeReports.Kept(1, 1, ""));
-        done(new Command.ChangeVolume("shop_data", new VolumeRequest.BackUp("backup", repository, false)));
+        reportForAllVolumes(new VolumeReports.Kept(1, 1, ""));
+        assertAccepted(new Command.ChangeVolume("shop_data", new VolumeRequest.BackUp("backup", repository, false)));
     }
 
     @Test
-    void aDeployersSecretIsNoRepository() {
-        done(secret("offsite", "x"));
-        byAna(secret("shop_offsite", "x"));
-        byAna(creation("shop_web", spec("container", volume("shop_data", ""))));
+    void aDeployersSecretCannotServeAsABackupRepository() {
+        assertAccepted(secret("offsite", "x"));
+        assertAcceptedForDeployer(secret("shop_offsite", "x"));
+        assertAcceptedForDeployer(createServiceCommand("shop_web", spec("container", volume("shop_data", ""))));
         backUp("offsite");
-        assertThat(run("shop_data").repository().value()).isEqualTo("id-offsite");
-        assertThat(cluster.ask(
+        assertThat(currentBackupRun("shop_data").repository().value()).isEqualTo("id-offsite");
+        assertThat(cluster.submit(
                         new Command.ChangeVolume("shop_data", new VolumeRequest.BackUp("b", "shop_offsite", false))))
                 .isInstanceOf(Response.Refused.class);
     }
 
-    private void verify(String command) {
+    private void requestBackupVerification(String command) {
         backUp("shared");
-        report(new VolumeReports.Saved("backup", "0123456789", "", Optional.of(1L)));
-        done(new Command.ChangeVolume("shop_data", new VolumeRequest.Verify("check", "shared", command)));
+        reportForAllVolumes(new VolumeReports.Saved("backup", "0123456789", "", Optional.of(1L)));
+        assertAccepted(new Command.ChangeVolume("shop_data", new VolumeRequest.Verify("check", "shared", command)));
     }
 
-    private Stream<String> tried() {
+    private Stream<String> servicesInBackupVerification() {
         return cluster.settle().nodes.get(FakeCluster.MANAGER).told.orElseThrow().volumes().stream()
                 .flatMap(order -> ((VolumeOrder.Own) order.role()).check().stream())
                 .flatMap(check -> check.trial().services().stream())
@@ -429,23 +429,23 @@ class DeployerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"check", "load"})
-    void aTrialHasOnlyTheServiceThatWroteItsCommand(String label) {
-        byAna(creation(
+    void aBackupVerificationRunsOnlyInTheServiceThatDefinedItsCommand(String label) {
+        assertAcceptedForDeployer(createServiceCommand(
                 "shop_web",
                 spec("container", volume("shop_data", MANY + ",'io.panal.backup.%s':'true'".formatted(label)))));
-        done(creation("shop_agent", spec("container", volume("shop_data", MANY))));
-        verify("");
-        assertThat(tried()).containsOnly("shop_web");
+        assertAccepted(createServiceCommand("shop_agent", spec("container", volume("shop_data", MANY))));
+        requestBackupVerification("");
+        assertThat(servicesInBackupVerification()).containsOnly("shop_web");
     }
 
     @Test
-    void aGivenCommandReachesNeitherACompanionsServiceNorALaterOne() {
-        byAna(creation("shop_web", spec("container", volumes(Stream.of("shop_data", "shop_logs")))));
-        done(creation("shop_agent", spec("container", volume("shop_logs", MANY))));
-        verify("true");
-        done(creation("shop_later", spec("container", volume("shop_data", MANY))));
-        assertThat(run("shop_logs").id()).isEqualTo("check");
-        assertThat(tried()).containsOnly("shop_web");
+    void aVerifyCommandRunsNeitherInACompanionVolumesServiceNorInALaterService() {
+        assertAcceptedForDeployer(createServiceCommand("shop_web", spec("container", volumes(Stream.of("shop_data", "shop_logs")))));
+        assertAccepted(createServiceCommand("shop_agent", spec("container", volume("shop_logs", MANY))));
+        requestBackupVerification("true");
+        assertAccepted(createServiceCommand("shop_later", spec("container", volume("shop_data", MANY))));
+        assertThat(currentBackupRun("shop_logs").id()).isEqualTo("check");
+        assertThat(servicesInBackupVerification()).containsOnly("shop_web");
     }
 
     private static String volumes(Stream<String> names) {
@@ -459,25 +459,25 @@ class DeployerTest {
     }
 
     @Test
-    void anAuthServiceThatComesLaterIsReachedOnlyIfAnAdministratorNamesIt() {
-        String guarded = routed("auth", "metrics:9000/private");
-        byAna(creation("shop_web", guarded));
-        done(creation("metrics", spec("", "")));
-        assertThat(Routes.served(service("shop_web").spec(), cluster.view).problem())
+    void anAuthServiceCreatedLaterIsUsedOnlyIfAnAdminNamesIt() {
+        String guarded = specWithRoute("auth", "metrics:9000/private");
+        assertAcceptedForDeployer(createServiceCommand("shop_web", guarded));
+        assertAccepted(createServiceCommand("metrics", spec("", "")));
+        assertThat(Routes.resolve(service("shop_web").spec(), cluster.view).problem())
                 .contains("metrics is not found");
-        done(update(guarded.replace("'web'", "'web:2'")));
+        assertAccepted(update(guarded.replace("'web'", "'web:2'")));
         assertThat(authPorts("metrics")).isEmpty();
-        done(update(spec("", "")));
-        done(rollback());
+        assertAccepted(update(spec("", "")));
+        assertAccepted(rollback());
         assertThat(authPorts("metrics")).isEmpty();
 
-        done(update(spec("", "")));
-        done(update(guarded));
+        assertAccepted(update(spec("", "")));
+        assertAccepted(update(guarded));
         assertThat(authPorts("metrics")).containsExactly(9000);
     }
 
     @Test
-    void traefiksFilesGuardADeployersRouteAndAreNotTheDeployersToUseOrReplace() {
+    void traefikFilesGuardADeployersRouteButTheDeployerCannotUseOrReplaceThem() {
         var files = new TraefikFiles(
                 Map.of("shop-sso", new TraefikMiddleware(Map.of("forwardauth.address", "http://login:4181"))),
                 Map.of(
@@ -494,67 +494,67 @@ class DeployerTest {
                 swarm.meta().version().index(),
                 swarm.spec().withLabels(Map.of("io.panal.https.traefik-files", secret)),
                 new Command.FreshKeys(new Cluster.JoinTokens("", ""), Optional.empty(), Optional.empty()));
-        done(secret("files", new String(Codec.JSON.write(files), UTF_8)));
-        assertThat(cluster.ask(naming.apply("shared")).toString()).contains("takes only a secret of");
-        done(naming.apply("files"));
+        assertAccepted(secret("files", new String(Codec.JSON.write(files), UTF_8)));
+        assertThat(cluster.submit(naming.apply("shared")).toString()).contains("takes only a secret of");
+        assertAccepted(naming.apply("files"));
         String router =
                 "'traefik.enable':'true','traefik.http.routers.a.rule':'Host(`a.shop.test`)','traefik.http.services.a.loadbalancer.server.port':'80',";
-        byAna(creation(
+        assertAcceptedForDeployer(createServiceCommand(
                 "shop_site",
                 spec(
                         "labels",
                         router.replace("a.shop", "b.shop") + "'traefik.http.routers.a.middlewares':'shop-sso'")));
-        assertThat(Routes.served(service("shop_site").spec(), cluster.view).problem())
+        assertThat(Routes.resolve(service("shop_site").spec(), cluster.view).problem())
                 .contains("no service defines");
 
-        byAna(creation("shop_web", spec("labels", router + "'traefik.http.middlewares.shop-sso.compress':'true'")));
-        byAna(creation("shop_login", spec("", "")));
-        done(creation("login", spec("", "")));
-        assertThat(Routes.served(service("shop_web").spec(), cluster.view)
+        assertAcceptedForDeployer(createServiceCommand("shop_web", spec("labels", router + "'traefik.http.middlewares.shop-sso.compress':'true'")));
+        assertAcceptedForDeployer(createServiceCommand("shop_login", spec("", "")));
+        assertAccepted(createServiceCommand("login", spec("", "")));
+        assertThat(Routes.resolve(service("shop_web").spec(), cluster.view)
                         .routes()
                         .getFirst()
                         .rules())
                 .containsExactly(new RouteRule.ForwardAuth("login", 4181, "/", List.of()));
         assertThat(authPorts("login")).containsExactly(4181);
-        assertThat(Routes.closed(cluster.view)).extracting(Route::name).containsExactly("a.shop.test/admin$");
-        assertThat(Routes.served(service("shop_login").spec(), cluster.view).problem())
+        assertThat(Routes.blockedRoutes(cluster.view)).extracting(Route::name).containsExactly("a.shop.test/admin$");
+        assertThat(Routes.resolve(service("shop_login").spec(), cluster.view).problem())
                 .contains("a deployer has written");
     }
 
     @Test
-    void aDeployersMiddlewareReachesNoFurtherInAnAdministratorsRouter() {
+    void aDeployersMiddlewareGainsNoAccessThroughAnAdminsRouter() {
         Cluster swarm = cluster.view.cluster().orElseThrow();
         var stored = (ObjectNode) Codec.JSON.tree(swarm);
         stored.withObject("/Spec/Labels").put("io.panal.https.traefik-labels", "true");
-        byAna(
-                creation(
+        assertAcceptedForDeployer(
+                createServiceCommand(
                         "shop_web",
                         spec(
                                 "labels",
                                 "'traefik.enable':'true','traefik.http.middlewares.shop-a.forwardauth.address':'http://metrics:9000/private'")));
-        done(
-                creation(
+        assertAccepted(
+                createServiceCommand(
                         "shop_site",
                         spec(
                                 "labels",
                                 "'traefik.enable':'true','traefik.http.routers.a.rule':'Host(`a.shop.test`)','traefik.http.routers.a.middlewares':'shop-a','traefik.http.services.a.loadbalancer.server.port':'80'")));
-        done(creation("metrics", spec("", "")));
+        assertAccepted(createServiceCommand("metrics", spec("", "")));
         cluster.view = cluster.view.after(new Batch(
                 cluster.now, List.of(new Change.Put(Codec.JSON.read(Codec.JSON.write(stored), Cluster.class)))));
-        assertThat(Routes.served(service("shop_site").spec(), cluster.view).problem())
+        assertThat(Routes.resolve(service("shop_site").spec(), cluster.view).problem())
                 .contains("metrics is not found");
         assertThat(authPorts("metrics")).isEmpty();
     }
 
     @ParameterizedTest
     @CsvSource({"older,true", "bank_login,true", "later,false", "shop_eu_login,false"})
-    void aServiceWithoutBindingsKeepsTheAuthServiceThatItsReleaseHasJudged(String name, boolean isReached) {
-        done(creation("older", spec("", "")));
+    void aServiceWithoutBindingsKeepsTheAuthServiceThatItsReleaseValidated(String name, boolean isReached) {
+        assertAccepted(createServiceCommand("older", spec("", "")));
         cluster.advance(Duration.ofSeconds(1));
-        done(signed(creation("shop_web", routed("auth", name + ":80/")), true));
-        done(creation("bank_login", spec("", "")));
-        done(creation("later", spec("", "")));
-        done(creation("shop_eu_login", spec("", "").replace("'shop'", "'shop_eu'")));
+        assertAccepted(withAuthor(createServiceCommand("shop_web", specWithRoute("auth", name + ":80/")), true));
+        assertAccepted(createServiceCommand("bank_login", spec("", "")));
+        assertAccepted(createServiceCommand("later", spec("", "")));
+        assertAccepted(createServiceCommand("shop_eu_login", spec("", "").replace("'shop'", "'shop_eu'")));
         var stored = (ObjectNode) Codec.JSON.tree(service("shop_web"));
         assertThat(stored.withObject("/Deployment/Author").remove("Bindings")).isNotNull();
 
@@ -565,11 +565,11 @@ class DeployerTest {
     }
 
     @Test
-    void variablesBecomeNoLargerThanASpecEvenIfOnlyTheNodeCanTell() {
+    void expandedVariablesAreLimitedToTheSpecSizeOnLeaderAndNode() {
         String wide = "{{printf `%70000s` `x`}}";
-        denied(creation("shop_web", spec("container", "'Env':['A=%s']".formatted(wide))), "Env");
-        byAna(creation("shop_web", spec("", "")));
-        done(creation("bank_web", spec("container", "'Env':['A=%s']".formatted(wide))));
+        assertDeniedForDeployer(createServiceCommand("shop_web", spec("container", "'Env':['A=%s']".formatted(wide))), "Env");
+        assertAcceptedForDeployer(createServiceCommand("shop_web", spec("", "")));
+        assertAccepted(createServiceCommand("bank_web", spec("container", "'Env':['A=%s']".formatted(wide))));
 
         FakeNode node = cluster.settle().nodes.get(FakeCluster.MANAGER);
         assertThat(node.told.orElseThrow().tasks())
@@ -580,34 +580,34 @@ class DeployerTest {
     }
 
     @Test
-    void aDeployerOfBothStacksMayJoinThem() {
-        grant(List.of("shop", "bank"), 0, 0);
-        byAna(creation("shop_web", routed("auth", "bank_db:80/")));
+    void aDeployerOfTwoStacksMayUseAnAuthServiceAcrossThem() {
+        setStacksAndQuotas(List.of("shop", "bank"), 0, 0);
+        assertAcceptedForDeployer(createServiceCommand("shop_web", specWithRoute("auth", "bank_db:80/")));
         assertThat(authPorts("bank_db")).containsExactly(80);
     }
 
     @Test
     void aLaterServiceDoesNotReplaceAnAdministratorsAuthService() {
-        done(creation("login", spec("", "")));
-        done(creation("shop_web", routed("auth", "login:80/")));
-        denied(
-                creation("shop_login", spec("task", "'Networks':[{'Target':'shop_a','Aliases':['login']}]")),
+        assertAccepted(createServiceCommand("login", spec("", "")));
+        assertAccepted(createServiceCommand("shop_web", specWithRoute("auth", "login:80/")));
+        assertDeniedForDeployer(
+                createServiceCommand("shop_login", spec("task", "'Networks':[{'Target':'shop_a','Aliases':['login']}]")),
                 "name login");
     }
 
     @Test
     void aDependencyIsNotMetByALaterServiceOfAnotherStack() {
-        byAna(creation(
+        assertAcceptedForDeployer(createServiceCommand(
                 "shop_web",
                 spec("labels", "'io.panal.depends-on':'{\\'metrics\\':{\\'condition\\':\\'service_started\\'}}'")));
-        done(creation("metrics", spec("", "")));
-        assertThat(cluster.settle().running(new Id<>("metrics"))).hasSize(1);
-        assertThat(cluster.running(new Id<>("shop_web"))).isEmpty();
+        assertAccepted(createServiceCommand("metrics", spec("", "")));
+        assertThat(cluster.settle().runningTasks(new Id<>("metrics"))).hasSize(1);
+        assertThat(cluster.runningTasks(new Id<>("shop_web"))).isEmpty();
     }
 
     @Test
-    void aTaskWithItsServicesAliasInAGrantedNetworkCanBeEntered() {
-        byAna(creation("shop_web", spec("task", "'Networks':[{'Target':'shared','Aliases':['web']}]")));
+    void aDeployerMayExecIntoATaskWithItsServicesAliasInAGrantedNetwork() {
+        assertAcceptedForDeployer(createServiceCommand("shop_web", spec("task", "'Networks':[{'Target':'shared','Aliases':['web']}]")));
         cluster.settle();
         var deployer = new Deployer(cluster.view.users().find(ANA).orElseThrow(), cluster.view);
         assertThat(cluster.view.tasksOf(new Id<>("shop_web")))
@@ -616,7 +616,7 @@ class DeployerTest {
     }
 
     /// Each task has so many CPUs and GiB.
-    private static String sized(int size, String where, String members) {
+    private static String specWithLimits(int size, String where, String members) {
         return spec(where, members)
                 .replace(
                         "'TaskTemplate':{",
@@ -632,52 +632,52 @@ class DeployerTest {
             2 | service | 'Mode':{'ReplicatedJob':{'MaxConcurrent':2,'TotalCompletions':8}}
             """)
     void quotasCountAllTasksThatAStackMayRun(int size, String where, String members) {
-        byAna(creation("shop_db", sized(1, "", "")));
-        Command creation = creation("shop_web", sized(size, where, members));
-        grant(List.of("shop"), 4, 0);
-        denied(creation, "--max-cpus 5");
-        grant(List.of("shop"), 0, 4L << 30);
-        denied(creation, "--max-memory 5120MiB");
-        grant(List.of("shop"), 5, 5L << 30);
-        byAna(creation);
+        assertAcceptedForDeployer(createServiceCommand("shop_db", specWithLimits(1, "", "")));
+        Command creation = createServiceCommand("shop_web", specWithLimits(size, where, members));
+        setStacksAndQuotas(List.of("shop"), 4, 0);
+        assertDeniedForDeployer(creation, "--max-cpus 5");
+        setStacksAndQuotas(List.of("shop"), 0, 4L << 30);
+        assertDeniedForDeployer(creation, "--max-memory 5120MiB");
+        setStacksAndQuotas(List.of("shop"), 5, 5L << 30);
+        assertAcceptedForDeployer(creation);
     }
 
     @Test
     void aQuotaNeedsLimitsAndCountsReservations() {
-        grant(List.of("shop"), 2, 0);
-        denied(creation("shop_web", spec("", "")), "--limit-cpu");
-        done(creation("shop_db", sized(2, "", "").replace("Limits", "Reservations")));
-        denied(creation("shop_web", sized(1, "", "")), "--max-cpus 3");
+        setStacksAndQuotas(List.of("shop"), 2, 0);
+        assertDeniedForDeployer(createServiceCommand("shop_web", spec("", "")), "--limit-cpu");
+        assertAccepted(createServiceCommand("shop_db", specWithLimits(2, "", "").replace("Limits", "Reservations")));
+        assertDeniedForDeployer(createServiceCommand("shop_web", specWithLimits(1, "", "")), "--max-cpus 3");
     }
 
     @Test
     void aStackAboveItsQuotaShrinksAndDoesNotRollBack() {
-        byAna(creation("shop_web", sized(4, "", "")));
-        grant(List.of("shop"), 2, 0);
-        byAna(update(sized(3, "", "")));
-        denied(rollback(), "--max-cpus 4");
+        assertAcceptedForDeployer(createServiceCommand("shop_web", specWithLimits(4, "", "")));
+        setStacksAndQuotas(List.of("shop"), 2, 0);
+        assertAcceptedForDeployer(update(specWithLimits(3, "", "")));
+        assertDeniedForDeployer(rollback(), "--max-cpus 4");
     }
 
     @Test
-    void anUpdateThatMayRollBackByItselfFreesNothing() {
-        grant(List.of("shop"), 4, 0);
-        byAna(creation("shop_web", sized(4, "", "")));
+    void anUpdateThatMayRollBackAutomaticallyFreesNoQuota() {
+        setStacksAndQuotas(List.of("shop"), 4, 0);
+        assertAcceptedForDeployer(createServiceCommand("shop_web", specWithLimits(4, "", "")));
         cluster.settle();
-        byAna(update(sized(1, "service", "'UpdateConfig':{'FailureAction':'rollback'}")
+        assertAcceptedForDeployer(update(specWithLimits(1, "service", "'UpdateConfig':{'FailureAction':'rollback'}")
                 .replace("'web'", "'slow'")));
         cluster.settle();
-        denied(creation("shop_db", sized(1, "", "")), "--max-cpus 5");
+        assertDeniedForDeployer(createServiceCommand("shop_db", specWithLimits(1, "", "")), "--max-cpus 5");
     }
 
-    private void takes(int count, IntFunction<Command> creation, String refusal) {
-        IntStream.range(0, count).mapToObj(creation).forEach(this::byAna);
+    private void assertDeniedAfter(int count, IntFunction<Command> creation, String refusal) {
+        IntStream.range(0, count).mapToObj(creation).forEach(this::assertAcceptedForDeployer);
         cluster.settle();
-        denied(creation.apply(count), refusal);
+        assertDeniedForDeployer(creation.apply(count), refusal);
     }
 
     @Test
     void aStackHasABudgetOfNetworks() {
-        takes(
+        assertDeniedAfter(
                 19,
                 at -> command(
                         "net" + at,
@@ -689,23 +689,23 @@ class DeployerTest {
     @ParameterizedTest
     @CsvSource({"498, 1", "25, 500000"})
     void aStackHasABudgetOfFilesAndOfTheirBytes(int count, int bytes) {
-        takes(count, at -> secret("shop_" + at, "x".repeat(bytes)), "500 secrets and configs, or 16 MiB");
+        assertDeniedAfter(count, at -> secret("shop_" + at, "x".repeat(bytes)), "500 secrets and configs, or 16 MiB");
     }
 
     @Test
     void aSpecHasABudgetOfBytes() {
-        takes(
+        assertDeniedAfter(
                 1,
-                at -> creation(
+                at -> createServiceCommand(
                         "shop_" + at, spec("container", "'Env':['A=%s']".formatted("x".repeat((60 + 4 * at) << 10)))),
                 "64 KiB");
     }
 
     @Test
     void aStackHasABudgetOfRoutes() {
-        takes(
+        assertDeniedAfter(
                 5,
-                at -> creation(
+                at -> createServiceCommand(
                         "shop_" + at,
                         spec(
                                 "labels",
@@ -717,9 +717,9 @@ class DeployerTest {
 
     @Test
     void aStackHasABudgetOfVolumes() {
-        takes(
+        assertDeniedAfter(
                 2,
-                at -> creation(
+                at -> createServiceCommand(
                         "shop_" + at,
                         spec(
                                 "container",
@@ -727,27 +727,27 @@ class DeployerTest {
                 "200 volumes");
     }
 
-    private Command.CreateService deployed(String id, String spec, String login, Deployment by) {
+    private Command.CreateService createCommandWithDeployment(String id, String spec, String login, Deployment by) {
         var plain = (Command.CreateService) command(id, "/services/create", spec);
         return new Command.CreateService(plain.id(), plain.spec(), login).withDeployment(by);
     }
 
     @Test
-    void aStacksRollbackIsJudgedAgain() {
-        done(deployed("web", spec("container", "'CapabilityAdd':['ALL']"), "", Deployment.unlisted("1")));
-        done(new Command.RemoveService(new Id<>("web"), Optional.of(Deployment.unlisted("2"))));
+    void aStacksRollbackIsAuthorizedAgain() {
+        assertAccepted(createCommandWithDeployment("web", spec("container", "'CapabilityAdd':['ALL']"), "", Deployment.ofId("1")));
+        assertAccepted(new Command.RemoveService(new Id<>("web"), Optional.of(Deployment.ofId("2"))));
 
-        denied(new Command.RollBackStack("shop", 1, Deployment.unlisted("3")), "CapabilityAdd");
-        denied(new Command.RollBackStack("bank", 1, Deployment.unlisted("3")), "--deploy bank");
+        assertDeniedForDeployer(new Command.RollBackStack("shop", 1, Deployment.ofId("3")), "CapabilityAdd");
+        assertDeniedForDeployer(new Command.RollBackStack("bank", 1, Deployment.ofId("3")), "--deploy bank");
     }
 
     @Test
-    void aServiceReturnsWithItsLoginAndItsConfinement() {
-        Deployment ofAna = Deployment.unlisted("1").withAuthor(new Deployment.Author("ana", true));
-        done(new Command.OfUser(ANA, deployed("web", spec("", ""), "login", ofAna)));
-        done(new Command.RemoveService(new Id<>("web"), Optional.of(Deployment.unlisted("2"))));
+    void aRestoredServiceKeepsItsRegistryCredentialsAndConfinement() {
+        Deployment ofAna = Deployment.ofId("1").withAuthor(new Deployment.Author("ana", true));
+        assertAccepted(new Command.OfUser(ANA, createCommandWithDeployment("web", spec("", ""), "login", ofAna)));
+        assertAccepted(new Command.RemoveService(new Id<>("web"), Optional.of(Deployment.ofId("2"))));
 
-        done(new Command.RollBackStack("shop", 1, Deployment.unlisted("3")));
+        assertAccepted(new Command.RollBackStack("shop", 1, Deployment.ofId("3")));
 
         Service service = cluster.view.serviceNamed("shop_web").orElseThrow();
         assertThat(service.isConfined()).isTrue();

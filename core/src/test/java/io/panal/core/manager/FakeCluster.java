@@ -78,8 +78,8 @@ final class FakeCluster {
     static FakeCluster of(int workers, Manager manager) {
         FakeCluster cluster = new FakeCluster();
         cluster.manager = manager;
-        cluster.lead();
-        cluster.ask(new Command.CreateCluster(
+        cluster.startNewTerm();
+        cluster.submit(new Command.CreateCluster(
                 new Cluster(
                         new Id<>("cluster"),
                         Meta.UNSTAMPED,
@@ -93,61 +93,61 @@ final class FakeCluster {
                                 ""),
                         new Cluster.Addressing(List.of(), 24, 4789),
                         Optional.empty()),
-                Node.admitted(MANAGER, Node.Role.MANAGER, "192.168.0.1").managingAt("192.168.0.1:2377")));
-        cluster.open(MANAGER, "192.168.0.1", Map.of());
+                Node.create(MANAGER, Node.Role.MANAGER, "192.168.0.1").withManagerAddress("192.168.0.1:2377")));
+        cluster.connectNode(MANAGER, "192.168.0.1", Map.of());
         for (int i = 1; i <= workers; i++) {
             Id<Node> id = new Id<>("node" + i);
-            cluster.ask(new Command.AdmitNode(id, Node.Role.WORKER, "192.168.0." + (i + 1), Optional.empty()));
-            cluster.open(id, "192.168.0." + (i + 1), Map.of());
+            cluster.submit(new Command.AdmitNode(id, Node.Role.WORKER, "192.168.0." + (i + 1), Optional.empty()));
+            cluster.connectNode(id, "192.168.0." + (i + 1), Map.of());
         }
         cluster.settle();
         return cluster;
     }
 
-    void lead() {
+    void startNewTerm() {
         terms++;
-        hear(new ManagerEvent.MembersSeen(Voters.of(List.of(MANAGER))));
-        hear(new ManagerEvent.Led(terms, view, MANAGER, new ManagerEvent.RandomSeeds(42 + terms, "seed " + terms)));
+        deliver(new ManagerEvent.MembersSeen(Voters.of(List.of(MANAGER))));
+        deliver(new ManagerEvent.Led(terms, view, MANAGER, new ManagerEvent.RandomSeeds(42 + terms, "seed " + terms)));
     }
 
     /// Another manager becomes the leader. It knows only the committed state, and all nodes connect again.
     void changeLeader() {
         settle();
         manager = new Manager();
-        lead();
+        startNewTerm();
         for (FakeNode node : List.copyOf(nodes.values())) {
             if (node.isUp) {
-                reopen(node);
+                reconnect(node);
             }
         }
     }
 
-    void open(Id<Node> id, String address, Map<String, String> engineLabels) {
+    void connectNode(Id<Node> id, String address, Map<String, String> engineLabels) {
         sessions++;
         FakeNode node =
                 new FakeNode(id, "session" + sessions, address, FakeNode.description("host-" + id, engineLabels));
         nodes.put(id, node);
-        hear(new ManagerEvent.SessionOpened(id, node.session, node.description, address));
+        deliver(new ManagerEvent.SessionOpened(id, node.session, node.description, address));
     }
 
     /// Gives a node another certificate.
-    void renewed(Id<Node> id, Node.TlsInfo tls) {
-        describes(id, nodes.get(id).description.certified(tls));
+    void renewCertificate(Id<Node> id, Node.TlsInfo tls) {
+        reconnectWithDescription(id, nodes.get(id).description.withTlsInfo(tls));
     }
 
     /// Sets the subnets in which a node's host has addresses or to which it has routes.
-    void routes(Id<Node> id, List<String> subnets) {
+    void setHostSubnets(Id<Node> id, List<String> subnets) {
         Node.Description was = nodes.get(id).description;
-        describes(
+        reconnectWithDescription(
                 id,
                 new Node.Description(
                         was.hostname(), was.platform(), was.resources(), was.engine(), was.tlsInfo(), subnets));
     }
 
     /// Sets the addresses of a node's interfaces.
-    void addresses(Id<Node> id, List<String> addresses) {
+    void setHostAddresses(Id<Node> id, List<String> addresses) {
         Node.Description was = nodes.get(id).description;
-        describes(
+        reconnectWithDescription(
                 id,
                 new Node.Description(
                         was.hostname(),
@@ -160,35 +160,35 @@ final class FakeCluster {
                         was.transferPort()));
     }
 
-    void describes(Id<Node> id, Node.Description description) {
+    void reconnectWithDescription(Id<Node> id, Node.Description description) {
         sessions++;
-        FakeNode next = nodes.get(id).again("session" + sessions);
+        FakeNode next = nodes.get(id).withSession("session" + sessions);
         nodes.put(id, next);
-        hear(new ManagerEvent.SessionOpened(id, next.session, description, next.address));
+        deliver(new ManagerEvent.SessionOpened(id, next.session, description, next.address));
     }
 
     /// Opens a new session for the same host, with the same containers.
-    FakeNode reopen(FakeNode previous) {
+    FakeNode reconnect(FakeNode previous) {
         sessions++;
-        FakeNode node = previous.again("session" + sessions);
+        FakeNode node = previous.withSession("session" + sessions);
         nodes.put(node.id, node);
-        hear(new ManagerEvent.SessionOpened(node.id, node.session, node.description, node.address, report));
-        hear(new ManagerEvent.Reported(node.id, node.session, node.everything()));
+        deliver(new ManagerEvent.SessionOpened(node.id, node.session, node.description, node.address, report));
+        deliver(new ManagerEvent.Reported(node.id, node.session, node.allReports()));
         return node;
     }
 
     /// Sets the clock without advancing the time.
-    void setClock(Duration by) {
+    void jumpClock(Duration by) {
         now = now.plus(by);
-        hear(new ManagerEvent.ClockJumped(by));
+        deliver(new ManagerEvent.ClockJumped(by));
     }
 
-    Response ask(Command command) {
+    Response submit(Command command) {
         requests++;
-        hear(new ManagerEvent.Asked(requests, command));
+        deliver(new ManagerEvent.Asked(requests, command));
         for (int timeout = 0; timeout < 100 && !responses.containsKey(requests); timeout++) {
             now = now.plusMillis(20);
-            hear(new ManagerEvent.Woken());
+            deliver(new ManagerEvent.Woken());
         }
         Response response = responses.get(requests);
         if (response == null) {
@@ -197,7 +197,7 @@ final class FakeCluster {
         return response;
     }
 
-    void hear(ManagerEvent event) {
+    void deliver(ManagerEvent event) {
         events.add(event);
         while (!events.isEmpty()) {
             manager.on(events.remove(), now).forEach(this::perform);
@@ -205,13 +205,13 @@ final class FakeCluster {
     }
 
     /// Sends all commands while the first one is being committed, so that the others share a batch.
-    List<Response> askAtOnce(List<Command> commands) {
+    List<Response> submitConcurrently(List<Command> commands) {
         long before = requests;
         for (Command command : commands) {
             requests++;
             events.add(new ManagerEvent.Asked(requests, command));
         }
-        hear(new ManagerEvent.Woken());
+        deliver(new ManagerEvent.Woken());
         advance(Duration.ofSeconds(1));
         return List.copyOf(responses.subMap(before + 1, requests + 1).values());
     }
@@ -247,7 +247,7 @@ final class FakeCluster {
                 Optional.ofNullable(nodes.get(assign.node()))
                         .filter(node -> node.session.equals(assign.session()))
                         .ifPresent(node -> {
-                            node.hear(assign.assignments());
+                            node.onOrders(assign.assignments());
                             if (node.isUp && node.acknowledges) {
                                 events.add(new ManagerEvent.Connected(
                                         node.id,
@@ -274,12 +274,12 @@ final class FakeCluster {
                 var reports = node.isUp ? node.step(now) : List.<io.panal.core.agent.Report>of();
                 if (!reports.isEmpty()) {
                     isQuiet = false;
-                    hear(new ManagerEvent.Reported(node.id, node.session, reports));
+                    deliver(new ManagerEvent.Reported(node.id, node.session, reports));
                 }
             }
             now = now.plusMillis(20);
             if (manager.wakeAt().filter(at -> !at.isAfter(now)).isPresent()) {
-                hear(new ManagerEvent.Woken());
+                deliver(new ManagerEvent.Woken());
                 isQuiet = false;
             }
             // Also waits for timers that are due soon.
@@ -299,24 +299,24 @@ final class FakeCluster {
             now = now.plusMillis(500);
             for (FakeNode node : nodes.values()) {
                 if (node.isUp) {
-                    hear(new ManagerEvent.HeartbeatReceived(node.id, node.session));
+                    deliver(new ManagerEvent.HeartbeatReceived(node.id, node.session));
                     node.leaseRequest()
                             .ifPresent(
-                                    request -> hear(new ManagerEvent.LeasesRequested(node.id, node.session, request)));
+                                    request -> deliver(new ManagerEvent.LeasesRequested(node.id, node.session, request)));
                 }
             }
             if (manager.wakeAt().filter(at -> !at.isAfter(now)).isPresent()) {
-                hear(new ManagerEvent.Woken());
+                deliver(new ManagerEvent.Woken());
             }
         }
         return settle();
     }
 
     Response tryCreate(ServiceSpec spec) {
-        return ask(creating(spec));
+        return submit(createServiceCommand(spec));
     }
 
-    Command creating(ServiceSpec spec) {
+    Command createServiceCommand(ServiceSpec spec) {
         ids++;
         return new Command.CreateService(new Id<>("service" + ids), spec, "");
     }
@@ -332,12 +332,12 @@ final class FakeCluster {
 
     Response update(Id<Service> id, ServiceSpec spec) {
         long version = view.services().require(id).meta().version().index();
-        return ask(new Command.UpdateService(id, version, spec, false, ""));
+        return submit(new Command.UpdateService(id, version, spec, false, ""));
     }
 
     Response updateNode(Id<Node> id, Node.Availability availability) {
         Node node = view.nodes().require(id);
-        return ask(new Command.UpdateNode(
+        return submit(new Command.UpdateNode(
                 id,
                 node.meta().version().index(),
                 new Node.NodeSpec(
@@ -352,12 +352,12 @@ final class FakeCluster {
                 .toList();
     }
 
-    List<Task> live(Id<Service> id) {
+    List<Task> liveTasks(Id<Service> id) {
         return view.tasksOf(id).stream().filter(Task::isLive).toList();
     }
 
-    List<Task> running(Id<Service> id) {
-        return live(id).stream()
+    List<Task> runningTasks(Id<Service> id) {
+        return liveTasks(id).stream()
                 .filter(task -> task.status().state() == TaskState.RUNNING)
                 .toList();
     }
@@ -374,15 +374,15 @@ final class FakeCluster {
         return Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), ServiceSpec.class);
     }
 
-    static ServiceSpec replicated(String name, long replicas, String image) {
-        return replicated(name, replicas, image, "");
+    static ServiceSpec replicatedSpec(String name, long replicas, String image) {
+        return replicatedSpec(name, replicas, image, "");
     }
 
-    static ServiceSpec replicated(String name, long replicas, String image, String more) {
+    static ServiceSpec replicatedSpec(String name, long replicas, String image, String more) {
         return spec(name, image, "{\"Replicated\": {\"Replicas\": %d}}".formatted(replicas), more);
     }
 
-    static ServiceSpec global(String name, String image) {
+    static ServiceSpec globalSpec(String name, String image) {
         return spec(name, image, "{\"Global\": {}}", "");
     }
 
@@ -405,7 +405,7 @@ final class FakeCluster {
     void keepNoTaskHistory() {
         Cluster swarm = view.cluster().orElseThrow();
         Cluster.ClusterSpec spec = swarm.spec();
-        ask(new Command.UpdateCluster(
+        submit(new Command.UpdateCluster(
                 swarm.meta().version().index(),
                 new Cluster.ClusterSpec(
                         spec.name(),

@@ -54,14 +54,14 @@ final class FakeNode {
                 List.of());
     }
 
-    FakeNode again(String nextSession) {
+    FakeNode withSession(String nextSession) {
         FakeNode next = new FakeNode(id, nextSession, address, description);
         next.tasks.putAll(tasks);
         next.acknowledges = acknowledges;
         return next;
     }
 
-    void hear(Assignments assignments) {
+    void onOrders(Assignments assignments) {
         if (told.filter(previous -> previous.generation() >= assignments.generation())
                 .isPresent()) {
             throw new IllegalStateException("generation %d after %s".formatted(assignments.generation(), told));
@@ -83,13 +83,13 @@ final class FakeNode {
             if (!ends && assignment.desired().compareTo(TaskState.RUNNING) > 0) {
                 continue;
             }
-            next(assignment, from).ifPresent(state -> {
+            nextState(assignment, from).ifPresent(state -> {
                 TaskStatus status = TaskStatus.of(now, state, state.word());
                 if (state == TaskState.STARTING && image(assignment).startsWith("warming")) {
-                    status = status.inContainer(new TaskStatus.ContainerStatus("container", 7, 0));
+                    status = status.withContainer(new TaskStatus.ContainerStatus("container", 7, 0));
                 }
                 if (state == TaskState.RUNNING && !imageDigest.isEmpty()) {
-                    status = status.inContainer(
+                    status = status.withContainer(
                             new TaskStatus.ContainerStatus("container", 7, 0).withImageDigest(imageDigest));
                 }
                 tasks.put(assignment.task(), status);
@@ -100,7 +100,7 @@ final class FakeNode {
     }
 
     /// Returns reports about all tasks, as at the beginning of a session.
-    List<Report> everything() {
+    List<Report> allReports() {
         return tasks.entrySet().stream()
                 .map(entry -> new Report(entry.getKey(), entry.getValue()))
                 .toList();
@@ -108,7 +108,7 @@ final class FakeNode {
 
     Optional<LeaseRequest> leaseRequest() {
         var leases = new NodeLeases();
-        told.ifPresent(orders -> leases.ordered(orders.tasks(), Duration.ZERO));
+        told.ifPresent(orders -> leases.onOrders(orders.tasks(), Duration.ZERO));
         return leases.request(Duration.ZERO, _ -> true);
     }
 
@@ -116,14 +116,14 @@ final class FakeNode {
         tasks.put(
                 task,
                 TaskStatus.of(now, TaskState.FAILED, "started")
-                        .because(TaskStatus.Reason.OTHER, "task: non-zero exit (1)"));
+                        .withError(TaskStatus.Reason.OTHER, "task: non-zero exit (1)"));
     }
 
     void completeTask(Id<Task> task, Instant now) {
         tasks.put(task, TaskStatus.of(now, TaskState.COMPLETE, "finished"));
     }
 
-    long running() {
+    long runningCount() {
         return tasks.values().stream()
                 .filter(status -> status.state() == TaskState.RUNNING)
                 .count();
@@ -133,7 +133,7 @@ final class FakeNode {
         return task.spec().containerSpec().orElseThrow().image();
     }
 
-    private static Optional<TaskState> next(Assignment task, TaskState from) {
+    private static Optional<TaskState> nextState(Assignment task, TaskState from) {
         if (from.isTerminal()) {
             return Optional.empty();
         }

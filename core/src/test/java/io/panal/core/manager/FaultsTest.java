@@ -33,14 +33,14 @@ class FaultsTest {
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16})
-    void afterAnyFaultsTheClusterIsAsItWasAsked(long seed) {
+    void theClusterConvergesToTheDesiredStateAfterRandomFaults(long seed) {
         SplittableRandom chance = new SplittableRandom(seed);
         cluster.check = view -> {
             Invariants.check(last, view);
             last = view;
         };
         for (int step = 0; step < 40; step++) {
-            happen(chance);
+            runRandomStep(chance);
             if (chance.nextInt(3) > 0) {
                 cluster.advance(Duration.ofMillis(chance.nextInt(8_000)));
             }
@@ -48,17 +48,17 @@ class FaultsTest {
         heal();
         cluster.advance(Duration.ofMinutes(3));
 
-        cluster.view.services().all().forEach(this::isAsAsked);
+        cluster.view.services().all().forEach(this::assertConverged);
         assertThat(cluster.view.tasks().all().stream()
                         .filter(task ->
                                 cluster.view.services().find(task.serviceId()).isEmpty()))
                 .isEmpty();
-        isTheSameWhenReplayed();
-        hasTheOrdersOfANewLeader();
+        assertLogReplayGivesSameState();
+        assertOrdersMatchANewLeaders();
     }
 
     /// Orders are updated change by change; a new leader computes them from the state alone.
-    private void hasTheOrdersOfANewLeader() {
+    private void assertOrdersMatchANewLeaders() {
         List<?> updated = orders();
         cluster.changeLeader();
         assertThat(orders()).isEqualTo(updated);
@@ -71,31 +71,31 @@ class FaultsTest {
                 .toList();
     }
 
-    private void happen(SplittableRandom chance) {
+    private void runRandomStep(SplittableRandom chance) {
         List<Service> services = List.copyOf(cluster.view.services().all());
         Optional<Service> some =
                 services.isEmpty() ? Optional.empty() : Optional.of(services.get(chance.nextInt(services.size())));
         List<FakeNode> nodes = List.copyOf(cluster.nodes.values());
         FakeNode node = nodes.get(chance.nextInt(nodes.size()));
         switch (chance.nextInt(13)) {
-            case 0, 1 -> create(chance);
-            case 2, 3, 4 -> some.ifPresent(service -> update(service, chance));
+            case 0, 1 -> createRandomService(chance);
+            case 2, 3, 4 -> some.ifPresent(service -> updateRandomly(service, chance));
             case 5 -> {
                 if (services.size() > 3) {
-                    some.ifPresent(service -> cluster.ask(new Command.RemoveService(service.id())));
+                    some.ifPresent(service -> cluster.submit(new Command.RemoveService(service.id())));
                 }
             }
             case 6 -> node.isUp = false;
-            case 7, 8 -> revive(node);
+            case 7, 8 -> reconnectIfDown(node);
             case 9 -> cluster.updateNode(node.id, Node.Availability.values()[chance.nextInt(3)]);
-            case 10 -> crash(node, chance);
+            case 10 -> crashRandomTask(node, chance);
             case 11 -> cluster.changeLeader();
             case 12 -> {
                 cluster.fate = chance.nextBoolean() ? FakeCluster.CommitOutcome.LOST : FakeCluster.CommitOutcome.UNHEARD;
                 if (chance.nextBoolean()) {
-                    create(chance);
+                    createRandomService(chance);
                 } else {
-                    crash(node, chance);
+                    crashRandomTask(node, chance);
                     cluster.settle();
                 }
                 if (chance.nextBoolean()) {
@@ -106,7 +106,7 @@ class FaultsTest {
         }
     }
 
-    private void create(SplittableRandom chance) {
+    private void createRandomService(SplittableRandom chance) {
         names++;
         String order = chance.nextBoolean() ? "first" : "stop";
         String name = order + names;
@@ -114,10 +114,10 @@ class FaultsTest {
         cluster.tryCreate(
                 chance.nextInt(4) == 0
                         ? FakeCluster.spec(name, "web:1", "{\"Global\": {}}", more)
-                        : FakeCluster.replicated(name, chance.nextInt(6), "web:1", more));
+                        : FakeCluster.replicatedSpec(name, chance.nextInt(6), "web:1", more));
     }
 
-    private void update(Service service, SplittableRandom chance) {
+    private void updateRandomly(Service service, SplittableRandom chance) {
         String image = (chance.nextInt(5) == 0 ? "bad:" : "web:") + chance.nextInt(3);
         cluster.update(service.id(), spec(service, image, chance.nextInt(6), chance.nextBoolean() ? PORT : ""));
     }
@@ -127,28 +127,28 @@ class FaultsTest {
         String more = (name.startsWith("first") ? FIRST : STOP) + ports;
         return service.spec().mode() instanceof Mode.Global
                 ? FakeCluster.spec(name, image, "{\"Global\": {}}", more)
-                : FakeCluster.replicated(name, replicas, image, more);
+                : FakeCluster.replicatedSpec(name, replicas, image, more);
     }
 
-    private void revive(FakeNode node) {
+    private void reconnectIfDown(FakeNode node) {
         if (!node.isUp) {
-            cluster.reopen(node);
+            cluster.reconnect(node);
         }
     }
 
-    private void crash(FakeNode node, SplittableRandom chance) {
+    private void crashRandomTask(FakeNode node, SplittableRandom chance) {
         List<Task> tasks = cluster.view.tasksOn(node.id).stream()
                 .filter(Task::isLive)
                 .filter(Task::isAssigned)
                 .toList();
         if (node.isUp && !tasks.isEmpty()) {
             node.crashTask(tasks.get(chance.nextInt(tasks.size())).id(), cluster.now);
-            cluster.hear(new ManagerEvent.Reported(node.id, node.session, node.everything()));
+            cluster.deliver(new ManagerEvent.Reported(node.id, node.session, node.allReports()));
         }
     }
 
     private void heal() {
-        List.copyOf(cluster.nodes.values()).forEach(this::revive);
+        List.copyOf(cluster.nodes.values()).forEach(this::reconnectIfDown);
         for (Id<Node> id : List.copyOf(cluster.nodes.keySet())) {
             cluster.updateNode(id, Node.Availability.ACTIVE);
         }
@@ -159,8 +159,8 @@ class FaultsTest {
         }
     }
 
-    private void isAsAsked(Service service) {
-        List<Task> running = cluster.running(service.id());
+    private void assertConverged(Service service) {
+        List<Task> running = cluster.runningTasks(service.id());
         String image = FakeCluster.imageOf(service);
         assertThat(running)
                 .as("%s", service)
@@ -172,10 +172,10 @@ class FaultsTest {
                         })
                 .allMatch(task -> FakeCluster.image(task, cluster.view).equals(image));
         long really =
-                cluster.nodes.values().stream().mapToLong(FakeNode::running).sum();
+                cluster.nodes.values().stream().mapToLong(FakeNode::runningCount).sum();
         assertThat(really)
                 .isEqualTo(cluster.view.services().all().stream()
-                        .mapToLong(each -> cluster.running(each.id()).size())
+                        .mapToLong(each -> cluster.runningTasks(each.id()).size())
                         .sum());
         service.updateStatus()
                 .ifPresent(status -> assertThat(status.state())
@@ -183,7 +183,7 @@ class FaultsTest {
                         .isIn(Service.UpdateState.COMPLETED, Service.UpdateState.ROLLBACK_COMPLETED));
     }
 
-    private void isTheSameWhenReplayed() {
+    private void assertLogReplayGivesSameState() {
         View replayed = View.EMPTY;
         for (Batch batch : cluster.log) {
             replayed = replayed.after(batch);

@@ -47,12 +47,12 @@ class FencesTest {
         return spec(labels, "node.role==worker", "");
     }
 
-    private Task running(String labels) {
+    private Task startTask(String labels) {
         Id<Service> service = cluster.create(spec(labels));
-        return after(3).running(service).getFirst();
+        return advanceSeconds(3).runningTasks(service).getFirst();
     }
 
-    private FakeCluster after(int seconds) {
+    private FakeCluster advanceSeconds(int seconds) {
         return cluster.advance(Duration.ofSeconds(seconds));
     }
 
@@ -66,71 +66,71 @@ class FencesTest {
     }
 
     @Test
-    void theSuccessorSaysWhatItWaitsForAndTheLostTaskWhyItHasEnded() {
-        Task old = running(FENCED);
+    void theReplacementAndTheLostTaskBothReportTheFenceAsTheReason() {
+        Task old = startTask(FENCED);
         nodeOf(old).isUp = false;
-        assertThat(after(28).live(old.serviceId())).noneMatch(Task::isAssigned);
-        assertThat(Fences.isSilenced(old, cluster.view)).isFalse();
+        assertThat(advanceSeconds(28).liveTasks(old.serviceId())).noneMatch(Task::isAssigned);
+        assertThat(Fences.isCertainlyStopped(old, cluster.view)).isFalse();
         assertThat(problems()).contains("waits for the fence to end the previous task on host-node");
-        assertThat(after(7).running(old.serviceId())).hasSize(1);
-        assertThat(Fences.isSilenced(old, cluster.view)).isTrue();
+        assertThat(advanceSeconds(7).runningTasks(old.serviceId())).hasSize(1);
+        assertThat(Fences.isCertainlyStopped(old, cluster.view)).isTrue();
         assertThat(problems()).contains("its fence has ended a task");
     }
 
     @Test
-    void aStacksNewFenceSaysItsPriceForAnHour() {
-        running(FENCED + ", \"com.docker.stack.namespace\": \"till\"");
+    void aStacksNewFenceShowsAQuorumWarningForAnHour() {
+        startTask(FENCED + ", \"com.docker.stack.namespace\": \"till\"");
         assertThat(problems()).contains("without a quorum of managers, its tasks stop");
-        after(3600);
+        advanceSeconds(3600);
         assertThat(problems()).doesNotContain("is fenced");
     }
 
     @Test
     void removingTheNodeTheServiceAndTheHistoryShortensNoLease() {
         cluster.keepNoTaskHistory();
-        Task old = running(FENCED);
+        Task old = startTask(FENCED);
         nodeOf(old).isUp = false;
-        cluster.ask(new Command.RemoveNode(nodeOf(old).id, true));
-        cluster.ask(new Command.RemoveService(old.serviceId()));
+        cluster.submit(new Command.RemoveNode(nodeOf(old).id, true));
+        cluster.submit(new Command.RemoveService(old.serviceId()));
         Id<Service> again = cluster.create(spec(FENCED));
-        assertThat(after(28).running(again)).isEmpty();
-        assertThat(after(7).running(again)).hasSize(1);
+        assertThat(advanceSeconds(28).runningTasks(again)).isEmpty();
+        assertThat(advanceSeconds(7).runningTasks(again)).hasSize(1);
         assertThat(cluster.view.tasks().size()).isEqualTo(1);
     }
 
     @Test
-    void aLabelComesAndGoesWithoutARestart() {
-        Task task = running("");
+    void theFenceLabelCanBeAddedAndRemovedWithoutARestart() {
+        Task task = startTask("");
         cluster.update(task.serviceId(), spec(FENCED));
-        assertThat(Fences.isFenced(task, after(3).view)).isTrue();
+        assertThat(Fences.isFenced(task, advanceSeconds(3).view)).isTrue();
         cluster.update(task.serviceId(), spec(""));
-        assertThat(Fences.isFenced(task, after(3).view)).isFalse();
+        assertThat(Fences.isFenced(task, advanceSeconds(3).view)).isFalse();
         int entries = cluster.log.size();
-        assertThat(after(60).running(task.serviceId())).extracting(Task::id).containsExactly(task.id());
+        assertThat(advanceSeconds(60).runningTasks(task.serviceId())).extracting(Task::id).containsExactly(task.id());
         assertThat(cluster.log).hasSize(entries);
     }
 
     @Test
     void aFenceThatItsNodeHasNotConfirmedHoldsTheSlotUntilTheNodeIsRemoved() {
-        Task old = running("");
+        Task old = startTask("");
         nodeOf(old).isUp = false;
         cluster.update(old.serviceId(), spec(FENCED));
-        assertThat(after(90).running(old.serviceId())).isEmpty();
+        assertThat(advanceSeconds(90).runningTasks(old.serviceId())).isEmpty();
         assertThat(Fences.isFenced(old, cluster.view)).isFalse();
         assertThat(problems()).contains("has not confirmed the fence", "docker node rm");
-        cluster.ask(new Command.RemoveNode(nodeOf(old).id, false));
-        assertThat(after(3).running(old.serviceId())).hasSize(1);
+        cluster.submit(new Command.RemoveNode(nodeOf(old).id, false));
+        assertThat(advanceSeconds(3).runningTasks(old.serviceId())).hasSize(1);
     }
 
     @Test
     void anUpdateWaitsForATaskThatDoesNotStop() {
-        Task old = running(FENCED);
+        Task old = startTask(FENCED);
         nodeOf(old).ends = false;
         cluster.update(
                 old.serviceId(), spec(FENCED, "node.role!=manager", "{\"Type\": \"tmpfs\", \"Target\": \"/t\"}"));
-        assertThat(after(200).running(old.serviceId())).isEmpty();
+        assertThat(advanceSeconds(200).runningTasks(old.serviceId())).isEmpty();
         nodeOf(old).ends = true;
-        assertThat(after(3).running(old.serviceId())).hasSize(1);
+        assertThat(advanceSeconds(3).runningTasks(old.serviceId())).hasSize(1);
     }
 
     private List<ManagerEffect.Grant> renewOutsideTheTurn(Id<Node> node, LeaseRequest request, View committed) {
@@ -141,7 +141,7 @@ class FencesTest {
 
     @Test
     void theTurnWaitsForAnInterimRenewalThatItHasNoEventFor() {
-        Task task = running(FENCED);
+        Task task = startTask(FENCED);
         LeaseRequest request = nodeOf(task).leaseRequest().orElseThrow();
         nodeOf(task).isUp = false;
 
@@ -150,9 +150,9 @@ class FencesTest {
         assertThat(renewOutsideTheTurn(nodeOf(task).id, request, cluster.view)).hasSize(1);
 
         uptime = uptime.plusSeconds(32);
-        assertThat(Fences.isSilenced(task, after(60).view)).isFalse();
+        assertThat(Fences.isCertainlyStopped(task, advanceSeconds(60).view)).isFalse();
         uptime = uptime.plusSeconds(1);
-        assertThat(Fences.isSilenced(task, after(2).view)).isTrue();
+        assertThat(Fences.isCertainlyStopped(task, advanceSeconds(2).view)).isTrue();
     }
 
     @Test
@@ -163,34 +163,34 @@ class FencesTest {
 
         for (Duration sentAt : List.of(Duration.ofSeconds(74), Duration.ZERO)) {
             var leases = new LeaseGrant(sentAt, List.of(task), List.of(), List.of());
-            node.granted(liveness.prepareToSend(new ManagerEffect.Grant("session", leases)));
+            node.onGrant(liveness.prepareToSend(new ManagerEffect.Grant("session", leases)));
         }
 
-        assertThat(node.mayAct(task, Duration.ofSeconds(75))).isTrue();
+        assertThat(node.mayContinueStart(task, Duration.ofSeconds(75))).isTrue();
     }
 
     @Test
     void aLeaseThatAnUncommittedTurnEndsGetsNoInterimRenewal() {
-        Task task = running(FENCED);
+        Task task = startTask(FENCED);
         LeaseRequest request = nodeOf(task).leaseRequest().orElseThrow();
         View beforeTheTurn = cluster.view;
         nodeOf(task).isUp = false;
 
-        assertThat(Fences.isSilenced(task, after(35).view)).isTrue();
+        assertThat(Fences.isCertainlyStopped(task, advanceSeconds(35).view)).isTrue();
 
         assertThat(renewOutsideTheTurn(nodeOf(task).id, request, beforeTheTurn)).isEmpty();
     }
 
     @Test
     void noLeaseIsGrantedWithoutACommitOrToAnotherNode() {
-        Task task = running(FENCED);
+        Task task = startTask(FENCED);
         LeaseRequest request = nodeOf(task).leaseRequest().orElseThrow();
         nodeOf(task).isUp = false;
-        after(2).effects.clear();
+        advanceSeconds(2).effects.clear();
         cluster.fate = FakeCluster.CommitOutcome.LOST;
         for (FakeNode node : List.of(nodeOf(task), cluster.nodes.get(FakeCluster.MANAGER))) {
-            cluster.hear(new ManagerEvent.LeasesRequested(node.id, node.session, request));
-            assertThat(after(2).effects).noneMatch(ManagerEffect.Grant.class::isInstance);
+            cluster.deliver(new ManagerEvent.LeasesRequested(node.id, node.session, request));
+            assertThat(advanceSeconds(2).effects).noneMatch(ManagerEffect.Grant.class::isInstance);
         }
     }
 
@@ -205,7 +205,7 @@ class FencesTest {
             tmpfs | rw   | ''    | node.role==worker | ''
             none  | bind | ''    | node.role==worker | ''
             """)
-    void aDeploymentNamesThePriceOrTheDanger(
+    void aDeploymentWarnsOfTheCostOfAFenceOrTheRiskWithoutOne(
             String type, String options, String label, String constraint, String expected) {
         String mount = """
                 {"Type": "volume", "Source": "rows", "Target": "/rows", "VolumeOptions":

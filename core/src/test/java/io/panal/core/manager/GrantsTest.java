@@ -1,8 +1,8 @@
 package io.panal.core.manager;
 
 import static io.panal.core.manager.TenantCluster.ADMIN;
-import static io.panal.core.manager.TenantCluster.named;
-import static io.panal.core.manager.TenantCluster.reference;
+import static io.panal.core.manager.TenantCluster.nameAndLabelsJson;
+import static io.panal.core.manager.TenantCluster.fileReferenceJson;
 import static io.panal.core.manager.TenantCluster.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -40,21 +40,21 @@ class GrantsTest {
         swarm.putUser("ana", "shop", "'Features':[%s]".formatted(words.replaceAll("[a-z-]+", "'$0'")));
     }
 
-    private void assertNeeds(String grants, String spec) {
+    private void assertRequiresGrants(String grants, String spec) {
         String remedy = "`panal user update ana --grant %s`".formatted(grants);
         String plain = spec("shop/shop_web", "", "");
-        swarm.deny("ana", swarm.creation(spec), remedy);
-        swarm.deny(
+        swarm.assertDenied("ana", swarm.createCommand(spec), remedy);
+        swarm.assertDenied(
                 "ana",
-                swarm.creation(spec.replace("'TaskTemplate'", "'Mode':{'ReplicatedJob':{}},'TaskTemplate'")),
+                swarm.createCommand(spec.replace("'TaskTemplate'", "'Mode':{'ReplicatedJob':{}},'TaskTemplate'")),
                 remedy);
         grant(grants);
-        swarm.accept("ana", swarm.creation(spec));
-        swarm.accept("ana", swarm.update("shop_web", "", plain));
+        swarm.assertAccepted("ana", swarm.createCommand(spec));
+        swarm.assertAccepted("ana", swarm.updateCommand("shop_web", "", plain));
         grant("");
-        swarm.deny("ana", swarm.update("shop_web", "", spec), remedy);
-        swarm.deny("ana", swarm.update("shop_web", "&rollback=previous", plain), remedy);
-        swarm.deny("ana", swarm.returnToFirstRelease("shop"), remedy);
+        swarm.assertDenied("ana", swarm.updateCommand("shop_web", "", spec), remedy);
+        swarm.assertDenied("ana", swarm.updateCommand("shop_web", "&rollback=previous", plain), remedy);
+        swarm.assertDenied("ana", swarm.rollbackToFirstRelease("shop"), remedy);
     }
 
     @ParameterizedTest
@@ -65,7 +65,7 @@ class GrantsTest {
                 "},'LogDriver':{'Name':'json-file','Options':{'tag':'{{.Name}}'}"
             })
     void aTemplateNeedsItsGrant(String container) {
-        assertNeeds("templates", spec("shop/shop_web", "", container));
+        assertRequiresGrants("templates", spec("shop/shop_web", "", container));
     }
 
     @ParameterizedTest
@@ -73,14 +73,14 @@ class GrantsTest {
     void aTemplatedFileNeedsTheGrantWhoeverHasCreatedIt(String kind) {
         Command file = swarm.command(
                 "POST /%ss/create".formatted(kind.toLowerCase(Locale.ROOT)),
-                "{%s,'Data':'eA==','Templating':{'Name':'golang'}}".formatted(named("shop/shop_a", "")));
-        swarm.deny("ana", file, "--grant templates");
-        assertNeeds(
+                "{%s,'Data':'eA==','Templating':{'Name':'golang'}}".formatted(nameAndLabelsJson("shop/shop_a", "")));
+        swarm.assertDenied("ana", file, "--grant templates");
+        assertRequiresGrants(
                 "templates",
                 spec(
                         "shop/shop_web",
                         "",
-                        reference(kind, swarm.accept(ADMIN, file).id(), "shop_a")));
+                        fileReferenceJson(kind, swarm.assertAccepted(ADMIN, file).id(), "shop_a")));
     }
 
     private static String mount(String labels) {
@@ -95,17 +95,17 @@ class GrantsTest {
             volume-labels,move | 'io.panal.volume.move':'drain'
             """)
     void theLabelsOfAVolumeNeedTheirGrants(String grants, String labels) {
-        assertNeeds(grants, spec("shop/shop_web", "", mount(labels)));
+        assertRequiresGrants(grants, spec("shop/shop_web", "", mount(labels)));
     }
 
     @Test
-    void escapedBracesAndForeignLabelsArePlain() {
-        swarm.accept(
-                "ana", swarm.creation(spec("shop/shop_web", "", mount("'team':'a'") + ",'Env':['A={{\\'{{\\'}}x}}']")));
+    void escapedBracesAndNonPanalLabelsNeedNoGrant() {
+        swarm.assertAccepted(
+                "ana", swarm.createCommand(spec("shop/shop_web", "", mount("'team':'a'") + ",'Env':['A={{\\'{{\\'}}x}}']")));
     }
 
     @Test
-    void aNewLabelIsTheAdministratorsAndNoVolumesLabelIsFree() {
+    void labelsAreAdminOnlyByDefaultAndVolumeLabelsNeedAGrant() {
         assertThat(Setting.label("new", ValueType.TEXT, LabelPlace.SERVICE).access())
                 .isEqualTo(Access.ADMIN);
         assertThat(Settings.ALL)
@@ -130,32 +130,32 @@ class GrantsTest {
                         new VolumeRequest.TakeOver("a", 1))
                 .forEach((word, request) -> {
                     var command = new Command.ChangeVolume("shop_db", request);
-                    swarm.deny("ana", command, "--grant " + word);
+                    swarm.assertDenied("ana", command, "--grant " + word);
                     grant(word);
                     assertThat(swarm.send("ana", command)).isInstanceOf(Response.Missing.class);
                 });
     }
 
     @Test
-    void aNewKeyStaysClosedInASnapshotAndWaitsForOlderNodes() {
+    void aNewUserIsStoredWithoutFeatureGrantsAndRequiresUpgradedNodes() {
         User stored = Codec.BINARY.read(Codec.BINARY.write(swarm.user("ana")), User.class);
         assertThat(stored.rights().features()).isEmpty();
         assertThat(Release.neededBy(stored)).contains("0.3.1");
     }
 
     @Test
-    void anEarlierKeyKeepsAndShowsItsRightsThroughAnUpdate() {
+    void aUserFromAnEarlierReleaseKeepsAndShowsItsRightsAfterAnUpdate() {
         var tree = (ObjectNode) Codec.JSON.tree(swarm.user("ana"));
         assertThat(tree.withObject("/Rights/Grants").remove("Features")).isNotNull();
         User earlier = Codec.BINARY.read(Codec.BINARY.write(Codec.JSON.bind(tree, User.class)), User.class);
-        swarm.accept(
+        swarm.assertAccepted(
                 ADMIN, new Command.PutUser(earlier, earlier.meta().version().index()));
         swarm.putUser("ana", "shop", "'Ports':['80']");
 
-        assertThat(UserCalls.shown(swarm.user("ana")).at("/Rights/Grants/Features"))
+        assertThat(UserCalls.toJson(swarm.user("ana")).at("/Rights/Grants/Features"))
                 .map(word -> word.asString())
                 .containsExactly("templates", "volume-labels", "move", "verify", "takeover");
         assertThat(Release.neededBy(swarm.user("ana"))).isEmpty();
-        swarm.accept("ana", swarm.creation(spec("shop/shop_web", "", ",'Hostname':'{{.Task.Slot}}'")));
+        swarm.assertAccepted("ana", swarm.createCommand(spec("shop/shop_web", "", ",'Hostname':'{{.Task.Slot}}'")));
     }
 }

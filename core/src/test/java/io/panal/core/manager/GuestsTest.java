@@ -1,6 +1,6 @@
 package io.panal.core.manager;
 
-import static io.panal.core.manager.FakeCluster.replicated;
+import static io.panal.core.manager.FakeCluster.replicatedSpec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.agent.NetworkOrders;
@@ -24,9 +24,9 @@ class GuestsTest {
 
     private final FakeCluster cluster = FakeCluster.of(2);
 
-    private void network(String name, boolean attachable, boolean ipv6, String subnet) {
+    private void createNetwork(String name, boolean attachable, boolean ipv6, String subnet) {
         Network.Ipam ipam = new Network.Ipam("", Map.of(), List.of(Network.Subnet.of(subnet, "", "")));
-        assertThat(cluster.ask(new Command.CreateNetwork(
+        assertThat(cluster.submit(new Command.CreateNetwork(
                         new Id<>(name + "id"),
                         new Network.NetworkSpec(
                                 name,
@@ -42,8 +42,8 @@ class GuestsTest {
         cluster.settle();
     }
 
-    private Response host(String id, Id<Node> node, String container, String network, String address) {
-        Response response = cluster.ask(new Command.HostGuest(
+    private Response attachGuest(String id, Id<Node> node, String container, String network, String address) {
+        Response response = cluster.submit(new Command.HostGuest(
                 new Id<>(id), node, container, network, List.of(container, container + "-alias"), address));
         cluster.settle();
         return response;
@@ -70,11 +70,11 @@ class GuestsTest {
 
     @Test
     void aContainerIsKnownByItsNamesOnAllNodesOfItsNetwork() {
-        network("back", true, false, "10.7.0.0/24");
-        cluster.create(replicated("web", 3, "web:1", ", \"Networks\": [{\"Target\": \"back\"}]"));
+        createNetwork("back", true, false, "10.7.0.0/24");
+        cluster.create(replicatedSpec("web", 3, "web:1", ", \"Networks\": [{\"Target\": \"back\"}]"));
         cluster.settle();
 
-        assertThat(host("g1", FIRST, "shell", "back", "")).isInstanceOf(Response.Done.class);
+        assertThat(attachGuest("g1", FIRST, "shell", "back", "")).isInstanceOf(Response.Done.class);
 
         String ip = address("g1").substring(0, address("g1").indexOf('/'));
         for (Id<Node> node : cluster.nodes.keySet()) {
@@ -96,70 +96,70 @@ class GuestsTest {
 
     @Test
     void aNodeIsInANetworkAsLongAsItHasAContainerThere() {
-        network("back", true, false, "10.7.0.0/24");
+        createNetwork("back", true, false, "10.7.0.0/24");
         assertThat(overlay(FIRST, "back")).isEmpty();
 
-        host("g1", FIRST, "shell", "backid", "");
+        attachGuest("g1", FIRST, "shell", "backid", "");
         assertThat(overlay(FIRST, "back")).isPresent();
         assertThat(overlay(SECOND, "back")).isEmpty();
-        assertThat(cluster.ask(new Command.RemoveNetwork(new Id<>("backid"))))
+        assertThat(cluster.submit(new Command.RemoveNetwork(new Id<>("backid"))))
                 .isEqualTo(new Response.Refused(
                         "rpc error: code = FailedPrecondition desc = network backid is in use by task g1"));
 
-        cluster.ask(new Command.DropGuests(SECOND, List.of(new Id<>("g1"))));
+        cluster.submit(new Command.DropGuests(SECOND, List.of(new Id<>("g1"))));
         assertThat(cluster.view.guests().size()).as("another node says so").isOne();
-        cluster.ask(new Command.DropGuests(FIRST, List.of(new Id<>("g1"), new Id<>("unknown"))));
+        cluster.submit(new Command.DropGuests(FIRST, List.of(new Id<>("g1"), new Id<>("unknown"))));
         cluster.settle();
         assertThat(overlay(FIRST, "back")).isEmpty();
         assertThat(orders(FIRST).guests()).isEmpty();
-        assertThat(cluster.ask(new Command.RemoveNetwork(new Id<>("backid")))).isInstanceOf(Response.Done.class);
+        assertThat(cluster.submit(new Command.RemoveNetwork(new Id<>("backid")))).isInstanceOf(Response.Done.class);
     }
 
     @Test
-    void whatCannotBeHostedIsToldWhy() {
-        network("closed", false, false, "10.7.0.0/24");
-        network("small", true, false, "10.7.1.0/30");
+    void anImpossibleAttachmentIsRejectedWithTheReason() {
+        createNetwork("closed", false, false, "10.7.0.0/24");
+        createNetwork("small", true, false, "10.7.1.0/30");
 
-        assertThat(host("g1", FIRST, "shell", "closed", ""))
+        assertThat(attachGuest("g1", FIRST, "shell", "closed", ""))
                 .isEqualTo(
                         new Response.Denied(
                                 "Could not attach to network closed: rpc error: code = PermissionDenied desc = network closed not manually attachable"));
-        assertThat(host("g1", FIRST, "shell", "nothing", ""))
+        assertThat(attachGuest("g1", FIRST, "shell", "nothing", ""))
                 .isEqualTo(new Response.Missing("network nothing not found"));
-        assertThat(host("g1", FIRST, "shell", "host", "")).isEqualTo(new Response.Missing("network host not found"));
-        assertThat(host("g1", FIRST, "shell", "small", "10.8.0.1")).isInstanceOf(Response.Refused.class);
-        assertThat(host("g1", FIRST, "shell", "small", "10.7.1.2")).isInstanceOf(Response.Done.class);
-        assertThat(host("g2", SECOND, "other", "small", "10.7.1.2"))
+        assertThat(attachGuest("g1", FIRST, "shell", "host", "")).isEqualTo(new Response.Missing("network host not found"));
+        assertThat(attachGuest("g1", FIRST, "shell", "small", "10.8.0.1")).isInstanceOf(Response.Refused.class);
+        assertThat(attachGuest("g1", FIRST, "shell", "small", "10.7.1.2")).isInstanceOf(Response.Done.class);
+        assertThat(attachGuest("g2", SECOND, "other", "small", "10.7.1.2"))
                 .isEqualTo(new Response.Denied("Address already in use"));
-        assertThat(host("g2", SECOND, "other", "small", ""))
+        assertThat(attachGuest("g2", SECOND, "other", "small", ""))
                 .isEqualTo(new Response.Unavailable("network small has no free address: 1 of 1 are in use"));
         assertThat(cluster.view.guests().size()).isOne();
     }
 
     @Test
-    void askedAgainAContainerKeepsItsAddress() {
-        network("back", true, true, "10.7.0.0/24");
-        host("g1", FIRST, "shell", "back", "");
+    void aRepeatedAttachmentKeepsTheContainersAddress() {
+        createNetwork("back", true, true, "10.7.0.0/24");
+        attachGuest("g1", FIRST, "shell", "back", "");
         Guest first = cluster.view.guests().require(new Id<>("g1"));
 
-        assertThat(host("g2", FIRST, "shell", "back", "")).isInstanceOf(Response.Done.class);
+        assertThat(attachGuest("g2", FIRST, "shell", "back", "")).isInstanceOf(Response.Done.class);
 
         assertThat(cluster.view.guests().find(new Id<>("g1"))).isEmpty();
         Guest again = cluster.view.guests().require(new Id<>("g2"));
         assertThat(again.attachment()).isEqualTo(first.attachment());
         assertThat(again.attachment().addresses()).hasSize(2);
-        assertThat(host("g3", FIRST, "shell", "back", "10.7.0.77")).isInstanceOf(Response.Done.class);
+        assertThat(attachGuest("g3", FIRST, "shell", "back", "10.7.0.77")).isInstanceOf(Response.Done.class);
         assertThat(address("g3")).isEqualTo("10.7.0.77/24");
         assertThat(cluster.view.guests().size()).isOne();
     }
 
     @Test
-    void theLeasesOfANodeThatIsGoneEnd() {
-        network("back", true, false, "10.7.0.0/24");
-        host("g1", FIRST, "one", "back", "");
-        host("g2", SECOND, "two", "back", "");
+    void theGuestAddressesOfADepartedNodeAreReleased() {
+        createNetwork("back", true, false, "10.7.0.0/24");
+        attachGuest("g1", FIRST, "one", "back", "");
+        attachGuest("g2", SECOND, "two", "back", "");
 
-        cluster.ask(new Command.FarewellNode(FIRST));
+        cluster.submit(new Command.FarewellNode(FIRST));
         assertThat(cluster.view.guestsOn(FIRST)).isEmpty();
 
         cluster.nodes.get(SECOND).isUp = false;
@@ -170,9 +170,9 @@ class GuestsTest {
     }
 
     @Test
-    void leasesOutliveTheLeaderAndASnapshot() {
-        network("back", true, false, "10.7.0.0/24");
-        host("g1", FIRST, "one", "back", "");
+    void guestAddressesSurviveALeaderChangeAndASnapshot() {
+        createNetwork("back", true, false, "10.7.0.0/24");
+        attachGuest("g1", FIRST, "one", "back", "");
 
         cluster.changeLeader();
         cluster.settle();

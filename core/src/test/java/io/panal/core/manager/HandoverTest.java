@@ -19,7 +19,7 @@ class HandoverTest {
     private static final String PORT = ", \"EndpointSpec\": {\"Ports\": [{\"TargetPort\": 80}]}";
 
     private final FakeCluster cluster = FakeCluster.of(3);
-    private final Id<Service> web = cluster.create(FakeCluster.replicated("web", 4, "web:1", PORT));
+    private final Id<Service> web = cluster.create(FakeCluster.replicatedSpec("web", 4, "web:1", PORT));
     private final FakeNode silent = node("node1");
 
     private FakeNode node(String id) {
@@ -32,15 +32,15 @@ class HandoverTest {
 
     private void scaleDown(int replicas) {
         cluster.settle();
-        assertThat(cluster.running(web)).hasSize(4);
-        cluster.update(web, FakeCluster.replicated("web", replicas, "web:1", PORT));
+        assertThat(cluster.runningTasks(web)).hasSize(4);
+        cluster.update(web, FakeCluster.replicatedSpec("web", replicas, "web:1", PORT));
         cluster.settle();
     }
 
     /// The tasks that should stop but that their nodes are still ordered to run.
-    private List<Task> kept() {
+    private List<Task> drainingTasks() {
         return cluster.view.tasksOf(web).stream()
-                .filter(task -> !task.isDesired() && nodeOf(task).isUp && told(task) == TaskState.RUNNING)
+                .filter(task -> !task.isDesired() && nodeOf(task).isUp && desiredStateInOrders(task) == TaskState.RUNNING)
                 .toList();
     }
 
@@ -48,7 +48,7 @@ class HandoverTest {
         return node(task.nodeId().orElseThrow().value());
     }
 
-    private TaskState told(Task task) {
+    private TaskState desiredStateInOrders(Task task) {
         return nodeOf(task).told.orElseThrow().tasks().stream()
                 .filter(order -> order.task().equals(task.id()))
                 .map(Assignment::desired)
@@ -58,7 +58,7 @@ class HandoverTest {
 
     private void acknowledge(FakeNode node) {
         long generation = node.told.orElseThrow().generation();
-        cluster.hear(new ManagerEvent.Connected(node.id, node.session, generation));
+        cluster.deliver(new ManagerEvent.Connected(node.id, node.session, generation));
         cluster.settle();
     }
 
@@ -68,47 +68,47 @@ class HandoverTest {
 
         cluster.advance(Duration.ofSeconds(1));
 
-        assertThat(kept()).isEmpty();
+        assertThat(drainingTasks()).isEmpty();
         assertThat(cluster.view.tasksOf(web)).hasSize(3);
     }
 
     @Test
-    void anOldTaskGoesOnUntilTheLastNodeAcknowledges() {
+    void anOldTaskKeepsRunningUntilTheLastNodeAcknowledges() {
         cluster.settle();
         silent.acknowledges = false;
         scaleDown();
         cluster.advance(Duration.ofSeconds(3));
-        assertThat(kept()).hasSize(1);
+        assertThat(drainingTasks()).hasSize(1);
 
         acknowledge(silent);
 
-        assertThat(kept()).isEmpty();
+        assertThat(drainingTasks()).isEmpty();
     }
 
     @Test
-    void anAcknowledgementOfFormerOrdersIsNotEnough() {
+    void anAcknowledgementOfPreviousOrdersIsNotEnough() {
         cluster.settle();
         silent.acknowledges = false;
         long previous = silent.told.orElseThrow().generation();
         scaleDown();
 
-        cluster.hear(new ManagerEvent.Connected(silent.id, silent.session, previous));
+        cluster.deliver(new ManagerEvent.Connected(silent.id, silent.session, previous));
         cluster.settle();
 
-        assertThat(kept()).hasSize(1);
+        assertThat(drainingTasks()).hasSize(1);
     }
 
     @Test
-    void aNodeThatNeverAcknowledgesIsNotWaitedForLong() {
+    void theWaitForAnAcknowledgementTimesOut() {
         cluster.settle();
         silent.acknowledges = false;
         scaleDown();
 
         cluster.advance(Duration.ofSeconds(10));
-        assertThat(kept()).as("its daemon may be coming back").hasSize(1);
+        assertThat(drainingTasks()).as("its daemon may be coming back").hasSize(1);
         cluster.advance(Duration.ofSeconds(6));
 
-        assertThat(kept()).isEmpty();
+        assertThat(drainingTasks()).isEmpty();
         assertThat(cluster.view.tasksOf(web)).hasSize(3);
     }
 
@@ -122,7 +122,7 @@ class HandoverTest {
 
         cluster.advance(Duration.ofSeconds(1));
 
-        assertThat(kept()).isEmpty();
+        assertThat(drainingTasks()).isEmpty();
     }
 
     @Test
@@ -132,11 +132,11 @@ class HandoverTest {
         scaleDown();
         cluster.changeLeader();
         cluster.settle();
-        assertThat(kept()).hasSize(1);
+        assertThat(drainingTasks()).hasSize(1);
 
         acknowledge(node("node1"));
 
-        assertThat(kept()).isEmpty();
+        assertThat(drainingTasks()).isEmpty();
     }
 
     /// The service's addresses in the orders of the other nodes.
@@ -148,7 +148,7 @@ class HandoverTest {
     }
 
     @Test
-    void connectionsToTasksOfALostNodeAreGivenUpWhenOthersTookOver() {
+    void aLostNodesEndpointsAreRemovedOnceItsTasksAreReplaced() {
         cluster.settle();
         List<String> before = endpointsAt(silent);
         assertThat(before).as("its own and its tasks'").hasSizeGreaterThan(1);
@@ -167,7 +167,7 @@ class HandoverTest {
         List<String> before = endpointsAt(silent);
         silent.isUp = false;
 
-        cluster.ask(new Command.PartNode(silent.id));
+        cluster.submit(new Command.PartNode(silent.id));
         cluster.advance(Duration.ofSeconds(14));
 
         assertThat(endpointsAt(silent)).isEqualTo(before);

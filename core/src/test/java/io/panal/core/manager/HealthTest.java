@@ -29,24 +29,24 @@ import org.junit.jupiter.params.provider.ValueSource;
 class HealthTest {
     private final FakeCluster cluster = FakeCluster.of(2);
 
-    private List<Problem> withNotes() {
+    private List<Problem> problemsIncludingNotes() {
         return Problems.of(new Observation(cluster.view, FakeCluster.MANAGER, cluster.now, Duration.ZERO));
     }
 
     private List<Problem> problems() {
-        return withNotes().stream()
+        return problemsIncludingNotes().stream()
                 .filter(problem -> problem.severity() != Condition.Severity.NOTE)
                 .toList();
     }
 
-    private void staysQuiet(int seconds) {
+    private void assertNoProblemsFor(int seconds) {
         for (int second = 0; second < seconds; second++) {
             assertThat(problems()).isEmpty();
             cluster.advance(Duration.ofSeconds(1));
         }
     }
 
-    private void impair(FakeNode node) {
+    private void reportRuntimeFailure(FakeNode node) {
         var report = new Membership.Report(
                 "",
                 Optional.empty(),
@@ -54,7 +54,7 @@ class HealthTest {
                 "",
                 "",
                 List.of(Condition.critical(Kind.RUNTIME, "it hangs", "")));
-        cluster.hear(new ManagerEvent.MembershipReported(node.id, node.session, report));
+        cluster.deliver(new ManagerEvent.MembershipReported(node.id, node.session, report));
         cluster.settle();
     }
 
@@ -77,17 +77,17 @@ class HealthTest {
     void anUpdateADrainAndANewLeaderAreNoProblem() {
         String template = "`Placement`: {`MaxReplicas`: 2}, `ContainerSpec`: {`Image`: `web:%d`}";
         Id<Service> web = cluster.create(spec(template.formatted(1), "4"));
-        cluster.create(FakeCluster.global("agent", "agent"));
-        staysQuiet(20);
+        cluster.create(FakeCluster.globalSpec("agent", "agent"));
+        assertNoProblemsFor(20);
         cluster.update(web, spec(template.formatted(2), "4"));
-        staysQuiet(60);
+        assertNoProblemsFor(60);
         cluster.updateNode(cluster.nodes.lastKey(), Node.Availability.DRAIN);
-        staysQuiet(40);
+        assertNoProblemsFor(40);
         cluster.nodes.lastEntry().getValue().isUp = false;
-        staysQuiet(60);
+        assertNoProblemsFor(60);
         cluster.changeLeader();
-        staysQuiet(60);
-        assertThat(cluster.running(web)).hasSize(4);
+        assertNoProblemsFor(60);
+        assertThat(cluster.runningTasks(web)).hasSize(4);
     }
 
     @ParameterizedTest(name = "{0} {1} {2}: {4}")
@@ -116,26 +116,26 @@ class HealthTest {
 
     @ParameterizedTest
     @CsvSource({"true, non-zero exit (1)", "false, status 0"})
-    void tasksThatEndEverySeventySecondsAreALoopUntilOneLasts(boolean crashes, String cause) {
-        Id<Service> web = cluster.create(FakeCluster.replicated("web", 1, "web"));
+    void tasksThatExitEverySeventySecondsAreARestartLoopUntilOneIsStable(boolean crashes, String cause) {
+        Id<Service> web = cluster.create(FakeCluster.replicatedSpec("web", 1, "web"));
         for (int ends = 0; ends < 2; ends++) {
-            staysQuiet(75);
-            Task task = cluster.running(web).getFirst();
+            assertNoProblemsFor(75);
+            Task task = cluster.runningTasks(web).getFirst();
             FakeNode node = cluster.nodes.get(task.nodeId().orElseThrow());
             if (crashes) {
                 node.crashTask(task.id(), cluster.now);
             } else {
                 node.completeTask(task.id(), cluster.now);
             }
-            cluster.hear(new ManagerEvent.Reported(node.id, node.session, node.everything()));
+            cluster.deliver(new ManagerEvent.Reported(node.id, node.session, node.allReports()));
             cluster.advance(Duration.ofSeconds(1));
-            assertThat(withNotes()).singleElement().asString().contains(cause);
+            assertThat(problemsIncludingNotes()).singleElement().asString().contains(cause);
         }
         cluster.advance(Duration.ofSeconds(70));
 
         assertThat(problems()).singleElement().asString().contains("again and again");
         cluster.advance(Duration.ofMinutes(2));
-        assertThat(withNotes()).isEmpty();
+        assertThat(problemsIncludingNotes()).isEmpty();
     }
 
     @ParameterizedTest
@@ -149,18 +149,18 @@ class HealthTest {
         cluster.advance(Duration.ofSeconds(45));
 
         assertThat(problems()).hasSize(isOutage ? 1 : 0);
-        staysQuiet(isOutage ? 0 : 200);
+        assertNoProblemsFor(isOutage ? 0 : 200);
     }
 
     @Test
     void anOutageCountsFromTheLastReadyTaskAndOutlastsUpdatesAndLeaders() {
-        Id<Service> web = cluster.create(FakeCluster.replicated("web", 1, "web"));
-        staysQuiet(100);
+        Id<Service> web = cluster.create(FakeCluster.replicatedSpec("web", 1, "web"));
+        assertNoProblemsFor(100);
         String nowhere = "`ContainerSpec`: {`Image`: `web`}, `Placement`: {`Constraints`: [`node.id==x%d`]}";
 
         for (int update = 0; update < 5; update++) {
             cluster.update(web, spec(nowhere.formatted(update), "1"));
-            staysQuiet(5);
+            assertNoProblemsFor(5);
         }
         cluster.advance(Duration.ofSeconds(35));
         cluster.changeLeader();
@@ -169,28 +169,28 @@ class HealthTest {
     }
 
     @Test
-    void aDeadNodeComesFirstThenWhatClientsMissAndAnUnusedVolumeIsANote() {
+    void aDeadNodeIsListedBeforeServiceOutagesAndAnUnusedVolumeIsANote() {
         FakeNode dead = cluster.nodes.lastEntry().getValue();
         String template =
                 "`ContainerSpec`: {`Image`: `web`, `Mounts`: [{`Type`: `volume`, `Source`: `%s`, `Target`: `/d`}]},"
                         + "`Placement`: {`Constraints`: [`node.id==%s`]}";
         Id<Service> web = cluster.create(spec(template.formatted("unused", dead.id), "1"));
-        staysQuiet(10);
-        cluster.ask(new Command.RemoveService(web));
+        assertNoProblemsFor(10);
+        cluster.submit(new Command.RemoveService(web));
         cluster.create(spec(template.formatted("db", dead.id), "1"));
-        staysQuiet(10);
+        assertNoProblemsFor(10);
 
         dead.isUp = false;
         cluster.advance(Duration.ofSeconds(55));
 
-        assertThat(withNotes().stream().skip(1))
+        assertThat(problemsIncludingNotes().stream().skip(1))
                 .allMatch(effect -> effect.follows().equals(dead.id.value()))
-                .map(effect -> effect.severity() + " " + effect.object().shown())
+                .map(effect -> effect.severity() + " " + effect.object().displayName())
                 .containsExactly("CRITICAL volume/db", "CRITICAL service/web", "NOTE volume/unused");
     }
 
     @Test
-    void aScheduledJobThatHangsIsNamedUntilItIsForced() {
+    void aHangingScheduledJobIsReportedUntilAForcedUpdate() {
         String template = "`ContainerSpec`: {`Image`: `%s`}, `ForceUpdate`: %d";
         String labels = "`io.panal.schedule`: `{\\`cron\\`: \\`* * * * *\\`}`";
         Id<Service> job = cluster.create(spec(template.formatted("web", 0), "ReplicatedJob", labels));
@@ -199,28 +199,28 @@ class HealthTest {
 
         cluster.update(job, spec(template.formatted("done", 1), "ReplicatedJob", labels));
 
-        staysQuiet(200);
+        assertNoProblemsFor(200);
     }
 
     @Test
-    void whatANodeReportsPutsNoUpdateOfItOutOfSequence() {
+    void aNodesHealthReportDoesNotPutANodeUpdateOutOfSequence() {
         Node read = cluster.view.nodes().require(cluster.nodes.lastKey());
-        impair(cluster.nodes.lastEntry().getValue());
+        reportRuntimeFailure(cluster.nodes.lastEntry().getValue());
         var update = new Command.UpdateNode(
                 read.id(),
                 read.meta().version().index(),
-                read.inRole(Node.Role.MANAGER).spec());
-        assertThat(cluster.askAtOnce(List.of(update, update)))
+                read.withRole(Node.Role.MANAGER).spec());
+        assertThat(cluster.submitConcurrently(List.of(update, update)))
                 .hasExactlyElementsOfTypes(Response.Done.class, Response.OutOfSequence.class);
-        assertThat(cluster.ask(update)).isInstanceOf(Response.OutOfSequence.class);
+        assertThat(cluster.submit(update)).isInstanceOf(Response.OutOfSequence.class);
     }
 
     @Test
-    void aRemovedServiceThatRunsOnIsAProblem() {
-        Id<Service> web = cluster.create(FakeCluster.replicated("web", 1, "web"));
+    void aRemovedServiceThatKeepsRunningIsAProblem() {
+        Id<Service> web = cluster.create(FakeCluster.replicatedSpec("web", 1, "web"));
         cluster.advance(Duration.ofSeconds(10));
         cluster.nodes.values().forEach(node -> node.ends = false);
-        cluster.ask(new Command.RemoveService(web));
+        cluster.submit(new Command.RemoveService(web));
         cluster.advance(Duration.ofSeconds(30));
 
         assertThat(problems()).singleElement().asString().contains("of a removed service should have stopped");
@@ -229,19 +229,19 @@ class HealthTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"", ",`Placement`: {`Preferences`: [{`Spread`: {`SpreadDescriptor`: `node.labels.zone`}}]}"})
-    void anImpairedNodeGetsTasksOnlyIfNoOtherCanAndLosesNone(String more) {
+    void anImpairedNodeKeepsItsTasksAndGetsNewOnesOnlyAsALastResort(String more) {
         String template = "`ContainerSpec`: {`Image`: `web`}" + more;
-        impair(cluster.nodes.lastEntry().getValue());
+        reportRuntimeFailure(cluster.nodes.lastEntry().getValue());
         Id<Service> web = cluster.create(spec(template, "6"));
         cluster.advance(Duration.ofSeconds(10));
-        List<Task> before = cluster.running(web);
+        List<Task> before = cluster.runningTasks(web);
         assertThat(before).hasSize(6).noneMatch(task -> task.nodeId().equals(Optional.of(cluster.nodes.lastKey())));
 
-        cluster.nodes.values().forEach(this::impair);
+        cluster.nodes.values().forEach(this::reportRuntimeFailure);
         cluster.update(web, spec(template, "9"));
         cluster.advance(Duration.ofSeconds(10));
 
-        assertThat(cluster.running(web)).hasSize(9).containsAll(before);
+        assertThat(cluster.runningTasks(web)).hasSize(9).containsAll(before);
     }
 
     /// The leader took minutes for this. `bench/turn.sh features` has the time.
@@ -250,9 +250,9 @@ class HealthTest {
         Id<Service> web = cluster.create(spec(
                 "`ContainerSpec`: {`Image`: `web`, `Mounts`: [{`Type`: `volume`, `Source`: `d{{.Task.Slot}}`, `Target`: `/d`}]}",
                 "2000"));
-        staysQuiet(8);
+        assertNoProblemsFor(8);
 
-        assertThat(cluster.running(web))
+        assertThat(cluster.runningTasks(web))
                 .hasSize(2000)
                 .allMatch(task -> cluster.view
                         .volumeNamed("d" + task.origin().slot())

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class HostWishesTest {
     private final FakeCluster cluster = FakeCluster.of(0);
 
-    private static ServiceSpec wishing(String label, String json) {
+    private static ServiceSpec specWithLabel(String label, String json) {
         String spec = """
                 {"Name": "web", "Labels": {"io.panal.%s": %s}, "TaskTemplate": {"ContainerSpec": {"Image": "web:1"}}}
                 """.formatted(label, Codec.JSON.tree(json));
@@ -36,7 +36,7 @@ class HostWishesTest {
     private void allow(String subjects) {
         Cluster now = cluster.view.cluster().orElseThrow();
         Cluster.ClusterSpec spec = now.spec();
-        cluster.ask(new Command.UpdateCluster(
+        cluster.submit(new Command.UpdateCluster(
                 now.meta().version().index(),
                 new Cluster.ClusterSpec(
                         spec.name(),
@@ -58,15 +58,15 @@ class HostWishesTest {
             host  | {"IpcMode":"host","DeviceCgroupRules":["c 1:3 rwm"]}   | pid,privileged | devices,ipc,pid,privileged
             hooks | {"post_start":[{"command":["a"],"privileged":true}]}   |                | privileged
             """)
-    void whatIsNotAllowedIsRefusedWithTheLineThatAllowsIt(String label, String json, String allowed, String line) {
+    void aDisallowedOptionIsRejectedWithTheCommandThatAllowsIt(String label, String json, String allowed, String line) {
         allow(allowed == null ? "" : allowed);
-        assertThat(cluster.tryCreate(wishing(label, json)))
+        assertThat(cluster.tryCreate(specWithLabel(label, json)))
                 .isInstanceOfSatisfying(
                         Response.Refused.class,
                         refused -> assertThat(refused.why()).endsWith("type: panal swarm update --allow " + line));
 
         allow(line);
-        assertThat(cluster.tryCreate(wishing(label, json))).isInstanceOf(Response.Done.class);
+        assertThat(cluster.tryCreate(specWithLabel(label, json))).isInstanceOf(Response.Done.class);
     }
 
     @ParameterizedTest(name = "{0} {1}")
@@ -80,40 +80,40 @@ class HostWishesTest {
             hooks | {"pre_start":[{}]}                          | a hook has no command
             hooks | {"pre_stop":[{"command":["a"],"image":"b"}]} | only pre_start has image
             """)
-    void whatNoServiceCanHaveIsRefused(String label, String json, String reason) {
-        assertThat(cluster.tryCreate(wishing(label, json)))
+    void anOptionUnsupportedForServicesIsRejected(String label, String json, String reason) {
+        assertThat(cluster.tryCreate(specWithLabel(label, json)))
                 .isInstanceOfSatisfying(
                         Response.Refused.class,
                         refused -> assertThat(refused.why()).contains(reason));
     }
 
     @Test
-    void aTasksNodeIsToldAndAnotherWishIsAnotherTask() {
-        Id<Service> web = cluster.create(wishing("host", "{\"ShmSize\":1048576}"));
+    void hostOptionsReachTheNodeAndAChangeReplacesTheTask() {
+        Id<Service> web = cluster.create(specWithLabel("host", "{\"ShmSize\":1048576}"));
         cluster.settle();
-        assertThat(wishOfTheOnlyTask().shmSize()).isEqualTo(1 << 20);
+        assertThat(hostOptionsOfTheOnlyTask().shmSize()).isEqualTo(1 << 20);
 
-        cluster.update(web, wishing("host", "{\"ShmSize\":2097152}"));
+        cluster.update(web, specWithLabel("host", "{\"ShmSize\":2097152}"));
         cluster.advance(Duration.ofSeconds(10));
-        assertThat(cluster.running(web)).hasSize(1);
-        assertThat(wishOfTheOnlyTask().shmSize()).isEqualTo(2 << 20);
+        assertThat(cluster.runningTasks(web)).hasSize(1);
+        assertThat(hostOptionsOfTheOnlyTask().shmSize()).isEqualTo(2 << 20);
     }
 
     /// `slow` images never start.
     @Test
-    void commandsThatRunOnceForAServiceAreGivenToItsFirstTaskAndTheOthersWaitForIt() {
+    void perServicePreStartHooksRunInTheFirstTaskWhileTheOthersWait() {
         FakeCluster three = FakeCluster.of(2);
         String hooks = "{\"pre_start\":[{\"command\":[\"migrate\"]},{\"command\":[\"chown\"],\"per_replica\":true}]}";
-        Id<Service> web = three.create(preparing("slow:1", hooks));
+        Id<Service> web = three.create(specWithHooks("slow:1", hooks));
         three.advance(Duration.ofSeconds(3));
-        assertThat(three.live(web)).hasSize(3).filteredOn(Task::isAssigned).hasSize(1);
-        assertThat(three.live(web))
+        assertThat(three.liveTasks(web)).hasSize(3).filteredOn(Task::isAssigned).hasSize(1);
+        assertThat(three.liveTasks(web))
                 .filteredOn(task -> !task.isAssigned())
                 .allMatch(task -> task.status().err().equals("waits for the pre_start commands of its service"));
 
-        three.update(web, preparing("web:1", hooks));
+        three.update(web, specWithHooks("web:1", hooks));
         three.advance(Duration.ofSeconds(30));
-        assertThat(three.running(web)).hasSize(3);
+        assertThat(three.runningTasks(web)).hasSize(3);
         assertThat(three.nodes.values().stream()
                         .flatMap(node -> node.told.orElseThrow().tasks().stream())
                         .filter(order -> order.desired() == TaskState.RUNNING)
@@ -122,7 +122,7 @@ class HostWishesTest {
                 .containsExactlyInAnyOrder(2, 1, 1);
     }
 
-    private static ServiceSpec preparing(String image, String hooks) {
+    private static ServiceSpec specWithHooks(String image, String hooks) {
         String spec = """
                 {"Name": "web", "Labels": {"io.panal.hooks": %s}, "Mode": {"Replicated": {"Replicas": 3}},
                  "TaskTemplate": {"ContainerSpec": {"Image": "%s"}}}
@@ -130,7 +130,7 @@ class HostWishesTest {
         return Codec.JSON.read(spec.getBytes(StandardCharsets.UTF_8), ServiceSpec.class);
     }
 
-    private ServiceHostOptions wishOfTheOnlyTask() {
+    private ServiceHostOptions hostOptionsOfTheOnlyTask() {
         return cluster.nodes.get(MANAGER).told.orElseThrow().tasks().stream()
                 .filter(order -> order.desired() == TaskState.RUNNING)
                 .flatMap(order -> order.extensions().stream())

@@ -18,16 +18,16 @@ final class Invariants {
     private Invariants() {}
 
     static void check(View before, View after) {
-        noSlotIsFilledTwice(after);
-        noAddressIsGivenTwice(after);
-        noPortIsGivenTwice(after);
-        statesOnlyAdvance(before, after);
-        nothingIsLeftBehind(after);
-        everyLeaseHasALivingOwner(after);
+        assertUniqueSlots(after);
+        assertUniqueAddresses(after);
+        assertUniquePorts(after);
+        assertTaskStatesOnlyAdvance(before, after);
+        assertNoOrphanedTasks(after);
+        assertNoDanglingAttachments(after);
     }
 
     /// No object has an address in a network that is gone, and no removed network stays without objects.
-    private static void everyLeaseHasALivingOwner(View view) {
+    private static void assertNoDanglingAttachments(View view) {
         for (Task task : view.tasks().all()) {
             if (!task.isReleased()) {
                 task.networksAttachments()
@@ -67,7 +67,7 @@ final class Invariants {
                         .isNotEmpty());
     }
 
-    private static void noSlotIsFilledTwice(View view) {
+    private static void assertUniqueSlots(View view) {
         Map<String, List<Task>> filled = new TreeMap<>();
         for (Task task : view.tasks().all()) {
             if (task.isLive()) {
@@ -91,7 +91,7 @@ final class Invariants {
                 .isPresent();
     }
 
-    private static void noAddressIsGivenTwice(View view) {
+    private static void assertUniqueAddresses(View view) {
         List<String> given = new ArrayList<>();
         for (Task task : view.tasks().all()) {
             if (!task.isReleased()) {
@@ -123,7 +123,7 @@ final class Invariants {
         assertThat(given).doesNotHaveDuplicates();
     }
 
-    private static void noPortIsGivenTwice(View view) {
+    private static void assertUniquePorts(View view) {
         List<String> given = new ArrayList<>();
         for (Service service : view.services().all()) {
             for (PortConfig port : service.endpoint().ports()) {
@@ -133,7 +133,7 @@ final class Invariants {
         assertThat(given).doesNotHaveDuplicates();
     }
 
-    private static void statesOnlyAdvance(View before, View after) {
+    private static void assertTaskStatesOnlyAdvance(View before, View after) {
         for (Task was : before.tasks().all()) {
             after.tasks().find(was.id()).ifPresent(is -> {
                 assertThat(is.status().state())
@@ -144,7 +144,7 @@ final class Invariants {
         }
     }
 
-    private static void nothingIsLeftBehind(View view) {
+    private static void assertNoOrphanedTasks(View view) {
         for (Task task : view.tasks().all()) {
             assertThat(view.revisions().find(task.origin().revision()))
                     .as("the revision of %s", task)

@@ -38,14 +38,14 @@ class LabelsTest {
 
     @BeforeEach
     void createRepository() {
-        cluster.ask(new Command.CreateSecret(
+        cluster.submit(new Command.CreateSecret(
                 new Id<>("offsite"),
                 new Secret.SecretSpec("offsite", Map.of(), "YQ==", Optional.empty(), Optional.empty())));
     }
 
     /// @param pairs labels of the volume without `io.panal.`, with blanks between them
-    private static ServiceSpec mounting(String name, String pairs) {
-        ObjectNode spec = (ObjectNode) Codec.JSON.tree(FakeCluster.replicated(name, 1, "db:1"));
+    private static ServiceSpec specWithVolume(String name, String pairs) {
+        ObjectNode spec = (ObjectNode) Codec.JSON.tree(FakeCluster.replicatedSpec(name, 1, "db:1"));
         ObjectNode labels = spec.withArray("/TaskTemplate/ContainerSpec/Mounts")
                 .addObject()
                 .put("Type", "volume")
@@ -62,9 +62,9 @@ class LabelsTest {
     private void storeUnchecked(Id<Service> id, ServiceSpec spec) {
         Service service = cluster.settle().service(id);
         cluster.view = cluster.view.after(
-                new Batch(cluster.now, List.of(new Change.Put(service.respecified(spec, service.revision())))));
+                new Batch(cluster.now, List.of(new Change.Put(service.withUpdatedSpec(spec, service.revision())))));
         cluster.manager = new Manager();
-        cluster.lead();
+        cluster.startNewTerm();
         cluster.settle();
     }
 
@@ -78,31 +78,31 @@ class LabelsTest {
     @ParameterizedTest
     @CsvSource({"backup.by=pause,it must be dump", "backup.dump=true,it has two values"})
     void aReaderCannotContradictTheWriter(String label, String reason) {
-        cluster.create(mounting("db", DUMP));
+        cluster.create(specWithVolume("db", DUMP));
 
-        assertThat(cluster.tryCreate(mounting("reader", label)).toString()).contains(reason, "service db");
+        assertThat(cluster.tryCreate(specWithVolume("reader", label)).toString()).contains(reason, "service db");
         assertThat(cluster.view.serviceNamed("reader")).isEmpty();
     }
 
     @Test
-    void servicesThatAgreedChangeOneAfterTheOtherAndAreAProblemInBetween() {
-        Id<Service> db = cluster.create(mounting("db", DUMP));
-        Id<Service> reader = cluster.create(mounting("reader", DUMP));
+    void aSharedLabelCanChangeServiceByServiceAndIsAProblemMeanwhile() {
+        Id<Service> db = cluster.create(specWithVolume("db", DUMP));
+        Id<Service> reader = cluster.create(specWithVolume("reader", DUMP));
 
-        assertThat(cluster.update(db, mounting("db", DUMP + "all")).toString()).contains("until service reader");
+        assertThat(cluster.update(db, specWithVolume("db", DUMP + "all")).toString()).contains("until service reader");
         assertThat(problems()).singleElement().asString().contains("two values");
-        cluster.update(reader, mounting("reader", DUMP + "all"));
+        cluster.update(reader, specWithVolume("reader", DUMP + "all"));
         assertThat(problems()).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"backup.by=pause", "backups.to=offsite", "backup.timezone=Mars/Olympus", "backup.keep=some"})
-    void aStoredMistakeIsAProblemThatStopsNeitherBackupsNorUpdates(String label) {
-        cluster.create(mounting("db", DUMP));
-        Id<Service> reader = cluster.create(mounting("reader", DUMP));
+    void aStoredInvalidLabelIsAProblemThatStopsNeitherBackupsNorUpdates(String label) {
+        cluster.create(specWithVolume("db", DUMP));
+        Id<Service> reader = cluster.create(specWithVolume("reader", DUMP));
 
-        storeUnchecked(reader, mounting("reader", label));
+        storeUnchecked(reader, specWithVolume("reader", label));
 
         Volume volume = cluster.view.volumeNamed("rows").orElseThrow();
         String key = "io.panal." + label.split("=")[0];
@@ -110,7 +110,7 @@ class LabelsTest {
         assertThat(volume.backups().settledUntil()).isPresent();
         assertThat(VolumeSettings.of(volume).method()).contains(VolumeSettings.Method.DUMP);
         assertThat(problems()).singleElement().asString().contains(key);
-        assertThat(cluster.update(reader, mounting("reader", label)))
+        assertThat(cluster.update(reader, specWithVolume("reader", label)))
                 .isInstanceOf(Response.Done.class)
                 .asString()
                 .contains(key);
@@ -126,13 +126,13 @@ class LabelsTest {
         "io.panalytics.id,false",
         "panal.registry,false"
     })
-    void aSlipInThePrefixIsRefusedAndOtherPeoplesLabelsAreNot(String key, boolean isRefused) {
+    void aMisspeltPrefixIsRejectedButThirdPartyLabelsAreNot(String key, boolean isRefused) {
         assertThat(Settings.ofService(Map.of(key, "x")).errors()).hasSize(isRefused ? 1 : 0);
     }
 
     @Test
-    void copiesOfASpecShareWhatWasParsed() {
-        ServiceSpec spec = FakeCluster.replicated("web", 1, "web:1", """
+    void copiesOfASpecShareTheParsedSettings() {
+        ServiceSpec spec = FakeCluster.replicatedSpec("web", 1, "web:1", """
                 , "Labels": {"io.panal.scale.max": "3", "io.panal.scale.cpu": "1"}""");
 
         assertThat(spec.withScaledCount(2))

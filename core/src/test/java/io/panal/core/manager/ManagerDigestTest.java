@@ -1,6 +1,6 @@
 package io.panal.core.manager;
 
-import static io.panal.core.manager.FakeCluster.replicated;
+import static io.panal.core.manager.FakeCluster.replicatedSpec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.agent.Assignment;
@@ -25,20 +25,20 @@ class ManagerDigestTest {
     private final FakeCluster cluster = FakeCluster.of(1);
 
     private Id<Service> create(ServiceSpec spec, String digest) {
-        var command = (Command.CreateService) cluster.creating(spec);
-        cluster.ask(command.withManagerDigest(digest));
+        var command = (Command.CreateService) cluster.createServiceCommand(spec);
+        cluster.submit(command.withManagerDigest(digest));
         cluster.settle();
         return command.id();
     }
 
     private void update(Id<Service> id, ServiceSpec spec, boolean rollback, String digest) {
-        cluster.ask(new Command.UpdateService(
+        cluster.submit(new Command.UpdateService(
                         id, cluster.service(id).meta().version().index(), spec, rollback, "")
                 .withManagerDigest(digest));
         cluster.advance(Duration.ofSeconds(20));
     }
 
-    private List<String> ordered() {
+    private List<String> digestsInOrders() {
         return cluster.nodes.values().stream()
                 .flatMap(node -> node.told.stream())
                 .flatMap(orders -> orders.tasks().stream())
@@ -49,40 +49,40 @@ class ManagerDigestTest {
 
     @Test
     void aNewBuildAloneReplacesNoTaskButLaterTasksGetIt() {
-        Id<Service> web = create(replicated("web", 1, "app"), FIRST);
-        Id<Task> task = cluster.running(web).getFirst().id();
-        assertThat(ordered()).containsExactly(FIRST);
+        Id<Service> web = create(replicatedSpec("web", 1, "app"), FIRST);
+        Id<Task> task = cluster.runningTasks(web).getFirst().id();
+        assertThat(digestsInOrders()).containsExactly(FIRST);
 
-        update(web, replicated("web", 2, "app"), false, SECOND);
+        update(web, replicatedSpec("web", 2, "app"), false, SECOND);
 
-        assertThat(cluster.running(web)).extracting(Task::id).contains(task);
-        assertThat(ordered()).containsExactly(SECOND, SECOND);
+        assertThat(cluster.runningTasks(web)).extracting(Task::id).contains(task);
+        assertThat(digestsInOrders()).containsExactly(SECOND, SECOND);
     }
 
     @ParameterizedTest
     @CsvSource({"app, " + FIRST, "other, ''"})
     void aManagerWithoutTheImageKeepsTheDigestOfTheSameTagOnly(String image, String digest) {
-        Id<Service> web = create(replicated("web", 1, "app"), FIRST);
+        Id<Service> web = create(replicatedSpec("web", 1, "app"), FIRST);
 
         update(web, withVariable(image), false, "");
 
-        assertThat(ordered()).containsExactly(digest);
+        assertThat(digestsInOrders()).containsExactly(digest);
     }
 
     private static ServiceSpec withVariable(String image) {
-        return replicated("web", 1, image + "\", \"Env\": [\"A=b\"], \"Dir\": \"/");
+        return replicatedSpec("web", 1, image + "\", \"Env\": [\"A=b\"], \"Dir\": \"/");
     }
 
     @Test
-    void aRollbackReturnsToTheFormerBuildThoughNoTaskRunsIt() {
-        Id<Service> web = create(replicated("web", 0, "app"), FIRST);
+    void aRollbackReturnsToThePreviousBuildThoughNoTaskRunsIt() {
+        Id<Service> web = create(replicatedSpec("web", 0, "app"), FIRST);
         update(web, withVariable("app"), false, SECOND);
         assertThat(NeededImages.of(cluster.view)).contains(FIRST, SECOND);
 
         update(web, withVariable("app"), true, SECOND);
-        update(web, replicated("web", 1, "app"), false, "");
+        update(web, replicatedSpec("web", 1, "app"), false, "");
 
-        assertThat(ordered()).containsExactly(FIRST);
+        assertThat(digestsInOrders()).containsExactly(FIRST);
     }
 
     @ParameterizedTest
@@ -91,14 +91,14 @@ class ManagerDigestTest {
         "app:latest@" + SECOND + ", false",
         "other:latest@" + FIRST + ", false"
     })
-    void theDigestOfTheImageThatATaskRunsDoesNotReplaceIt(String pinned, boolean stays) {
+    void pinningTheDigestThatATaskAlreadyRunsDoesNotReplaceTheTask(String pinned, boolean stays) {
         cluster.nodes.values().forEach(node -> node.imageDigest = FIRST);
-        Id<Service> web = create(replicated("web", 1, "app"), "");
-        Id<Task> task = cluster.running(web).getFirst().id();
+        Id<Service> web = create(replicatedSpec("web", 1, "app"), "");
+        Id<Task> task = cluster.runningTasks(web).getFirst().id();
 
-        update(web, replicated("web", 1, pinned), false, "");
+        update(web, replicatedSpec("web", 1, pinned), false, "");
 
-        assertThat(cluster.running(web))
+        assertThat(cluster.runningTasks(web))
                 .singleElement()
                 .matches(running -> running.id().equals(task) == stays);
     }

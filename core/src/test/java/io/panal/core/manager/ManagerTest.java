@@ -1,8 +1,8 @@
 package io.panal.core.manager;
 
 import static io.panal.core.manager.FakeCluster.MANAGER;
-import static io.panal.core.manager.FakeCluster.global;
-import static io.panal.core.manager.FakeCluster.replicated;
+import static io.panal.core.manager.FakeCluster.globalSpec;
+import static io.panal.core.manager.FakeCluster.replicatedSpec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.codec.Codec;
@@ -34,25 +34,25 @@ class ManagerTest {
     }
 
     @Test
-    void aServiceRunsOnAsManyNodesAsItCan() {
+    void replicasAreSpreadAcrossNodes() {
         FakeCluster cluster = FakeCluster.of(2);
-        Id<Service> web = cluster.create(replicated("web", 3, "web:1"));
+        Id<Service> web = cluster.create(replicatedSpec("web", 3, "web:1"));
 
         cluster.settle();
 
-        assertThat(cluster.running(web)).hasSize(3);
-        assertThat(cluster.running(web).stream().map(Task::nodeId).distinct()).hasSize(3);
-        assertThat(slots(cluster.running(web))).containsExactly(1, 2, 3);
+        assertThat(cluster.runningTasks(web)).hasSize(3);
+        assertThat(cluster.runningTasks(web).stream().map(Task::nodeId).distinct()).hasSize(3);
+        assertThat(slots(cluster.runningTasks(web))).containsExactly(1, 2, 3);
     }
 
     @Test
-    void aNodeIsShownAsItIntroducedItselfBeforeItsFirstSession() {
+    void aNodeHasTheDescriptionFromItsJoinBeforeItsFirstSession() {
         FakeCluster cluster = FakeCluster.of(0);
         Id<Node> newcomer = new Id<>("newcomer");
         Node.JoinInfo arrival = new Node.JoinInfo(
                 FakeNode.description("host-newcomer", Map.of()), Node.Availability.DRAIN, "192.168.0.9");
 
-        cluster.ask(new Command.AdmitNode(newcomer, Node.Role.WORKER, "10.0.0.1", Optional.of(arrival)));
+        cluster.submit(new Command.AdmitNode(newcomer, Node.Role.WORKER, "10.0.0.1", Optional.of(arrival)));
 
         Node node = cluster.view.nodes().require(newcomer);
         assertThat(node.hostname()).isEqualTo("host-newcomer");
@@ -61,13 +61,13 @@ class ManagerTest {
     }
 
     @Test
-    void aNodeHearsItsFirstOrdersWhenTheStateHasItAsReady() {
+    void aNodeGetsItsFirstOrdersOnlyAfterItIsCommittedAsReady() {
         FakeCluster cluster = FakeCluster.of(0);
         Id<Node> newcomer = new Id<>("newcomer");
-        cluster.ask(new Command.AdmitNode(newcomer, Node.Role.WORKER, "10.0.0.1", Optional.empty()));
+        cluster.submit(new Command.AdmitNode(newcomer, Node.Role.WORKER, "10.0.0.1", Optional.empty()));
         cluster.effects.clear();
 
-        cluster.open(newcomer, "192.168.0.9", Map.of());
+        cluster.connectNode(newcomer, "192.168.0.9", Map.of());
 
         assertThat(cluster.effects)
                 .filteredOn(effect -> effect instanceof ManagerEffect.Propose
@@ -78,70 +78,70 @@ class ManagerTest {
     }
 
     @Test
-    void oneTurnTakesACreateToItsAssignment() {
+    void aServiceIsCreatedAndAssignedInOneTurn() {
         FakeCluster cluster = FakeCluster.of(0);
         int before = cluster.log.size();
 
-        cluster.create(replicated("web", 1, "web:1"));
+        cluster.create(replicatedSpec("web", 1, "web:1"));
 
         assertThat(cluster.log).hasSize(before + 1);
         assertThat(cluster.nodes.get(MANAGER).told.orElseThrow().tasks()).hasSize(1);
     }
 
     @Test
-    void scalingDownTakesFromTheNodesThatHaveMost() {
+    void scalingDownRemovesTasksFromTheFullestNodes() {
         FakeCluster cluster = FakeCluster.of(2);
-        Id<Service> web = cluster.create(replicated("web", 6, "web:1"));
+        Id<Service> web = cluster.create(replicatedSpec("web", 6, "web:1"));
         cluster.settle();
 
-        cluster.update(web, replicated("web", 3, "web:1"));
+        cluster.update(web, replicatedSpec("web", 3, "web:1"));
         cluster.settle();
 
-        assertThat(cluster.running(web)).hasSize(3);
-        assertThat(cluster.running(web).stream().map(Task::nodeId).distinct()).hasSize(3);
+        assertThat(cluster.runningTasks(web)).hasSize(3);
+        assertThat(cluster.runningTasks(web).stream().map(Task::nodeId).distinct()).hasSize(3);
         assertThat(cluster.view.tasksOf(web)).hasSize(3);
     }
 
     @Test
-    void aFreedSlotIsTakenBeforeANewOneIsOpened() {
+    void aFreedSlotIsReusedBeforeANewOneIsAdded() {
         FakeCluster cluster = FakeCluster.of(0);
-        Id<Service> web = cluster.create(replicated("web", 3, "web:1"));
+        Id<Service> web = cluster.create(replicatedSpec("web", 3, "web:1"));
         cluster.settle();
-        cluster.update(web, replicated("web", 1, "web:1"));
+        cluster.update(web, replicatedSpec("web", 1, "web:1"));
         cluster.settle();
-        int left = slots(cluster.running(web)).getFirst();
+        int left = slots(cluster.runningTasks(web)).getFirst();
 
-        cluster.update(web, replicated("web", 3, "web:1"));
+        cluster.update(web, replicatedSpec("web", 3, "web:1"));
         cluster.settle();
 
-        assertThat(slots(cluster.running(web))).containsExactly(1, 2, 3).contains(left);
+        assertThat(slots(cluster.runningTasks(web))).containsExactly(1, 2, 3).contains(left);
     }
 
     @Test
     void removingAServiceFreesItsNameAtOnceAndItsTasksLater() {
         FakeCluster cluster = FakeCluster.of(1);
-        Id<Service> web = cluster.create(replicated("web", 2, "web:1"));
+        Id<Service> web = cluster.create(replicatedSpec("web", 2, "web:1"));
         cluster.settle();
 
-        assertThat(cluster.ask(new Command.RemoveService(web))).isInstanceOf(Response.Done.class);
-        Id<Service> next = cluster.create(replicated("web", 1, "web:1"));
+        assertThat(cluster.submit(new Command.RemoveService(web))).isInstanceOf(Response.Done.class);
+        Id<Service> next = cluster.create(replicatedSpec("web", 1, "web:1"));
         cluster.settle();
 
         assertThat(cluster.view.tasksOf(web)).isEmpty();
         assertThat(cluster.view.revisionsOf(web)).isEmpty();
-        assertThat(cluster.running(next)).hasSize(1);
+        assertThat(cluster.runningTasks(next)).hasSize(1);
     }
 
     @Test
     void aGlobalServicePutsNoTaskOnNodesThatItsNewConstraintsExclude() {
         FakeCluster cluster = FakeCluster.of(2);
-        Id<Service> web = cluster.create(FakeCluster.global("web", "web:1"));
+        Id<Service> web = cluster.create(FakeCluster.globalSpec("web", "web:1"));
         cluster.settle();
 
-        cluster.update(web, onHost("host-" + WORKER));
+        cluster.update(web, globalSpecOnHost("host-" + WORKER));
         cluster.advance(Duration.ofMinutes(1));
 
-        assertThat(cluster.running(web))
+        assertThat(cluster.runningTasks(web))
                 .singleElement()
                 .satisfies(task -> assertThat(task.nodeId()).contains(WORKER));
         assertThat(cluster.view.tasksOf(web))
@@ -150,21 +150,21 @@ class ManagerTest {
     }
 
     @Test
-    void aNodeThatWasTakenOutGetsNoTaskOfAGlobalService() {
+    void aRemovedNodeGetsNoTaskOfAGlobalService() {
         FakeCluster cluster = FakeCluster.of(1);
-        Id<Service> web = cluster.create(FakeCluster.global("web", "web:1"));
+        Id<Service> web = cluster.create(FakeCluster.globalSpec("web", "web:1"));
         cluster.settle();
-        cluster.update(web, onHost("host-" + WORKER));
+        cluster.update(web, globalSpecOnHost("host-" + WORKER));
         cluster.settle();
         cluster.nodes.get(WORKER).isUp = false;
         cluster.advance(Duration.ofSeconds(17));
 
-        cluster.ask(new Command.RemoveNode(WORKER, false));
+        cluster.submit(new Command.RemoveNode(WORKER, false));
 
-        assertThat(cluster.live(web)).isEmpty();
+        assertThat(cluster.liveTasks(web)).isEmpty();
     }
 
-    private static ServiceSpec onHost(String host) {
+    private static ServiceSpec globalSpecOnHost(String host) {
         String json = """
                 {"Name": "web", "Mode": {"Global": {}}, "TaskTemplate": {"ContainerSpec": {"Image": "web:1"},
                  "Placement": {"Constraints": ["node.hostname==%s"]}}}
@@ -174,7 +174,7 @@ class ManagerTest {
 
     /// After a jump of the leader's clock, all nodes may seem silent. Heartbeats alone would not bring them back.
     @Test
-    void aNodeThatFellSilentIsToComeBackWithANewSession() {
+    void aHeartbeatTimeoutEndsTheNodesSession() {
         FakeCluster cluster = FakeCluster.of(1);
         FakeNode silent = cluster.nodes.get(WORKER);
 
@@ -185,11 +185,11 @@ class ManagerTest {
     }
 
     @Test
-    void aNodeWhoseDaemonStartsAgainIsWaitedForTwiceAsLong() {
+    void aRestartingDaemonGetsTwiceTheHeartbeatTimeout() {
         FakeCluster cluster = FakeCluster.of(1);
         FakeNode paused = cluster.nodes.get(WORKER);
 
-        cluster.hear(new ManagerEvent.Paused(WORKER, paused.session));
+        cluster.deliver(new ManagerEvent.Paused(WORKER, paused.session));
         paused.isUp = false;
         cluster.advance(Duration.ofSeconds(28));
         assertThat(cluster.effects).noneMatch(ManagerEffect.EndSession.class::isInstance);
@@ -199,7 +199,7 @@ class ManagerTest {
     }
 
     @Test
-    void aNewLeaderWaitsTwiceAsLongForAManagerWhoseHostAnswers() {
+    void aNewLeaderWaitsTwiceAsLongForAManagerWhoseHostResponds() {
         FakeCluster cluster = FakeCluster.of(1);
         cluster.nodes.values().forEach(node -> node.isUp = false);
 
@@ -215,22 +215,22 @@ class ManagerTest {
     /// A session that was opened during a change of leader is unknown to the new leader. Its node would wait for
     /// orders forever.
     @Test
-    void aBeatOfASessionThatIsNotKnownEndsItWhetherTheManagerLeadsOrNot() {
+    void aHeartbeatOfAnUnknownSessionEndsTheSessionOnLeaderAndFollower() {
         var beat = new ManagerEvent.HeartbeatReceived(WORKER, "forgotten");
         var end = new ManagerEffect.EndSession(WORKER, "forgotten", "this manager does not know the session");
         FakeCluster cluster = FakeCluster.of(1);
 
-        cluster.hear(new ManagerEvent.HeartbeatReceived(WORKER, cluster.nodes.get(WORKER).session));
+        cluster.deliver(new ManagerEvent.HeartbeatReceived(WORKER, cluster.nodes.get(WORKER).session));
         assertThat(cluster.effects).noneMatch(ManagerEffect.EndSession.class::isInstance);
-        cluster.hear(beat);
+        cluster.deliver(beat);
         assertThat(cluster.effects).contains(end);
         assertThat(new Manager().on(beat, Instant.EPOCH)).containsExactly(end);
     }
 
     @Test
-    void theTasksOfASilentNodeRunElsewhereAndNothingMovesBack() {
+    void theTasksOfADownNodeAreRescheduledAndDoNotMoveBack() {
         FakeCluster cluster = FakeCluster.of(2);
-        Id<Service> web = cluster.create(replicated("web", 3, "web:1"));
+        Id<Service> web = cluster.create(replicatedSpec("web", 3, "web:1"));
         cluster.settle();
         FakeNode lost = cluster.nodes.get(WORKER);
 
@@ -240,26 +240,26 @@ class ManagerTest {
         Node node = cluster.view.nodes().require(WORKER);
         assertThat(node.status().state()).isEqualTo(Node.State.DOWN);
         assertThat(node.status().message()).isEqualTo("heartbeat failure");
-        assertThat(cluster.running(web))
+        assertThat(cluster.runningTasks(web))
                 .hasSize(3)
                 .noneMatch(task -> task.nodeId().equals(java.util.Optional.of(WORKER)));
-        assertThat(lost.running()).isEqualTo(1);
+        assertThat(lost.runningCount()).isEqualTo(1);
 
-        FakeNode back = cluster.reopen(lost);
+        FakeNode back = cluster.reconnect(lost);
         cluster.settle();
         assertThat(cluster.view.nodes().require(WORKER).status().state()).isEqualTo(Node.State.READY);
-        assertThat(back.running()).isZero();
-        assertThat(cluster.running(web)).hasSize(3);
+        assertThat(back.runningCount()).isZero();
+        assertThat(cluster.runningTasks(web)).hasSize(3);
     }
 
     @Test
-    void aLeaderThatSleptBlamesNobody() {
+    void aSuspendedLeaderMarksNoNodeDownWhenItResumes() {
         FakeCluster cluster = FakeCluster.of(2);
-        cluster.create(replicated("web", 3, "web:1"));
+        cluster.create(replicatedSpec("web", 3, "web:1"));
         cluster.advance(Duration.ofSeconds(7));
 
         cluster.now = cluster.now.plus(Duration.ofMinutes(10));
-        cluster.hear(new ManagerEvent.Woken());
+        cluster.deliver(new ManagerEvent.Woken());
         cluster.advance(Duration.ofSeconds(7));
 
         assertThat(cluster.view.nodes().all()).allMatch(node -> node.status().state() == Node.State.READY);
@@ -268,44 +268,44 @@ class ManagerTest {
     @Test
     void aDrainedNodeIsEmptied() {
         FakeCluster cluster = FakeCluster.of(1);
-        Id<Service> web = cluster.create(replicated("web", 4, "web:1"));
-        Id<Service> all = cluster.create(global("all", "web:1"));
+        Id<Service> web = cluster.create(replicatedSpec("web", 4, "web:1"));
+        Id<Service> all = cluster.create(globalSpec("all", "web:1"));
         cluster.settle();
-        assertThat(cluster.running(all)).hasSize(2);
+        assertThat(cluster.runningTasks(all)).hasSize(2);
 
         cluster.updateNode(WORKER, Node.Availability.DRAIN);
         cluster.settle();
 
-        assertThat(cluster.running(web)).hasSize(4);
-        assertThat(cluster.running(all)).hasSize(1);
-        assertThat(cluster.nodes.get(WORKER).running()).isZero();
+        assertThat(cluster.runningTasks(web)).hasSize(4);
+        assertThat(cluster.runningTasks(all)).hasSize(1);
+        assertThat(cluster.nodes.get(WORKER).runningCount()).isZero();
 
         cluster.updateNode(WORKER, Node.Availability.ACTIVE);
         cluster.settle();
-        assertThat(cluster.running(all)).hasSize(2);
+        assertThat(cluster.runningTasks(all)).hasSize(2);
     }
 
     @Test
-    void aNewLeaderChangesNothingThatIsWell() {
+    void aNewLeaderLeavesAConvergedClusterUnchanged() {
         FakeCluster cluster = FakeCluster.of(2);
-        Id<Service> web = cluster.create(replicated("web", 5, "web:1"));
-        cluster.create(global("all", "web:1"));
+        Id<Service> web = cluster.create(replicatedSpec("web", 5, "web:1"));
+        cluster.create(globalSpec("all", "web:1"));
         cluster.settle();
-        List<Task> before = cluster.running(web);
+        List<Task> before = cluster.runningTasks(web);
 
         cluster.changeLeader();
         cluster.advance(Duration.ofSeconds(60));
 
-        assertThat(cluster.running(web))
+        assertThat(cluster.runningTasks(web))
                 .extracting(Task::id)
                 .containsExactlyElementsOf(before.stream().map(Task::id).toList());
     }
 
     @Test
-    void publishedPortsAndAddressesAreGivenAndServed() {
+    void publishedPortsAndAddressesAreAllocatedAndSentToNodes() {
         FakeCluster cluster = FakeCluster.of(1);
         Id<Service> web = cluster.create(
-                replicated("web", 2, "web:1", ", \"EndpointSpec\": {\"Ports\": [{\"TargetPort\": 80}]}"));
+                replicatedSpec("web", 2, "web:1", ", \"EndpointSpec\": {\"Ports\": [{\"TargetPort\": 80}]}"));
         cluster.settle();
 
         assertThat(cluster.service(web).endpoint().ports())
@@ -322,9 +322,9 @@ class ManagerTest {
         assertThat(overlay.vxlanId()).isEqualTo(4096);
         assertThat(overlay.services().getFirst().backends()).hasSize(2);
         assertThat(overlay.peers()).hasSize(2);
-        assertThat(cluster.ask(new Command.CreateService(
+        assertThat(cluster.submit(new Command.CreateService(
                         new Id<>("other"),
-                        replicated(
+                        replicatedSpec(
                                 "other",
                                 1,
                                 "web:1",
@@ -336,7 +336,7 @@ class ManagerTest {
     }
 
     @Test
-    void aTaskThatFitsNowhereTellsWhy() {
+    void anUnschedulableTaskReportsTheReason() {
         FakeCluster cluster = FakeCluster.of(4);
         Id<Service> web = cluster.create(io.panal.core.codec.Codec.JSON.read(
                 """
@@ -345,7 +345,7 @@ class ManagerTest {
                 """.getBytes(java.nio.charset.StandardCharsets.UTF_8), io.panal.core.model.ServiceSpec.class));
         cluster.settle();
 
-        assertThat(cluster.live(web).getFirst().status().err())
+        assertThat(cluster.liveTasks(web).getFirst().status().err())
                 .isEqualTo("no suitable node (scheduling constraints not satisfied on 5 nodes)");
     }
 
@@ -353,57 +353,57 @@ class ManagerTest {
     @EnumSource(
             value = FakeCluster.CommitOutcome.class,
             names = {"LOST", "UNHEARD"})
-    void aBatchOfUnknownFateStopsNothingForLong(FakeCluster.CommitOutcome fate) {
+    void theLeaderRecoversFromABatchWithAnUnknownOutcome(FakeCluster.CommitOutcome fate) {
         FakeCluster cluster = FakeCluster.of(1);
-        Id<Service> web = cluster.create(replicated("web", 2, "web:1"));
+        Id<Service> web = cluster.create(replicatedSpec("web", 2, "web:1"));
         cluster.settle();
 
         cluster.fate = fate;
-        assertThat(cluster.update(web, replicated("web", 4, "web:1"))).isInstanceOf(Response.Unavailable.class);
+        assertThat(cluster.update(web, replicatedSpec("web", 4, "web:1"))).isInstanceOf(Response.Unavailable.class);
         cluster.advance(Duration.ofSeconds(2));
 
-        assertThat(cluster.running(web)).hasSize(fate == FakeCluster.CommitOutcome.LOST ? 2 : 4);
-        assertThat(cluster.update(web, replicated("web", 5, "web:1"))).isInstanceOf(Response.Done.class);
+        assertThat(cluster.runningTasks(web)).hasSize(fate == FakeCluster.CommitOutcome.LOST ? 2 : 4);
+        assertThat(cluster.update(web, replicatedSpec("web", 5, "web:1"))).isInstanceOf(Response.Done.class);
         cluster.settle();
-        assertThat(cluster.running(web)).hasSize(5);
+        assertThat(cluster.runningTasks(web)).hasSize(5);
     }
 
     @Test
-    void whatTheLogFindsTooLargeIsCutSmaller() {
+    void anOversizedBatchIsRetriedInSmallerBatches() {
         FakeCluster cluster = FakeCluster.of(3);
         cluster.largestBatch = 40;
 
         for (int tries = 0; cluster.view.serviceNamed("web").isEmpty() && tries < 10; tries++) {
-            cluster.tryCreate(replicated("web", 200, "web:1"));
+            cluster.tryCreate(replicatedSpec("web", 200, "web:1"));
         }
         cluster.advance(Duration.ofSeconds(20));
 
         Id<Service> web = cluster.view.serviceNamed("web").orElseThrow().id();
-        assertThat(cluster.running(web)).hasSize(200);
+        assertThat(cluster.runningTasks(web)).hasSize(200);
     }
 
     @Test
-    void aChangeThatTheLogDoesNotTakeIsToldSo() {
+    void aChangeThatTheLogRejectsFailsAsTooLarge() {
         FakeCluster cluster = FakeCluster.of(1);
-        Id<Service> web = cluster.create(replicated("web", 2, "web:1"));
+        Id<Service> web = cluster.create(replicatedSpec("web", 2, "web:1"));
         cluster.settle();
 
         cluster.largestBatch = 0;
 
-        assertThat(cluster.update(web, replicated("web", 4, "web:1"))).isEqualTo(Responses.TOO_LARGE);
+        assertThat(cluster.update(web, replicatedSpec("web", 4, "web:1"))).isEqualTo(Responses.TOO_LARGE);
     }
 
     @Test
-    void aChangeThatIsTooLargeAloneIsToldSoAndThoseBesideItAreDone() {
+    void anOversizedChangeFailsWithoutFailingTheRestOfItsBatch() {
         FakeCluster cluster = FakeCluster.of(1);
         cluster.largestEntryBytes = 50_000;
         String large = ", \"Labels\": {\"x\": \"%s\"}".formatted("x".repeat(60_000));
-        List<Response> responses = cluster.askAtOnce(Stream.of(
-                        replicated("first", 1, "web:1"),
-                        replicated("before", 1, "web:1"),
-                        replicated("large", 1, "web:1", large),
-                        replicated("after", 1, "web:1"))
-                .map(cluster::creating)
+        List<Response> responses = cluster.submitConcurrently(Stream.of(
+                        replicatedSpec("first", 1, "web:1"),
+                        replicatedSpec("before", 1, "web:1"),
+                        replicatedSpec("large", 1, "web:1", large),
+                        replicatedSpec("after", 1, "web:1"))
+                .map(cluster::createServiceCommand)
                 .toList());
 
         assertThat(responses)
@@ -417,17 +417,17 @@ class ManagerTest {
     }
 
     @Test
-    void aNodeWhoseWordsAreTooLargeForTheLogStopsNobodyElse() {
+    void aNodeWithAnOversizedDescriptionDoesNotBlockOtherNodes() {
         FakeCluster cluster = FakeCluster.of(2);
         cluster.largestEntryBytes = 50_000;
 
-        cluster.open(new Id<>("node1"), "192.168.0.2", Map.of("x", "x".repeat(60_000)));
+        cluster.connectNode(new Id<>("node1"), "192.168.0.2", Map.of("x", "x".repeat(60_000)));
         cluster.advance(Duration.ofSeconds(2));
-        Id<Service> web = cluster.create(replicated("web", 3, "web:1"));
+        Id<Service> web = cluster.create(replicatedSpec("web", 3, "web:1"));
         cluster.settle();
 
         // The third task waits for the removed node.
-        assertThat(cluster.running(web)).hasSize(2);
+        assertThat(cluster.runningTasks(web)).hasSize(2);
         assertThat(cluster.effects)
                 .filteredOn(ManagerEffect.EndSession.class::isInstance)
                 .extracting(ended -> ((ManagerEffect.EndSession) ended).node())
@@ -435,13 +435,13 @@ class ManagerTest {
     }
 
     @Test
-    void aServiceLargerThanABatchComesAndGoesInSeveral() {
+    void aLargeServiceIsCreatedAndRemovedInSeveralBatches() {
         FakeCluster cluster = FakeCluster.of(3);
-        Id<Service> web = cluster.create(replicated("web", 2_500, "web:1"));
+        Id<Service> web = cluster.create(replicatedSpec("web", 2_500, "web:1"));
         cluster.settle();
-        assertThat(cluster.running(web)).hasSize(2_500);
+        assertThat(cluster.runningTasks(web)).hasSize(2_500);
 
-        cluster.ask(new Command.RemoveService(web));
+        cluster.submit(new Command.RemoveService(web));
         cluster.settle();
 
         assertThat(cluster.view.tasks().size()).isZero();
@@ -452,31 +452,31 @@ class ManagerTest {
     @Test
     void aClockThatGoesBackDelaysNothing() {
         FakeCluster cluster = FakeCluster.of(1);
-        Id<Service> web = cluster.create(replicated("web", 2, "bad:1"));
+        Id<Service> web = cluster.create(replicatedSpec("web", 2, "bad:1"));
         cluster.settle();
         cluster.now = cluster.now.minus(Duration.ofHours(1));
 
         cluster.changeLeader();
-        cluster.update(web, replicated("web", 2, "web:2", ", \"UpdateConfig\": {\"Parallelism\": 0}"));
+        cluster.update(web, replicatedSpec("web", 2, "web:2", ", \"UpdateConfig\": {\"Parallelism\": 0}"));
         cluster.advance(Duration.ofSeconds(20));
 
-        assertThat(cluster.running(web)).hasSize(2);
+        assertThat(cluster.runningTasks(web)).hasSize(2);
         assertThat(cluster.service(web).updateStatus().orElseThrow().message()).isEqualTo("update completed");
     }
 
     @Test
-    void theLastManagerStaysOne() {
+    void theLastManagerCannotBeDemoted() {
         FakeCluster cluster = FakeCluster.of(1);
         Node manager = cluster.view.nodes().require(MANAGER);
 
-        assertThat(cluster.ask(new Command.UpdateNode(
+        assertThat(cluster.submit(new Command.UpdateNode(
                         MANAGER,
                         manager.meta().version().index(),
                         new Node.NodeSpec("", java.util.Map.of(), Node.Role.WORKER, Node.Availability.ACTIVE))))
                 .isEqualTo(
                         new Response.Refused(
                                 "rpc error: code = FailedPrecondition desc = attempting to demote the last manager of the swarm"));
-        assertThat(cluster.ask(new Command.RemoveNode(WORKER, false)))
+        assertThat(cluster.submit(new Command.RemoveNode(WORKER, false)))
                 .isEqualTo(new Response.Refused(
                         "rpc error: code = FailedPrecondition desc = node node1 is not down and can't be removed"));
     }
@@ -484,13 +484,13 @@ class ManagerTest {
     @Test
     void theTasksOfARemovedNodeRunElsewhere() {
         FakeCluster cluster = FakeCluster.of(1);
-        Id<Service> web = cluster.create(replicated("web", 4, "web:1"));
+        Id<Service> web = cluster.create(replicatedSpec("web", 4, "web:1"));
         cluster.settle();
 
-        assertThat(cluster.ask(new Command.RemoveNode(WORKER, true))).isInstanceOf(Response.Done.class);
+        assertThat(cluster.submit(new Command.RemoveNode(WORKER, true))).isInstanceOf(Response.Done.class);
         cluster.advance(Duration.ofSeconds(1));
 
-        assertThat(cluster.running(web)).hasSize(4);
+        assertThat(cluster.runningTasks(web)).hasSize(4);
         assertThat(cluster.effects).anyMatch(effect -> effect instanceof ManagerEffect.EndSession);
     }
 }

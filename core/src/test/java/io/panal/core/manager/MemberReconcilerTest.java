@@ -25,55 +25,55 @@ class MemberReconcilerTest {
 
     private final FakeCluster cluster = FakeCluster.of(1);
 
-    private List<ManagerEffect> after(ManagerEvent event) {
+    private List<ManagerEffect> membershipEffectsAfter(ManagerEvent event) {
         cluster.effects.clear();
-        cluster.hear(event);
+        cluster.deliver(event);
         cluster.advance(Duration.ofSeconds(2));
         return cluster.effects.stream()
                 .filter(ManagerEffect.OfMembers.class::isInstance)
                 .toList();
     }
 
-    private Membership other() {
+    private Membership otherNodesMembership() {
         return cluster.view.nodes().require(OTHER).membership();
     }
 
     @Test
-    void aFailedRemovalIsRepeatedWithoutAnotherChange() {
+    void aFailedRemovalIsRetriedWithoutAnotherChange() {
         var roll = new ManagerEffect.CallRoll(List.of(LEADER));
-        assertThat(after(new ManagerEvent.MembersSeen(Voters.of(List.of(LEADER, OTHER)))))
+        assertThat(membershipEffectsAfter(new ManagerEvent.MembersSeen(Voters.of(List.of(LEADER, OTHER)))))
                 .containsExactly(roll);
-        assertThat(after(new ManagerEvent.RollCalled(Set.of(LEADER))))
+        assertThat(membershipEffectsAfter(new ManagerEvent.RollCalled(Set.of(LEADER))))
                 .containsExactly(new ManagerEffect.RemoveMember(OTHER));
 
-        assertThat(after(new ManagerEvent.ChangeEnded(false))).containsExactly(roll);
-        assertThat(other().phase()).isEqualTo(Phase.LEAVING);
+        assertThat(membershipEffectsAfter(new ManagerEvent.ChangeEnded(false))).containsExactly(roll);
+        assertThat(otherNodesMembership().phase()).isEqualTo(Phase.LEAVING);
     }
 
     @ParameterizedTest(name = "generation {0}: {1}")
     @CsvSource({"1, true", "2, false"})
     void onlyALogOfTheLeadersGenerationIsDismissed(long generation, boolean isDismissed) {
-        after(new ManagerEvent.MembersSeen(Voters.of(List.of(LEADER, OTHER))));
-        after(new ManagerEvent.MembersSeen(new Voters(generation, Map.of(LEADER, "node0"), Set.of(LEADER), true)));
+        membershipEffectsAfter(new ManagerEvent.MembersSeen(Voters.of(List.of(LEADER, OTHER))));
+        membershipEffectsAfter(new ManagerEvent.MembersSeen(new Voters(generation, Map.of(LEADER, "node0"), Set.of(LEADER), true)));
 
-        assertThat(other().phase()).isEqualTo(Phase.WORKER);
-        assertThat(other().dismissed()).isEqualTo(isDismissed ? Optional.of(new LogId("node1", 1)) : Optional.empty());
+        assertThat(otherNodesMembership().phase()).isEqualTo(Phase.WORKER);
+        assertThat(otherNodesMembership().dismissed()).isEqualTo(isDismissed ? Optional.of(new LogId("node1", 1)) : Optional.empty());
     }
 
     @Test
     void aDismissedLogNeverGetsAVoteAgain() {
-        after(new ManagerEvent.MembersSeen(Voters.of(List.of(LEADER, OTHER))));
-        after(new ManagerEvent.MembersSeen(Voters.of(List.of(LEADER))));
-        after(new ManagerEvent.RollCalled(Set.of()));
+        membershipEffectsAfter(new ManagerEvent.MembersSeen(Voters.of(List.of(LEADER, OTHER))));
+        membershipEffectsAfter(new ManagerEvent.MembersSeen(Voters.of(List.of(LEADER))));
+        membershipEffectsAfter(new ManagerEvent.RollCalled(Set.of()));
         Node node = cluster.view.nodes().require(OTHER);
-        cluster.ask(new Command.UpdateNode(
+        cluster.submit(new Command.UpdateNode(
                 OTHER,
                 node.meta().version().index(),
-                node.inRole(Node.Role.MANAGER).spec()));
-        cluster.ask(new Command.EnlistMember(OTHER, "host:2377"));
+                node.withRole(Node.Role.MANAGER).spec()));
+        cluster.submit(new Command.EnlistMember(OTHER, "host:2377"));
 
-        assertThat(after(new ManagerEvent.MemberOffered(OTHER, "node1", 1))).isEmpty();
-        assertThat(after(new ManagerEvent.MemberOffered(OTHER, "node1.2", 1)))
+        assertThat(membershipEffectsAfter(new ManagerEvent.MemberOffered(OTHER, "node1", 1))).isEmpty();
+        assertThat(membershipEffectsAfter(new ManagerEvent.MemberOffered(OTHER, "node1.2", 1)))
                 .containsExactly(new ManagerEffect.AddMember("node1.2", "host:2377", 1));
     }
 }

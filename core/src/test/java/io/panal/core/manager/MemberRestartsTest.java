@@ -15,7 +15,7 @@ class MemberRestartsTest {
     private final FakeCluster cluster = FakeCluster.of(2);
 
     @Test
-    void membersThatFailInTurnStartTogetherAndSoon() {
+    void membersThatFailAlternatelyAreRestartedTogetherAndSoon() {
         Id<Service> id = cluster.create(Codec.JSON.read("""
                 {"Name": "db", "Mode": {"Replicated": {"Replicas": 2}}, "TaskTemplate": {"ContainerSpec":
                   {"Image": "db", "Hostname": "db-{{.Task.Slot}}", "Healthcheck": {"Test": ["CMD", "quorum"]}}}}
@@ -23,18 +23,18 @@ class MemberRestartsTest {
         cluster.settle();
 
         for (int round = 0; round < 12; round++) {
-            for (Task task : cluster.running(id)) {
+            for (Task task : cluster.runningTasks(id)) {
                 FakeNode node = cluster.nodes.get(task.nodeId().orElseThrow());
                 node.crashTask(task.id(), cluster.now);
-                cluster.hear(new ManagerEvent.Reported(node.id, node.session, node.everything()));
+                cluster.deliver(new ManagerEvent.Reported(node.id, node.session, node.allReports()));
                 cluster.advance(Duration.ofSeconds(1));
             }
-            assertThat(cluster.running(id)).isEmpty();
-            assertThat(cluster.live(id).stream()
+            assertThat(cluster.runningTasks(id)).isEmpty();
+            assertThat(cluster.liveTasks(id).stream()
                             .map(task -> task.pace().startAfter())
                             .distinct())
                     .hasSize(1);
-            assertThat(cluster.advance(Duration.ofSeconds(5)).running(id)).hasSize(2);
+            assertThat(cluster.advance(Duration.ofSeconds(5)).runningTasks(id)).hasSize(2);
         }
     }
 }

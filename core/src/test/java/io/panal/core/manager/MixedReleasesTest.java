@@ -35,7 +35,7 @@ class MixedReleasesTest {
                 new Node.TlsInfo("", "", ""),
                 List.of());
         return new Change.Put(
-                Node.admitted(new Id<>(name), Node.Role.WORKER, "").registered(said, ""));
+                Node.create(new Id<>(name), Node.Role.WORKER, "").markReady(said, ""));
     }
 
     private static View swarm(String... releases) {
@@ -46,18 +46,18 @@ class MixedReleasesTest {
     }
 
     @Test
-    void whatANodeWouldReadPastIsRefusedUntilItIsUpgraded() {
-        assertThat(MixedReleases.refusal(new Wish("job", "daily"), swarm("0.3.0", "0.2.9")))
+    void aFieldThatAnOlderNodeWouldIgnoreIsRejectedUntilTheUpgrade() {
+        assertThat(MixedReleases.checkSupported(new Wish("job", "daily"), swarm("0.3.0", "0.2.9")))
                 .contains(new Response.Unsupported(
                         "this needs Panal 0.3.0 on all nodes, and node-2 runs 0.2.9: upgrade it first"));
-        assertThat(MixedReleases.refusal(new Wish("job", "daily"), swarm("0.3.0", "0.4.0")))
+        assertThat(MixedReleases.checkSupported(new Wish("job", "daily"), swarm("0.3.0", "0.4.0")))
                 .isEmpty();
-        assertThat(MixedReleases.refusal(new Wish("job", ""), swarm("0.1.0"))).isEmpty();
+        assertThat(MixedReleases.checkSupported(new Wish("job", ""), swarm("0.1.0"))).isEmpty();
     }
 
     @ParameterizedTest
     @CsvSource({"fence, true", "max-unavailable, 1", "pre-stop, true", "update.max-5xx, 10%"})
-    void aNewLabelWaitsForTheLastNodeAlsoIfADeployerSetsIt(String label, String value) {
+    void aNewLabelRequiresAllNodesUpgradedEvenIfADeployerSetsIt(String label, String value) {
         ServiceSpec spec = Codec.JSON.read(
                 "{\"Name\":\"db\",\"Labels\":{\"io.panal.%s\":\"%s\"},\"TaskTemplate\":{}}"
                         .formatted(label, value)
@@ -65,7 +65,7 @@ class MixedReleasesTest {
                 ServiceSpec.class);
         var command = new Command.OfUser(new Id<>("pipeline"), new Command.CreateService(new Id<>("db"), spec, ""));
 
-        assertThat(MixedReleases.refusal(command, swarm("0.3.0", "0.2.0"))).isPresent();
-        assertThat(MixedReleases.refusal(command, swarm("0.3.0", "0.3.0"))).isEmpty();
+        assertThat(MixedReleases.checkSupported(command, swarm("0.3.0", "0.2.0"))).isPresent();
+        assertThat(MixedReleases.checkSupported(command, swarm("0.3.0", "0.3.0"))).isEmpty();
     }
 }

@@ -48,7 +48,7 @@ class MovingAddressesTest {
                 List.of("192.0.2.10%d/24".formatted(node), "2001:db8::10%d/64".formatted(node), "}\n/0", "::::/999");
         cluster.report = Optional.of(new Membership.Report("", Optional.empty(), Optional.empty(), "", "")
                 .withAddresses(new AddressReport(interfaces, List.of(states))));
-        cluster.reopen(cluster.nodes.get(new Id<Node>("node" + node)));
+        cluster.reconnect(cluster.nodes.get(new Id<Node>("node" + node)));
         cluster.settle();
     }
 
@@ -56,17 +56,17 @@ class MovingAddressesTest {
         return new AddressReport.State(ADDRESS, holds ? Optional.of(cluster.now) : Optional.empty(), true, "");
     }
 
-    private Response add(String address, String hook) {
-        return add(address, hook, !hook.isEmpty());
+    private Response addAddress(String address, String hook) {
+        return addAddress(address, hook, !hook.isEmpty());
     }
 
-    private Response add(String address, String hook, boolean hookOnWorkers) {
+    private Response addAddress(String address, String hook, boolean hookOnWorkers) {
         if (!hook.isEmpty()) {
             String data = Base64.getEncoder().encodeToString(hook.getBytes(StandardCharsets.UTF_8));
-            cluster.ask(new Command.CreateSecret(
+            cluster.submit(new Command.CreateSecret(
                     new Id<>("s"), new Secret.SecretSpec("hook", Map.of(), data, Optional.empty(), Optional.empty())));
         }
-        return cluster.ask(new Command.AddAddress(
+        return cluster.submit(new Command.AddAddress(
                 new MovingAddress(address, List.of("node.id!=node2"), hook.isEmpty() ? "" : "hook", 0, hookOnWorkers),
                 List.of()));
     }
@@ -81,7 +81,7 @@ class MovingAddressesTest {
                 .addresses();
     }
 
-    private List<String> causesAfter(int seconds) {
+    private List<String> problemCausesAfter(int seconds) {
         return Problems.of(new Observation(
                         cluster.view, FakeCluster.MANAGER, cluster.now.plusSeconds(seconds), Duration.ZERO))
                 .stream()
@@ -106,22 +106,22 @@ class MovingAddressesTest {
             203.0.113.9    | https://a.test/{{.Node}}        | its placeholders must be
             203.0.113.9    | https://a/{{.Node.Labels.none}} | lacks a label
             """)
-    void takesOnlyAnAddressThatANodeCanHold(String address, String hook, String expected) {
-        assertThat(add(address, hook).toString()).contains(expected);
+    void acceptsOnlyAnAddressThatANodeCanHold(String address, String hook, String expected) {
+        assertThat(addAddress(address, hook).toString()).contains(expected);
     }
 
     @Test
     void aManagerOfThePreviousReleasePreventsAddresses() {
         cluster.report = Optional.of(new Membership.Report("", Optional.empty(), Optional.empty(), "", ""));
-        cluster.reopen(cluster.nodes.get(FakeCluster.MANAGER));
+        cluster.reconnect(cluster.nodes.get(FakeCluster.MANAGER));
         cluster.settle();
 
-        assertThat(add(ADDRESS, "").toString()).contains("upgrade all managers first");
+        assertThat(addAddress(ADDRESS, "").toString()).contains("upgrade all managers first");
     }
 
     @Test
     void eachNewHolderIsRecordedOnceWhoeverReportsFirst() {
-        add(ADDRESS, "");
+        addAddress(ADDRESS, "");
         report(0, state(true));
         report(0, state(true));
         report(2, state(true));
@@ -140,7 +140,7 @@ class MovingAddressesTest {
 
     @Test
     void aHookGoesToManagersOnlyUnlessWorkersAreAllowed() {
-        add(ADDRESS, "https://a.test/token", false);
+        addAddress(ADDRESS, "https://a.test/token", false);
         assertThat(orders(0).getFirst().hook()).isPresent();
         assertThat(orders(1)).isEmpty();
 
@@ -154,15 +154,15 @@ class MovingAddressesTest {
     private void assignRole(Node.Role role) {
         Node node = cluster.view.nodes().require(new Id<>("node1"));
         var spec = new Node.NodeSpec(node.spec().name(), Map.of(), role, Node.Availability.ACTIVE);
-        assertThat(cluster.ask(
+        assertThat(cluster.submit(
                         new Command.UpdateNode(node.id(), node.meta().version().index(), spec)))
                 .isInstanceOf(Response.Done.class);
     }
 
     @Test
     void anAddressOfThePreviousReleaseKeepsItsWorkersAndIsAProblem() {
-        add(ADDRESS, "https://a.test/token", true);
-        assertThat(causesAfter(0)).isEmpty();
+        addAddress(ADDRESS, "https://a.test/token", true);
+        assertThat(problemCausesAfter(0)).isEmpty();
         MovingAddress stored = Codec.JSON.read(
                 "{\"Address\":\"%s\",\"Hook\":\"hook\",\"RouterId\":211}"
                         .formatted(ADDRESS)
@@ -172,16 +172,16 @@ class MovingAddressesTest {
         cluster.view = cluster.view.after(new Batch(cluster.now, List.of(change)));
 
         assertThat(AddressStatus.all(cluster.view).getFirst().candidates()).hasSize(3);
-        assertThat(causesAfter(0)).singleElement().asString().contains("workers get its hook's secret: host-node1");
+        assertThat(problemCausesAfter(0)).singleElement().asString().contains("workers get its hook's secret: host-node1");
     }
 
     @Test
     void aStacksSecretIsNoHookBecauseDeployersCouldMountIt() {
-        cluster.ask(new Command.CreateSecret(
+        cluster.submit(new Command.CreateSecret(
                 new Id<>("s"),
                 new Secret.SecretSpec(
                         "hook", Map.of(Deployment.STACK, "shop"), "eA==", Optional.empty(), Optional.empty())));
-        assertThat(cluster.ask(new Command.AddAddress(
+        assertThat(cluster.submit(new Command.AddAddress(
                                 new MovingAddress(ADDRESS, List.of(), "hook", 0, false), List.of()))
                         .toString())
                 .contains("belongs to a stack");
@@ -189,7 +189,7 @@ class MovingAddressesTest {
 
     @Test
     void onlyCandidatesGetTheHook() {
-        add(ADDRESS, "https://a.test/{{.Node.ID}}");
+        addAddress(ADDRESS, "https://a.test/{{.Node.ID}}");
         assertThat(orders(1).getFirst().hook().orElseThrow().url()).isEqualTo("https://a.test/node1");
         assertThat(orders(2)).isEmpty();
 
@@ -200,39 +200,39 @@ class MovingAddressesTest {
     }
 
     @Test
-    void theWordOfANodeThatIsNoCandidateDoesNotCount() {
-        add(ADDRESS, "");
+    void theReportOfANonCandidateIsIgnored() {
+        addAddress(ADDRESS, "");
         report(2, state(true));
-        assertThat(causesAfter(0)).isEmpty();
-        assertThat(causesAfter(60)).singleElement().asString().contains("no holder");
+        assertThat(problemCausesAfter(0)).isEmpty();
+        assertThat(problemCausesAfter(60)).singleElement().asString().contains("no holder");
 
         report(0, state(true));
-        assertThat(causesAfter(60)).isEmpty();
+        assertThat(problemCausesAfter(60)).isEmpty();
     }
 
     @Test
-    void twoHoldersAreAProblemOnlyWhenADeadOneWouldBeDown() {
-        add(ADDRESS, "");
+    void twoHoldersAreAProblemOnlyAfterTheHeartbeatTimeout() {
+        addAddress(ADDRESS, "");
         report(0, state(true));
         report(1, state(true));
 
-        assertThat(causesAfter(17)).isEmpty();
-        assertThat(causesAfter(21)).singleElement().asString().contains("2 holders");
+        assertThat(problemCausesAfter(17)).isEmpty();
+        assertThat(problemCausesAfter(21)).singleElement().asString().contains("2 holders");
     }
 
     @Test
-    void aNodeWithoutADaemonIsTheHolderWhileAnotherHearsIt() {
-        add(ADDRESS, "");
+    void aNodeWithoutADaemonStaysTheHolderWhileAPeerReceivesItsVrrp() {
+        addAddress(ADDRESS, "");
         report(0, state(false));
         report(1, state(true));
         cluster.nodes.get(new Id<Node>("node1")).isUp = false;
         cluster.advance(Duration.ofMinutes(1));
 
         assertThat(AddressStatus.all(cluster.view).getFirst().holder()).isEqualTo("host-node1");
-        assertThat(causesAfter(60)).singleElement().asString().contains("a single candidate");
+        assertThat(problemCausesAfter(60)).singleElement().asString().contains("a single candidate");
     }
 
-    private AddressReport.State blocked(boolean holds, int port) {
+    private AddressReport.State stateWithBlockedPort(boolean holds, int port) {
         return new AddressReport.State(
                 ADDRESS,
                 state(holds).heldSince(),
@@ -244,24 +244,24 @@ class MovingAddressesTest {
 
     @Test
     void port80IsAProblemUnlessAllCandidatesCloseIt() {
-        add(ADDRESS, "");
+        addAddress(ADDRESS, "");
         report(0, state(true));
-        report(1, blocked(false, 80));
-        assertThat(causesAfter(0))
+        report(1, stateWithBlockedPort(false, 80));
+        assertThat(problemCausesAfter(0))
                 .singleElement()
                 .asString()
                 .endsWith("on host-node1, the firewall's chain \"in\" blocks port 80");
 
-        report(0, blocked(true, 80));
-        assertThat(causesAfter(0)).isEmpty();
+        report(0, stateWithBlockedPort(true, 80));
+        assertThat(problemCausesAfter(0)).isEmpty();
     }
 
     @Test
     void besideAnOlderNodeABlockedPortIsStoredAsText() {
-        add(ADDRESS, "");
+        addAddress(ADDRESS, "");
         FakeNode old = cluster.nodes.get(new Id<Node>("node2"));
         Node.Description current = old.description;
-        cluster.describes(
+        cluster.reconnectWithDescription(
                 new Id<>("node2"),
                 new Node.Description(
                         current.hostname(),
@@ -271,9 +271,9 @@ class MovingAddressesTest {
                         current.tlsInfo(),
                         List.of()));
         report(0, state(true));
-        report(1, blocked(false, 443));
+        report(1, stateWithBlockedPort(false, 443));
 
         assertThat(Release.neededBy(cluster.view.nodes().all())).isEmpty();
-        assertThat(causesAfter(11)).singleElement().asString().endsWith("blocks port 443");
+        assertThat(problemCausesAfter(11)).singleElement().asString().endsWith("blocks port 443");
     }
 }

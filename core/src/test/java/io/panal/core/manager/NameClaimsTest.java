@@ -1,7 +1,7 @@
 package io.panal.core.manager;
 
 import static io.panal.core.manager.TenantCluster.ADMIN;
-import static io.panal.core.manager.TenantCluster.named;
+import static io.panal.core.manager.TenantCluster.nameAndLabelsJson;
 import static io.panal.core.manager.TenantCluster.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -21,7 +21,7 @@ class NameClaimsTest {
         swarm.putUser("ana", "shop", "");
     }
 
-    private static String guarded(String name) {
+    private static String specWithAuthService(String name) {
         return spec(
                 "bank/bank_site",
                 ",'io.panal.https':'bank.test:80','io.panal.https.auth':'%s:80/'".formatted(name),
@@ -30,24 +30,24 @@ class NameClaimsTest {
 
     @ParameterizedTest
     @CsvSource({"shop_sso, shop, shop_sso_login", "shop, shop_sso, shop_sso_login", "infra, shop, shop_login"})
-    void aRemovedAuthServiceReturnsOnlyInItsStack(String owner, String intruder, String name) {
+    void aRemovedAuthServiceCanBeRecreatedOnlyInItsStack(String owner, String intruder, String name) {
         swarm.putUser("ana", intruder, "");
-        swarm.accept(ADMIN, swarm.creation(spec(owner + "/" + name, "", "")));
-        swarm.accept(ADMIN, swarm.creation(guarded(name)));
-        swarm.accept(ADMIN, swarm.removal("/services/" + name));
-        swarm.accept(ADMIN, swarm.update("bank_site", "", guarded(name).replace("'web'", "'web:2'")));
+        swarm.assertAccepted(ADMIN, swarm.createCommand(spec(owner + "/" + name, "", "")));
+        swarm.assertAccepted(ADMIN, swarm.createCommand(specWithAuthService(name)));
+        swarm.assertAccepted(ADMIN, swarm.removeCommand("/services/" + name));
+        swarm.assertAccepted(ADMIN, swarm.updateCommand("bank_site", "", specWithAuthService(name).replace("'web'", "'web:2'")));
         swarm.cluster.changeLeader();
 
-        swarm.deny("ana", swarm.creation(spec(intruder + "/" + name, "", "")), "calls its auth service");
+        swarm.assertDenied("ana", swarm.createCommand(spec(intruder + "/" + name, "", "")), "calls its auth service");
         assertThat(routeProblem()).contains("503");
 
         swarm.putUser("ana", owner, "");
-        swarm.accept(name.startsWith(owner) ? "ana" : ADMIN, swarm.creation(spec(owner + "/" + name, "", "")));
+        swarm.assertAccepted(name.startsWith(owner) ? "ana" : ADMIN, swarm.createCommand(spec(owner + "/" + name, "", "")));
         assertThat(routeProblem()).isEmpty();
     }
 
     private String routeProblem() {
-        return Routes.served(
+        return Routes.resolve(
                         swarm.cluster
                                 .view
                                 .serviceNamed("bank_site")
@@ -57,47 +57,47 @@ class NameClaimsTest {
                 .problem();
     }
 
-    private static String dependent(String name) {
+    private static String specWithDependency(String name) {
         return spec(name, ",'io.panal.depends-on':'{\\'shop_sso_db\\':{\\'condition\\':\\'service_started\\'}}'", "");
     }
 
     @Test
-    void aDependencyThatNeverExistedIsNotCapturedNotEvenForARollback() {
-        swarm.accept(ADMIN, swarm.creation(dependent("bank/bank_site")));
-        swarm.deny("ana", swarm.creation(spec("shop/shop_sso_db", "", "")), "dependency");
-        swarm.accept(ADMIN, swarm.update("bank_site", "", spec("bank/bank_site", "", "")));
-        swarm.deny("ana", swarm.creation(spec("shop/shop_sso_db", "", "")), "dependency");
+    void aMissingDependencyCannotBeHijackedEvenThroughARollback() {
+        swarm.assertAccepted(ADMIN, swarm.createCommand(specWithDependency("bank/bank_site")));
+        swarm.assertDenied("ana", swarm.createCommand(spec("shop/shop_sso_db", "", "")), "dependency");
+        swarm.assertAccepted(ADMIN, swarm.updateCommand("bank_site", "", spec("bank/bank_site", "", "")));
+        swarm.assertDenied("ana", swarm.createCommand(spec("shop/shop_sso_db", "", "")), "dependency");
     }
 
     @Test
     void aDeployersReferenceReservesNoNameOfAnotherStack() {
-        swarm.accept("ana", swarm.creation(dependent("shop/shop_web")));
+        swarm.assertAccepted("ana", swarm.createCommand(specWithDependency("shop/shop_web")));
         swarm.putUser("otto", "shop_sso", "");
-        swarm.accept("otto", swarm.creation(spec("shop_sso/shop_sso_db", "", "")));
+        swarm.assertAccepted("otto", swarm.createCommand(spec("shop_sso/shop_sso_db", "", "")));
     }
 
     @Test
-    void aLaterReferenceIsToldWhoseObjectItGets() {
-        swarm.accept("ana", swarm.creation(spec("shop/shop_sso_login", "", "")));
+    void aNewReferenceToADeployersObjectGetsAResponseNamingTheOwner() {
+        swarm.assertAccepted("ana", swarm.createCommand(spec("shop/shop_sso_login", "", "")));
         String ofStockClient =
-                guarded("shop_sso_login").replace("'Labels':{", "'Labels':{'com.docker.stack.image':'web',");
-        assertThat(swarm.send(ADMIN, swarm.creation(ofStockClient))).isInstanceOf(Response.Refused.class);
-        assertThat(swarm.accept(ADMIN, swarm.creation(guarded("shop_sso_login")))
+                specWithAuthService("shop_sso_login").replace("'Labels':{", "'Labels':{'com.docker.stack.image':'web',");
+        assertThat(swarm.send(ADMIN, swarm.createCommand(ofStockClient))).isInstanceOf(Response.Refused.class);
+        assertThat(swarm.assertAccepted(ADMIN, swarm.createCommand(specWithAuthService("shop_sso_login")))
                         .warnings())
                 .anyMatch(warning -> warning.contains("shop_sso_login, which belongs to stack shop:"));
     }
 
     @Test
-    void anAbsentMiddlewareOfAnAdministratorsRouterIsNotCaptured() {
-        swarm.accept(
+    void aMissingMiddlewareOfAnAdminsRouterCannotBeHijacked() {
+        swarm.assertAccepted(
                 ADMIN,
-                swarm.creation(spec(
+                swarm.createCommand(spec(
                         "shop/shop_admin",
                         ",'traefik.enable':'true','traefik.http.routers.a.rule':'Host(`admin.test`)','traefik.http.routers.a.middlewares':'shop-sso','traefik.http.services.a.loadbalancer.server.port':'80'",
                         "")));
-        swarm.deny(
+        swarm.assertDenied(
                 "ana",
-                swarm.creation(spec(
+                swarm.createCommand(spec(
                         "shop/shop_web",
                         ",'traefik.enable':'true','traefik.http.middlewares.shop-sso.compress':'true'",
                         "")),
@@ -106,24 +106,24 @@ class NameClaimsTest {
 
     private Command network(String stack) {
         return swarm.command(
-                "POST /networks/create", "{%s,'Driver':'overlay'}".formatted(named(stack + "/shop_sso_net", "")));
+                "POST /networks/create", "{%s,'Driver':'overlay'}".formatted(nameAndLabelsJson(stack + "/shop_sso_net", "")));
     }
 
     @Test
-    void aRollbackJoinsNoCapturedNetwork() {
+    void aRollbackDoesNotAttachToAHijackedNetwork() {
         String plain = spec("bank/bank_site", "", "")
                 .replace("'TaskTemplate'", "'Mode':{'Replicated':{'Replicas':0}},'TaskTemplate'");
-        swarm.accept(ADMIN, network("shop_sso"));
-        swarm.accept(
+        swarm.assertAccepted(ADMIN, network("shop_sso"));
+        swarm.assertAccepted(
                 ADMIN,
-                swarm.creation(
+                swarm.createCommand(
                         plain.replace("'ContainerSpec'", "'Networks':[{'Target':'shop_sso_net'}],'ContainerSpec'")));
-        swarm.accept(ADMIN, swarm.update("bank_site", "", plain));
-        swarm.accept(ADMIN, swarm.removal("/networks/shop_sso_net"));
+        swarm.assertAccepted(ADMIN, swarm.updateCommand("bank_site", "", plain));
+        swarm.assertAccepted(ADMIN, swarm.removeCommand("/networks/shop_sso_net"));
         swarm.cluster.settle();
-        swarm.accept("ana", network("shop"));
+        swarm.assertAccepted("ana", network("shop"));
 
-        assertThat(swarm.send(ADMIN, swarm.returnToFirstRelease("bank")).toString())
+        assertThat(swarm.send(ADMIN, swarm.rollbackToFirstRelease("bank")).toString())
                 .contains("nothing was changed", "replaced by one of stack shop:");
     }
 }

@@ -1,6 +1,6 @@
 package io.panal.core.manager;
 
-import static io.panal.core.manager.FakeCluster.replicated;
+import static io.panal.core.manager.FakeCluster.replicatedSpec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.agent.NetworkOrders;
@@ -29,21 +29,21 @@ class NetworkKeysTest {
                         name, Map.of(), "overlay", options, false, true, false, false, Optional.empty()));
     }
 
-    private static FakeCluster withEncrypted() {
-        FakeCluster cluster = FakeCluster.of(2, new Manager(Limits.DEFAULT.rotatingEvery(PERIOD)));
-        cluster.ask(network("safe", Map.of("encrypted", "")));
-        cluster.ask(network("plain", Map.of()));
+    private static FakeCluster clusterWithEncryptedNetwork() {
+        FakeCluster cluster = FakeCluster.of(2, new Manager(Limits.DEFAULT.withKeyPeriod(PERIOD)));
+        cluster.submit(network("safe", Map.of("encrypted", "")));
+        cluster.submit(network("plain", Map.of()));
         cluster.create(
-                replicated("web", 2, "web:1", ", \"Networks\": [{\"Target\": \"safe\"}, {\"Target\": \"plain\"}]"));
+                replicatedSpec("web", 2, "web:1", ", \"Networks\": [{\"Target\": \"safe\"}, {\"Target\": \"plain\"}]"));
         cluster.settle();
         return cluster;
     }
 
-    private static Network.KeyRing sealing(FakeCluster cluster) {
+    private static Network.KeyRing encryptionKeys(FakeCluster cluster) {
         return cluster.view.networks().require(new Id<>("safe")).sealing().orElseThrow();
     }
 
-    private static List<NetworkOrders.Overlay> told(FakeCluster cluster, String network) {
+    private static List<NetworkOrders.Overlay> overlaysInOrders(FakeCluster cluster, String network) {
         return cluster.nodes.values().stream()
                 .flatMap(node -> node.told.orElseThrow().network().overlays().stream())
                 .filter(overlay -> overlay.name().equals(network))
@@ -51,49 +51,49 @@ class NetworkKeysTest {
     }
 
     @Test
-    void onlyEncryptedNetworksHaveKeysAndTheirNodesAreToldThem() {
-        FakeCluster cluster = withEncrypted();
+    void onlyEncryptedNetworksHaveKeysAndTheirNodesReceiveThem() {
+        FakeCluster cluster = clusterWithEncryptedNetwork();
 
         assertThat(cluster.view.networks().require(new Id<>("plain")).sealing()).isEmpty();
-        assertThat(sealing(cluster).keys()).extracting(Network.Key::generation).containsExactly(1, 2);
-        assertThat(told(cluster, "plain"))
+        assertThat(encryptionKeys(cluster).keys()).extracting(Network.Key::generation).containsExactly(1, 2);
+        assertThat(overlaysInOrders(cluster, "plain"))
                 .isNotEmpty()
                 .allSatisfy(overlay -> assertThat(overlay.sealing()).isEmpty());
-        assertThat(told(cluster, "safe"))
+        assertThat(overlaysInOrders(cluster, "safe"))
                 .isNotEmpty()
-                .allSatisfy(overlay -> assertThat(overlay.sealing()).contains(sealing(cluster)));
+                .allSatisfy(overlay -> assertThat(overlay.sealing()).contains(encryptionKeys(cluster)));
     }
 
     @Test
-    void theNextKeyTakesOverAfterAPeriodAndThreeAreKept() {
-        FakeCluster cluster = withEncrypted();
+    void keysRotateEachPeriodAndThreeAreKept() {
+        FakeCluster cluster = clusterWithEncryptedNetwork();
         List<Network.Key> present = new ArrayList<>();
         TreeSet<String> secrets = new TreeSet<>();
         for (int period = 0; period < 4; period++) {
-            Network.KeyRing before = sealing(cluster);
-            present.add(before.present());
+            Network.KeyRing before = encryptionKeys(cluster);
+            present.add(before.currentKey());
             before.keys().forEach(key -> secrets.add(key.secret()));
             cluster.advance(PERIOD.plusSeconds(6));
 
-            assertThat(sealing(cluster).present()).isEqualTo(before.keys().getLast());
-            assertThat(sealing(cluster).keys()).hasSize(3).contains(before.present());
-            assertThat(told(cluster, "safe"))
+            assertThat(encryptionKeys(cluster).currentKey()).isEqualTo(before.keys().getLast());
+            assertThat(encryptionKeys(cluster).keys()).hasSize(3).contains(before.currentKey());
+            assertThat(overlaysInOrders(cluster, "safe"))
                     .isNotEmpty()
-                    .allSatisfy(overlay -> assertThat(overlay.sealing()).contains(sealing(cluster)));
+                    .allSatisfy(overlay -> assertThat(overlay.sealing()).contains(encryptionKeys(cluster)));
         }
         assertThat(present).extracting(Network.Key::generation).containsExactly(1, 2, 3, 4);
         assertThat(secrets).hasSize(5);
     }
 
     @Test
-    void anotherLeaderGoesOnWithTheKeysThatAreThere() {
-        FakeCluster cluster = withEncrypted();
-        Network.KeyRing before = sealing(cluster);
+    void aNewLeaderKeepsTheExistingKeys() {
+        FakeCluster cluster = clusterWithEncryptedNetwork();
+        Network.KeyRing before = encryptionKeys(cluster);
         cluster.changeLeader();
         cluster.settle();
 
-        assertThat(sealing(cluster)).isEqualTo(before);
-        assertThat(told(cluster, "safe")).isNotEmpty();
+        assertThat(encryptionKeys(cluster)).isEqualTo(before);
+        assertThat(overlaysInOrders(cluster, "safe")).isNotEmpty();
     }
 
     @Test
@@ -103,13 +103,13 @@ class NetworkKeysTest {
 
     @Test
     void noKeyIsShownToUsersOrWrittenOut() {
-        FakeCluster cluster = withEncrypted();
+        FakeCluster cluster = clusterWithEncryptedNetwork();
         View before = cluster.view;
         int logged = cluster.log.size();
         cluster.advance(PERIOD.plusSeconds(6));
         Network safe = cluster.view.networks().require(new Id<>("safe"));
 
-        for (Network.Key key : sealing(cluster).keys()) {
+        for (Network.Key key : encryptionKeys(cluster).keys()) {
             assertThat(safe.toString()).doesNotContain(key.secret());
             assertThat(ApiJson.network(safe).toString()).doesNotContain(key.secret());
         }

@@ -18,7 +18,7 @@ class NodeAddressesTest {
 
     private final FakeCluster cluster = FakeCluster.of(1);
 
-    private List<String> told() {
+    private List<String> nodeAddressesInOrders() {
         cluster.settle();
         return cluster.nodes
                 .get(new Id<Node>("node1"))
@@ -29,25 +29,25 @@ class NodeAddressesTest {
     }
 
     @Test
-    void aNodeKnowsAllAddressesOfAnotherFromItsAdmissionToItsRemovalWithoutASharedNetwork() {
+    void aNodeHasAPeersAddressesFromAdmissionToRemovalWithoutASharedNetwork() {
         for (Network network : cluster.nodes
                 .get(new Id<Node>("node1"))
                 .told
                 .orElseThrow()
                 .network()
                 .known()) {
-            assertThat(cluster.ask(new Command.RemoveNetwork(network.id()))).isInstanceOf(Response.Done.class);
+            assertThat(cluster.submit(new Command.RemoveNetwork(network.id()))).isInstanceOf(Response.Done.class);
         }
-        assertThat(told()).containsExactly("192.168.0.1", "192.168.0.2");
+        assertThat(nodeAddressesInOrders()).containsExactly("192.168.0.1", "192.168.0.2");
 
-        cluster.ask(new Command.AdmitNode(LATE, Node.Role.WORKER, "192.168.0.9", Optional.empty()));
-        assertThat(told()).contains("192.168.0.9");
+        cluster.submit(new Command.AdmitNode(LATE, Node.Role.WORKER, "192.168.0.9", Optional.empty()));
+        assertThat(nodeAddressesInOrders()).contains("192.168.0.9");
 
-        cluster.open(LATE, "192.168.0.9", Map.of());
-        cluster.addresses(LATE, List.of("10.9.0.9", "127.0.0.1", "fd00::9"));
-        assertThat(told()).containsExactly("10.9.0.9", "192.168.0.1", "192.168.0.2", "192.168.0.9", "fd00::9");
+        cluster.connectNode(LATE, "192.168.0.9", Map.of());
+        cluster.setHostAddresses(LATE, List.of("10.9.0.9", "127.0.0.1", "fd00::9"));
+        assertThat(nodeAddressesInOrders()).containsExactly("10.9.0.9", "192.168.0.1", "192.168.0.2", "192.168.0.9", "fd00::9");
 
-        cluster.ask(new Command.RemoveNode(LATE, true));
-        assertThat(told()).containsExactly("192.168.0.1", "192.168.0.2");
+        cluster.submit(new Command.RemoveNode(LATE, true));
+        assertThat(nodeAddressesInOrders()).containsExactly("192.168.0.1", "192.168.0.2");
     }
 }

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PartialLooksTest {
     private static final int WORKERS = 5;
 
-    private final FakeCluster cluster = FakeCluster.of(WORKERS, new Manager(Limits.DEFAULT.batching(12)));
+    private final FakeCluster cluster = FakeCluster.of(WORKERS, new Manager(Limits.DEFAULT.withBatchChanges(12)));
 
     private static ServiceSpec web(int port, String mode, int image, String order) {
         String json = """
@@ -44,10 +44,10 @@ class PartialLooksTest {
 
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(ints = {1, 2, 3, 4, 5, 6})
-    void updatesEndAndNetworksAreRightWhateverHappensMeanwhile(int seed) {
+    void updatesCompleteAndNetworkOrdersAreCorrectUnderRandomFaults(int seed) {
         Random chance = new Random(seed);
         byte[] network = "{\"Name\": \"net\", \"Driver\": \"overlay\"}".getBytes(StandardCharsets.UTF_8);
-        cluster.ask(new Command.CreateNetwork(new Id<>("net"), Codec.JSON.read(network, Network.NetworkSpec.class)));
+        cluster.submit(new Command.CreateNetwork(new Id<>("net"), Codec.JSON.read(network, Network.NetworkSpec.class)));
         String order = seed % 2 == 0 ? "start-first" : "stop-first";
         Id<Service> replicated = cluster.create(web(8000, replicas(20), 0, order));
         Id<Service> global = cluster.create(web(8001, "{\"Global\": {}}", 0, order));
@@ -75,8 +75,8 @@ class PartialLooksTest {
         for (Id<Service> id : List.of(replicated, global)) {
             assertThat(cluster.service(id).updateStatus().map(Service.UpdateStatus::state))
                     .contains(Service.UpdateState.COMPLETED);
-            assertThat(cluster.live(id))
-                    .isEqualTo(cluster.running(id))
+            assertThat(cluster.liveTasks(id))
+                    .isEqualTo(cluster.runningTasks(id))
                     .allMatch(task ->
                             task.origin().revision().equals(cluster.service(id).revision()));
         }
@@ -92,14 +92,14 @@ class PartialLooksTest {
 
     private void crash(FakeNode node, Task task) {
         node.crashTask(task.id(), cluster.now);
-        cluster.hear(new ManagerEvent.Reported(node.id, node.session, node.everything()));
+        cluster.deliver(new ManagerEvent.Reported(node.id, node.session, node.allReports()));
     }
 
     /// Each node reports once, so that updates are still in progress at the next event.
     private void step() {
         cluster.now = cluster.now.plusMillis(100);
         for (FakeNode node : List.copyOf(cluster.nodes.values())) {
-            cluster.hear(new ManagerEvent.Reported(node.id, node.session, node.step(cluster.now)));
+            cluster.deliver(new ManagerEvent.Reported(node.id, node.session, node.step(cluster.now)));
         }
     }
 
@@ -131,14 +131,14 @@ class PartialLooksTest {
     }
 
     @Test
-    void aNodeThatMovesToAnotherAddressTakesItsTasksAddressesAlong() {
+    void overlayPeersFollowANodesAddressChange() {
         byte[] network = "{\"Name\": \"net\", \"Driver\": \"overlay\"}".getBytes(StandardCharsets.UTF_8);
-        cluster.ask(new Command.CreateNetwork(new Id<>("net"), Codec.JSON.read(network, Network.NetworkSpec.class)));
+        cluster.submit(new Command.CreateNetwork(new Id<>("net"), Codec.JSON.read(network, Network.NetworkSpec.class)));
         cluster.create(web(8001, "{\"Global\": {}}", 0, "stop-first"));
         FakeNode moving = cluster.settle().nodes.get(new Id<Node>("node1"));
 
-        cluster.nodes.put(moving.id, moving.again("moved"));
-        cluster.hear(new ManagerEvent.SessionOpened(moving.id, "moved", moving.description, "192.168.0.99"));
+        cluster.nodes.put(moving.id, moving.withSession("moved"));
+        cluster.deliver(new ManagerEvent.SessionOpened(moving.id, "moved", moving.description, "192.168.0.99"));
 
         assertThat(cluster.settle()
                         .nodes

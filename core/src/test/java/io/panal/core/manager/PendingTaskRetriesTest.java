@@ -44,8 +44,8 @@ class PendingTaskRetriesTest {
     }
 
     private static FakeCluster cluster(int batchChanges) {
-        FakeCluster cluster = FakeCluster.of(2, new Manager(Limits.DEFAULT.batching(batchChanges)));
-        cluster.ask(new Command.CreateNetwork(new Id<>("net"), read("""
+        FakeCluster cluster = FakeCluster.of(2, new Manager(Limits.DEFAULT.withBatchChanges(batchChanges)));
+        cluster.submit(new Command.CreateNetwork(new Id<>("net"), read("""
                 {"Name": "net", "Driver": "overlay", "IPAM": {"Config": [{"Subnet": "10.7.0.0/28"}]}}
                 """, Network.NetworkSpec.class)));
         return cluster;
@@ -57,7 +57,7 @@ class PendingTaskRetriesTest {
 
     @ParameterizedTest(name = "seed {0}, {1} changes in a batch")
     @CsvSource({"1, 1200", "2, 1200", "3, 1200", "4, 4", "5, 4", "6, 4"})
-    void noTaskWaitsThatCouldGoOn(long seed, int batchChanges) {
+    void noTaskStaysPendingThatCouldProceed(long seed, int batchChanges) {
         var chance = new SplittableRandom(seed);
         FakeCluster cluster = cluster(batchChanges);
         List<Id<Service>> services = new ArrayList<>();
@@ -67,7 +67,7 @@ class PendingTaskRetriesTest {
                 services.add(cluster.create(
                         spec("web" + step, chance.nextInt(16), chance.nextInt(3), chance.nextBoolean())));
             } else if (chance.nextBoolean()) {
-                cluster.ask(new Command.RemoveService(services.remove(chance.nextInt(services.size()))));
+                cluster.submit(new Command.RemoveService(services.remove(chance.nextInt(services.size()))));
             } else {
                 List<Node> nodes = List.copyOf(cluster.view.nodes().all());
                 cluster.updateNode(
@@ -79,7 +79,7 @@ class PendingTaskRetriesTest {
             for (Task task : cluster.view.tasks().all()) {
                 if (task.isDesired() && !task.isAssigned()) {
                     waited++;
-                    assertThat(couldGoOn(task, cluster))
+                    assertThat(canProceed(task, cluster))
                             .as("step %d: %s", step, task)
                             .isFalse();
                 }
@@ -88,14 +88,14 @@ class PendingTaskRetriesTest {
         assertThat(waited).isPositive();
     }
 
-    private static boolean couldGoOn(Task task, FakeCluster cluster) {
+    private static boolean canProceed(Task task, FakeCluster cluster) {
         return task.status().state() == TaskState.NEW
-                ? new Allocator(turn(cluster)).respondsOtherwise(task)
+                ? new Allocator(turn(cluster)).wouldRetryDiffer(task)
                 : Scheduler.fitsOn(cluster.view.nodes().all(), cluster.view.revisionOf(task), cluster.view);
     }
 
     @Test
-    void theReasonOfEveryTaskFollowsTheNodesEvenIfOneBatchCannotChangeAll() {
+    void allPendingReasonsAreUpdatedAfterANodeChangeAcrossSeveralBatches() {
         FakeCluster cluster = cluster(4);
         Id<Service> web = cluster.create(spec("web", 10, 5, false));
         cluster.settle();
@@ -103,7 +103,7 @@ class PendingTaskRetriesTest {
         cluster.updateNode(FakeCluster.MANAGER, Node.Availability.PAUSE);
         cluster.settle();
 
-        assertThat(cluster.live(web))
+        assertThat(cluster.liveTasks(web))
                 .hasSize(10)
                 .extracting(task -> task.status().err())
                 .containsOnly(
@@ -111,15 +111,15 @@ class PendingTaskRetriesTest {
     }
 
     @Test
-    void aTurnForAnotherServiceReadsNoneOfThem() {
+    void aTurnForAnotherServiceRetriesNoPendingTask() {
         FakeCluster cluster = cluster(1_200);
         cluster.create(spec("unplaced", 10, 5, false));
         cluster.create(spec("unaddressed", 20, 0, true));
         Id<Service> other = cluster.create(spec("other", 1, 0, false));
         Turn turn = turn(cluster.settle());
 
-        assertThat(PendingTaskRetries.due(turn, List.of(other), new Allocator(turn))).isEmpty();
-        assertThat(turn.waiting()).isEmpty();
+        assertThat(PendingTaskRetries.findDue(turn, List.of(other), new Allocator(turn))).isEmpty();
+        assertThat(turn.pendingTasks()).isEmpty();
         assertThat(turn.view().revisionsUnplaced()).hasSize(1);
         assertThat(turn.view().revisionsUnaddressed()).hasSize(1);
     }

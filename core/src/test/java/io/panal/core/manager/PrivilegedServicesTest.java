@@ -25,12 +25,12 @@ class PrivilegedServicesTest {
                 ",'CapabilityAdd':['ALL']",
                 "},'Networks':[{'Target':'host'}],'Placement':{"
             })
-    void whicheverComesLastIsToldWhatTheDeployerGains(String container) {
-        assertThat(swarm.accept(ADMIN, swarm.creation(spec("shop/shop_agent", "", container)))
+    void addingEitherThePrivilegedServiceOrTheDeployerWarnsOfRootAccess(String container) {
+        assertThat(swarm.assertAccepted(ADMIN, swarm.createCommand(spec("shop/shop_agent", "", container)))
                         .warnings()
                         .toString())
                 .contains("shop_agent is privileged", "ana may deploy", "root");
-        assertThat(swarm.accept(ADMIN, swarm.creation(spec("bank/bank_agent", "", container)))
+        assertThat(swarm.assertAccepted(ADMIN, swarm.createCommand(spec("bank/bank_agent", "", container)))
                         .warnings()
                         .toString())
                 .doesNotContain("privileged");
@@ -42,10 +42,10 @@ class PrivilegedServicesTest {
         String ofFile = ",'com.docker.stack.image':'web'";
         String accepted = ofFile + ",'io.panal.trust-deployers':'true'";
         String privilege = ",'CapabilityAdd':['ALL']";
-        assertThat(swarm.send(ADMIN, swarm.creation(spec("shop/shop_agent", ofFile, privilege))))
+        assertThat(swarm.send(ADMIN, swarm.createCommand(spec("shop/shop_agent", ofFile, privilege))))
                 .isInstanceOf(Response.Refused.class);
-        swarm.deny("ana", swarm.creation(spec("shop/shop_agent", accepted, "")), "only an administrator");
-        assertThat(swarm.accept(ADMIN, swarm.creation(spec("shop/shop_agent", accepted, privilege)))
+        swarm.assertDenied("ana", swarm.createCommand(spec("shop/shop_agent", accepted, "")), "only an administrator");
+        assertThat(swarm.assertAccepted(ADMIN, swarm.createCommand(spec("shop/shop_agent", accepted, privilege)))
                         .warnings())
                 .isEmpty();
     }

@@ -1,8 +1,8 @@
 package io.panal.core.manager;
 
 import static io.panal.core.manager.TenantCluster.ADMIN;
-import static io.panal.core.manager.TenantCluster.named;
-import static io.panal.core.manager.TenantCluster.reference;
+import static io.panal.core.manager.TenantCluster.nameAndLabelsJson;
+import static io.panal.core.manager.TenantCluster.fileReferenceJson;
 import static io.panal.core.manager.TenantCluster.spec;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -25,59 +25,59 @@ class PrunedFilesTest {
     /// Deploys a release with the file `shop_key`, and one that prunes it. Returns the file's path.
     private String deployAndPrune(String user, String kind) {
         String path = "/%ss/".formatted(kind.toLowerCase(Locale.ROOT));
-        String id = swarm.accept(
+        String id = swarm.assertAccepted(
                         user,
                         swarm.command(
-                                "POST " + path + "create", "{%s,'Data':'eA=='}".formatted(named("shop/shop_key", ""))))
+                                "POST " + path + "create", "{%s,'Data':'eA=='}".formatted(nameAndLabelsJson("shop/shop_key", ""))))
                 .id();
-        swarm.accept(user, swarm.creation(spec("shop/shop_web", "", reference(kind, id, "shop_key"))));
+        swarm.assertAccepted(user, swarm.createCommand(spec("shop/shop_web", "", fileReferenceJson(kind, id, "shop_key"))));
         deployWithoutFile();
-        swarm.accept(user, swarm.removal(path + id + "?deployment=2"));
+        swarm.assertAccepted(user, swarm.removeCommand(path + id + "?deployment=2"));
         return path + "shop_key";
     }
 
     private void deployWithoutFile() {
-        swarm.accept(ADMIN, swarm.update("shop_web", "", spec("shop/shop_web", "", "")));
+        swarm.assertAccepted(ADMIN, swarm.updateCommand("shop_web", "", spec("shop/shop_web", "", "")));
     }
 
-    private void assertGone() {
+    private void assertPrunedFileDeleted() {
         assertThat(PrunedFile.all(Object.class, swarm.cluster.view)).isEmpty();
-        assertThat(swarm.send(ADMIN, swarm.returnToFirstRelease("shop")).toString())
+        assertThat(swarm.send(ADMIN, swarm.rollbackToFirstRelease("shop")).toString())
                 .contains("shop_key was removed");
     }
 
     @ParameterizedTest
     @CsvSource({"root, Secret", "ana, Secret", "ana, Config"})
-    void itsOwnerDeletesAPrunedFileByName(String user, String kind) {
+    void onlyTheOwnerCanDeleteAPrunedFileByName(String user, String kind) {
         String path = deployAndPrune(ADMIN, kind);
         swarm.putUser("otto", "bank", "");
-        swarm.deny("otto", swarm.removal(path), "--deploy shop");
-        swarm.accept(user, swarm.removal(path));
-        assertGone();
+        swarm.assertDenied("otto", swarm.removeCommand(path), "--deploy shop");
+        swarm.assertAccepted(user, swarm.removeCommand(path));
+        assertPrunedFileDeleted();
     }
 
     @Test
-    void aRevivedSecretThatIsRemovedDoesNotReturnAgain() {
+    void aRestoredSecretThatIsRemovedCannotBeRestoredAgain() {
         String path = deployAndPrune("ana", "Secret");
-        swarm.accept("ana", swarm.returnToFirstRelease("shop"));
+        swarm.assertAccepted("ana", swarm.rollbackToFirstRelease("shop"));
         deployWithoutFile();
-        swarm.accept("ana", swarm.removal(path));
-        assertGone();
+        swarm.assertAccepted("ana", swarm.removeCommand(path));
+        assertPrunedFileDeleted();
     }
 
     @Test
     void aRepeatedPruneKeepsTheCopy() {
         String path = deployAndPrune("ana", "Secret");
-        assertThat(swarm.send("ana", swarm.removal(path + "?deployment=3"))).isInstanceOf(Response.Missing.class);
-        swarm.accept("ana", swarm.returnToFirstRelease("shop"));
+        assertThat(swarm.send("ana", swarm.removeCommand(path + "?deployment=3"))).isInstanceOf(Response.Missing.class);
+        swarm.assertAccepted("ana", swarm.rollbackToFirstRelease("shop"));
     }
 
     @Test
-    void aDeployersRollbackRevivesAnAdministratorsSecretOnlyWithAGrant() {
+    void aDeployersRollbackRestoresAnAdminsSecretOnlyWithAGrant() {
         deployAndPrune(ADMIN, "Secret");
-        swarm.deny("ana", swarm.returnToFirstRelease("shop"), "--secrets shop_key");
+        swarm.assertDenied("ana", swarm.rollbackToFirstRelease("shop"), "--secrets shop_key");
         assertThat(swarm.cluster.view.secretNamed("shop_key")).isEmpty();
         swarm.putUser("ana", "shop", "'Secrets':['shop_key']");
-        swarm.accept("ana", swarm.returnToFirstRelease("shop"));
+        swarm.assertAccepted("ana", swarm.rollbackToFirstRelease("shop"));
     }
 }

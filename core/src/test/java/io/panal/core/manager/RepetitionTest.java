@@ -24,17 +24,17 @@ class RepetitionTest {
         return new Command.CreateConfig(new Id<>(id), new Config.ConfigSpec("cfg", Map.of(), "QQ==", Optional.empty()));
     }
 
-    private Response again(Command command) {
-        assertThat(CommandRetries.isHarmless(command)).isTrue();
-        Response last = cluster.ask(command);
-        return CommandRetries.settled(command, last, cluster.view);
+    private Response retry(Command command) {
+        assertThat(CommandRetries.isIdempotent(command)).isTrue();
+        Response last = cluster.submit(command);
+        return CommandRetries.resolveOutcome(command, last, cluster.view);
     }
 
     @Test
-    void whatTheFirstAttemptHasMadeIsMadeOnce() {
-        Response first = cluster.ask(create("cfgid"));
+    void aRetriedCreateIsIdempotent() {
+        Response first = cluster.submit(create("cfgid"));
         assertThat(first).isInstanceOf(Response.Done.class);
-        assertThat(again(create("cfgid")))
+        assertThat(retry(create("cfgid")))
                 .isInstanceOfSatisfying(
                         Response.Done.class, done -> assertThat(done.id()).isEqualTo("cfgid"));
         assertThat(cluster.view.configs().all()).hasSize(1);
@@ -42,51 +42,51 @@ class RepetitionTest {
 
     @Test
     void aRetriedServiceCreationSucceedsButAnotherWithTheSameNameFails() {
-        ServiceSpec spec = FakeCluster.replicated("web", 1, "nginx");
+        ServiceSpec spec = FakeCluster.replicatedSpec("web", 1, "nginx");
         Id<Service> id = cluster.create(spec);
 
-        assertThat(again(new Command.CreateService(id, spec, ""))).isInstanceOfSatisfying(Response.Done.class, done -> assertThat(done.id()).isEqualTo(id.value()));
-        assertThat(again(new Command.CreateService(new Id<>("other"), spec, ""))).isInstanceOf(Response.NameTaken.class);
+        assertThat(retry(new Command.CreateService(id, spec, ""))).isInstanceOfSatisfying(Response.Done.class, done -> assertThat(done.id()).isEqualTo(id.value()));
+        assertThat(retry(new Command.CreateService(new Id<>("other"), spec, ""))).isInstanceOf(Response.NameTaken.class);
     }
 
     /// The first answer was lost, and a user removed the object before the second attempt arrived.
     @Test
-    void whatWasMadeAndRemovedIsNotMadeAgain() {
-        cluster.ask(create("cfgid"));
-        cluster.ask(new Command.RemoveConfig(ID));
+    void aRetriedCreateDoesNotRecreateARemovedObject() {
+        cluster.submit(create("cfgid"));
+        cluster.submit(new Command.RemoveConfig(ID));
         cluster.view = Snapshot.read(Snapshot.write(cluster.view));
 
-        assertThat(cluster.ask(create("cfgid"))).isInstanceOf(Response.Conflict.class);
-        assertThat(again(create("cfgid"))).isEqualTo(new Response.Done("cfgid", cluster.view.version(), List.of()));
+        assertThat(cluster.submit(create("cfgid"))).isInstanceOf(Response.Conflict.class);
+        assertThat(retry(create("cfgid"))).isEqualTo(new Response.Done("cfgid", cluster.view.version(), List.of()));
         assertThat(cluster.view.configs().all()).isEmpty();
-        assertThat(cluster.ask(create("other"))).isInstanceOf(Response.Done.class);
+        assertThat(cluster.submit(create("other"))).isInstanceOf(Response.Done.class);
     }
 
     @Test
-    void aNameThatSomebodyElseHasTakenIsTaken() {
-        cluster.ask(create("other"));
-        assertThat(again(create("cfgid"))).isInstanceOf(Response.Conflict.class);
+    void aRetriedCreateConflictsWithAnotherObjectOfTheSameName() {
+        cluster.submit(create("other"));
+        assertThat(retry(create("cfgid"))).isInstanceOf(Response.Conflict.class);
     }
 
     @Test
-    void whatTheFirstAttemptHasRemovedIsRemoved() {
-        cluster.ask(create("cfgid"));
-        cluster.ask(new Command.RemoveConfig(ID));
-        assertThat(again(new Command.RemoveConfig(ID)))
+    void aRetriedRemovalSucceeds() {
+        cluster.submit(create("cfgid"));
+        cluster.submit(new Command.RemoveConfig(ID));
+        assertThat(retry(new Command.RemoveConfig(ID)))
                 .isEqualTo(new Response.Done("cfgid", cluster.view.version(), List.of()));
     }
 
     @Test
-    void whatTheFirstAttemptHasChangedIsChangedUnlessAnotherHasChangedItSince() {
-        cluster.ask(create("cfgid"));
+    void aRetriedUpdateSucceedsUnlessAnotherUpdateIntervened() {
+        cluster.submit(create("cfgid"));
         var change = new Command.UpdateConfig(ID, version(), Map.of("colour", "blue"));
-        cluster.ask(change);
+        cluster.submit(change);
         long changed = version();
-        assertThat(again(change)).isEqualTo(new Response.Done("cfgid", changed, List.of()));
+        assertThat(retry(change)).isEqualTo(new Response.Done("cfgid", changed, List.of()));
 
-        cluster.ask(new Command.UpdateConfig(ID, changed, Map.of("colour", "red")));
+        cluster.submit(new Command.UpdateConfig(ID, changed, Map.of("colour", "red")));
         // "Out of sequence" would say that the colour was never blue.
-        assertThat(again(change)).isEqualTo(CommandRetries.UNKNOWN);
+        assertThat(retry(change)).isEqualTo(CommandRetries.UNKNOWN);
     }
 
     private long version() {

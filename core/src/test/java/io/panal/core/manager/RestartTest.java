@@ -1,7 +1,7 @@
 package io.panal.core.manager;
 
 import static io.panal.core.manager.FakeCluster.MANAGER;
-import static io.panal.core.manager.FakeCluster.replicated;
+import static io.panal.core.manager.FakeCluster.replicatedSpec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.codec.Codec;
@@ -30,42 +30,42 @@ class RestartTest {
     @Test
     void aFailedTaskIsReplacedInItsSlotAfterTheDelay() {
         FakeCluster cluster = FakeCluster.of(0);
-        Id<Service> web = cluster.create(replicated("web", 1, "web:1"));
+        Id<Service> web = cluster.create(replicatedSpec("web", 1, "web:1"));
         cluster.settle();
-        Task first = cluster.running(web).getFirst();
+        Task first = cluster.runningTasks(web).getFirst();
 
         cluster.nodes.get(MANAGER).crashTask(first.id(), cluster.now);
-        cluster.hear(new ManagerEvent.Reported(
+        cluster.deliver(new ManagerEvent.Reported(
                 MANAGER,
                 cluster.nodes.get(MANAGER).session,
-                cluster.nodes.get(MANAGER).everything()));
+                cluster.nodes.get(MANAGER).allReports()));
         cluster.settle();
 
-        Task second = cluster.live(web).getFirst();
+        Task second = cluster.liveTasks(web).getFirst();
         assertThat(second.desiredState()).isEqualTo(TaskState.READY);
         assertThat(second.status().state()).isEqualTo(TaskState.READY);
         assertThat(second.origin().slot()).isEqualTo(1);
         cluster.advance(Duration.ofSeconds(5));
-        assertThat(cluster.running(web)).extracting(Task::id).containsExactly(second.id());
+        assertThat(cluster.runningTasks(web)).extracting(Task::id).containsExactly(second.id());
     }
 
     @Test
-    void aSlotKeepsFiveTasks() {
+    void aSlotKeepsAHistoryOfFiveTasks() {
         FakeCluster cluster = FakeCluster.of(0);
-        Id<Service> web = cluster.create(replicated("web", 1, "bad:1"));
+        Id<Service> web = cluster.create(replicatedSpec("web", 1, "bad:1"));
 
         cluster.advance(Duration.ofMinutes(2));
 
         assertThat(cluster.view.tasksOf(web)).hasSize(5);
-        assertThat(cluster.live(web)).hasSize(1);
+        assertThat(cluster.liveTasks(web)).hasSize(1);
     }
 
     @Test
-    void aJobRunsUntilEachOfItsTasksHasEndedWell() {
+    void aJobRunsUntilAllItsTasksHaveSucceeded() {
         FakeCluster cluster = FakeCluster.of(1);
         Id<Service> job = cluster.create(FakeCluster.spec(
                 "job", "done:1", "{\"ReplicatedJob\": {\"MaxConcurrent\": 2, \"TotalCompletions\": 5}}", ""));
-        cluster.check = view -> assertThat(cluster.live(job)).hasSizeLessThanOrEqualTo(2);
+        cluster.check = view -> assertThat(cluster.liveTasks(job)).hasSizeLessThanOrEqualTo(2);
 
         cluster.advance(Duration.ofSeconds(10));
 
@@ -119,22 +119,22 @@ class RestartTest {
     }
 
     @Test
-    void aGlobalJobIsNoneOfANodeThatComesLaterAndAgainOfOneThatLostItsTask() {
+    void aGlobalJobSkipsANodeThatJoinsLaterAndRerunsOnANodeThatLostItsTask() {
         FakeCluster cluster = FakeCluster.of(2);
         Id<Service> job = cluster.create(FakeCluster.spec("job", "web:1", "{\"GlobalJob\": {}}", ""));
         cluster.advance(Duration.ofSeconds(10));
         Id<Node> late = new Id<>("node9");
-        cluster.ask(new Command.AdmitNode(late, Node.Role.WORKER, "192.168.0.99", Optional.empty()));
-        cluster.open(late, "192.168.0.99", Map.of());
+        cluster.submit(new Command.AdmitNode(late, Node.Role.WORKER, "192.168.0.99", Optional.empty()));
+        cluster.connectNode(late, "192.168.0.99", Map.of());
         Id<Node> drained = new Id<>("node1");
         cluster.updateNode(drained, Node.Availability.DRAIN);
         cluster.advance(Duration.ofSeconds(10));
-        assertThat(cluster.live(job)).hasSize(2);
+        assertThat(cluster.liveTasks(job)).hasSize(2);
 
         cluster.updateNode(drained, Node.Availability.ACTIVE);
         cluster.advance(Duration.ofSeconds(10));
 
-        assertThat(cluster.live(job))
+        assertThat(cluster.liveTasks(job))
                 .extracting(task -> task.nodeId().orElseThrow())
                 .containsExactlyInAnyOrder(MANAGER, drained, new Id<>("node2"));
     }
@@ -145,42 +145,42 @@ class RestartTest {
                     on-failure | done | 0
                     none       | bad  | 0
                     """)
-    void aPolicyThatForbidsItLeavesTheSlotFinished(String condition, String image, int live) {
+    void aTaskIsNotReplacedIfTheRestartConditionForbidsIt(String condition, String image, int live) {
         FakeCluster cluster = FakeCluster.of(0);
         Id<Service> once = cluster.create(
-                withTask("once", image + ":1", "\"RestartPolicy\": {\"Condition\": \"%s\"}".formatted(condition)));
+                specWithTaskFields("once", image + ":1", "\"RestartPolicy\": {\"Condition\": \"%s\"}".formatted(condition)));
 
         cluster.advance(Duration.ofSeconds(30));
 
-        assertThat(cluster.live(once)).hasSize(live);
+        assertThat(cluster.liveTasks(once)).hasSize(live);
         assertThat(cluster.view.tasksOf(once)).hasSize(1);
     }
 
     @Test
-    void aTaskThatCannotBePreparedIsNotTriedWithoutDelay() {
+    void aTaskThatCannotBePreparedIsRetriedWithADelay() {
         FakeCluster cluster = FakeCluster.of(0);
-        Id<Service> web = cluster.create(replicated("web", 1, "none:1"));
+        Id<Service> web = cluster.create(replicatedSpec("web", 1, "none:1"));
         int before = cluster.log.size();
 
         cluster.advance(Duration.ofSeconds(22));
 
         assertThat(cluster.log.size() - before).isLessThan(25);
         assertThat(cluster.view.tasksOf(web)).hasSizeBetween(4, 5);
-        cluster.update(web, replicated("web", 1, "web:1"));
+        cluster.update(web, replicatedSpec("web", 1, "web:1"));
         cluster.advance(Duration.ofSeconds(7));
-        assertThat(cluster.running(web)).hasSize(1);
+        assertThat(cluster.runningTasks(web)).hasSize(1);
     }
 
     @Test
     void noMoreAttemptsAreMadeThanThePolicyAllows() {
         FakeCluster cluster = FakeCluster.of(0);
         Id<Service> tried = cluster.create(
-                withTask("tried", "bad:1", "\"RestartPolicy\": {\"Delay\": 1000000000, \"MaxAttempts\": 7}"));
+                specWithTaskFields("tried", "bad:1", "\"RestartPolicy\": {\"Delay\": 1000000000, \"MaxAttempts\": 7}"));
         cluster.advance(Duration.ofSeconds(4));
         cluster.changeLeader();
         cluster.advance(Duration.ofMinutes(1));
 
-        assertThat(cluster.live(tried)).isEmpty();
+        assertThat(cluster.liveTasks(tried)).isEmpty();
         assertThat(cluster.view.tasksOf(tried)).hasSize(5);
         assertThat(cluster.log.stream()
                         .flatMap(batch -> batch.changes().stream())
@@ -193,7 +193,7 @@ class RestartTest {
                 .hasSize(8);
     }
 
-    private static ServiceSpec withTask(String name, String image, String more) {
+    private static ServiceSpec specWithTaskFields(String name, String image, String more) {
         return Codec.JSON.read("""
                 {"Name": "%s", "TaskTemplate": {"ContainerSpec": {"Image": "%s"}, %s}}
                 """.formatted(name, image, more).getBytes(StandardCharsets.UTF_8), ServiceSpec.class);
@@ -201,23 +201,23 @@ class RestartTest {
 
     /// Two running tasks could write to the same volume.
     @Test
-    void aSuccessorWaitsAsLongAsTheGraceOfTheTaskBefore() {
+    void aReplacementWaitsForTheOldTasksStopGracePeriod() {
         FakeCluster cluster = FakeCluster.of(0);
-        Id<Service> web = cluster.create(patient("web:1"));
+        Id<Service> web = cluster.create(specWithLongGracePeriod("web:1"));
         cluster.settle();
-        Task first = cluster.running(web).getFirst();
+        Task first = cluster.runningTasks(web).getFirst();
         cluster.nodes.get(MANAGER).ends = false;
 
-        cluster.update(web, patient("web:2"));
+        cluster.update(web, specWithLongGracePeriod("web:2"));
         cluster.advance(Duration.ofSeconds(175));
 
-        assertThat(cluster.live(web)).isNotEmpty().allMatch(task -> task.desiredState() == TaskState.READY);
+        assertThat(cluster.liveTasks(web)).isNotEmpty().allMatch(task -> task.desiredState() == TaskState.READY);
         cluster.nodes.get(MANAGER).ends = true;
         cluster.advance(Duration.ofSeconds(10));
-        assertThat(cluster.running(web)).hasSize(1).noneMatch(task -> task.id().equals(first.id()));
+        assertThat(cluster.runningTasks(web)).hasSize(1).noneMatch(task -> task.id().equals(first.id()));
     }
 
-    private static ServiceSpec patient(String image) {
+    private static ServiceSpec specWithLongGracePeriod(String image) {
         return Codec.JSON.read("""
                 {"Name": "web", "Mode": {"Replicated": {"Replicas": 1}},
                  "TaskTemplate": {"ContainerSpec": {"Image": "%s", "StopGracePeriod": 180000000000}}}
@@ -225,7 +225,7 @@ class RestartTest {
     }
 
     /// The delay of each task that replaced another, in milliseconds, by the length of its crash loop.
-    private static Map<Integer, Long> delays(FakeCluster cluster, Id<Service> service) {
+    private static Map<Integer, Long> recordRestartDelays(FakeCluster cluster, Id<Service> service) {
         Map<Integer, Long> delays = new TreeMap<>();
         cluster.check = view -> view.tasksOf(service)
                 .forEach(task -> task.pace()
@@ -239,8 +239,8 @@ class RestartTest {
     @Test
     void aCrashLoopBacksOffFromItsDelayToAMinuteAlsoUnderANewLeader() {
         FakeCluster cluster = FakeCluster.of(0);
-        Id<Service> web = cluster.create(withTask("web", "bad:1", "\"RestartPolicy\": {\"Delay\": 1000000000}"));
-        Map<Integer, Long> delays = delays(cluster, web);
+        Id<Service> web = cluster.create(specWithTaskFields("web", "bad:1", "\"RestartPolicy\": {\"Delay\": 1000000000}"));
+        Map<Integer, Long> delays = recordRestartDelays(cluster, web);
 
         cluster.advance(Duration.ofSeconds(20));
         cluster.changeLeader();
@@ -252,10 +252,10 @@ class RestartTest {
     }
 
     @Test
-    void aCommandThatSucceedsKeepsItsPeriod() {
+    void aCommandThatSucceedsIsRestartedWithoutBackoff() {
         FakeCluster cluster = FakeCluster.of(0);
-        Id<Service> web = cluster.create(withTask("web", "done:1", "\"RestartPolicy\": {\"Delay\": 5000000000}"));
-        Map<Integer, Long> delays = delays(cluster, web);
+        Id<Service> web = cluster.create(specWithTaskFields("web", "done:1", "\"RestartPolicy\": {\"Delay\": 5000000000}"));
+        Map<Integer, Long> delays = recordRestartDelays(cluster, web);
 
         cluster.advance(Duration.ofSeconds(70));
 
@@ -265,13 +265,13 @@ class RestartTest {
     @Test
     void anUpdateEndsTheBackoffAtOnce() {
         FakeCluster cluster = FakeCluster.of(0);
-        Id<Service> web = cluster.create(replicated("web", 1, "bad:1"));
+        Id<Service> web = cluster.create(replicatedSpec("web", 1, "bad:1"));
         cluster.advance(Duration.ofSeconds(140));
 
-        cluster.update(web, replicated("web", 1, "web:1"));
+        cluster.update(web, replicatedSpec("web", 1, "web:1"));
         cluster.advance(Duration.ofSeconds(2));
 
-        assertThat(cluster.running(web))
+        assertThat(cluster.runningTasks(web))
                 .extracting(task -> task.pace().crashes())
                 .containsExactly(0);
     }
@@ -279,15 +279,15 @@ class RestartTest {
     @Test
     void aStableRunEndsACrashLoop() {
         FakeCluster cluster = FakeCluster.of(0);
-        Id<Service> web = cluster.create(replicated("web", 1, "web:1"));
+        Id<Service> web = cluster.create(replicatedSpec("web", 1, "web:1"));
         List<Integer> counts = new ArrayList<>();
 
         for (int seconds : new int[] {10, 10, 10, 70, 10}) {
             cluster.advance(Duration.ofSeconds(seconds));
             FakeNode node = cluster.nodes.get(MANAGER);
-            node.crashTask(cluster.running(web).getFirst().id(), cluster.now);
-            cluster.hear(new ManagerEvent.Reported(MANAGER, node.session, node.everything()));
-            counts.add(cluster.settle().live(web).getFirst().pace().crashes());
+            node.crashTask(cluster.runningTasks(web).getFirst().id(), cluster.now);
+            cluster.deliver(new ManagerEvent.Reported(MANAGER, node.session, node.allReports()));
+            counts.add(cluster.settle().liveTasks(web).getFirst().pace().crashes());
         }
 
         assertThat(counts).containsExactly(1, 2, 3, 0, 1);

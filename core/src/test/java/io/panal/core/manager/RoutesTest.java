@@ -46,19 +46,19 @@ class RoutesTest {
 
     private final FakeCluster cluster = FakeCluster.of(2);
 
-    private static ServiceSpec routed(String name, String routes) {
-        return routed(name, routes, "web:1", "");
+    private static ServiceSpec specWithRoutes(String name, String routes) {
+        return specWithRoutes(name, routes, "web:1", "");
     }
 
-    private static ServiceSpec routed(String name, String routes, String image, String more) {
-        return FakeCluster.replicated(
+    private static ServiceSpec specWithRoutes(String name, String routes, String image, String more) {
+        return FakeCluster.replicatedSpec(
                 name, 2, image, ", \"Labels\": {\"io.panal.https\": \"%s\"}%s".formatted(routes, more));
     }
 
-    private Response set(Map<String, String> labels) {
+    private Response setSwarmLabels(Map<String, String> labels) {
         Cluster now = cluster.view.cluster().orElseThrow();
         var nothing = new Command.FreshKeys(new Cluster.JoinTokens("", ""), Optional.empty(), Optional.empty());
-        return cluster.ask(new Command.UpdateCluster(
+        return cluster.submit(new Command.UpdateCluster(
                 now.meta().version().index(), now.spec().withLabels(labels), nothing));
     }
 
@@ -71,7 +71,7 @@ class RoutesTest {
                 .network();
     }
 
-    private List<String> served() {
+    private List<String> routesWithBackendCounts() {
         return orders().overlays().stream()
                 .flatMap(overlay -> overlay.services().stream())
                 .flatMap(service -> service.routes().stream()
@@ -80,49 +80,49 @@ class RoutesTest {
     }
 
     private Response store(Certificate next) {
-        return cluster.ask(new Command.StoreCertificates(List.of(next), List.of()));
+        return cluster.submit(new Command.StoreCertificates(List.of(next), List.of()));
     }
 
-    private CertificatePlan plan(Duration later) {
+    private CertificatePlan certificatePlanAfter(Duration later) {
         return CertificatePlan.of(cluster.view, cluster.now.plus(later));
     }
 
-    private Id<Service> publicName() {
-        set(Map.of(Label.HTTPS_DIRECTORY.key(), DIRECTORY, Label.HTTPS_ACCEPTED.key(), DIRECTORY));
-        return cluster.create(routed("shop", "shop.example.com:80"));
+    private Id<Service> deployWithPublicDomain() {
+        setSwarmLabels(Map.of(Label.HTTPS_DIRECTORY.key(), DIRECTORY, Label.HTTPS_ACCEPTED.key(), DIRECTORY));
+        return cluster.create(specWithRoutes("shop", "shop.example.com:80"));
     }
 
-    private Certificate issued() {
+    private Certificate issuedCertificate() {
         var renewal = new Certificate.Renewal(
                 Optional.of(cluster.now.plus(Duration.ofDays(4))), Optional.of(cluster.now.plus(Duration.ofHours(6))));
-        return Certificate.requested("shop.example.com")
-                .received(
+        return Certificate.forHost("shop.example.com")
+                .withIssued(
                         new Certificate.Issued(DIRECTORY, "pem", "CA", cluster.now.plus(Duration.ofDays(6)), renewal));
     }
 
     @Test
-    void aRouteHasOneOwnerUntilThatGivesItUp() {
-        Id<Service> web = cluster.create(routed("web", "a.test:80"));
-        cluster.create(routed("api", "a.test/api:80"));
-        assertThat(served()).containsExactly("a.test 2", "a.test/api 2");
-        assertThat(cluster.tryCreate(routed("other", "b.test:80,A.test:81")).toString())
+    void aRouteBelongsToOneServiceUntilItIsReleased() {
+        Id<Service> web = cluster.create(specWithRoutes("web", "a.test:80"));
+        cluster.create(specWithRoutes("api", "a.test/api:80"));
+        assertThat(routesWithBackendCounts()).containsExactly("a.test 2", "a.test/api 2");
+        assertThat(cluster.tryCreate(specWithRoutes("other", "b.test:80,A.test:81")).toString())
                 .contains("route a.test is already in use by service 'web'");
 
-        cluster.update(web, FakeCluster.replicated("web", 2, "web:1"));
+        cluster.update(web, FakeCluster.replicatedSpec("web", 2, "web:1"));
 
-        assertThat(served()).containsExactly("a.test/api 2");
-        assertThat(cluster.tryCreate(routed("other", "a.test:81"))).isInstanceOf(Response.Done.class);
+        assertThat(routesWithBackendCounts()).containsExactly("a.test/api 2");
+        assertThat(cluster.tryCreate(specWithRoutes("other", "a.test:81"))).isInstanceOf(Response.Done.class);
     }
 
     @Test
-    void nodesLearnWhetherARouteWithoutTasksWillGetOne() {
+    void ordersStateWhetherARouteWithoutBackendsAwaitsATask() {
         Supplier<List<String>> awaiting = () -> orders().overlays().stream()
                 .flatMap(overlay -> overlay.services().stream())
                 .filter(NetworkOrders.BalancedService::awaitsTask)
                 .map(NetworkOrders.BalancedService::name)
                 .toList();
-        cluster.create(routed("web", "a.test:80"));
-        cluster.create(FakeCluster.replicated("off", 0, "web:1", ", \"Labels\": {\"io.panal.https\": \"b.test:80\"}"));
+        cluster.create(specWithRoutes("web", "a.test:80"));
+        cluster.create(FakeCluster.replicatedSpec("off", 0, "web:1", ", \"Labels\": {\"io.panal.https\": \"b.test:80\"}"));
         assertThat(awaiting.get()).isEmpty();
 
         cluster.view.nodes().all().forEach(node -> cluster.updateNode(node.id(), Node.Availability.DRAIN));
@@ -131,9 +131,9 @@ class RoutesTest {
     }
 
     @Test
-    void aChangeOfThePortAloneCountsForTheTasksThatRun() {
-        Id<Service> web = cluster.create(routed("web", "a.test:80"));
-        cluster.settle().update(web, routed("web", "a.test:81"));
+    void aChangeOfOnlyThePortAppliesToRunningTasks() {
+        Id<Service> web = cluster.create(specWithRoutes("web", "a.test:80"));
+        cluster.settle().update(web, specWithRoutes("web", "a.test:81"));
 
         assertThat(orders().overlays().getFirst().services().getFirst().backends())
                 .map(task -> task.port(new Route("a.test", "", 81)))
@@ -146,70 +146,70 @@ class RoutesTest {
                 .filter(task -> task.isDesired())
                 .map(task -> task.networksAttachments().getFirst().forRoutes())
                 .toList();
-        Id<Service> web = cluster.create(routed("web", "a.test:80"));
+        Id<Service> web = cluster.create(specWithRoutes("web", "a.test:80"));
         assertThat(forRoutes.get()).containsExactly(true, true);
 
-        cluster.update(web, routed("web", "a.test:80", "web:1", PORT.replace("443", "8000")));
+        cluster.update(web, specWithRoutes("web", "a.test:80", "web:1", PORT.replace("443", "8000")));
 
         assertThat(forRoutes.get()).containsExactly(false, false);
     }
 
     @Test
-    void aRouteStaysTakenWhileARollbackMayBringItBack() {
+    void aRouteStaysReservedWhileARollbackMayRestoreIt() {
         String rollsBack = ", \"UpdateConfig\": {\"FailureAction\": \"rollback\", \"Monitor\": 60000000000}";
-        Id<Service> web = cluster.create(routed("web", "a.test:80", "web:1", rollsBack));
-        cluster.settle().update(web, routed("web", "b.test:80", "web:2", rollsBack));
+        Id<Service> web = cluster.create(specWithRoutes("web", "a.test:80", "web:1", rollsBack));
+        cluster.settle().update(web, specWithRoutes("web", "b.test:80", "web:2", rollsBack));
 
-        assertThat(cluster.tryCreate(routed("other", "a.test:80")).toString()).contains("in use by service 'web'");
-        assertThat(cluster.advance(Duration.ofMinutes(3)).tryCreate(routed("other", "a.test:80")))
+        assertThat(cluster.tryCreate(specWithRoutes("other", "a.test:80")).toString()).contains("in use by service 'web'");
+        assertThat(cluster.advance(Duration.ofMinutes(3)).tryCreate(specWithRoutes("other", "a.test:80")))
                 .isInstanceOf(Response.Done.class);
     }
 
     @Test
-    void letsEncryptIsNotAskedForANameOfAHomeNetwork() {
-        cluster.create(routed("web", "shop.local:80"));
-        set(Map.of(Label.HTTPS_ACCEPTED.key(), cluster.view.httpsSettings().directory()));
-        assertThat(plan(Duration.ZERO).obtain()).isEmpty();
+    void noLetsEncryptCertificateIsOrderedForALocalDomain() {
+        cluster.create(specWithRoutes("web", "shop.local:80"));
+        setSwarmLabels(Map.of(Label.HTTPS_ACCEPTED.key(), cluster.view.httpsSettings().directory()));
+        assertThat(certificatePlanAfter(Duration.ZERO).obtain()).isEmpty();
 
-        set(Map.of(Label.HTTPS_DIRECTORY.key(), DIRECTORY, Label.HTTPS_ACCEPTED.key(), DIRECTORY));
+        setSwarmLabels(Map.of(Label.HTTPS_DIRECTORY.key(), DIRECTORY, Label.HTTPS_ACCEPTED.key(), DIRECTORY));
 
-        assertThat(plan(Duration.ZERO).obtain()).hasSize(1);
+        assertThat(certificatePlanAfter(Duration.ZERO).obtain()).hasSize(1);
     }
 
     @Test
     void routesAndTheirPortsExcludeEachOther() {
-        Id<Service> proxy = cluster.create(FakeCluster.replicated("proxy", 1, "proxy", PORT));
-        assertThat(cluster.tryCreate(routed("web", "a.test:80")).toString()).contains("service 'proxy' publishes 443");
+        Id<Service> proxy = cluster.create(FakeCluster.replicatedSpec("proxy", 1, "proxy", PORT));
+        assertThat(cluster.tryCreate(specWithRoutes("web", "a.test:80")).toString()).contains("service 'proxy' publishes 443");
 
-        cluster.ask(new Command.RemoveService(proxy));
-        cluster.create(routed("web", "a.test:80"));
+        cluster.submit(new Command.RemoveService(proxy));
+        cluster.create(specWithRoutes("web", "a.test:80"));
 
-        assertThat(cluster.tryCreate(FakeCluster.replicated("proxy", 1, "proxy", PORT))
+        assertThat(cluster.tryCreate(FakeCluster.replicatedSpec("proxy", 1, "proxy", PORT))
                         .toString())
                 .contains("port '443' is already in use by routes");
     }
 
     @Test
-    void traefiksLabelsAreSwitchedOnOnlyWithoutAClash() {
-        cluster.create(FakeCluster.replicated("blog", 2, "blog", TRAEFIK));
-        Id<Service> twin = cluster.create(FakeCluster.replicated("twin", 1, "blog", TRAEFIK));
-        assertThat(set(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true")).toString())
+    void traefikLabelsCanBeEnabledOnlyWithoutRouteConflicts() {
+        cluster.create(FakeCluster.replicatedSpec("blog", 2, "blog", TRAEFIK));
+        Id<Service> twin = cluster.create(FakeCluster.replicatedSpec("twin", 1, "blog", TRAEFIK));
+        assertThat(setSwarmLabels(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true")).toString())
                 .contains("in use by service 'twin'");
-        assertThat(served()).isEmpty();
+        assertThat(routesWithBackendCounts()).isEmpty();
 
-        cluster.ask(new Command.RemoveService(twin));
-        set(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true"));
+        cluster.submit(new Command.RemoveService(twin));
+        setSwarmLabels(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true"));
         cluster.advance(Duration.ofSeconds(20));
-        assertThat(served()).containsExactly("a.test 2");
+        assertThat(routesWithBackendCounts()).containsExactly("a.test 2");
 
-        set(Map.of());
-        assertThat(served()).isEmpty();
+        setSwarmLabels(Map.of());
+        assertThat(routesWithBackendCounts()).isEmpty();
     }
 
     @Test
     void anOlderNodeGetsNeitherNewRulesNorTraefiksFiles() {
-        set(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true"));
-        ServiceSpec spec = FakeCluster.replicated(
+        setSwarmLabels(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true"));
+        ServiceSpec spec = FakeCluster.replicatedSpec(
                 "blog",
                 1,
                 "blog",
@@ -217,44 +217,44 @@ class RoutesTest {
                         "\"80\"",
                         "\"80\", \"traefik.http.routers.r.middlewares\": \"p\", \"traefik.http.middlewares.p.addprefix.prefix\": \"/p\""));
         cluster.create(spec);
-        assertThat(served()).containsExactly("a.test 1");
+        assertThat(routesWithBackendCounts()).containsExactly("a.test 1");
 
         View mixed = cluster.view.after(new Batch(cluster.now, List.of(MixedReleasesTest.node("old", "0.2.0"))));
-        assertThat(Routes.served(spec, mixed).problem()).contains("0.3.0 on all nodes");
+        assertThat(Routes.resolve(spec, mixed).problem()).contains("0.3.0 on all nodes");
         var naming = new Command.UpdateCluster(
                 1,
                 mixed.cluster().orElseThrow().spec().withLabels(Map.of(Label.HTTPS_TRAEFIK_FILES.key(), "files")),
                 new Command.FreshKeys(new Cluster.JoinTokens("", ""), Optional.empty(), Optional.empty()));
-        assertThat(MixedReleases.refusal(naming, mixed).toString()).contains("old runs 0.2.0");
+        assertThat(MixedReleases.checkSupported(naming, mixed).toString()).contains("old runs 0.2.0");
     }
 
     @Test
-    void whatAMiddlewareProtectsDoesNotFallToAnotherService() {
-        set(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true"));
+    void aPathProtectedByAMiddlewareDoesNotFallThroughToAnotherService() {
+        setSwarmLabels(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true"));
         String guarded = TRAEFIK.replace(
                 "`)\",", "`) && PathPrefix(`/admin`)\", \"traefik.http.routers.r.middlewares\": \"auth\",");
         Supplier<List<String>> closed =
                 () -> orders().https().closed().stream().map(Route::name).toList();
-        Id<Service> blog = cluster.create(FakeCluster.replicated("blog", 1, "blog", TRAEFIK));
+        Id<Service> blog = cluster.create(FakeCluster.replicatedSpec("blog", 1, "blog", TRAEFIK));
         assertThat(closed.get()).isEmpty();
 
-        Id<Service> admin = cluster.create(FakeCluster.replicated("admin", 1, "blog", guarded));
+        Id<Service> admin = cluster.create(FakeCluster.replicatedSpec("admin", 1, "blog", guarded));
         assertThat(closed.get()).containsExactly("a.test/admin*");
 
-        cluster.ask(new Command.RemoveService(admin));
+        cluster.submit(new Command.RemoveService(admin));
         assertThat(closed.get()).isEmpty();
-        cluster.create(FakeCluster.replicated("admin", 1, "blog", guarded));
-        cluster.ask(new Command.RemoveService(blog));
+        cluster.create(FakeCluster.replicatedSpec("admin", 1, "blog", guarded));
+        cluster.submit(new Command.RemoveService(blog));
         assertThat(closed.get()).as("without another service").isEmpty();
-        cluster.create(FakeCluster.replicated("blog", 1, "blog", TRAEFIK));
-        assertThat(served()).containsExactly("a.test 1");
-        cluster.create(FakeCluster.replicated("vague", 1, "blog", guarded.replace("PathPrefix", "PathRegexp")));
-        assertThat(served()).as("if nobody knows which paths it protects").isEmpty();
+        cluster.create(FakeCluster.replicatedSpec("blog", 1, "blog", TRAEFIK));
+        assertThat(routesWithBackendCounts()).containsExactly("a.test 1");
+        cluster.create(FakeCluster.replicatedSpec("vague", 1, "blog", guarded.replace("PathPrefix", "PathRegexp")));
+        assertThat(routesWithBackendCounts()).as("if nobody knows which paths it protects").isEmpty();
     }
 
     @Test
-    void aRouteFollowsTheMiddlewareAndTheAuthServiceThatOthersBring() {
-        set(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true"));
+    void aRouteIsUpdatedWhenItsSharedMiddlewareOrAuthServiceChanges() {
+        setSwarmLabels(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true"));
         Supplier<String> told = () -> orders().overlays().getFirst().services().stream()
                 .map(service -> service.name()
                         + service.proxyPorts()
@@ -262,15 +262,15 @@ class RoutesTest {
                         + service.routes())
                 .toList()
                 .toString();
-        cluster.create(FakeCluster.replicated(
+        cluster.create(FakeCluster.replicatedSpec(
                 "blog",
                 1,
                 "blog",
                 TRAEFIK.replace("\"80\"", "\"80\", \"traefik.http.routers.r.middlewares\": \"sso\"")));
-        Id<Service> login = cluster.create(FakeCluster.replicated("login", 1, "login"));
-        assertThat(served()).isEmpty();
+        Id<Service> login = cluster.create(FakeCluster.replicatedSpec("login", 1, "login"));
+        assertThat(routesWithBackendCounts()).isEmpty();
 
-        Id<Service> shared = cluster.create(FakeCluster.replicated("shared", 0, "any", """
+        Id<Service> shared = cluster.create(FakeCluster.replicatedSpec("shared", 0, "any", """
                 , "Labels": {"traefik.enable": "true", "traefik.http.middlewares.sso.forwardauth.address": "http://login:4180"}"""));
         cluster.advance(Duration.ofSeconds(20));
         assertThat(told.get()).contains("service=login", "login[4180]1");
@@ -278,62 +278,62 @@ class RoutesTest {
                 .extracting(RouteStatus::problem)
                 .containsExactly("");
 
-        cluster.ask(new Command.RemoveService(login));
+        cluster.submit(new Command.RemoveService(login));
         assertThat(told.get()).contains("ForwardAuth").doesNotContain("service=login");
         assertThat(RouteStatus.all(cluster.view).getFirst().problem()).contains("the auth service login is not found");
-        cluster.ask(new Command.RemoveService(shared));
-        assertThat(served()).isEmpty();
+        cluster.submit(new Command.RemoveService(shared));
+        assertThat(routesWithBackendCounts()).isEmpty();
     }
 
     @Test
     void nothingIsOrderedBeforeTheTermsOfThisDirectoryAreAccepted() {
-        publicName();
-        assertThat(plan(Duration.ZERO).obtain()).hasSize(1);
+        deployWithPublicDomain();
+        assertThat(certificatePlanAfter(Duration.ZERO).obtain()).hasSize(1);
 
-        set(Map.of(Label.HTTPS_ACCEPTED.key(), DIRECTORY));
+        setSwarmLabels(Map.of(Label.HTTPS_ACCEPTED.key(), DIRECTORY));
 
-        assertThat(plan(Duration.ZERO).obtain()).isEmpty();
+        assertThat(certificatePlanAfter(Duration.ZERO).obtain()).isEmpty();
     }
 
     @Test
-    void aCertificateIsRenewedWhenItsAuthoritySaysAlsoByAnotherLeader() {
-        publicName();
-        Certificate first = issued();
+    void aCertificateIsRenewedAtTheCasSuggestedTimeEvenByANewLeader() {
+        deployWithPublicDomain();
+        Certificate first = issuedCertificate();
         store(first);
         cluster.changeLeader();
 
         assertThat(store(first)).as("by a former leader").isInstanceOf(Response.OutOfSequence.class);
         assertThat(orders().https().certificates())
                 .containsExactly(new NetworkOrders.ServedCertificate("shop.example.com", "pem"));
-        assertThat(plan(Duration.ofHours(5)).inquire()).isEmpty();
-        assertThat(plan(Duration.ofDays(3)).inquire()).hasSize(1);
-        assertThat(plan(Duration.ofDays(3)).obtain()).isEmpty();
-        assertThat(plan(Duration.ofDays(4)).obtain()).hasSize(1);
+        assertThat(certificatePlanAfter(Duration.ofHours(5)).inquire()).isEmpty();
+        assertThat(certificatePlanAfter(Duration.ofDays(3)).inquire()).hasSize(1);
+        assertThat(certificatePlanAfter(Duration.ofDays(3)).obtain()).isEmpty();
+        assertThat(certificatePlanAfter(Duration.ofDays(4)).obtain()).hasSize(1);
     }
 
     @Test
-    void withoutItsRouteACertificateLeavesTheNodesAndStaysInTheLogUntilItsEnd() {
-        Id<Service> shop = publicName();
-        store(issued());
+    void anUnusedCertificateIsRemovedFromNodesButStoredUntilItExpires() {
+        Id<Service> shop = deployWithPublicDomain();
+        store(issuedCertificate());
 
-        cluster.ask(new Command.RemoveService(shop));
+        cluster.submit(new Command.RemoveService(shop));
 
         assertThat(orders().https().certificates()).isEmpty();
-        assertThat(plan(Duration.ofDays(5)).forget()).isEmpty();
-        assertThat(plan(Duration.ofDays(6)).forget()).hasSize(1);
+        assertThat(certificatePlanAfter(Duration.ofDays(5)).forget()).isEmpty();
+        assertThat(certificatePlanAfter(Duration.ofDays(6)).forget()).hasSize(1);
     }
 
     @ParameterizedTest(name = "refused by the authority: {0}")
     @CsvSource({"false, 5 10 20 40 80 160 320 640 900 900", "true, 120 240 480 960 1920 3840 7680 15360 21600 21600"})
-    void eachFailureDoublesTheWait(boolean isCounted, String seconds) {
-        publicName();
+    void eachFailedCertificateOrderDoublesTheBackoff(boolean isCounted, String seconds) {
+        deployWithPublicDomain();
         Instant now = cluster.now;
         List<String> waits = new ArrayList<>();
         while (waits.size() < 10) {
             store(CertificatePlan.of(cluster.view, now)
                     .obtain()
                     .getFirst()
-                    .failed("no", isCounted, now, Optional.empty()));
+                    .recordFailure("no", isCounted, now, Optional.empty()));
             Instant next = CertificatePlan.of(cluster.view, now).askAgain().orElseThrow();
             waits.add(Long.toString(Duration.between(now, next).toSeconds()));
             now = next;
@@ -342,30 +342,30 @@ class RoutesTest {
     }
 
     @Test
-    void aCertificateFromAClockThatWasAheadIsMadeAgain() {
-        cluster.create(routed("web", "a.test:80"));
+    void aCertificateIssuedWhileTheClockWasAheadIsReissued() {
+        cluster.create(specWithRoutes("web", "a.test:80"));
         Instant made = cluster.now.plus(Duration.ofDays(100));
         var renewal = new Certificate.Renewal(Optional.of(made.plus(Duration.ofDays(60))), Optional.empty());
-        store(Certificate.requested("a.test")
-                .received(new Certificate.Issued(
+        store(Certificate.forHost("a.test")
+                .withIssued(new Certificate.Issued(
                         "swarm", "pem", "this swarm", made.plus(CertificatePlan.LOCAL_VALIDITY), renewal)));
 
-        assertThat(plan(Duration.ofDays(100)).obtain()).isEmpty();
-        assertThat(plan(Duration.ZERO).obtain()).hasSize(1);
+        assertThat(certificatePlanAfter(Duration.ofDays(100)).obtain()).isEmpty();
+        assertThat(certificatePlanAfter(Duration.ZERO).obtain()).hasSize(1);
     }
 
     @Test
     void aChangeOfAGuardNamesTheNodesThatLackIt() {
         String labels = ", \"Labels\": {\"io.panal.https\": \"a.test:80\", \"io.panal.https.allow\": \"192.0.2.7\"}";
-        Id<Service> web = cluster.create(routed("web", "a.test:80"));
+        Id<Service> web = cluster.create(specWithRoutes("web", "a.test:80"));
         FakeNode away = cluster.settle().nodes.get(new Id<Node>("node2"));
         away.isUp = false;
         cluster.advance(Duration.ofMinutes(1));
 
-        assertThat(cluster.update(web, FakeCluster.replicated("web", 2, "web:1", labels))
+        assertThat(cluster.update(web, FakeCluster.replicatedSpec("web", 2, "web:1", labels))
                         .toString())
                 .contains("the new guards do not reach %s now".formatted(away.description.hostname()));
-        assertThat(cluster.update(web, FakeCluster.replicated("web", 3, "web:1", labels)))
+        assertThat(cluster.update(web, FakeCluster.replicatedSpec("web", 3, "web:1", labels)))
                 .isInstanceOfSatisfying(
                         Response.Done.class, done -> assertThat(done.warnings()).isEmpty());
     }
@@ -378,21 +378,21 @@ class RoutesTest {
                 "Host(`a.test`) && PathPrefix(`/a`) && !Path(`/a/b`)"
             })
     void anOlderNodeGetsNoRouteThatItWouldRejectOrWiden(String rule) {
-        set(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true"));
-        ServiceSpec blog = FakeCluster.replicated("blog", 1, "blog", TRAEFIK);
-        ServiceSpec api = FakeCluster.replicated("api", 1, "api", TRAEFIK.replace("Host(`a.test`)", rule));
+        setSwarmLabels(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true"));
+        ServiceSpec blog = FakeCluster.replicatedSpec("blog", 1, "blog", TRAEFIK);
+        ServiceSpec api = FakeCluster.replicatedSpec("api", 1, "api", TRAEFIK.replace("Host(`a.test`)", rule));
         cluster.create(blog);
         cluster.create(api);
-        assertThat(served()).hasSize(2);
+        assertThat(routesWithBackendCounts()).hasSize(2);
         assertThat(RouteStatus.all(cluster.view))
                 .extracting(RouteStatus::problem)
                 .containsExactly("", "");
 
         View mixed = cluster.view.after(new Batch(cluster.now, List.of(MixedReleasesTest.node("old", "0.3.0"))));
 
-        assertThat(Routes.served(api, mixed).problem()).contains("0.3.1 on all nodes");
-        assertThat(Routes.served(blog, mixed).routes()).containsExactly(new Route("a.test", "", 80));
-        assertThat(Routes.closed(mixed))
+        assertThat(Routes.resolve(api, mixed).problem()).contains("0.3.1 on all nodes");
+        assertThat(Routes.resolve(blog, mixed).routes()).containsExactly(new Route("a.test", "", 80));
+        assertThat(Routes.blockedRoutes(mixed))
                 .noneMatch(route -> route.hasExtendedName() || !route.rules().isEmpty());
     }
 
@@ -406,16 +406,16 @@ class RoutesTest {
         "/, 1000, redirect@file, true"
     })
     void aGuardWithoutAHostThatComesFirstIsNotBypassed(String path, int priority, String middleware, boolean isServed) {
-        set(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true"));
-        cluster.create(FakeCluster.replicated("blog", 1, "blog", TRAEFIK.replace("`)", "`) && PathPrefix(`/admin`)")));
-        cluster.create(FakeCluster.replicated("gate", 1, "gate", """
+        setSwarmLabels(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true"));
+        cluster.create(FakeCluster.replicatedSpec("blog", 1, "blog", TRAEFIK.replace("`)", "`) && PathPrefix(`/admin`)")));
+        cluster.create(FakeCluster.replicatedSpec("gate", 1, "gate", """
                 , "Labels": {"traefik.enable": "true", "traefik.http.services.gate.loadbalancer.server.port": "80",
                  "traefik.http.routers.gate.rule": "PathPrefix(`%s`)", "traefik.http.routers.gate.priority": "%d",
                  "traefik.http.routers.gate.middlewares": "%s",
                  "traefik.http.middlewares.lan.ipallowlist.sourcerange": "10.9.0.0/16"}
                 """.formatted(path, priority, middleware)));
 
-        assertThat(served().stream().anyMatch(route -> route.startsWith("a.test")))
+        assertThat(routesWithBackendCounts().stream().anyMatch(route -> route.startsWith("a.test")))
                 .isEqualTo(isServed);
     }
 
@@ -424,21 +424,21 @@ class RoutesTest {
         var router = RouteClaim.Router.of(Map.of("rule", "Host(`a.test`)"), 80, false);
         var files = new TraefikFiles(
                 Map.of(), Map.of("x@file", router), Map.of(), Map.of(), Map.of(), "", false, Map.of("x@file", "web"));
-        cluster.ask(new Command.CreateSecret(
+        cluster.submit(new Command.CreateSecret(
                 new Id<>("files"),
                 Codec.JSON.bind(
                         Codec.JSON.tree(Map.of("Name", "files", "Data", files.secretData())),
                         Secret.SecretSpec.class)));
-        cluster.create(FakeCluster.replicated("web", 2, "web:1"));
-        assertThat(served()).isEmpty();
+        cluster.create(FakeCluster.replicatedSpec("web", 2, "web:1"));
+        assertThat(routesWithBackendCounts()).isEmpty();
 
-        set(Map.of(Label.HTTPS_TRAEFIK_FILES.key(), "files"));
+        setSwarmLabels(Map.of(Label.HTTPS_TRAEFIK_FILES.key(), "files"));
         cluster.advance(Duration.ofSeconds(20));
 
-        assertThat(served()).containsExactly("a.test 2");
-        assertThat(plan(Duration.ZERO).obtain()).hasSize(1);
-        assertThat(cluster.tryCreate(routed("other", "a.test:80")).toString()).contains("in use by service 'web'");
-        set(Map.of());
-        assertThat(served()).isEmpty();
+        assertThat(routesWithBackendCounts()).containsExactly("a.test 2");
+        assertThat(certificatePlanAfter(Duration.ZERO).obtain()).hasSize(1);
+        assertThat(cluster.tryCreate(specWithRoutes("other", "a.test:80")).toString()).contains("in use by service 'web'");
+        setSwarmLabels(Map.of());
+        assertThat(routesWithBackendCounts()).isEmpty();
     }
 }

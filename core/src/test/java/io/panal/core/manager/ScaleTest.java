@@ -17,14 +17,14 @@ import org.junit.jupiter.api.Test;
 
 class ScaleTest {
     @Test
-    void tenThousandTasksFindFiveHundredNodesInOneTurn() {
-        FakeCluster cluster = FakeCluster.of(499, new Manager(Limits.DEFAULT.batching(20_000)));
+    void tenThousandTasksAreScheduledOnFiveHundredNodesInOneTurn() {
+        FakeCluster cluster = FakeCluster.of(499, new Manager(Limits.DEFAULT.withBatchChanges(20_000)));
         int turns = cluster.log.size();
 
-        Id<Service> web = cluster.create(FakeCluster.replicated("web", 10_000, "web:1"));
+        Id<Service> web = cluster.create(FakeCluster.replicatedSpec("web", 10_000, "web:1"));
 
         assertThat(cluster.log).hasSize(turns + 1);
-        assertThat(cluster.live(web)).hasSize(10_000);
+        assertThat(cluster.liveTasks(web)).hasSize(10_000);
         assertThat(cluster.view.nodes().all())
                 .allMatch(node -> cluster.view.tasksOn(node.id()).size() == 20);
     }
@@ -32,11 +32,11 @@ class ScaleTest {
     @Test
     void oneMoreTaskLeavesTheOrdersOfTheNodesOtherTasksAsTheyAre() {
         FakeCluster cluster = FakeCluster.of(0);
-        cluster.create(FakeCluster.replicated("web", 5, "web:1"));
+        cluster.create(FakeCluster.replicatedSpec("web", 5, "web:1"));
         FakeNode node = cluster.settle().nodes.get(FakeCluster.MANAGER);
         List<Assignment> before = node.told.orElseThrow().tasks();
 
-        cluster.create(FakeCluster.replicated("other", 1, "other:1"));
+        cluster.create(FakeCluster.replicatedSpec("other", 1, "other:1"));
         cluster.settle();
 
         List<Assignment> after = node.told.orElseThrow().tasks();
@@ -48,12 +48,12 @@ class ScaleTest {
     void aNewLeaderOfAThousandNodesWaitsHalfAMinuteForThemAndLongerWhileTheyArrive() {
         FakeCluster cluster = FakeCluster.of(0);
         for (int i = 1; i < 1_000; i++) {
-            cluster.ask(new Command.AdmitNode(new Id<>("late" + i), Node.Role.WORKER, "192.168.0.2", Optional.empty()));
+            cluster.submit(new Command.AdmitNode(new Id<>("late" + i), Node.Role.WORKER, "192.168.0.2", Optional.empty()));
         }
         cluster.changeLeader();
 
         assertThat(cluster.advance(Duration.ofSeconds(25)).view.nodes().all()).noneMatch(Node::isDown);
-        cluster.open(new Id<>("late1"), "192.168.0.2", Map.of());
+        cluster.connectNode(new Id<>("late1"), "192.168.0.2", Map.of());
         assertThat(cluster.advance(Duration.ofSeconds(10)).view.nodes().all()).noneMatch(Node::isDown);
         assertThat(cluster.advance(Duration.ofSeconds(6)).view.nodes().all())
                 .filteredOn(Node::isDown)
@@ -61,9 +61,9 @@ class ScaleTest {
     }
 
     @Test
-    void theCheckOfAllServicesPausesBetweenItsParts() {
+    void thePeriodicSweepOfAllServicesPausesBetweenChunks() {
         FakeCluster cluster = FakeCluster.of(0);
-        cluster.create(FakeCluster.replicated("web", Limits.DEFAULT.sweepTasks() + 1, "web:1"));
+        cluster.create(FakeCluster.replicatedSpec("web", Limits.DEFAULT.sweepTasks() + 1, "web:1"));
         ServiceSweep sweep = new ServiceSweep(Limits.DEFAULT);
         Agenda agenda = new Agenda();
 

@@ -53,30 +53,30 @@ class ScalingTest {
         return Codec.JSON.read(json.replace('\'', '"').getBytes(UTF_8), ServiceSpec.class);
     }
 
-    private static ServiceSpec usual(String image) {
+    private static ServiceSpec defaultSpec(String image) {
         return spec(USUAL, image, "", "");
     }
 
     private void create() {
-        web = cluster.create(usual("web:1"));
+        web = cluster.create(defaultSpec("web:1"));
         cluster.settle();
     }
 
     /// All load is on the first node.
-    private void load(int amount, int seconds, String... silent) {
+    private void reportLoad(int amount, int seconds, String... silent) {
         for (Instant end = cluster.now.plusSeconds(seconds); cluster.now.isBefore(end); ) {
             for (FakeNode node : cluster.nodes.values()) {
                 Map<String, Integer> load =
                         amount > 0 && node.id.equals(cluster.nodes.firstKey()) ? Map.of(web.value(), amount) : Map.of();
                 if (!List.of(silent).contains(node.id.value())) {
-                    cluster.hear(new ManagerEvent.LoadReported(node.id, node.session, new LoadReport(load, load)));
+                    cluster.deliver(new ManagerEvent.LoadReported(node.id, node.session, new LoadReport(load, load)));
                 }
             }
             cluster.advance(Duration.ofMillis(1));
         }
     }
 
-    private long count() {
+    private long replicaCount() {
         return cluster.service(web).spec().replicas();
     }
 
@@ -110,7 +110,7 @@ class ScalingTest {
             a.b=c | 'Labels': {'io.panal.scale.max': '2'}, | "" | deploy.labels
             min=0 max=1 io.panal.https=a.test:80 | "" | 'EndpointSpec': {'Ports': [{'TargetPort': 80}]}, | cannot wake
             """)
-    void whatCannotWorkIsRefused(String labels, String container, String more, String reason) {
+    void anInvalidScalingConfigurationIsRejected(String labels, String container, String more, String reason) {
         assertThat(cluster.tryCreate(spec(labels, "web:1", container, more)))
                 .isInstanceOf(Response.Refused.class)
                 .asString()
@@ -118,22 +118,22 @@ class ScalingTest {
     }
 
     @Test
-    void theCountGoesUpQuicklyAndDownSlowlyAndEachStepIsAnEvent() {
+    void aServiceScalesUpQuicklyAndDownSlowlyAndEachStepIsAnEvent() {
         create();
-        load(46, 6);
-        assertThat(cluster.running(web)).hasSize(3);
-        load(5, 28);
-        assertThat(count()).isEqualTo(3);
-        load(5, 10);
-        assertThat(cluster.running(web)).hasSize(1);
-        load(0, 58);
-        assertThat(count()).isEqualTo(1);
-        load(0, 4);
+        reportLoad(46, 6);
+        assertThat(cluster.runningTasks(web)).hasSize(3);
+        reportLoad(5, 28);
+        assertThat(replicaCount()).isEqualTo(3);
+        reportLoad(5, 10);
+        assertThat(cluster.runningTasks(web)).hasSize(1);
+        reportLoad(0, 58);
+        assertThat(replicaCount()).isEqualTo(1);
+        reportLoad(0, 4);
         assertThat(cluster.view.tasksOf(web)).isEmpty();
         assertThat(problems()).isEmpty();
         assertThat(NeededImages.of(cluster.view)).contains(NeededImages.key("web:1"));
-        load(1, 1);
-        assertThat(cluster.running(web)).hasSize(1);
+        reportLoad(1, 1);
+        assertThat(cluster.runningTasks(web)).hasSize(1);
 
         List<String> reasons = new ArrayList<>();
         View view = View.EMPTY;
@@ -153,140 +153,140 @@ class ScalingTest {
     }
 
     @Test
-    void coresScaleAServiceWithoutARoute() {
+    void cpuUsageScalesAServiceWithoutARoute() {
         web = cluster.create(spec("min=2 max=9 cpu=0.7", "web:1", "", ""));
-        assertThat(count()).isEqualTo(2);
-        load(2100, 7);
-        assertThat(count()).isEqualTo(3);
-        load(0, 310);
-        assertThat(count()).isEqualTo(2);
+        assertThat(replicaCount()).isEqualTo(2);
+        reportLoad(2100, 7);
+        assertThat(replicaCount()).isEqualTo(3);
+        reportLoad(0, 310);
+        assertThat(replicaCount()).isEqualTo(2);
     }
 
     @Test
-    void aNewLeaderAndASilentNodeDoNotScaleDown() {
+    void aLeaderChangeAndMissingLoadReportsCauseNoScaleDown() {
         create();
-        load(100, 6);
-        load(1, 25);
+        reportLoad(100, 6);
+        reportLoad(1, 25);
         cluster.changeLeader();
-        load(1, 25);
-        assertThat(count()).isEqualTo(5);
-        load(0, 100, "node2");
-        assertThat(count()).isEqualTo(5);
-        load(0, 2);
-        assertThat(count()).isZero();
+        reportLoad(1, 25);
+        assertThat(replicaCount()).isEqualTo(5);
+        reportLoad(0, 100, "node2");
+        assertThat(replicaCount()).isEqualTo(5);
+        reportLoad(0, 2);
+        assertThat(replicaCount()).isZero();
     }
 
     @Test
     void aRunningUpdateScalesUpAndNotDown() {
         create();
-        load(60, 6);
+        reportLoad(60, 6);
         cluster.update(web, spec(USUAL, "web:2", "", "'UpdateConfig': {'Parallelism': 1, 'Delay': 300000000000},"));
-        load(0, 100);
-        assertThat(count()).isEqualTo(3);
-        load(100, 6);
-        assertThat(count()).isEqualTo(5);
+        reportLoad(0, 100);
+        assertThat(replicaCount()).isEqualTo(3);
+        reportLoad(100, 6);
+        assertThat(replicaCount()).isEqualTo(5);
     }
 
     @Test
-    void aStepDisturbsNeitherAnUpdateNorItsRollback() {
+    void aScalingStepDisturbsNeitherAnUpdateNorItsRollback() {
         create();
         long read = version();
-        load(60, 6);
-        assertThat(cluster.ask(new Command.UpdateService(web, read, usual("web:2"), false, "")))
+        reportLoad(60, 6);
+        assertThat(cluster.submit(new Command.UpdateService(web, read, defaultSpec("web:2"), false, "")))
                 .asString()
                 .contains("its count is 3 and not 1");
-        load(100, 30);
-        assertThat(cluster.ask(new Command.UpdateService(web, read, usual("web:3"), false, "")))
+        reportLoad(100, 30);
+        assertThat(cluster.submit(new Command.UpdateService(web, read, defaultSpec("web:3"), false, "")))
                 .isInstanceOf(Response.OutOfSequence.class);
-        assertThat(cluster.update(web, usual("web:2").withScaledCount(9)))
+        assertThat(cluster.update(web, defaultSpec("web:2").withScaledCount(9)))
                 .asString()
                 .contains("5 and not 9");
 
-        cluster.ask(new Command.UpdateService(web, version(), usual("web:2"), true, ""));
+        cluster.submit(new Command.UpdateService(web, version(), defaultSpec("web:2"), true, ""));
 
-        assertThat(cluster.service(web).spec()).isEqualTo(usual("web:1").withScaledCount(5));
+        assertThat(cluster.service(web).spec()).isEqualTo(defaultSpec("web:1").withScaledCount(5));
     }
 
     @ParameterizedTest
     @CsvSource({"60, 3", "0, 0"})
     void theStockClientLearnsThatZeroReplicasStopNeitherARunningNorASleepingService(int requests, int tasks) {
         create();
-        load(requests, 70);
-        var update = new Command.UpdateService(web, version(), usual("web:1").withScaledCount(0), false, "");
+        reportLoad(requests, 70);
+        var update = new Command.UpdateService(web, version(), defaultSpec("web:1").withScaledCount(0), false, "");
 
-        Response response = cluster.ask(update.withDeployment(new Deployment("run", List.of(), List.of(), false)));
+        Response response = cluster.submit(update.withDeployment(new Deployment("run", List.of(), List.of(), false)));
 
         assertThat(response).asString().contains("does not stop it: `docker service scale web=0`");
-        assertThat(count()).isEqualTo(tasks);
+        assertThat(replicaCount()).isEqualTo(tasks);
     }
 
     @Test
     void aLoadBeyondTheMaximumIsAProblemWhileItLasts() {
         create();
-        load(300, 15);
+        reportLoad(300, 15);
         assertThat(problems()).isEmpty();
-        load(300, 12);
+        reportLoad(300, 12);
         assertThat(problems()).singleElement().asString().contains("its maximum of 10", "io.panal.scale.max=15 web");
-        load(100, 27);
+        reportLoad(100, 27);
         assertThat(problems()).isEmpty();
     }
 
     @Test
-    void aServiceThatFindsNoRoomIsAProblemAndDoesNotSleep() {
+    void anUnschedulableServiceIsAProblemAndIsNotScaledToZero() {
         cluster.nodes.keySet().forEach(node -> cluster.updateNode(node, Node.Availability.PAUSE));
         create();
-        load(0, 100);
+        reportLoad(0, 100);
         assertThat(problems()).singleElement().asString().contains("is not placed");
     }
 
     @Test
-    void aSleepingServiceIsStillItsVolumesWriter() {
+    void aServiceScaledToZeroIsStillItsVolumesWriter() {
         String mount = "'Mounts': [{'Type': 'volume', 'Source': 'db', 'Target': '/d'}],";
         var by = new Deployment("", List.of(), List.of(), false);
         web = cluster.create(spec(ROUTE + "min=0 max=1 idle=5s", "web:1", mount, ""));
-        load(0, 10);
-        assertThat(count()).isZero();
+        reportLoad(0, 10);
+        assertThat(replicaCount()).isZero();
         ServiceSpec other = Codec.JSON.bind(
                 ((ObjectNode) Codec.JSON.tree(spec("a.b=c", "db:1", mount, ""))).put("Name", "other"),
                 ServiceSpec.class);
 
-        assertThat(cluster.ask(new Command.CreateService(new Id<>("other"), other, "").withDeployment(by)))
+        assertThat(cluster.submit(new Command.CreateService(new Id<>("other"), other, "").withDeployment(by)))
                 .asString()
                 .contains("has a writer, service web");
     }
 
     @ParameterizedTest
     @CsvSource({"web:2, web:2, COMPLETED", "bad, web:1, ROLLBACK_COMPLETED"})
-    void anUpdateOfASleepingServiceIsTried(String image, String kept, Service.UpdateState end) {
+    void anUpdateOfAServiceScaledToZeroIsTestedWithATask(String image, String kept, Service.UpdateState end) {
         create();
-        load(0, 70);
-        assertThat(count()).isZero();
+        reportLoad(0, 70);
+        assertThat(replicaCount()).isZero();
         cluster.update(web, spec(USUAL, image, "", "'UpdateConfig': {'FailureAction': 'rollback'},"));
-        load(0, 100);
+        reportLoad(0, 100);
         assertThat(cluster.service(web).updateStatus().orElseThrow().state()).isEqualTo(end);
         assertThat(cluster.service(web).spec().taskTemplate())
-                .isEqualTo(usual(kept).taskTemplate());
-        assertThat(count()).isZero();
+                .isEqualTo(defaultSpec(kept).taskTemplate());
+        assertThat(replicaCount()).isZero();
     }
 
     @Test
-    void aSleepingServiceWakesAlthoughALaterRunOfItsJobHasFailed() {
+    void aServiceScalesUpFromZeroAlthoughALaterRunOfItsJobHasFailed() {
         Id<Service> job = cluster.create(migration("done:1"));
         String labels =
                 USUAL + " io.panal.depends-on={\\'job\\':{\\'condition\\':\\'service_completed_successfully\\'}}";
         web = cluster.create(spec(labels, "web:1", "", ""));
-        load(0, 70);
+        reportLoad(0, 70);
         assertThat(cluster.view.tasksOf(web)).isEmpty();
         cluster.update(job, migration("bad:1"));
-        load(0, 5);
+        reportLoad(0, 5);
 
-        load(1, 3);
-        assertThat(cluster.running(web)).hasSize(1);
+        reportLoad(1, 3);
+        assertThat(cluster.runningTasks(web)).hasSize(1);
 
-        load(0, 70);
+        reportLoad(0, 70);
         cluster.update(web, spec(labels, "web:2", "", ""));
-        load(1, 3);
-        assertThat(cluster.running(web)).as("a new version still waits").isEmpty();
+        reportLoad(1, 3);
+        assertThat(cluster.runningTasks(web)).as("a new version still waits").isEmpty();
     }
 
     private static ServiceSpec migration(String image) {

@@ -41,19 +41,19 @@ class SchedulesTest {
         return Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), ServiceSpec.class);
     }
 
-    private long runsOf(Id<Service> job) {
+    private long startedRunCount(Id<Service> job) {
         return cluster.service(job).jobStatus().orElseThrow().jobIteration();
     }
 
-    private long livingRunsOf(Id<Service> job) {
-        return cluster.live(job).stream()
+    private long activeRunCount(Id<Service> job) {
+        return cluster.liveTasks(job).stream()
                 .map(task -> task.origin().jobIteration())
                 .distinct()
                 .count();
     }
 
     @Test
-    void aJobRunsAtItsTimesAndItsLastRunsAreItsHistory() {
+    void aJobRunsOnScheduleAndKeepsItsLastRunsAsHistory() {
         Id<Service> job = cluster.create(job("done:1", "{\"cron\":\"*/10 * * * *\"}"));
         cluster.advance(Duration.ofMinutes(9));
         assertThat(cluster.view.tasksOf(job)).isEmpty();
@@ -65,7 +65,7 @@ class SchedulesTest {
         cluster.changeLeader();
         cluster.advance(Duration.ofMinutes(70));
 
-        assertThat(runsOf(job)).isEqualTo(8);
+        assertThat(startedRunCount(job)).isEqualTo(8);
         assertThat(cluster.view.tasksOf(job))
                 .extracting(task -> task.origin().jobIteration())
                 .containsExactlyInAnyOrder(4L, 5L, 6L, 7L, 8L);
@@ -73,7 +73,7 @@ class SchedulesTest {
 
     @Test
     void anOldRunThatIsDeletedInSeveralBatchesDoesNotRunAgain() {
-        FakeCluster small = FakeCluster.of(0, new Manager(Limits.DEFAULT.batching(3)));
+        FakeCluster small = FakeCluster.of(0, new Manager(Limits.DEFAULT.withBatchChanges(3)));
         Id<Service> job = small.create(job(
                 "done:1",
                 "{\"cron\":\"* * * * *\",\"overlap\":\"allow\"}",
@@ -103,25 +103,25 @@ class SchedulesTest {
 
     @ParameterizedTest(name = "{0}: {1} runs begun, {2} going on")
     @CsvSource({"allow, 5, 5", "forbid, 1, 1", "replace, 5, 1"})
-    void aJobThatRunsLongerThanItsPeriodDoesWhatItWasToldTo(String overlap, int begun, int live) {
+    void aJobThatRunsLongerThanItsPeriodFollowsItsOverlapPolicy(String overlap, int begun, int live) {
         Id<Service> job =
                 cluster.create(job("web:1", "{\"cron\":\"* * * * *\",\"overlap\":\"%s\"}".formatted(overlap)));
         cluster.advance(Duration.ofSeconds(310));
-        assertThat(runsOf(job)).isEqualTo(begun);
-        assertThat(livingRunsOf(job)).isEqualTo(live);
-        assertThat(cluster.running(job)).hasSize(live);
+        assertThat(startedRunCount(job)).isEqualTo(begun);
+        assertThat(activeRunCount(job)).isEqualTo(live);
+        assertThat(cluster.runningTasks(job)).hasSize(live);
     }
 
     @Test
     void aJobThatNeverEndsDoesNotFillTheCluster() {
         Id<Service> job = cluster.create(job("web:1", "{\"cron\":\"* * * * *\",\"overlap\":\"allow\"}"));
         cluster.advance(Duration.ofMinutes(14));
-        assertThat(livingRunsOf(job)).isEqualTo(10);
+        assertThat(activeRunCount(job)).isEqualTo(10);
     }
 
     @ParameterizedTest(name = "missed {0}: {1} runs")
     @CsvSource({"run-once, 2", "skip, 1"})
-    void runsThatAreMissedWhileNobodyLeadsTakePlaceOnceOrNotAtAll(String missed, int runs) {
+    void runsMissedWithoutALeaderAreCaughtUpOnceOrSkipped(String missed, int runs) {
         Id<Service> job = cluster.create(job("done:1", "{\"cron\":\"0 * * * *\",\"missed\":\"%s\"}".formatted(missed)));
         cluster.advance(Duration.ofMinutes(61));
 
@@ -129,9 +129,9 @@ class SchedulesTest {
         cluster.changeLeader();
         cluster.advance(Duration.ofMinutes(1));
 
-        assertThat(runsOf(job)).isEqualTo(runs);
+        assertThat(startedRunCount(job)).isEqualTo(runs);
         cluster.advance(Duration.ofMinutes(40));
-        assertThat(runsOf(job)).isEqualTo(runs + 1);
+        assertThat(startedRunCount(job)).isEqualTo(runs + 1);
     }
 
     /// The job runs at one o'clock. The clock is set twenty minutes before or after that.
@@ -142,14 +142,14 @@ class SchedulesTest {
         "80, -300, 1, 2", // back by more than a correction: the new time counts
         "40, -20, 0, 1"
     })
-    void aClockThatIsSetOverARunNeitherSkipsNorDoublesIt(int at, int by, int runs, int later) {
+    void aClockJumpAcrossARunNeitherSkipsNorRepeatsIt(int at, int by, int runs, int later) {
         Id<Service> job = cluster.create(job("done:1", "{\"cron\":\"0 * * * *\"}"));
         cluster.advance(Duration.ofMinutes(at));
-        cluster.setClock(Duration.ofMinutes(by));
+        cluster.jumpClock(Duration.ofMinutes(by));
         cluster.advance(Duration.ofMinutes(1));
-        assertThat(runsOf(job)).isEqualTo(runs);
+        assertThat(startedRunCount(job)).isEqualTo(runs);
         cluster.advance(Duration.ofMinutes(60));
-        assertThat(runsOf(job)).isEqualTo(later);
+        assertThat(startedRunCount(job)).isEqualTo(later);
     }
 
     @Test
@@ -157,14 +157,14 @@ class SchedulesTest {
         Id<Service> job = cluster.create(job("done:1", "{\"cron\":\"0 * * * *\"}"));
         cluster.update(job, job("done:2", "{\"cron\":\"30 * * * *\"}"));
         cluster.advance(Duration.ofMinutes(1));
-        assertThat(runsOf(job)).isZero();
+        assertThat(startedRunCount(job)).isZero();
 
         cluster.update(job, job("done:2", "{\"cron\":\"30 * * * *\"}", JOB, 1));
         cluster.advance(Duration.ofMinutes(1));
         assertThat(cluster.view.tasksOf(job)).singleElement().matches(Task::isEnded);
 
         cluster.advance(Duration.ofMinutes(30));
-        assertThat(runsOf(job)).isEqualTo(2);
+        assertThat(startedRunCount(job)).isEqualTo(2);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -173,7 +173,7 @@ class SchedulesTest {
             {"cron":"@daily"}     | {"Replicated": {}} | only jobs can have a schedule
             @daily                | {"GlobalJob": {}}  | label io.panal.schedule: write a JSON object
             """)
-    void aScheduleThatCannotBeKeptIsRefused(String schedule, String mode, String reason) {
+    void anInvalidScheduleIsRejected(String schedule, String mode, String reason) {
         Response response = cluster.tryCreate(job("done:1", schedule, mode, 0));
         assertThat(response)
                 .isInstanceOfSatisfying(
@@ -181,7 +181,7 @@ class SchedulesTest {
                         refused -> assertThat(refused.why()).contains(reason));
         Id<Service> job = cluster.create(job("done:1", "{\"cron\":\"@daily\"}"));
         long version = cluster.service(job).meta().version().index();
-        assertThat(cluster.ask(new Command.UpdateService(job, version, job("done:1", "@", JOB, 0), false, "")))
+        assertThat(cluster.submit(new Command.UpdateService(job, version, job("done:1", "@", JOB, 0), false, "")))
                 .isInstanceOf(Response.Refused.class);
     }
 
@@ -197,21 +197,21 @@ class SchedulesTest {
         assertThat(cluster.view.tasksOf(job)).hasSize(1);
 
         cluster.advance(Duration.ofMinutes(30));
-        assertThat(runsOf(job)).isEqualTo(2);
+        assertThat(startedRunCount(job)).isEqualTo(2);
         assertThat(cluster.view.tasksOf(job)).hasSize(4);
     }
 
     @Test
-    void aTimeZoneThatOnlyTheFormerLeaderKnewDoesNotStopTheNext() {
+    void aStoredTimeZoneUnknownToANewLeaderDoesNotStopIt() {
         Id<Service> job = cluster.create(job("done:1", "{\"cron\":\"* * * * *\"}"));
         Service known = cluster.service(job);
         ServiceSpec newer = job("done:1", "{\"cron\":\"* * * * *\",\"time_zone\":\"Europe/Newtown\"}");
         cluster.view = cluster.view.after(
-                new Batch(cluster.now, List.of(new Change.Put(known.respecified(newer, known.revision())))));
+                new Batch(cluster.now, List.of(new Change.Put(known.withUpdatedSpec(newer, known.revision())))));
 
         cluster.changeLeader();
         cluster.advance(Duration.ofMinutes(2));
 
-        assertThat(runsOf(job)).isZero();
+        assertThat(startedRunCount(job)).isZero();
     }
 }

@@ -9,14 +9,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SubnetTest {
     @Test
-    void whatIsBehindThePrefixLengthIsCutOff() {
+    void hostBitsAreCleared() {
         assertThat(Subnet.parse("10.0.1.77/24"))
                 .hasValueSatisfying(subnet -> assertThat(subnet).hasToString("10.0.1.0/24"));
         assertThat(Subnet.parse("255.255.255.255"))
                 .hasValueSatisfying(subnet -> assertThat(subnet).hasToString("255.255.255.255/32"));
         assertThat(Subnet.parse("0.0.0.0/0"))
                 .hasValueSatisfying(subnet -> assertThat(subnet).hasToString("0.0.0.0/0"));
-        assertThat(Subnet.address("10.0.1.77/24")).contains(0x0A00014DL);
+        assertThat(Subnet.parseAddress("10.0.1.77/24")).contains(0x0A00014DL);
     }
 
     @ParameterizedTest
@@ -40,7 +40,7 @@ class SubnetTest {
                 "10.0.0.1/2/3",
                 "10/8"
             })
-    void whatIsNoSubnetIsNone(String text) {
+    void anInvalidSubnetParsesAsEmpty(String text) {
         assertThat(Subnet.parse(text)).isEmpty();
     }
 }

@@ -1,6 +1,6 @@
 package io.panal.core.manager;
 
-import static io.panal.core.manager.FakeCluster.replicated;
+import static io.panal.core.manager.FakeCluster.replicatedSpec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.api.ClusterEvent;
@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Test;
 class TaskEventsTest {
     /// A client that receives all events knows all tasks and their states.
     @Test
-    void eventsOfTasksTellAllThatHappensToThem() {
+    void taskEventsSufficeToRebuildAllTaskStates() {
         FakeCluster cluster = FakeCluster.of(2);
-        cluster.create(replicated("web", 3, "web:1", ""));
-        Id<Service> gone = cluster.create(replicated("gone", 2, "web:1", ""));
+        cluster.create(replicatedSpec("web", 3, "web:1", ""));
+        Id<Service> gone = cluster.create(replicatedSpec("gone", 2, "web:1", ""));
         cluster.settle();
-        cluster.ask(new Command.RemoveService(gone));
+        cluster.submit(new Command.RemoveService(gone));
         cluster.settle();
 
         View view = View.EMPTY;

@@ -44,21 +44,21 @@ final class TenantCluster {
 
     Response send(String user, Command command) {
         if (user.equals(ADMIN)) {
-            return cluster.ask(command);
+            return cluster.submit(command);
         }
         Command signed = command instanceof Command.CreateService create
                 ? create.withDeployment(create.deployment().orElseThrow().withAuthor(new Deployment.Author(user, true)))
                 : command;
-        return cluster.ask(new Command.OfUser(user(user).id(), signed));
+        return cluster.submit(new Command.OfUser(user(user).id(), signed));
     }
 
-    Response.Done accept(String user, Command command) {
+    Response.Done assertAccepted(String user, Command command) {
         Response response = send(user, command);
         assertThat(response).isInstanceOf(Response.Done.class);
         return (Response.Done) response;
     }
 
-    void deny(String user, Command command, String reason) {
+    void assertDenied(String user, Command command, String reason) {
         assertThat(send(user, command))
                 .isInstanceOfSatisfying(
                         Response.Denied.class,
@@ -75,7 +75,7 @@ final class TenantCluster {
                 .userNamed(name)
                 .map(user -> "update?version=" + user.meta().version().index())
                 .orElse("create");
-        return accept(
+        return assertAccepted(
                 ADMIN,
                 command(
                         "POST /panal/users/%s/%s".formatted(name, action),
@@ -85,38 +85,38 @@ final class TenantCluster {
 
     /// @param name the stack, a slash and the full name
     /// @param labels more labels, each after a comma
-    static String named(String name, String labels) {
+    static String nameAndLabelsJson(String name, String labels) {
         String[] parts = name.split("/", 2);
         return "'Name':'%s','Labels':{'%s':'%s'%s}".formatted(parts[1], Deployment.STACK, parts[0], labels);
     }
 
     /// @param container more members of the container's spec, each after a comma
     static String spec(String name, String labels, String container) {
-        return "{%s,'TaskTemplate':{'ContainerSpec':{'Image':'web'%s}}}".formatted(named(name, labels), container);
+        return "{%s,'TaskTemplate':{'ContainerSpec':{'Image':'web'%s}}}".formatted(nameAndLabelsJson(name, labels), container);
     }
 
-    static String reference(String kind, String id, String name) {
+    static String fileReferenceJson(String kind, String id, String name) {
         return ",'%1$ss':[{'%1$sID':'%2$s','%1$sName':'%3$s','File':{'Name':'a','UID':'0','GID':'0','Mode':292}}]"
                 .formatted(kind, id, name);
     }
 
     /// Returns the creation of a service as a new release.
-    Command creation(String spec) {
+    Command createCommand(String spec) {
         return command("POST /services/create?deployment=run" + ++ids, spec);
     }
 
-    Command update(String name, String query, String spec) {
+    Command updateCommand(String name, String query, String spec) {
         long version =
                 cluster.view.serviceNamed(name).orElseThrow().meta().version().index();
         return command(
                 "POST /services/%s/update?deployment=run%d&version=%d%s".formatted(name, ++ids, version, query), spec);
     }
 
-    Command removal(String path) {
+    Command removeCommand(String path) {
         return command("DELETE " + path, "");
     }
 
-    Command returnToFirstRelease(String stack) {
-        return new Command.RollBackStack(stack, 1, Deployment.unlisted("run" + ++ids));
+    Command rollbackToFirstRelease(String stack) {
+        return new Command.RollBackStack(stack, 1, Deployment.ofId("run" + ++ids));
     }
 }

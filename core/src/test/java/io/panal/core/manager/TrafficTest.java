@@ -43,10 +43,10 @@ class TrafficTest {
     private void report(Id<Node> node, List<TrafficReport.OfRoute> routes, List<TrafficReport.OfTask> tasks) {
         var report = new LoadReport(
                 Map.of(), Map.of(), List.of(), Optional.empty(), Optional.of(new TrafficReport(routes, tasks)));
-        cluster.hear(new ManagerEvent.LoadReported(node, cluster.nodes.get(node).session, report));
+        cluster.deliver(new ManagerEvent.LoadReported(node, cluster.nodes.get(node).session, report));
     }
 
-    private void during(int seconds, int period, Runnable each) {
+    private void repeatDuring(int seconds, int period, Runnable each) {
         for (Instant end = cluster.now.plusSeconds(seconds); cluster.now.isBefore(end); ) {
             each.run();
             for (Instant next = cluster.now.plusSeconds(period); cluster.now.isBefore(next); ) {
@@ -55,7 +55,7 @@ class TrafficTest {
         }
     }
 
-    private void requests(RequestCounts counts) {
+    private void reportRouteTraffic(RequestCounts counts) {
         Id<Node> node =
                 List.copyOf(cluster.nodes.keySet()).get((int) (cluster.now.getEpochSecond() % cluster.nodes.size()));
         report(
@@ -67,11 +67,11 @@ class TrafficTest {
     }
 
     /// Each task gets ten requests.
-    private void responses(Id<Node> node, int oldErrors, int newErrors) {
+    private void reportTaskTraffic(Id<Node> node, int oldErrors, int newErrors) {
         report(
                 node,
                 List.of(),
-                cluster.running(web).stream()
+                cluster.runningTasks(web).stream()
                         .map(task -> new TrafficReport.OfTask(
                                 task.id(), new RequestCounts(10, isOld(task) ? oldErrors : newErrors, 0, 0, 0)))
                         .toList());
@@ -89,7 +89,7 @@ class TrafficTest {
                 .toList();
     }
 
-    private Service.UpdateState state() {
+    private Service.UpdateState updateState() {
         return cluster.service(web).updateStatus().orElseThrow().state();
     }
 
@@ -106,34 +106,34 @@ class TrafficTest {
             impatient clients   | 120 | 5  | 40  | 0   | 8 | 0 | []
             long polls          | 120 | 5  | 4   | 0   | 3 | 1 | []
             """)
-    void aLastingShareIsAProblemUntilRequestsSucceedAndWritesNothing(ArgumentsAccessor row) {
+    void aSustainedErrorRateIsAProblemUntilRequestsSucceedAndWritesNoLogEntry(ArgumentsAccessor row) {
         int entries = cluster.advance(Duration.ofMinutes(1)).log.size();
         var counts = new RequestCounts(row.getLong(3), row.getLong(4), row.getLong(5), row.getLong(6), 0);
 
-        during(row.getInteger(1), row.getInteger(2), () -> requests(counts));
+        repeatDuring(row.getInteger(1), row.getInteger(2), () -> reportRouteTraffic(counts));
         assertThat(problems().stream().map(Problem::severity).toList()).hasToString(row.getString(7));
 
-        during(35, 1, () -> requests(new RequestCounts(1, 0, 0, 0, 0)));
+        repeatDuring(35, 1, () -> reportRouteTraffic(new RequestCounts(1, 0, 0, 0, 0)));
         assertThat(problems()).isEmpty();
         assertThat(cluster.log).hasSize(entries);
     }
 
     @Test
-    void aFailureFollowsAnOutageAndEndsWithIt() {
+    void aRouteFailureIsAttributedToAnOutageAndEndsWithIt() {
         cluster.nodes.keySet().forEach(node -> cluster.updateNode(node, Node.Availability.DRAIN));
-        during(50, 1, () -> requests(new RequestCounts(1, 1, 0, 0, 0)));
+        repeatDuring(50, 1, () -> reportRouteTraffic(new RequestCounts(1, 1, 0, 0, 0)));
         assertThat(problems()).map(Problem::follows).containsExactly(web.value());
 
         cluster.updateNode(FakeCluster.MANAGER, Node.Availability.ACTIVE);
         cluster.advance(Duration.ofSeconds(12));
-        during(10, 1, () -> requests(new RequestCounts(1, 1, 0, 0, 0)));
+        repeatDuring(10, 1, () -> reportRouteTraffic(new RequestCounts(1, 1, 0, 0, 0)));
         assertThat(problems()).isEmpty();
     }
 
     @Test
     void aStoppedServiceIsNoProblem() {
         cluster.update(web, spec("old", 0, "", "pause"));
-        during(50, 1, () -> requests(new RequestCounts(1, 1, 0, 0, 0)));
+        repeatDuring(50, 1, () -> reportRouteTraffic(new RequestCounts(1, 1, 0, 0, 0)));
         assertThat(problems()).isEmpty();
     }
 
@@ -148,16 +148,16 @@ class TrafficTest {
             1 | 10% | rollback | 3  | 5  | COMPLETED          | 0
             1 | 10% | rollback | 10 | 10 | COMPLETED          | 0
             """)
-    void anUpdateFailsIfItsTasksAreFarWorse(ArgumentsAccessor row) {
-        Runnable clients = () -> responses(FakeCluster.MANAGER, row.getInteger(3), row.getInteger(4));
+    void anUpdateFailsIfItsTasksHaveAMuchHigherErrorRate(ArgumentsAccessor row) {
+        Runnable clients = () -> reportTaskTraffic(FakeCluster.MANAGER, row.getInteger(3), row.getInteger(4));
         cluster.update(web, spec("old", row.getInteger(0), "", "pause"));
-        during(20, 5, clients);
+        repeatDuring(20, 5, clients);
 
         cluster.update(web, spec("new", row.getInteger(0), row.getString(1), row.getString(2)));
-        during(120, 5, clients);
+        repeatDuring(120, 5, clients);
 
-        assertThat(state().name()).isEqualTo(row.getString(5));
-        assertThat(cluster.running(web)).filteredOn(this::isOld).hasSize(row.getInteger(6));
+        assertThat(updateState().name()).isEqualTo(row.getString(5));
+        assertThat(cluster.runningTasks(web)).filteredOn(this::isOld).hasSize(row.getInteger(6));
     }
 
     @Test
@@ -165,11 +165,11 @@ class TrafficTest {
         cluster.updateNode(cluster.nodes.lastKey(), Node.Availability.DRAIN);
         cluster.settle().update(web, spec("new", 1, "10%", "rollback"));
 
-        during(60, 5, () -> {
-            responses(cluster.nodes.lastKey(), 0, 10);
-            responses(FakeCluster.MANAGER, 0, 0);
+        repeatDuring(60, 5, () -> {
+            reportTaskTraffic(cluster.nodes.lastKey(), 0, 10);
+            reportTaskTraffic(FakeCluster.MANAGER, 0, 0);
         });
 
-        assertThat(state()).isEqualTo(Service.UpdateState.COMPLETED);
+        assertThat(updateState()).isEqualTo(Service.UpdateState.COMPLETED);
     }
 }

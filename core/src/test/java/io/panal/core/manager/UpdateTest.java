@@ -1,6 +1,6 @@
 package io.panal.core.manager;
 
-import static io.panal.core.manager.FakeCluster.replicated;
+import static io.panal.core.manager.FakeCluster.replicatedSpec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.manager.control.Command;
@@ -22,29 +22,29 @@ class UpdateTest {
     @Test
     void anUpdateReplacesOneTaskAfterTheOther() {
         FakeCluster cluster = FakeCluster.of(1);
-        Id<Service> web = cluster.create(replicated("web", 3, "web:1"));
+        Id<Service> web = cluster.create(replicatedSpec("web", 3, "web:1"));
         cluster.settle();
 
-        cluster.update(web, replicated("web", 3, "web:2"));
+        cluster.update(web, replicatedSpec("web", 3, "web:2"));
         cluster.settle();
         assertThat(cluster.service(web).updateStatus().orElseThrow().message()).isEqualTo("update in progress");
         cluster.advance(Duration.ofSeconds(6));
 
-        assertThat(cluster.running(web))
+        assertThat(cluster.runningTasks(web))
                 .hasSize(3)
                 .allMatch(task -> FakeCluster.image(task, cluster.view).equals("web:2"));
         assertThat(cluster.service(web).updateStatus().orElseThrow().message()).isEqualTo("update completed");
     }
 
     @Test
-    void anUpdateKeepsItsPaceThoughNoHistoryIsKept() {
+    void anUpdateKeepsItsParallelismWithoutTaskHistory() {
         FakeCluster cluster = FakeCluster.of(1);
         cluster.keepNoTaskHistory();
-        Id<Service> web = cluster.create(replicated("web", 4, "web:1"));
+        Id<Service> web = cluster.create(replicatedSpec("web", 4, "web:1"));
         cluster.settle();
-        cluster.check = view -> assertThat(cluster.running(web)).hasSizeGreaterThanOrEqualTo(3);
+        cluster.check = view -> assertThat(cluster.runningTasks(web)).hasSizeGreaterThanOrEqualTo(3);
 
-        cluster.update(web, replicated("web", 4, "web:2"));
+        cluster.update(web, replicatedSpec("web", 4, "web:2"));
         cluster.advance(Duration.ofSeconds(8));
 
         assertThat(cluster.service(web).updateStatus().orElseThrow().message()).isEqualTo("update completed");
@@ -54,13 +54,13 @@ class UpdateTest {
     @Test
     void aFailingUpdatePauses() {
         FakeCluster cluster = FakeCluster.of(1);
-        Id<Service> web = cluster.create(replicated("web", 3, "web:1"));
+        Id<Service> web = cluster.create(replicatedSpec("web", 3, "web:1"));
         cluster.settle();
 
-        cluster.update(web, replicated("web", 3, "bad:2"));
+        cluster.update(web, replicatedSpec("web", 3, "bad:2"));
         cluster.advance(Duration.ofSeconds(20));
 
-        assertThat(cluster.running(web))
+        assertThat(cluster.runningTasks(web))
                 .isNotEmpty()
                 .allMatch(task -> FakeCluster.image(task, cluster.view).equals("web:1"));
         assertThat(cluster.service(web).updateStatus().orElseThrow().message())
@@ -68,26 +68,26 @@ class UpdateTest {
     }
 
     @Test
-    void aFailingUpdateGoesBackWhenAskedTo() {
+    void aFailingUpdateRollsBackIfConfigured() {
         FakeCluster cluster = FakeCluster.of(1);
-        Id<Service> web = cluster.create(replicated("web", 3, "web:1"));
+        Id<Service> web = cluster.create(replicatedSpec("web", 3, "web:1"));
         cluster.settle();
 
         cluster.update(
                 web,
-                replicated(
+                replicatedSpec(
                         "web",
                         3,
                         "bad:2",
                         ", \"UpdateConfig\": {\"Parallelism\": 1, \"FailureAction\": \"rollback\"}"));
         cluster.advance(Duration.ofSeconds(30));
 
-        assertThat(cluster.running(web))
+        assertThat(cluster.runningTasks(web))
                 .hasSize(3)
                 .allMatch(task -> FakeCluster.image(task, cluster.view).equals("web:1"));
         assertThat(cluster.service(web).updateStatus().orElseThrow().message()).isEqualTo("rollback completed");
-        assertThat(cluster.ask(new Command.UpdateService(
-                        web, cluster.service(web).meta().version().index(), replicated("web", 3, "web:1"), true, "")))
+        assertThat(cluster.submit(new Command.UpdateService(
+                        web, cluster.service(web).meta().version().index(), replicatedSpec("web", 3, "web:1"), true, "")))
                 .isEqualTo(new Response.Refused(
                         "rpc error: code = FailedPrecondition desc = service service1 does not have a previous spec"));
     }
@@ -96,29 +96,29 @@ class UpdateTest {
     void inStartFirstOrderTheOldTaskRunsUntilTheNewOneDoes() {
         FakeCluster cluster = FakeCluster.of(1);
         String startFirst = ", \"UpdateConfig\": {\"Parallelism\": 1, \"Order\": \"start-first\"}";
-        Id<Service> web = cluster.create(replicated("web", 2, "web:1", startFirst));
+        Id<Service> web = cluster.create(replicatedSpec("web", 2, "web:1", startFirst));
         cluster.settle();
-        cluster.check = view -> assertThat(cluster.running(web)).hasSizeBetween(2, 3);
+        cluster.check = view -> assertThat(cluster.runningTasks(web)).hasSizeBetween(2, 3);
 
-        cluster.update(web, replicated("web", 2, "web:2", startFirst));
+        cluster.update(web, replicatedSpec("web", 2, "web:2", startFirst));
         cluster.advance(Duration.ofSeconds(7));
 
-        assertThat(cluster.running(web))
+        assertThat(cluster.runningTasks(web))
                 .hasSize(2)
                 .allMatch(task -> FakeCluster.image(task, cluster.view).equals("web:2"));
         assertThat(cluster.service(web).updateStatus().orElseThrow().message()).isEqualTo("update completed");
     }
 
     @Test
-    void ofTwoUpdatesOfOneVersionOneIsMade() {
+    void onlyOneOfTwoUpdatesOfTheSameVersionSucceeds() {
         FakeCluster cluster = FakeCluster.of(0);
-        Id<Service> web = cluster.create(replicated("web", 1, "web:1"));
+        Id<Service> web = cluster.create(replicatedSpec("web", 1, "web:1"));
         cluster.settle();
         long version = cluster.service(web).meta().version().index();
 
-        Response first = cluster.ask(new Command.UpdateService(web, version, replicated("web", 2, "web:1"), false, ""));
+        Response first = cluster.submit(new Command.UpdateService(web, version, replicatedSpec("web", 2, "web:1"), false, ""));
         Response second =
-                cluster.ask(new Command.UpdateService(web, version, replicated("web", 3, "web:1"), false, ""));
+                cluster.submit(new Command.UpdateService(web, version, replicatedSpec("web", 3, "web:1"), false, ""));
 
         assertThat(first).isInstanceOf(Response.Done.class);
         assertThat(second)
@@ -128,25 +128,25 @@ class UpdateTest {
     @Test
     void rollingBackSwapsTheTwoSpecs() {
         FakeCluster cluster = FakeCluster.of(0);
-        Id<Service> web = cluster.create(replicated("web", 2, "web:1"));
+        Id<Service> web = cluster.create(replicatedSpec("web", 2, "web:1"));
         cluster.settle();
-        cluster.update(web, replicated("web", 2, "web:2"));
+        cluster.update(web, replicatedSpec("web", 2, "web:2"));
         cluster.advance(Duration.ofSeconds(7));
 
         long version = cluster.service(web).meta().version().index();
-        cluster.ask(new Command.UpdateService(web, version, replicated("web", 2, "web:2"), true, ""));
+        cluster.submit(new Command.UpdateService(web, version, replicatedSpec("web", 2, "web:2"), true, ""));
         cluster.advance(Duration.ofSeconds(7));
 
-        assertThat(cluster.running(web))
+        assertThat(cluster.runningTasks(web))
                 .hasSize(2)
                 .allMatch(task -> FakeCluster.image(task, cluster.view).equals("web:1"));
         assertThat(cluster.service(web).updateStatus().orElseThrow().message()).isEqualTo("rollback completed");
 
         long later = cluster.service(web).meta().version().index();
-        cluster.ask(new Command.UpdateService(web, later, replicated("web", 2, "web:1"), true, ""));
+        cluster.submit(new Command.UpdateService(web, later, replicatedSpec("web", 2, "web:1"), true, ""));
         cluster.advance(Duration.ofSeconds(7));
 
-        assertThat(cluster.running(web))
+        assertThat(cluster.runningTasks(web))
                 .hasSize(2)
                 .allMatch(task -> FakeCluster.image(task, cluster.view).equals("web:2"));
     }
@@ -154,21 +154,21 @@ class UpdateTest {
     @Test
     void anUpdateThatChangesNoTaskReplacesNone() {
         FakeCluster cluster = FakeCluster.of(0);
-        Id<Service> web = cluster.create(replicated("web", 2, "web:1"));
+        Id<Service> web = cluster.create(replicatedSpec("web", 2, "web:1"));
         cluster.settle();
-        List<Id<Task>> before = cluster.running(web).stream().map(Task::id).toList();
+        List<Id<Task>> before = cluster.runningTasks(web).stream().map(Task::id).toList();
 
-        cluster.update(web, replicated("web", 3, "web:1"));
+        cluster.update(web, replicatedSpec("web", 3, "web:1"));
         cluster.advance(Duration.ofSeconds(7));
 
-        assertThat(cluster.running(web)).hasSize(3).extracting(Task::id).containsAll(before);
+        assertThat(cluster.runningTasks(web)).hasSize(3).extracting(Task::id).containsAll(before);
         assertThat(cluster.service(web).updateStatus()).isEmpty();
     }
 
     /// Fake nodes report no result of a pull, as if their registry hung.
     @ParameterizedTest(name = "pulls early: {0}")
     @CsvSource({"true,web:1", "false,web:2"})
-    void anUpdateWaitsForThePullOfALivingNodeThatCanMakeOne(boolean pullsEarly, String expected) {
+    void anUpdateWaitsForAPrePullOnlyOnALiveNodeThatSupportsIt(boolean pullsEarly, String expected) {
         FakeCluster cluster = FakeCluster.of(2);
         cluster.updateNode(FakeCluster.MANAGER, Node.Availability.DRAIN);
         cluster.report = Optional.of(new Membership.Report(
@@ -183,13 +183,13 @@ class UpdateTest {
                 Optional.empty(),
                 0));
         cluster.changeLeader();
-        Id<Service> web = cluster.create(replicated("web", 1, "web:1"));
+        Id<Service> web = cluster.create(replicatedSpec("web", 1, "web:1"));
         cluster.settle();
 
-        cluster.update(web, replicated("web", 1, "web:2"));
+        cluster.update(web, replicatedSpec("web", 1, "web:2"));
         cluster.changeLeader();
         cluster.advance(Duration.ofSeconds(30));
-        Task serving = cluster.running(web).getFirst();
+        Task serving = cluster.runningTasks(web).getFirst();
         assertThat(FakeCluster.image(serving, cluster.view)).isEqualTo(expected);
 
         cluster.nodes.get(serving.nodeId().orElseThrow()).isUp = false;

@@ -83,7 +83,7 @@ class UpwardFuzzTest {
     @MethodSource("seeds")
     void noMessageCausesAnException(long seed) {
         chance = new SplittableRandom(seed);
-        cluster.ask(new Command.CreateNetwork(
+        cluster.submit(new Command.CreateNetwork(
                 new Id<>("open"),
                 read("{'Name': 'open', 'Driver': 'overlay', 'Attachable': true}", Network.NetworkSpec.class)));
         Set<Class<?>> decoded = new LinkedHashSet<>();
@@ -93,7 +93,7 @@ class UpwardFuzzTest {
             }
             Upward message;
             try {
-                message = Codec.BINARY.readLimited(Codec.BINARY.write(value(Upward.class)), Upward.class);
+                message = Codec.BINARY.readLimited(Codec.BINARY.write(randomValue(Upward.class)), Upward.class);
             } catch (Codec.Malformed refused) {
                 continue;
             }
@@ -102,13 +102,13 @@ class UpwardFuzzTest {
             assertThat(Problems.of(new Observation(cluster.view, FakeCluster.MANAGER, cluster.now, Duration.ZERO)))
                     .noneMatch(problem -> problem.id().startsWith("swarm/daemon"));
             var _ = new Neighbours(cluster.view)
-                    .around(cluster.view.nodes().require(new Id<>("node1")), "10.0.0.1", Duration.ZERO);
+                    .surroundingsOf(cluster.view.nodes().require(new Id<>("node1")), "10.0.0.1", Duration.ZERO);
         }
         assertThat(decoded).containsExactlyInAnyOrder(Upward.class.getPermittedSubclasses());
     }
 
     private void deploy(int number) {
-        cluster.ask(new Command.CreateNetwork(
+        cluster.submit(new Command.CreateNetwork(
                 new Id<>("n" + number),
                 read("{'Name': 'n%d', 'Driver': 'overlay'}".formatted(number), Network.NetworkSpec.class)));
         texts.add(cluster.create(read("""
@@ -118,25 +118,25 @@ class UpwardFuzzTest {
                    'ContainerSpec': {'Image': 'web:1', 'Hostname': '{{.Node.Hostname}}', 'Mounts': [{'Type': 'volume', 'Source': 'v%1$d-{{.Task.Slot}}', 'Target': '/v'}]}}}
                 """.formatted(number), ServiceSpec.class)).value());
         cluster.advance(Duration.ofSeconds(6));
-        cluster.reopen(cluster.nodes.get(HOSTILE));
+        cluster.reconnect(cluster.nodes.get(HOSTILE));
     }
 
     private void send(Upward message) {
         String session = cluster.nodes.get(HOSTILE).session;
         switch (message) {
             case Upward.Hello hello -> {
-                cluster.nodes.put(HOSTILE, cluster.nodes.get(HOSTILE).again(session));
-                cluster.hear(new ManagerEvent.SessionOpened(
+                cluster.nodes.put(HOSTILE, cluster.nodes.get(HOSTILE).withSession(session));
+                cluster.deliver(new ManagerEvent.SessionOpened(
                         HOSTILE, session, hello.description(), "10.0.0.9", hello.report()));
             }
             case Upward.OfMembership(var report) ->
-                cluster.hear(new ManagerEvent.MembershipReported(HOSTILE, session, report));
+                cluster.deliver(new ManagerEvent.MembershipReported(HOSTILE, session, report));
             case Upward.Heartbeat(var clock) -> clock.ifPresent(time -> new ClockSkew().measure(time, cluster.now));
-            case Upward.Reports(var reports) -> cluster.hear(new ManagerEvent.Reported(HOSTILE, session, reports));
+            case Upward.Reports(var reports) -> cluster.deliver(new ManagerEvent.Reported(HOSTILE, session, reports));
             case Upward.Connected(long generation) ->
-                cluster.hear(new ManagerEvent.Connected(HOSTILE, session, generation));
+                cluster.deliver(new ManagerEvent.Connected(HOSTILE, session, generation));
             case Upward.Hosts hosts ->
-                cluster.ask(new Command.HostGuest(
+                cluster.submit(new Command.HostGuest(
                         hosts.guest(),
                         HOSTILE,
                         hosts.container(),
@@ -144,71 +144,71 @@ class UpwardFuzzTest {
                         hosts.names(),
                         hosts.address(),
                         hosts.disablesIpv6()));
-            case Upward.Drops(var guests) -> cluster.ask(new Command.DropGuests(HOSTILE, guests));
+            case Upward.Drops(var guests) -> cluster.submit(new Command.DropGuests(HOSTILE, guests));
             case Upward.OfImages(var word) ->
                 sharing.on(new SharingEvent.MessageReceived(HOSTILE, session, word, cluster.view), cluster.now);
             case Upward.OfVolumes(var reports) ->
-                cluster.hear(new ManagerEvent.VolumesReported(HOSTILE, session, reports));
-            case Upward.OfLoad(var report) -> cluster.hear(new ManagerEvent.LoadReported(HOSTILE, session, report));
+                cluster.deliver(new ManagerEvent.VolumesReported(HOSTILE, session, reports));
+            case Upward.OfLoad(var report) -> cluster.deliver(new ManagerEvent.LoadReported(HOSTILE, session, report));
             case Upward.OfLeases(var request) ->
-                cluster.hear(new ManagerEvent.LeasesRequested(HOSTILE, session, request));
-            case Upward.Pausing _ -> cluster.hear(new ManagerEvent.Paused(HOSTILE, session));
-            case Upward.Parting _ -> sometimes(new Command.PartNode(HOSTILE));
-            case Upward.Farewell _ -> sometimes(new Command.FarewellNode(HOSTILE));
+                cluster.deliver(new ManagerEvent.LeasesRequested(HOSTILE, session, request));
+            case Upward.Pausing _ -> cluster.deliver(new ManagerEvent.Paused(HOSTILE, session));
+            case Upward.Parting _ -> submitRarely(new Command.PartNode(HOSTILE));
+            case Upward.Farewell _ -> submitRarely(new Command.FarewellNode(HOSTILE));
         }
     }
 
     /// A node that is down most of the time would have no tasks to report about.
-    private void sometimes(Command command) {
+    private void submitRarely(Command command) {
         if (chance.nextInt(20) == 0) {
-            cluster.ask(command);
+            cluster.submit(command);
         }
     }
 
-    private Object value(Type type) {
+    private Object randomValue(Type type) {
         if (type instanceof ParameterizedType generic) {
             Type last = List.of(generic.getActualTypeArguments()).getLast();
             if (generic.getRawType() == Id.class) {
                 Collection<? extends Stored<?>> known =
                         last == Task.class ? cluster.view.tasksOn(HOSTILE) : cluster.view.volumesOn(HOSTILE);
                 return known.isEmpty() || chance.nextInt(4) == 0
-                        ? any(texts)
-                        : any(List.copyOf(known)).id().value();
+                        ? randomElement(texts)
+                        : randomElement(List.copyOf(known)).id().value();
             }
             Map<String, Object> entries = new LinkedHashMap<>();
             for (int count = chance.nextInt(3); count > 0 && generic.getRawType() != Optional.class; count--) {
-                entries.put(any(texts), chance.nextInt(30) == 0 ? null : value(last));
+                entries.put(randomElement(texts), chance.nextInt(30) == 0 ? null : randomValue(last));
             }
             return generic.getRawType() == Optional.class
-                    ? value(last)
+                    ? randomValue(last)
                     : generic.getRawType() == Map.class ? entries : entries.values();
         }
         return switch ((Class<?>) type) {
-            case Class<?> kind when kind == String.class -> any(texts);
-            case Class<?> kind when kind == Instant.class -> any(TIMES);
+            case Class<?> kind when kind == String.class -> randomElement(texts);
+            case Class<?> kind when kind == Instant.class -> randomElement(TIMES);
             case Class<?> kind when kind == boolean.class -> chance.nextBoolean();
             case Class<?> kind
             when kind == int.class || kind == Integer.class ->
-                Math.clamp(any(NUMBERS), Integer.MIN_VALUE, Integer.MAX_VALUE);
-            case Class<?> kind when kind.isEnum() -> any(List.of(kind.getEnumConstants()));
+                Math.clamp(randomElement(NUMBERS), Integer.MIN_VALUE, Integer.MAX_VALUE);
+            case Class<?> kind when kind.isEnum() -> randomElement(List.of(kind.getEnumConstants()));
             case Class<?> kind
             when kind.isSealed() -> {
-                Class<?> chosen = any(List.of(kind.getPermittedSubclasses()));
-                yield Map.of(chosen.getSimpleName(), value(chosen));
+                Class<?> chosen = randomElement(List.of(kind.getPermittedSubclasses()));
+                yield Map.of(chosen.getSimpleName(), randomValue(chosen));
             }
             case Class<?> kind
             when kind.isRecord() -> {
                 Map<String, Object> fields = new LinkedHashMap<>();
                 for (RecordComponent field : kind.getRecordComponents()) {
-                    fields.put(Codec.nameOf(field), chance.nextInt(12) == 0 ? null : value(field.getGenericType()));
+                    fields.put(Codec.nameOf(field), chance.nextInt(12) == 0 ? null : randomValue(field.getGenericType()));
                 }
                 yield fields;
             }
-            case Class<?> _ -> any(NUMBERS);
+            case Class<?> _ -> randomElement(NUMBERS);
         };
     }
 
-    private <T> T any(List<T> all) {
+    private <T> T randomElement(List<T> all) {
         return all.get(chance.nextInt(all.size()));
     }
 

@@ -43,12 +43,12 @@ class VolumeReachTest {
     void addUserAndRepository() {
         User.Rights rights =
                 read("{'Deploy':['shop'],'Tasks':20,'Grants':{'Repositories':['offsite']}}", User.Rights.class);
-        done(new Command.PutUser(
+        assertAccepted(new Command.PutUser(
                 new User(ANA, Meta.UNSTAMPED, "ana", rights, new User.Key("key", cluster.now.plusSeconds(9999)), false),
                 0));
-        done(new Command.CreateSecret(
+        assertAccepted(new Command.CreateSecret(
                 new Id<>("offsite"), read("{'Name':'offsite','Data':'eA=='}", Secret.SecretSpec.class)));
-        done(new Command.CreateNetwork(
+        assertAccepted(new Command.CreateNetwork(
                 new Id<>("net"),
                 read(
                         "{'Name':'shop_net','Driver':'overlay','Labels':{%s}}".formatted(stackLabel("shop")),
@@ -87,7 +87,7 @@ class VolumeReachTest {
                         Stream.of(mounts).map(VolumeReachTest::mount).collect(Collectors.joining(",")));
     }
 
-    private Command write(String json, boolean isAna) {
+    private Command createOrUpdateCommand(String json, boolean isAna) {
         ServiceSpec spec = read(json, ServiceSpec.class);
         var by = Optional.of(Deployment.NONE.withAuthor(new Deployment.Author(isAna ? "ana" : "root", isAna)));
         Command command = cluster.view
@@ -99,7 +99,7 @@ class VolumeReachTest {
     }
 
     private String deploy(String json, boolean isAna) {
-        String response = done(write(json, isAna));
+        String response = assertAccepted(createOrUpdateCommand(json, isAna));
         report(new VolumeReports.Kept(1, 1, ""));
         cluster.advance(Duration.ofSeconds(30)).settle();
         report(new VolumeReports.Kept(1, 1, ""));
@@ -114,26 +114,26 @@ class VolumeReachTest {
         List<VolumeReports.Report> reports = cluster.view.volumesOn(node).stream()
                 .map(volume -> new VolumeReports.Report(volume.id(), 1, news))
                 .toList();
-        cluster.hear(new ManagerEvent.VolumesReported(
+        cluster.deliver(new ManagerEvent.VolumesReported(
                 node, cluster.nodes.get(node).session, new VolumeReports(reports, Map.of())));
         cluster.settle();
     }
 
-    private String done(Command command) {
-        Response response = cluster.ask(command);
+    private String assertAccepted(Command command) {
+        Response response = cluster.submit(command);
         assertThat(response).isInstanceOf(Response.Done.class);
         return response.toString();
     }
 
-    private void denied(Command command, String reason) {
-        assertThat(cluster.ask(command))
+    private void assertDenied(Command command, String reason) {
+        assertThat(cluster.submit(command))
                 .isInstanceOf(Response.Denied.class)
                 .asString()
                 .contains(reason)
                 .doesNotContain("bank");
     }
 
-    private static Command byAna(VolumeRequest request) {
+    private static Command deployerCommand(VolumeRequest request) {
         return new Command.OfUser(ANA, new Command.ChangeVolume("shop_a", request));
     }
 
@@ -167,34 +167,34 @@ class VolumeReachTest {
     void noRequestReachesAnotherStackThroughAnAgent(VolumeRequest request) {
         deployStacks(",volume.standby=60s");
         assertThat(deployAgent()).contains("which a deployer has written");
-        denied(byAna(request), "also reaches a volume outside");
+        assertDenied(deployerCommand(request), "also reaches a volume outside");
     }
 
     @Test
-    void anAgentInTheDeployersStackIsNoBridgeEither() {
+    void anAdminsAgentInTheDeployersStackGivesNoAccessEither() {
         deploy(spec("shop_web", "shop_a", "shop_b"), true);
         deploy(spec("shop_agent", "shop_b", HOST_FILE), false);
-        denied(byAna(new VolumeRequest.Move("id", WORKER, true)), "service shop_agent");
+        assertDenied(deployerCommand(new VolumeRequest.Move("id", WORKER, true)), "service shop_agent");
         deploy(spec("shop_agent", "shop_b", "bank_data"), false);
-        denied(byAna(new VolumeRequest.Move("id", WORKER, true)), "a volume outside");
+        assertDenied(deployerCommand(new VolumeRequest.Move("id", WORKER, true)), "a volume outside");
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void workOnAnotherStackIsNotCancelledEvenAfterTheAgentHasGone(boolean isMove) {
+    void aDeployerCannotCancelACrossStackOperationEvenAfterTheAgentIsRemoved(boolean isMove) {
         deployStacks("");
         deployAgent();
-        done(new Command.ChangeVolume(
+        assertAccepted(new Command.ChangeVolume(
                 "shop_a",
                 isMove ? new VolumeRequest.Move("id", WORKER, false) : new VolumeRequest.BackUp("id", "", false)));
-        done(new Command.RemoveService(new Id<>("ops_agent")));
-        denied(byAna(new VolumeRequest.Cancel()), "also reaches");
+        assertAccepted(new Command.RemoveService(new Id<>("ops_agent")));
+        assertDenied(deployerCommand(new VolumeRequest.Cancel()), "also reaches");
     }
 
     @Test
     void anAcceptedMoveEndsWhenAnotherStackJoinsItsGroup() {
         deployStacks("");
-        done(byAna(new VolumeRequest.Move("id", WORKER, false)));
+        assertAccepted(deployerCommand(new VolumeRequest.Move("id", WORKER, false)));
         deployAgent();
         report(WORKER, new VolumeReports.Copied("id", Volume.Phase.COPYING, new Volume.Progress(1, 1, true)));
         assertThat(volume("shop_a").transfers().last().orElseThrow().error())
@@ -204,21 +204,21 @@ class VolumeReachTest {
     }
 
     @Test
-    void aTiedServiceTakesANewImageButNoLabelsOrConstraints() {
+    void aServiceInACrossStackGroupAcceptsANewImageButNoLabelsOrConstraints() {
         deployStacks("");
         String stored = spec("shop_cron", "shop_a", "shop_x");
         deploy(stored, true);
         deployAgent();
-        denied(write(spec("shop_cron", "shop_a", "shop_x,volume.standby=5s"), true), "move together");
-        denied(write(spec("shop_new", "shop_a", "shop_new,volume.standby=5s"), true), "move together");
-        denied(
-                write(stored.replace("'Networks'", "'Placement':{'Constraints':['node.id==node1']},'Networks'"), true),
+        assertDenied(createOrUpdateCommand(spec("shop_cron", "shop_a", "shop_x,volume.standby=5s"), true), "move together");
+        assertDenied(createOrUpdateCommand(spec("shop_new", "shop_a", "shop_new,volume.standby=5s"), true), "move together");
+        assertDenied(
+                createOrUpdateCommand(stored.replace("'Networks'", "'Placement':{'Constraints':['node.id==node1']},'Networks'"), true),
                 "move together");
-        done(write(stored.replace("v1", "v2"), true));
+        assertAccepted(createOrUpdateCommand(stored.replace("v1", "v2"), true));
     }
 
     @Test
-    void anEarlierScheduleSavesNoVolumeOfAnotherStack() {
+    void anEarlierScheduleBacksUpNoVolumeOfAnotherStack() {
         deployStacks(",backup.schedule=10 * * * *");
         deployAgent();
         cluster.advance(Duration.ofMinutes(10));
@@ -229,13 +229,13 @@ class VolumeReachTest {
     @Test
     void anEarlierLabelFailsOverNoVolumeOfAnotherStack() {
         deployStacks(",volume.standby=60s");
-        assertThat(isAutomaticWithLabelOn("shop_a")).isTrue();
+        assertThat(isFailoverAutomaticWithLabelOn("shop_a")).isTrue();
         deployAgent();
-        assertThat(isAutomaticWithLabelOn("shop_a")).isFalse();
-        assertThat(isAutomaticWithLabelOn("bank_data")).isTrue();
+        assertThat(isFailoverAutomaticWithLabelOn("shop_a")).isFalse();
+        assertThat(isFailoverAutomaticWithLabelOn("bank_data")).isTrue();
     }
 
-    private boolean isAutomaticWithLabelOn(String name) {
+    private boolean isFailoverAutomaticWithLabelOn(String name) {
         Map<String, String> labels = new TreeMap<>(volume(name).labels());
         labels.putAll(Map.of("io.panal.volume.standby", "60s", "io.panal.volume.takeover", "auto"));
         StandbyGroup group = StandbyGroup.of(volume("shop_a"), cluster.view).orElseThrow();
@@ -246,17 +246,17 @@ class VolumeReachTest {
     }
 
     private void backUp() {
-        done(new Command.ChangeVolume("shop_a", new VolumeRequest.BackUp("backup", "", false)));
+        assertAccepted(new Command.ChangeVolume("shop_a", new VolumeRequest.BackUp("backup", "", false)));
         report(new VolumeReports.Saved("backup", "0123456789", "", Optional.of(1L)));
     }
 
-    private Stream<VolumeOrder.Check> checks() {
+    private Stream<VolumeOrder.Check> backupChecksInOrders() {
         return cluster.settle().nodes.get(FakeCluster.MANAGER).told.orElseThrow().volumes().stream()
                 .flatMap(order -> ((VolumeOrder.Own) order.role()).check().stream());
     }
 
-    private Stream<String> started() {
-        return checks().flatMap(check -> Stream.concat(
+    private Stream<String> servicesStartedByChecks() {
+        return backupChecksInOrders().flatMap(check -> Stream.concat(
                         check.trial().services().stream(),
                         check.partners().stream().map(VolumeOrder.Partner::service)))
                 .map(task -> task.service().name());
@@ -270,15 +270,15 @@ class VolumeReachTest {
         backUp();
         if (way.endsWith("user")) {
             User ana = cluster.view.users().require(ANA);
-            done(new Command.PutUser(ana.removed(), ana.meta().version().index()));
+            assertAccepted(new Command.PutUser(ana.markRemoved(), ana.meta().version().index()));
         }
         if (way.startsWith("schedule")) {
             cluster.advance(Duration.ofMinutes(10));
         } else {
-            done(byAna(new VolumeRequest.Verify("id", "", way.equals("command") ? "wget -O- shop_tool/host" : "")));
+            assertAccepted(deployerCommand(new VolumeRequest.Verify("id", "", way.equals("command") ? "wget -O- shop_tool/host" : "")));
         }
-        assertThat(started()).containsOnly("shop_web");
-        assertThat(checks().flatMap(check -> check.gaps().stream()))
+        assertThat(servicesStartedByChecks()).containsOnly("shop_web");
+        assertThat(backupChecksInOrders().flatMap(check -> check.gaps().stream()))
                 .singleElement()
                 .asString()
                 .contains("shop_tool did not run", "check-with-deployers");
@@ -286,7 +286,7 @@ class VolumeReachTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aCheckStartsAPlainServiceOrOneThatAnAdministratorHasOpened(boolean isPlain) {
+    void aCheckStartsAnUnprivilegedServiceOrOneThatAnAdminHasAllowed(boolean isPlain) {
         deploy(
                 isPlain
                         ? spec("shop_tool")
@@ -295,8 +295,8 @@ class VolumeReachTest {
                 false);
         deploy(spec("shop_web", BACKED_UP), true);
         backUp();
-        done(byAna(new VolumeRequest.Verify("id", "", "true")));
-        assertThat(started()).containsOnly("shop_web", "shop_tool");
+        assertAccepted(deployerCommand(new VolumeRequest.Verify("id", "", "true")));
+        assertThat(servicesStartedByChecks()).containsOnly("shop_web", "shop_tool");
     }
 
     @Test
@@ -304,8 +304,8 @@ class VolumeReachTest {
         deploy(spec("shop_web", BACKED_UP, HOST_FILE), false);
         deploy(spec("shop_tool"), true);
         backUp();
-        done(new Command.ChangeVolume("shop_a", new VolumeRequest.Verify("id", "", "")));
-        assertThat(started()).containsOnly("shop_web");
+        assertAccepted(new Command.ChangeVolume("shop_a", new VolumeRequest.Verify("id", "", "")));
+        assertThat(servicesStartedByChecks()).containsOnly("shop_web");
     }
 
     @Test
@@ -313,9 +313,9 @@ class VolumeReachTest {
         deploy(spec("shop_web", BACKED_UP, "shop_b"), true);
         deploy(spec("shop_agent", "shop_b", HOST_FILE), false);
         backUp();
-        done(new Command.ChangeVolume("shop_a", new VolumeRequest.Verify("id", "", "")));
+        assertAccepted(new Command.ChangeVolume("shop_a", new VolumeRequest.Verify("id", "", "")));
         deploy(spec("shop_later", "shop_a", HOST_FILE), false);
-        assertThat(started()).containsOnly("shop_web");
+        assertThat(servicesStartedByChecks()).containsOnly("shop_web");
     }
 
     @Test
@@ -324,9 +324,9 @@ class VolumeReachTest {
         cluster.updateNode(WORKER, Node.Availability.ACTIVE);
         deploy(spec("shop_tool", "shop_rows,volume.copy-nodes=node.id==node1"), false);
         backUp();
-        done(new Command.ChangeVolume("shop_a", new VolumeRequest.Verify("id", "", "")));
-        assertThat(started()).containsOnly("shop_web");
-        assertThat(checks().flatMap(check -> check.gaps().stream()))
+        assertAccepted(new Command.ChangeVolume("shop_a", new VolumeRequest.Verify("id", "", "")));
+        assertThat(servicesStartedByChecks()).containsOnly("shop_web");
+        assertThat(backupChecksInOrders().flatMap(check -> check.gaps().stream()))
                 .singleElement()
                 .asString()
                 .contains("copy-nodes");
@@ -339,16 +339,16 @@ class VolumeReachTest {
                 "shop_vault.moved-20990101-120000",
                 "shop_vault.replaced-20270101-120000xx,volume.pin=false"
             })
-    void aCopyIsNotMountedWhetherOrNotItExists(String mount) {
+    void aDeployerCannotMountAVolumeCopyWhetherOrNotItExists(String mount) {
         deploy(spec("shop_tool", "shop_vault", HOST_FILE), false);
-        denied(write(spec("shop_web", mount), true), "named like the copy");
+        assertDenied(createOrUpdateCommand(spec("shop_web", mount), true), "named like the copy");
     }
 
     @Test
     void theVolumesOfAnAdministratorsOtherSlotsAndNodesAreNotMounted() {
         deploy(spec("shop_tool", "shop_{{.Task.Slot}}", "shop_on-{{.Node.Hostname}},volume.pin=false"), false);
-        denied(write(spec("shop_web", "shop_2"), true), "fits a template");
-        denied(write(spec("shop_web", "shop_on-host-node0,volume.pin=false"), true), "fits a template");
-        done(write(spec("shop_web", "shop_a"), true));
+        assertDenied(createOrUpdateCommand(spec("shop_web", "shop_2"), true), "fits a template");
+        assertDenied(createOrUpdateCommand(spec("shop_web", "shop_on-host-node0,volume.pin=false"), true), "fits a template");
+        assertAccepted(createOrUpdateCommand(spec("shop_web", "shop_a"), true));
     }
 }

@@ -27,92 +27,92 @@ class LeaderRequestTest {
     private static final Response MISSING = new Response.Missing("service web not found");
 
     private Instant now = BEGIN;
-    private LeaderRequest request = LeaderRequest.toDo(HARMLESS, DEADLINE);
+    private LeaderRequest request = LeaderRequest.forCommand(HARMLESS, DEADLINE);
 
-    private Effect hear(Event event) {
+    private Effect deliver(Event event) {
         return request.on(event, now).getFirst();
     }
 
     @Test
-    void anAnswerIsGivenWhenThisManagersViewShowsIt() {
+    void theResponseIsReturnedOnceTheLocalViewContainsTheChange() {
         Response done = new Response.Done("web", 7, List.of());
 
-        assertThat(hear(new LeaderRequest.Begun())).isEqualTo(new SendToLeader(Optional.of(HARMLESS)));
-        assertThat(hear(new LeaderRequest.Responded(done))).isEqualTo(new AwaitView(7, DEADLINE));
-        assertThat(hear(new LeaderRequest.ViewWaitEnded(View.EMPTY))).isEqualTo(new End(done));
+        assertThat(deliver(new LeaderRequest.Begun())).isEqualTo(new SendToLeader(Optional.of(HARMLESS)));
+        assertThat(deliver(new LeaderRequest.Responded(done))).isEqualTo(new AwaitView(7, DEADLINE));
+        assertThat(deliver(new LeaderRequest.ViewWaitEnded(View.EMPTY))).isEqualTo(new End(done));
     }
 
     @Test
-    void whatNobodyLookedAtIsAskedForAgainWhenAnotherMayLead() {
-        hear(new LeaderRequest.Begun());
+    void anUnprocessedRequestIsRetriedWithTheNextLeader() {
+        deliver(new LeaderRequest.Begun());
 
-        assertThat(hear(new LeaderRequest.LeaderNotReached(false))).isEqualTo(new AwaitLeader(DEADLINE));
-        assertThat(hear(new LeaderRequest.LeaderWaitEnded())).isEqualTo(new SendToLeader(Optional.of(HARMLESS)));
-        assertThat(hear(new LeaderRequest.LeaderNotReached(true)))
+        assertThat(deliver(new LeaderRequest.LeaderNotReached(false))).isEqualTo(new AwaitLeader(DEADLINE));
+        assertThat(deliver(new LeaderRequest.LeaderWaitEnded())).isEqualTo(new SendToLeader(Optional.of(HARMLESS)));
+        assertThat(deliver(new LeaderRequest.LeaderNotReached(true)))
                 .isInstanceOfSatisfying(
                         AwaitLeader.class, wait -> assertThat(wait.until()).isBefore(BEGIN.plusSeconds(1)));
     }
 
     @Test
-    void whatALostLeaderMayHaveDoneIsReadFromTheNewestState() {
-        hear(new LeaderRequest.Begun());
-        hear(new LeaderRequest.ResponseLost());
-        assertThat(hear(new LeaderRequest.LeaderWaitEnded())).isEqualTo(new SendToLeader(Optional.of(HARMLESS)));
+    void theOutcomeAfterALostLeaderIsReadFromTheNewestState() {
+        deliver(new LeaderRequest.Begun());
+        deliver(new LeaderRequest.ResponseLost());
+        assertThat(deliver(new LeaderRequest.LeaderWaitEnded())).isEqualTo(new SendToLeader(Optional.of(HARMLESS)));
 
-        assertThat(hear(new LeaderRequest.Responded(MISSING))).isEqualTo(new SendToLeader(Optional.empty()));
-        assertThat(hear(new LeaderRequest.Confirmed(9))).isEqualTo(new AwaitView(9, DEADLINE));
-        assertThat(hear(new LeaderRequest.ViewWaitEnded(View.EMPTY)))
+        assertThat(deliver(new LeaderRequest.Responded(MISSING))).isEqualTo(new SendToLeader(Optional.empty()));
+        assertThat(deliver(new LeaderRequest.Confirmed(9))).isEqualTo(new AwaitView(9, DEADLINE));
+        assertThat(deliver(new LeaderRequest.ViewWaitEnded(View.EMPTY)))
                 .isInstanceOfSatisfying(
                         End.class, end -> assertThat(end.response()).isInstanceOf(Response.Done.class));
     }
 
     @Test
-    void theRefusalOfASecondAttemptIsNoAnswerWithoutTheNewestState() {
-        hear(new LeaderRequest.Begun());
-        hear(new LeaderRequest.ResponseLost());
-        hear(new LeaderRequest.LeaderWaitEnded());
-        hear(new LeaderRequest.Responded(MISSING));
+    void aRejectedRetryHasAnUnknownOutcomeWithoutTheNewestState() {
+        deliver(new LeaderRequest.Begun());
+        deliver(new LeaderRequest.ResponseLost());
+        deliver(new LeaderRequest.LeaderWaitEnded());
+        deliver(new LeaderRequest.Responded(MISSING));
         now = DEADLINE;
 
-        assertThat(hear(new LeaderRequest.LeaderNotReached(false))).isEqualTo(new End(CommandRetries.UNKNOWN));
+        assertThat(deliver(new LeaderRequest.LeaderNotReached(false))).isEqualTo(new End(CommandRetries.UNKNOWN));
     }
 
     @Test
-    void whatMustNotBeDoneTwiceIsNotAskedForAgain() {
-        request = LeaderRequest.toDo(ONCE, DEADLINE);
-        hear(new LeaderRequest.Begun());
+    void aNonIdempotentCommandIsNotRetried() {
+        request = LeaderRequest.forCommand(ONCE, DEADLINE);
+        deliver(new LeaderRequest.Begun());
 
-        assertThat(hear(new LeaderRequest.ResponseLost())).isEqualTo(new End(Responses.NO_LEADER));
+        assertThat(deliver(new LeaderRequest.ResponseLost())).isEqualTo(new End(Responses.NO_LEADER));
     }
 
     @Test
-    void aReadNeedsALeaderThatIsOneAndAViewAsNewAsItsOwn() {
-        request = LeaderRequest.toCatchUp(DEADLINE);
+    void aReadNeedsAConfirmedLeaderAndAViewAsNewAsTheLeaders() {
+        request = LeaderRequest.forCatchUp(DEADLINE);
 
-        assertThat(hear(new LeaderRequest.Begun())).isEqualTo(new SendToLeader(Optional.empty()));
-        assertThat(hear(new LeaderRequest.Confirmed(5))).isEqualTo(new AwaitView(5, DEADLINE));
-        assertThat(hear(new LeaderRequest.ViewWaitEnded(View.EMPTY))).isEqualTo(new End(Responses.NO_LEADER));
+        assertThat(deliver(new LeaderRequest.Begun())).isEqualTo(new SendToLeader(Optional.empty()));
+        assertThat(deliver(new LeaderRequest.Confirmed(5))).isEqualTo(new AwaitView(5, DEADLINE));
+        assertThat(deliver(new LeaderRequest.ViewWaitEnded(View.EMPTY))).isEqualTo(new End(Responses.NO_LEADER));
     }
 
     @Test
-    void timeEndsWithoutALeader() {
-        request = LeaderRequest.toCatchUp(DEADLINE);
-        hear(new LeaderRequest.Begun());
-        hear(new LeaderRequest.LeaderNotReached(false));
+    void aRequestTimesOutWithoutALeader() {
+        request = LeaderRequest.forCatchUp(DEADLINE);
+        deliver(new LeaderRequest.Begun());
+        deliver(new LeaderRequest.LeaderNotReached(false));
         now = DEADLINE;
 
-        assertThat(hear(new LeaderRequest.LeaderWaitEnded())).isEqualTo(new End(Responses.NO_LEADER));
+        assertThat(deliver(new LeaderRequest.LeaderWaitEnded())).isEqualTo(new End(Responses.NO_LEADER));
     }
 
     @Test
-    void aManagerWhoseDiskIsFullAnswersReadsOnlyWhenItIsTheOnlyOne() {
+    void aManagerWithAFullDiskServesReadsOnlyIfItIsTheOnlyManager() {
         LeaderRequest.Halted alone = new LeaderRequest.Halted("the disk is full", true);
         LeaderRequest.Halted one = new LeaderRequest.Halted("the disk is full", false);
 
-        assertThat(hear(alone)).isEqualTo(new End(new Response.Unavailable("the disk is full")));
-        request = LeaderRequest.toCatchUp(DEADLINE);
-        assertThat(hear(one)).isEqualTo(new End(new Response.Unavailable("the disk is full")));
-        assertThat(hear(alone))
+        assertThat(deliver(alone)).isEqualTo(new End(new Response.Unavailable("the disk is full")));
+        request = LeaderRequest.forCatchUp(DEADLINE);
+        assertThat(deliver(one)).isEqualTo(new End(new Response.Unavailable("the disk is full")));
+        assertThat(deliver(alone))
                 .isInstanceOfSatisfying(
                         End.class, end -> assertThat(end.response()).isInstanceOf(Response.Done.class));
     }

@@ -19,7 +19,7 @@ class LogAdmissionTest {
     private int questions;
     private LogAdmission admission = new LogAdmission(Set.of());
 
-    private static LogAdmission.LocalMembers known(Optional<Id<Node>> leader, String... nodes) {
+    private static LogAdmission.LocalMembers localMembership(Optional<Id<Node>> leader, String... nodes) {
         return new LogAdmission.LocalMembers(10, ids(nodes), nodes.length > 0, nodes.length, leader);
     }
 
@@ -27,102 +27,102 @@ class LogAdmissionTest {
         return Stream.of(nodes).map(Id<Node>::new).collect(Collectors.toSet());
     }
 
-    private boolean admits(String node, LogAdmission.LocalMembers known) {
-        LogAdmission.Verdict verdict = admission.called(new Id<>(node), known, node.equals("former"), now);
-        questions += verdict.isAsking() ? 1 : 0;
+    private boolean isAdmitted(String node, LogAdmission.LocalMembers known) {
+        LogAdmission.Verdict verdict = admission.checkCaller(new Id<>(node), known, node.equals("former"), now);
+        questions += verdict.shouldQueryMembers() ? 1 : 0;
         return verdict.isAdmitted();
     }
 
-    private void hear(long index, String... nodes) {
-        admission.hear(new LogAdmission.PeerMembers(index, ids(nodes)), now);
+    private void receiveMembership(long index, String... nodes) {
+        admission.onPeerMembers(new LogAdmission.PeerMembers(index, ids(nodes)), now);
     }
 
-    private void pass(Duration duration) {
+    private void advanceTime(Duration duration) {
         now = now.plus(duration);
     }
 
     @Test
-    void whoIsJoiningHearsAnyManager() {
-        assertThat(admits("any", known(NO_LEADER))).isTrue();
+    void aJoinerWithoutAnIntroductionAdmitsAnyManager() {
+        assertThat(isAdmitted("any", localMembership(NO_LEADER))).isTrue();
     }
 
     @Test
-    void whoIsJoiningAfterAnIntroductionHearsOnlyThoseWhoWereMembersThen() {
+    void aJoinerAdmitsOnlyTheMembersFromItsIntroduction() {
         admission = new LogAdmission(ids("a", "b"));
 
-        assertThat(admits("a", known(NO_LEADER))).isTrue();
-        assertThat(admits("former", known(NO_LEADER))).isFalse();
+        assertThat(isAdmitted("a", localMembership(NO_LEADER))).isTrue();
+        assertThat(isAdmitted("former", localMembership(NO_LEADER))).isFalse();
     }
 
     /// A member that receives the log from its beginning finds old lists of members there.
     @Test
-    void whoIsJoiningHearsTheMembersOfTodayWhateverItsLogSaysSoFar() {
+    void aJoinerAdmitsCurrentMembersDespiteOldConfigurationsInItsLog() {
         admission = new LogAdmission(ids("b", "c"));
         var once = new LogAdmission.LocalMembers(3, ids("a", "b"), false, 2, NO_LEADER);
 
-        assertThat(admits("c", once)).isTrue();
-        assertThat(admits("a", once)).isFalse();
+        assertThat(isAdmitted("c", once)).isTrue();
+        assertThat(isAdmitted("a", once)).isFalse();
     }
 
     @Test
-    void membersAreLetInAndOthersAreNotWhileALeaderIsKnown() {
-        var healthy = known(Optional.of(new Id<>("b")), "a", "b", "c");
+    void onlyMembersAreAdmittedWhileALeaderIsKnown() {
+        var healthy = localMembership(Optional.of(new Id<>("b")), "a", "b", "c");
 
-        assertThat(admits("b", healthy)).isTrue();
-        assertThat(admits("former", healthy)).isFalse();
-        assertThat(admits("new", healthy)).isFalse();
+        assertThat(isAdmitted("b", healthy)).isTrue();
+        assertThat(isAdmitted("former", healthy)).isFalse();
+        assertThat(isAdmitted("new", healthy)).isFalse();
         assertThat(questions).isZero();
     }
 
     @Test
-    void oneOfTwoMembersNeedsToAskNobody() {
-        assertThat(admits("new", known(NO_LEADER, "a", "b"))).isFalse();
+    void aMemberOfAGroupOfTwoRejectsWithoutQueryingPeers() {
+        assertThat(isAdmitted("new", localMembership(NO_LEADER, "a", "b"))).isFalse();
         assertThat(questions).isZero();
     }
 
     @Test
-    void aLeaderThatTookItselfOutIsHeardForAMomentOnly() {
-        var left = known(Optional.of(new Id<>("a")), "b", "c");
+    void aLeaderThatRemovedItselfIsAdmittedOnlyBriefly() {
+        var left = localMembership(Optional.of(new Id<>("a")), "b", "c");
 
-        assertThat(admits("a", left)).isTrue();
-        pass(Duration.ofSeconds(1));
-        assertThat(admits("a", left)).isTrue();
-        pass(Duration.ofSeconds(1));
-        assertThat(admits("a", left)).isFalse();
+        assertThat(isAdmitted("a", left)).isTrue();
+        advanceTime(Duration.ofSeconds(1));
+        assertThat(isAdmitted("a", left)).isTrue();
+        advanceTime(Duration.ofSeconds(1));
+        assertThat(isAdmitted("a", left)).isFalse();
     }
 
     @Test
-    void whoeverTheNewerMembersNameIsLetInUntilTheLogSaysSoItself() {
-        var behind = known(NO_LEADER, "a", "b", "c");
-        assertThat(admits("new", behind)).isFalse();
+    void aPeersNewerMemberListAppliesUntilTheLocalLogCatchesUp() {
+        var behind = localMembership(NO_LEADER, "a", "b", "c");
+        assertThat(isAdmitted("new", behind)).isFalse();
         assertThat(questions).isOne();
 
-        hear(12, "a", "c", "new");
+        receiveMembership(12, "a", "c", "new");
 
-        assertThat(admits("new", behind)).isTrue();
-        assertThat(admits("other", behind)).isFalse();
-        assertThat(admits("new", new LogAdmission.LocalMembers(12, ids("a", "b", "c"), true, 3, NO_LEADER)))
+        assertThat(isAdmitted("new", behind)).isTrue();
+        assertThat(isAdmitted("other", behind)).isFalse();
+        assertThat(isAdmitted("new", new LogAdmission.LocalMembers(12, ids("a", "b", "c"), true, 3, NO_LEADER)))
                 .isFalse();
     }
 
     @Test
-    void aFormerMemberIsNotLetInThoughNobodyAnswers() {
-        var alone = known(NO_LEADER, "a", "b", "c");
+    void aRemovedMemberIsRejectedEvenIfNoPeerResponds() {
+        var alone = localMembership(NO_LEADER, "a", "b", "c");
         for (int second = 0; second < 20; second++) {
-            assertThat(admits("former", alone)).isFalse();
-            pass(Duration.ofSeconds(1));
+            assertThat(isAdmitted("former", alone)).isFalse();
+            advanceTime(Duration.ofSeconds(1));
         }
         assertThat(questions).isEqualTo(20);
     }
 
     @Test
-    void aNodeNeverSeenIsLetInOnceNobodyAnswers() {
-        var alone = known(NO_LEADER, "a", "b", "c");
-        assertThat(admits("new", alone)).isFalse();
-        pass(Duration.ofSeconds(6));
-        assertThat(admits("new", alone)).isTrue();
+    void anUnknownManagerIsAdmittedIfNoPeerResponds() {
+        var alone = localMembership(NO_LEADER, "a", "b", "c");
+        assertThat(isAdmitted("new", alone)).isFalse();
+        advanceTime(Duration.ofSeconds(6));
+        assertThat(isAdmitted("new", alone)).isTrue();
 
-        hear(10, "a", "b", "c");
-        assertThat(admits("new", alone)).isFalse();
+        receiveMembership(10, "a", "b", "c");
+        assertThat(isAdmitted("new", alone)).isFalse();
     }
 }

@@ -25,80 +25,80 @@ import org.junit.jupiter.api.Test;
 class MembershipChangeTest {
     private static final MemberId JOINER = MemberId.parse("b.2");
 
-    private final MembershipChange adding = MembershipChange.adding(JOINER);
+    private final MembershipChange adding = MembershipChange.forAddition(JOINER);
     private Instant now = Instant.EPOCH;
 
     private static List<MemberId> members(String... ids) {
         return Stream.of(ids).map(MemberId::parse).toList();
     }
 
-    private Effect on(MembershipChange change, Event event) {
+    private Effect deliver(MembershipChange change, Event event) {
         return change.on(event, now).getFirst();
     }
 
     @Test
-    void aFormerMembershipOfTheNodeGoesBeforeTheNewOneComes() {
-        assertThat(on(adding, new MembersListed(members("a.1", "b.1"))))
+    void aNodesPreviousMembershipIsRemovedBeforeTheNewOneIsAdded() {
+        assertThat(deliver(adding, new MembersListed(members("a.1", "b.1"))))
                 .isEqualTo(new Replace(members("a.1", "b.1"), members("a.1")));
-        assertThat(on(adding, new Done())).isEqualTo(new ListMembers());
-        assertThat(on(adding, new MembersListed(members("a.1")))).isEqualTo(new Replace(members("a.1"), members("a.1", "b.2")));
-        assertThat(on(adding, new MembersListed(members("a.1", "b.2")))).isEqualTo(new End(new Done()));
+        assertThat(deliver(adding, new Done())).isEqualTo(new ListMembers());
+        assertThat(deliver(adding, new MembersListed(members("a.1")))).isEqualTo(new Replace(members("a.1"), members("a.1", "b.2")));
+        assertThat(deliver(adding, new MembersListed(members("a.1", "b.2")))).isEqualTo(new End(new Done()));
     }
 
     @Test
-    void whoIsNoMemberIsRemovedAlready() {
-        MembershipChange removing = MembershipChange.removing(new Id<>("b"));
+    void aRemovalIsCompleteOnceTheNodeIsNoMember() {
+        MembershipChange removing = MembershipChange.forRemoval(new Id<>("b"));
 
-        assertThat(on(removing, new MembersListed(members("a.1", "b.1", "c.1"))))
+        assertThat(deliver(removing, new MembersListed(members("a.1", "b.1", "c.1"))))
                 .isEqualTo(new Replace(members("a.1", "b.1", "c.1"), members("a.1", "c.1")));
-        assertThat(on(removing, new MembersListed(members("a.1", "c.1")))).isEqualTo(new End(new Done()));
+        assertThat(deliver(removing, new MembersListed(members("a.1", "c.1")))).isEqualTo(new End(new Done()));
     }
 
     /// Two removals at the same time must leave one member.
     @Test
-    void theLastMemberStays() {
-        MembershipChange removing = MembershipChange.removing(new Id<>("b"));
+    void theLastMemberIsNeverRemoved() {
+        MembershipChange removing = MembershipChange.forRemoval(new Id<>("b"));
 
-        on(removing, new MembersListed(members("a.1", "b.1")));
-        assertThat(on(removing, new MembersListed(members("b.1"))))
+        deliver(removing, new MembersListed(members("a.1", "b.1")));
+        assertThat(deliver(removing, new MembersListed(members("b.1"))))
                 .isInstanceOfSatisfying(
                         End.class, end -> assertThat(end.outcome()).isInstanceOf(Failed.class));
     }
 
     @Test
-    void aNodeThatHasJoinedAgainMeanwhileStays() {
-        MembershipChange removing = MembershipChange.removing(new Id<>("b"));
+    void aRemovalSparesANodeThatHasRejoined() {
+        MembershipChange removing = MembershipChange.forRemoval(new Id<>("b"));
 
-        on(removing, new MembersListed(members("a.1", "b.1")));
-        assertThat(on(removing, new MembersListed(members("a.1", "b.2")))).isEqualTo(new End(new Done()));
+        deliver(removing, new MembersListed(members("a.1", "b.1")));
+        assertThat(deliver(removing, new MembersListed(members("a.1", "b.2")))).isEqualTo(new End(new Done()));
     }
 
     /// A request from the node's earlier membership may still be in progress. It must not end the new membership.
     @Test
-    void anOldRequestToJoinLeavesTheNewerMembership() {
-        on(adding, new MembersListed(members("a.1")));
-        assertThat(on(adding, new MembersListed(members("a.1", "b.3")))).isInstanceOf(End.class);
+    void aStaleJoinRequestKeepsTheNewerMembership() {
+        deliver(adding, new MembersListed(members("a.1")));
+        assertThat(deliver(adding, new MembersListed(members("a.1", "b.3")))).isInstanceOf(End.class);
     }
 
     @Test
-    void whatFailsIsTriedAgainForAMinute() {
+    void aFailedChangeIsRetriedForAMinute() {
         Failed failed = new Failed("another change is under way");
 
-        assertThat(on(adding, failed)).isInstanceOf(Pause.class);
-        assertThat(on(adding, new PauseEnded())).isEqualTo(new ListMembers());
+        assertThat(deliver(adding, failed)).isInstanceOf(Pause.class);
+        assertThat(deliver(adding, new PauseEnded())).isEqualTo(new ListMembers());
         now = now.plus(Duration.ofMinutes(1));
-        assertThat(on(adding, failed)).isEqualTo(new End(failed));
+        assertThat(deliver(adding, failed)).isEqualTo(new End(failed));
     }
 
     @Test
-    void whoLacksAKeyIsToldSoAtOnce() {
-        assertThat(on(adding, new KeyMissing())).isEqualTo(new End(new KeyMissing()));
+    void aMissingKeyEndsTheChangeWithoutRetry() {
+        assertThat(deliver(adding, new KeyMissing())).isEqualTo(new End(new KeyMissing()));
     }
 
     @Test
-    void whoeverLeadsNowIsAskedInstead() {
+    void aChangeOnANonLeaderEndsWithTheCurrentLeader() {
         NotLeader elsewhere = new NotLeader(Optional.of(new Id<>("c")));
 
-        assertThat(on(adding, elsewhere)).isEqualTo(new End(elsewhere));
+        assertThat(deliver(adding, elsewhere)).isEqualTo(new End(elsewhere));
     }
 }

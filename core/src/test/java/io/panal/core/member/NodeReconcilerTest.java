@@ -61,7 +61,7 @@ class NodeReconcilerTest {
             intent=FORCE_NEW proven=3                                    | REMOVE_OTHERS
             intent=LEAD_ALONE                                            | TAKE_OVER
             """)
-    void namesOneStepOrWhatItWaitsFor(String differences, String expected) {
+    void returnsTheNextStepOrTheReasonForWaiting(String differences, String expected) {
         Map<String, String> is = new TreeMap<>();
         Stream.of((MANAGER + differences).split(" "))
                 .map(pair -> pair.split("="))
@@ -70,11 +70,11 @@ class NodeReconcilerTest {
         var validity =
                 new NodeFacts.Validity(issued, issued.plus(Duration.ofDays(60)), issued.plus(Duration.ofDays(90)));
         var member = NodeFacts.Member.valueOf(is.get("member"));
-        Optional<LogId> log = log(is.get("log"));
+        Optional<LogId> log = parseLogId(is.get("log"));
         var facts = new NodeFacts(
-                given(is.get("phase"))
+                parseOptional(is.get("phase"))
                         .map(phase -> new Membership.Orders(
-                                Phase.valueOf(phase), Long.parseLong(is.get("generation")), log(is.get("dismissed")))),
+                                Phase.valueOf(phase), Long.parseLong(is.get("generation")), parseLogId(is.get("dismissed")))),
                 Long.parseLong(is.get("proven")),
                 NodeFacts.Session.valueOf(is.get("session")),
                 NodeFacts.Address.valueOf(is.get("address")),
@@ -93,27 +93,27 @@ class NodeReconcilerTest {
                         is.get("room").equals("true")),
                 member);
         Set<Step> resting =
-                given(is.get("resting")).map(Step::valueOf).map(Set::of).orElse(Set.of());
+                parseOptional(is.get("resting")).map(Step::valueOf).map(Set::of).orElse(Set.of());
 
         assertThat(NodeReconciler.next(Intent.valueOf(is.get("intent")), Optional.of(facts), resting, NOW))
                 .hasToString(expected);
     }
 
-    private static Optional<String> given(String text) {
+    private static Optional<String> parseOptional(String text) {
         return text.equals("-") ? Optional.empty() : Optional.of(text);
     }
 
-    private static Optional<LogId> log(String text) {
-        return given(text).map(log -> log.split("/")).map(parts -> new LogId(parts[0], Long.parseLong(parts[1])));
+    private static Optional<LogId> parseLogId(String text) {
+        return parseOptional(text).map(log -> log.split("/")).map(parts -> new LogId(parts[0], Long.parseLong(parts[1])));
     }
 
     @Test
-    void newOrdersEndThePauseAfterAFailure() {
+    void newOrdersEndTheBackoffAfterAFailure() {
         var pauses = new StepBackoff();
-        pauses.failed(Step.RENEW_CERTIFICATE, "no leader", NOW);
+        pauses.recordFailure(Step.RENEW_CERTIFICATE, "no leader", NOW);
 
-        assertThat(pauses.resting(Optional.empty(), NOW)).containsExactly(Step.RENEW_CERTIFICATE);
-        assertThat(pauses.resting(Optional.of(new Membership.Orders(Phase.JOINING, 1, Optional.empty())), NOW))
+        assertThat(pauses.pausedSteps(Optional.empty(), NOW)).containsExactly(Step.RENEW_CERTIFICATE);
+        assertThat(pauses.pausedSteps(Optional.of(new Membership.Orders(Phase.JOINING, 1, Optional.empty())), NOW))
                 .isEmpty();
     }
 }

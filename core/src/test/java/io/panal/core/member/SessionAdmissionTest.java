@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Test;
 class SessionAdmissionTest {
     private static final Upward.Hello ORIGINAL = hello("original", "10.0.0.2");
     private static final Upward.Hello CLONE = hello("clone", "10.0.0.3");
-    private static final Node NODE = Node.admitted(new Id<>("node"), Node.Role.WORKER, "")
-            .registered(ORIGINAL.description(), ORIGINAL.address())
-            .reported(ORIGINAL.report());
+    private static final Node NODE = Node.create(new Id<>("node"), Node.Role.WORKER, "")
+            .markReady(ORIGINAL.description(), ORIGINAL.address())
+            .withReport(ORIGINAL.report());
 
     private final SessionAdmission admission = new SessionAdmission(new Id<>("leader"));
 
@@ -37,36 +37,36 @@ class SessionAdmissionTest {
                 description, address, new Membership.Report(host, Optional.empty(), Optional.empty(), "", ""));
     }
 
-    private String open(Node node, Upward.Hello hello, int second) {
+    private String tryOpenSession(Node node, Upward.Hello hello, int second) {
         return admission
-                .opened(node, "session" + second, hello, Instant.ofEpochSecond(second))
+                .onSessionOpened(node, "session" + second, hello, Instant.ofEpochSecond(second))
                 .map(taken -> taken.isAlive() ? "refused" : "waits")
                 .orElse("admitted");
     }
 
     @Test
-    void theSecondHostIsRefusedOnceTheFirstIsHeardAgain() {
-        open(NODE, ORIGINAL, 0);
-        assertThat(open(NODE, CLONE, 1)).isEqualTo("waits");
-        admission.heartbeatReceived(NODE.id(), "session0", Instant.ofEpochSecond(5));
+    void theSecondHostIsRejectedOnceTheFirstSendsAHeartbeat() {
+        tryOpenSession(NODE, ORIGINAL, 0);
+        assertThat(tryOpenSession(NODE, CLONE, 1)).isEqualTo("waits");
+        admission.onHeartbeat(NODE.id(), "session0", Instant.ofEpochSecond(5));
 
-        assertThat(open(NODE, CLONE, 6)).isEqualTo("refused");
-        assertThat(open(NODE, hello("original", "10.0.0.9"), 7)).isEqualTo("admitted");
+        assertThat(tryOpenSession(NODE, CLONE, 6)).isEqualTo("refused");
+        assertThat(tryOpenSession(NODE, hello("original", "10.0.0.9"), 7)).isEqualTo("admitted");
     }
 
     @Test
-    void aRebootedHostWaitsOnlyUntilItsFormerSessionEnds() {
+    void aRebootedHostWaitsOnlyUntilItsPreviousSessionEnds() {
         Upward.Hello rebooted = hello("rebooted", "10.0.0.2");
-        open(NODE, ORIGINAL, 0);
-        assertThat(List.of(open(NODE, rebooted, 1), open(NODE, rebooted, 60))).containsOnly("waits");
-        admission.closed(NODE.id(), "session0");
+        tryOpenSession(NODE, ORIGINAL, 0);
+        assertThat(List.of(tryOpenSession(NODE, rebooted, 1), tryOpenSession(NODE, rebooted, 60))).containsOnly("waits");
+        admission.onSessionClosed(NODE.id(), "session0");
 
-        assertThat(open(NODE, rebooted, 61)).isEqualTo("admitted");
+        assertThat(tryOpenSession(NODE, rebooted, 61)).isEqualTo("admitted");
     }
 
     @Test
     void aHostWithOtherAddressesWaitsUntilTheNodeIsDown() {
-        assertThat(open(NODE, CLONE, 0)).isEqualTo("waits");
-        assertThat(open(NODE.heard(Node.State.DOWN, ""), CLONE, 20)).isEqualTo("admitted");
+        assertThat(tryOpenSession(NODE, CLONE, 0)).isEqualTo("waits");
+        assertThat(tryOpenSession(NODE.withState(Node.State.DOWN, ""), CLONE, 20)).isEqualTo("admitted");
     }
 }

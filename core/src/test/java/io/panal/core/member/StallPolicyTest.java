@@ -38,7 +38,7 @@ class StallPolicyTest {
     }
 
     @Test
-    void aTurnThatIsAlwaysSlowGetsItsTimeUntilTheManagerHasRecovered() {
+    void repeatedStallsRaiseTheTimeoutUntilTheManagerHasRecovered() {
         assertThat(runTurn(12, true)).isNotEmpty();
         assertThat(runTurn(12, true)).isNotEmpty();
         assertThat(runTurn(12, true)).isEmpty();

@@ -10,15 +10,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class ReasonTest {
-    private static <T> T stored(Object value, Class<T> type) {
+    private static <T> T roundTrip(Object value, Class<T> type) {
         return Codec.BINARY.read(Codec.BINARY.write(value), type);
     }
 
     @ParameterizedTest
     @EnumSource
-    void aKindIsKeptWhateverItsSentenceSays(TaskStatus.Reason kind) {
-        TaskStatus status = TaskStatus.of(Instant.EPOCH, TaskState.FAILED, "").because(kind, "out of memory");
-        assertThat(stored(status, TaskStatus.class).reason()).contains(kind);
+    void aReasonCodeIsPreservedRegardlessOfTheMessage(TaskStatus.Reason kind) {
+        TaskStatus status = TaskStatus.of(Instant.EPOCH, TaskState.FAILED, "").withError(kind, "out of memory");
+        assertThat(roundTrip(status, TaskStatus.class).reason()).contains(kind);
     }
 
     @ParameterizedTest
@@ -30,8 +30,8 @@ class ReasonTest {
             out of memory (task: non-zero exit (137))            | OUT_OF_MEMORY
             task: non-zero exit (1)                              | OTHER
             """)
-    void aTaskOfThePreviousReleaseGetsItsKindWhenItIsRead(String error, TaskStatus.Reason kind) {
-        assertThat(stored(Map.of("Err", error), TaskStatus.class).reason()).contains(kind);
+    void aTaskStatusOfThePreviousReleaseGetsItsReasonCodeOnRead(String error, TaskStatus.Reason kind) {
+        assertThat(roundTrip(Map.of("Err", error), TaskStatus.class).reason()).contains(kind);
     }
 
     @ParameterizedTest
@@ -40,8 +40,8 @@ class ReasonTest {
         "its certificate expired at 2026-01-01T00:00:00Z, CERTIFICATE_EXPIRED",
         "heartbeat failure, OTHER"
     })
-    void aNodeOfThePreviousReleaseGetsItsKindWhenItIsRead(String message, Node.Reason kind) {
-        assertThat(stored(Map.of("Message", message), Node.Status.class).reason())
+    void aNodeStatusOfThePreviousReleaseGetsItsReasonCodeOnRead(String message, Node.Reason kind) {
+        assertThat(roundTrip(Map.of("Message", message), Node.Status.class).reason())
                 .contains(kind);
     }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RouteClaimTest {
     private static final String PORT = "traefik.http.services.s.loadbalancer.server.port";
 
-    private static String shown(RouteClaim claim) {
+    private static String formatRoutes(RouteClaim claim) {
         return claim.routes().stream()
                 .map(route -> route.name() + ":" + route.port())
                 .collect(Collectors.joining(" "));
@@ -31,7 +31,7 @@ class RouteClaimTest {
             localhost:1, xn--ao-zja.es/.w:80 | localhost:1 xn--ao-zja.es/.w:80
             """)
     void theLabelHasNamesPathsAndPorts(String label, String routes) {
-        assertThat(shown(Settings.ofService(Map.of(Label.HTTPS.key(), label)).routeClaim()))
+        assertThat(formatRoutes(Settings.ofService(Map.of(Label.HTTPS.key(), label)).routeClaim()))
                 .isEqualTo(routes);
     }
 
@@ -66,8 +66,8 @@ class RouteClaimTest {
                 "a.test/#:80",
                 "a.test:80,a.test:81"
             })
-    void whatCouldMeanSomethingElseIsRefusedInOneLine(String label) {
-        assertThat(refusal(Map.of(Label.HTTPS.key(), label)))
+    void anAmbiguousLabelIsRejectedWithAOneLineMessage(String label) {
+        assertThat(firstError(Map.of(Label.HTTPS.key(), label)))
                 .startsWith("label io.panal.https: ")
                 .doesNotContain("\n");
     }
@@ -87,20 +87,20 @@ class RouteClaimTest {
             request-header.Content-Length | 1                 | is no header that a route may change
             response-header.X             | año               | ASCII
             """)
-    void aWrongRuleIsRefused(String label, String value, String reason) {
-        assertThat(refusal(Map.of(Label.HTTPS.key(), "a.test:80", Label.HTTPS + "." + label, value)))
+    void anInvalidRuleIsRejected(String label, String value, String reason) {
+        assertThat(firstError(Map.of(Label.HTTPS.key(), "a.test:80", Label.HTTPS + "." + label, value)))
                 .contains(reason);
     }
 
     /// If such labels are stored, the route must not open without its guard.
-    private static String refusal(Map<String, String> labels) {
+    private static String firstError(Map<String, String> labels) {
         Settings settings = Settings.ofService(labels);
         assertThat(settings.routeClaim().routes()).isEmpty();
         return settings.errors().getFirst().message();
     }
 
     @Test
-    void rulesThatWouldWeighOnEveryNodeAreRefusedBeforeTheyAreMade() {
+    void tooManyRulesAreRejectedBeforeTheyAreBuilt() {
         Map<String, String> labels = new TreeMap<>();
         labels.put(
                 Label.HTTPS.key(),
@@ -112,7 +112,7 @@ class RouteClaimTest {
     }
 
     /// @param more labels below `traefik.`, with blanks between them; `r.` is the router, and `m.` the middlewares
-    private static RouteClaim ofTraefik(String rule, String more) {
+    private static RouteClaim resolveTraefikLabels(String rule, String more) {
         Map<String, String> labels =
                 new TreeMap<>(Map.of("traefik.enable", "true", PORT, "80", "traefik.http.routers.r.rule", rule));
         for (String label : more.split(" +")) {
@@ -123,13 +123,13 @@ class RouteClaimTest {
         }
         ServiceSpec spec = Codec.JSON.bind(
                 Codec.JSON.tree(Map.of("Name", "web", "Labels", labels, "TaskTemplate", Map.of())), ServiceSpec.class);
-        RouteClaim claim = RouteResolver.among(
+        RouteClaim claim = RouteResolver.forServices(
                         List.of(spec), new HttpsSettings(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true")))
                 .resolve(spec, List.of());
         assertThat(claim.problem().isEmpty())
                 .as(claim.problem())
                 .isEqualTo(!claim.routes().isEmpty());
-        assertThat(claim.under(HttpsSettings.NONE)).isEqualTo(RouteClaim.NONE);
+        assertThat(claim.effectiveUnder(HttpsSettings.NONE)).isEqualTo(RouteClaim.NONE);
         return claim;
     }
 
@@ -174,7 +174,7 @@ class RouteClaimTest {
             Host(`a.test`)                                         ; s.rule=Host(`a.test`) s.middlewares=z m.z.compress=true ; ''
             """)
     void traefiksLabelsGiveAllTheirRoutesOrAReason(String rule, String more, String routes) {
-        assertThat(shown(ofTraefik(rule, more))).isEqualTo(routes);
+        assertThat(formatRoutes(resolveTraefikLabels(rule, more))).isEqualTo(routes);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -202,7 +202,7 @@ class RouteClaimTest {
             m.a.redirectRegex.regex=^(.*)/admin m.a.redirectRegex.replacement=$1      ; only redirects from one host to another
             """)
     void aMiddlewareGivesItsRulesOrAReason(String labels, String expected) {
-        RouteClaim claim = ofTraefik("Host(`www.a.test`)", "r.middlewares=a " + labels);
+        RouteClaim claim = resolveTraefikLabels("Host(`www.a.test`)", "r.middlewares=a " + labels);
         assertThat(
                         claim.routes().isEmpty()
                                 ? claim.problem()
@@ -215,6 +215,6 @@ class RouteClaimTest {
         String rule = "Host(`a.test`)" + "&&!(Path(`/a`)&&Path(`/b`))&&!Path(`/c`)".repeat(500);
 
         assertThat(TraefikRule.measureWork(rule)).isBetween(TraefikRule.WORK_MAX, TraefikRule.WORK_MAX + 100);
-        assertThat(ofTraefik(rule, "r.tls=true").problem()).contains("too many");
+        assertThat(resolveTraefikLabels(rule, "r.tls=true").problem()).contains("too many");
     }
 }

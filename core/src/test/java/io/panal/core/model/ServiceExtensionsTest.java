@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ServiceExtensionsTest {
     @Test
-    void whatIsWrittenToLabelsIsReadFromThem() {
+    void extensionsSurviveARoundTripThroughLabels() {
         var host = new ServiceHostOptions(
                 true,
                 List.of(new ServiceHostOptions.Device("/dev/kvm", "/dev/kvm", "rwm")),
@@ -58,7 +58,7 @@ class ServiceExtensionsTest {
     }
 
     @Test
-    void aServiceOfTheStockClientHasNone() {
+    void aServiceOfTheStockClientHasNoExtensions() {
         assertThat(Settings.ofService(Map.of("com.docker.stack.namespace", "shop"))
                         .extensions())
                 .isEqualTo(ServiceExtensions.NONE);
@@ -79,14 +79,14 @@ class ServiceExtensionsTest {
             io.panal.host       | {"Privileged":"yes"}                | "Privileged" has a value of the wrong type
             io.panal.host       | {"Binds":["/:/host"]}               | "Binds" is unknown
             """)
-    void aLabelThatSaysMoreOrOtherThingsIsRefused(String label, String text, String reason) {
+    void aLabelWithUnknownOrInvalidContentIsRejected(String label, String text, String reason) {
         assertThat(Settings.ofService(Map.of(label, text)).errors().getFirst().message())
                 .contains(reason);
     }
 
     /// A spec may be older than the checks of new ones, and a leader that cannot read one would stop.
     @Test
-    void aWrongLabelIsAnErrorAndTheOthersStillCount() {
+    void anInvalidLabelIsAnErrorAndTheOtherLabelsStillApply() {
         Map<String, String> labels =
                 Map.of("io.panal.team", "blue", "io.panal.hooks", "{", "io.panal.schedule", "{\"cron\":\"@daily\"}");
 

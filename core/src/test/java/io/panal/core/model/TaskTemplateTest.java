@@ -15,8 +15,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class TaskTemplateTest {
     /// A new one each time, because its templates share a budget.
-    private static TaskTemplate template() {
-        return TaskTemplate.ofAny(Map.of("zone", "east"));
+    private static TaskTemplate newTemplate() {
+        return TaskTemplate.forValidation(Map.of("zone", "east"));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -30,14 +30,14 @@ class TaskTemplateTest {
             {{range $name, $value := .Service.Labels}}{{$name}}{{end}}     ¦ zone
             {{`{{.Name}}`}} {{"{{"}}{{/* nothing */}}                      ¦ {{.Name}} {{
             """)
-    void takesGosTemplateLanguage(String text, String expanded) {
-        assertThat(template().expand(text)).contains(expanded);
+    void supportsGoTemplateSyntax(String text, String expanded) {
+        assertThat(newTemplate().expand(text)).contains(expanded);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"{{.Task.Slott}}", "{{.Service.Labels.missing}}", "{{json .}}", "{{.Task.ID", "{{end}}"})
     void refusesWhatSwarmRefuses(String text) {
-        assertThat(template().expand(text)).isEmpty();
+        assertThat(newTemplate().expand(text)).isEmpty();
     }
 
     @Test
@@ -46,7 +46,7 @@ class TaskTemplateTest {
                 {"Name": "db", "Mode": {"Replicated": {}}, "TaskTemplate": {"ContainerSpec": {"Image": "db", "Mounts": [
                   {"Type": "volume", "Source": "data", "Target": "/d",
                    "VolumeOptions": {"Labels": {"of": "{{.Service.Name}}.{{.Task.Slot}}"}}}]}}}""";
-        Service service = Service.created(
+        Service service = Service.create(
                 new Id<>("s"),
                 Codec.JSON.read(spec.getBytes(StandardCharsets.UTF_8), ServiceSpec.class),
                 new Id<>("r"),
@@ -56,7 +56,7 @@ class TaskTemplateTest {
     }
 
     @Test
-    void aTemplateCannotUseUpAManager() {
+    void aTemplateCannotExhaustAManagersResources() {
         List<String> greedy = List.of(
                 "{{range 2000000000}}{{end}}",
                 "{{$a := \"a\"}}{{range 60}}{{$a = print $a $a}}{{end}}",
@@ -65,11 +65,11 @@ class TaskTemplateTest {
                 "{{" + "(".repeat(50_000) + "}}",
                 "{{if 1}}".repeat(50_000));
 
-        assertThat(greedy).allMatch(text -> template().expand(text).isEmpty());
+        assertThat(greedy).allMatch(text -> newTemplate().expand(text).isEmpty());
     }
 
     @Test
-    void noMixtureOfWordsThrows() {
+    void randomTokenSequencesNeverThrow() {
         List<String> words = List.of(
                 ("{{ }} }}{{ }}{{ ( ) | := $ $a , . .Task .Task.ID .Service.Labels 1 -1 1.5 nil true '' \"%d%c%f\""
                                 + " \"\\\\q\" if else end range with define template block index slice printf join eq lt len - /*")
@@ -80,7 +80,7 @@ class TaskTemplateTest {
             List<String> chosen = random.ints(1 + random.nextInt(4), 0, words.size())
                     .mapToObj(words::get)
                     .toList();
-            valid += template().expand("{{" + String.join(" ", chosen) + "}}").isPresent() ? 1 : 0;
+            valid += newTemplate().expand("{{" + String.join(" ", chosen) + "}}").isPresent() ? 1 : 0;
         }
 
         assertThat(valid).isBetween(1, 10_000);

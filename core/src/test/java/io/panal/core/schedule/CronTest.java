@@ -31,7 +31,7 @@ class CronTest {
             @monthly            | 2026-03-02T00:00:00Z | 2026-04-01T00:00:00Z
             @yearly             | 2026-03-02T00:00:00Z | 2027-01-01T00:00:00Z
             """)
-    void theNextTimeIsTheFirstThatFits(String expression, Instant after, Instant next) {
+    void theNextRunIsTheEarliestMatchingTime(String expression, Instant after, Instant next) {
         assertThat(Cron.of(expression, "").next(after)).contains(next);
     }
 
@@ -47,7 +47,7 @@ class CronTest {
             */30 * * * * | 2026-10-25T00:30:00Z | 2026-10-25T01:00:00Z
             */30 * * * * | 2026-10-25T01:00:00Z | 2026-10-25T01:30:00Z
             """)
-    void clocksThatArePutForwardOrBackNeitherSkipARunNorDoubleIt(String expression, Instant after, Instant next) {
+    void daylightSavingChangesNeitherSkipNorRepeatARun(String expression, Instant after, Instant next) {
         assertThat(Cron.of(expression, "Europe/Madrid").next(after)).contains(next);
     }
 
@@ -67,7 +67,7 @@ class CronTest {
             0 0 31 2 *    |             | never runs
             @daily        | Madrid      | "Madrid" is not a time zone
             """)
-    void whatSaysNoTimeIsRefused(String expression, @Nullable String zone, String reason) {
+    void anInvalidExpressionOrTimeZoneIsRejected(String expression, @Nullable String zone, String reason) {
         assertThatThrownBy(() -> Cron.of(expression, zone == null ? "" : zone))
                 .isInstanceOf(Cron.Malformed.class)
                 .hasMessageContaining(reason);

@@ -34,7 +34,7 @@ class ImageBudgetTest {
             999 | 1499 | a=100
             999 | 0    | a=100 b=150 c=100
             """)
-    void theLongestUnusedGoUntilBothLimitsAreKept(long allowed, long free, String removed) {
+    void leastRecentlyUsedImagesAreEvictedUntilBothLimitsHold(long allowed, long free, String removed) {
         var budget = new ImageBudget(allowed, 85, Duration.ofMinutes(5));
 
         assertThat(budget.removals(IMAGES, new ImageBudget.Disk(10_000, free), NOW).stream()

@@ -17,12 +17,12 @@ import org.junit.jupiter.api.Test;
 
 class AddressLeasesTest {
     private static final Id<Network> NETWORK = new Id<>("network");
-    private static final long FIRST = Ipv4Addresses.number("10.0.0.0");
+    private static final long FIRST = Ipv4Addresses.parse("10.0.0.0");
     private static final int SIZE = 300;
 
-    private static Change.Put held(int holder, long address) {
+    private static Change.Put putGuestWithAddress(int holder, long address) {
         String text = "10.0.%d.%d/16".formatted(address - FIRST >> 8, address - FIRST & 255);
-        return new Change.Put(Guest.arrived(
+        return new Change.Put(Guest.create(
                 new Id<>("guest" + holder),
                 new Id<Node>("node"),
                 "container",
@@ -31,7 +31,7 @@ class AddressLeasesTest {
 
     /// Leases equal the result of a search through all owners, however these change.
     @Test
-    void leasesFollowTheirOwners() {
+    void theIndexMatchesAFullScanAfterRandomChanges() {
         Random random = new Random(7);
         TreeMap<Integer, Long> owners = new TreeMap<>();
         View view = View.EMPTY;
@@ -39,7 +39,7 @@ class AddressLeasesTest {
             int owner = random.nextInt(SIZE);
             long address = FIRST + random.nextInt(SIZE);
             boolean comes = random.nextInt(3) > 0 && !owners.containsValue(address);
-            Change change = comes ? held(owner, address) : new Change.Delete("guest", "guest" + owner);
+            Change change = comes ? putGuestWithAddress(owner, address) : new Change.Delete("guest", "guest" + owner);
             if (comes) {
                 owners.put(owner, address);
             } else {
@@ -47,18 +47,18 @@ class AddressLeasesTest {
             }
             view = view.after(new Batch(Instant.EPOCH, List.of(change)));
 
-            check(view.leases(), new TreeSet<>(owners.values()), FIRST + random.nextInt(SIZE), FIRST + SIZE);
+            assertIndexMatches(view.leases(), new TreeSet<>(owners.values()), FIRST + random.nextInt(SIZE), FIRST + SIZE);
         }
-        check(Snapshot.read(Snapshot.write(view)).leases(), new TreeSet<>(owners.values()), FIRST, FIRST + SIZE);
+        assertIndexMatches(Snapshot.read(Snapshot.write(view)).leases(), new TreeSet<>(owners.values()), FIRST, FIRST + SIZE);
     }
 
     /// A batch contains its changes in the order of their kinds and ids.
     @Test
-    void anAddressThatChangesHandsIsTakenWhoeverComesFirst() {
-        View before = View.EMPTY.after(new Batch(Instant.EPOCH, List.of(held(2, FIRST))));
+    void anAddressReassignedWithinABatchStaysAllocated() {
+        View before = View.EMPTY.after(new Batch(Instant.EPOCH, List.of(putGuestWithAddress(2, FIRST))));
 
         View after =
-                before.after(new Batch(Instant.EPOCH, List.of(held(1, FIRST), new Change.Delete("guest", "guest2"))));
+                before.after(new Batch(Instant.EPOCH, List.of(putGuestWithAddress(1, FIRST), new Change.Delete("guest", "guest2"))));
         View free = after.after(new Batch(Instant.EPOCH, List.of(new Change.Delete("guest", "guest1"))));
 
         assertThat(after.leases().isTaken(NETWORK, FIRST)).isTrue();
@@ -66,18 +66,18 @@ class AddressLeasesTest {
     }
 
     @Test
-    void theAddressThatWasGivenLastIsRememberedWhenItIsFreeAgain() {
-        View given = View.EMPTY.after(new Batch(Instant.EPOCH, List.of(held(1, FIRST + 4), held(2, FIRST + 2))));
+    void theLastAllocatedAddressIsRememberedAfterItsRelease() {
+        View given = View.EMPTY.after(new Batch(Instant.EPOCH, List.of(putGuestWithAddress(1, FIRST + 4), putGuestWithAddress(2, FIRST + 2))));
         View free = given.after(new Batch(Instant.EPOCH, List.of(new Change.Delete("guest", "guest2"))));
 
-        assertThat(free.leases().latest(NETWORK, FIRST, FIRST + SIZE)).hasValue(FIRST + 2);
-        assertThat(Snapshot.read(Snapshot.write(free)).leases().latest(NETWORK, FIRST, FIRST + SIZE))
+        assertThat(free.leases().lastAllocated(NETWORK, FIRST, FIRST + SIZE)).hasValue(FIRST + 2);
+        assertThat(Snapshot.read(Snapshot.write(free)).leases().lastAllocated(NETWORK, FIRST, FIRST + SIZE))
                 .hasValue(FIRST + 2);
-        assertThat(free.leases().latest(NETWORK, FIRST + 3, FIRST + SIZE)).hasValue(FIRST + 4);
-        assertThat(free.leases().latest(NETWORK, FIRST + 5, FIRST + SIZE)).isEmpty();
+        assertThat(free.leases().lastAllocated(NETWORK, FIRST + 3, FIRST + SIZE)).hasValue(FIRST + 4);
+        assertThat(free.leases().lastAllocated(NETWORK, FIRST + 5, FIRST + SIZE)).isEmpty();
     }
 
-    private static void check(AddressLeases leases, TreeSet<Long> taken, long from, long to) {
+    private static void assertIndexMatches(AddressLeases leases, TreeSet<Long> taken, long from, long to) {
         var within = taken.subSet(from, true, to, true);
         assertThat(leases.count(NETWORK, from, to)).isEqualTo(within.size());
         assertThat(leases.isTaken(NETWORK, from)).isEqualTo(taken.contains(from));
@@ -85,6 +85,6 @@ class AddressLeasesTest {
         while (taken.contains(free)) {
             free++;
         }
-        assertThat(leases.free(NETWORK, from, to).orElse(to + 1)).isEqualTo(free);
+        assertThat(leases.firstFree(NETWORK, from, to).orElse(to + 1)).isEqualTo(free);
     }
 }

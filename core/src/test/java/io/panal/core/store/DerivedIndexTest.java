@@ -34,43 +34,43 @@ class DerivedIndexTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void isWhatAWalkThroughAllObjectsFinds(long seed) {
+    void derivedValuesMatchAFullScan(long seed) {
         chance = new SplittableRandom(seed);
         View view = View.EMPTY;
         for (int step = 0; step < 400; step++) {
             Draft draft = new Draft(view, NOW.plusSeconds(step));
             for (int change = chance.nextInt(8); change >= 0; change--) {
-                change(draft);
+                applyRandomChange(draft);
             }
-            check(draft.view());
+            assertDerivedValues(draft.view());
             View single = view.after(new Batch(draft.at(), List.of()));
             for (Change change : draft.changes()) {
                 single = single.after(new Batch(draft.at(), List.of(change)));
             }
             view = view.after(draft.batch());
-            check(view);
+            assertDerivedValues(view);
             assertThat(Snapshot.write(view)).isEqualTo(Snapshot.write(single));
         }
-        check(Snapshot.read(Snapshot.write(view)));
+        assertDerivedValues(Snapshot.read(Snapshot.write(view)));
         assertThat(view.tasks().all()).isNotEmpty();
     }
 
-    private <T> Id<T> any(String kind) {
+    private <T> Id<T> randomId(String kind) {
         return new Id<>(kind + chance.nextInt(MOST));
     }
 
-    private void change(Draft draft) {
+    private void applyRandomChange(Draft draft) {
         View view = draft.view();
         switch (chance.nextInt(10)) {
-            case 0 -> draft.put(Node.admitted(any("node"), Node.Role.WORKER, "192.168.0.1"));
-            case 1 -> draft.delete(Kind.NODE, any("node"));
-            case 2 -> revise(draft);
+            case 0 -> draft.put(Node.create(randomId("node"), Node.Role.WORKER, "192.168.0.1"));
+            case 1 -> draft.delete(Kind.NODE, randomId("node"));
+            case 2 -> addOrDeleteRevision(draft);
             case 3, 4, 5 -> {
                 List<Revision> revisions = List.copyOf(view.revisions().all());
                 if (!revisions.isEmpty()) {
                     Revision revision = revisions.get(chance.nextInt(revisions.size()));
                     int slot = chance.nextInt(MOST);
-                    draft.put(Task.created(
+                    draft.put(Task.create(
                             new Id<>("task" + chance.nextInt(1_000_000)),
                             new Task.Origin(revision.serviceId(), slot, revision.id(), 0),
                             TaskState.RUNNING,
@@ -80,15 +80,15 @@ class DerivedIndexTest {
             default -> {
                 List<Task> tasks = List.copyOf(view.tasks().all());
                 if (!tasks.isEmpty()) {
-                    advance(tasks.get(chance.nextInt(tasks.size())), draft);
+                    advanceTask(tasks.get(chance.nextInt(tasks.size())), draft);
                 }
             }
         }
     }
 
     /// Like the leader, keeps a revision as long as a task uses it, and never changes it.
-    private void revise(Draft draft) {
-        Id<Revision> id = any("revision");
+    private void addOrDeleteRevision(Draft draft) {
+        Id<Revision> id = randomId("revision");
         boolean isUsed = draft.view().loads().isUsed(id);
         if (draft.view().revisions().find(id).isEmpty()) {
             String json = """
@@ -97,49 +97,49 @@ class DerivedIndexTest {
                 """.formatted(chance.nextInt(3), chance.nextInt(3));
             TaskSpec spec = Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), TaskSpec.class);
             PortConfig port = new PortConfig("", Protocol.TCP, 80, 80 + chance.nextInt(2), PublishMode.HOST);
-            draft.put(new Revision(id, Meta.UNSTAMPED, any("service"), spec, List.of(port), ""));
+            draft.put(new Revision(id, Meta.UNSTAMPED, randomId("service"), spec, List.of(port), ""));
         } else if (!isUsed) {
             draft.delete(Kind.REVISION, id);
         }
     }
 
-    private void advance(Task task, Draft draft) {
+    private void advanceTask(Task task, Draft draft) {
         if (task.isEnded() || chance.nextInt(6) == 0) {
             draft.delete(Kind.TASK, task.id());
         } else if (!task.isAssigned()) {
-            draft.put(task.assignedTo(any("node"), NOW));
+            draft.put(task.assignedTo(randomId("node"), NOW));
         } else if (chance.nextInt(3) == 0) {
             draft.put(task.withDesiredState(task.isDesired() ? TaskState.SHUTDOWN : TaskState.REMOVE));
         } else {
             TaskState next = List.of(TaskState.RUNNING, TaskState.FAILED, TaskState.COMPLETE)
                     .get(chance.nextInt(3));
-            draft.put(task.seen(TaskStatus.of(NOW, next, "")));
+            draft.put(task.withReportedStatus(TaskStatus.of(NOW, next, "")));
         }
     }
 
-    private static void check(View view) {
+    private static void assertDerivedValues(View view) {
         List<Task> all = List.copyOf(view.tasks().all());
         assertThat(all).isSortedAccordingTo(Comparator.comparing(Task::id));
         for (int i = 0; i < MOST; i++) {
-            services(new Id<>("service" + i), all, view);
-            nodes(new Id<>("node" + i), all, view);
+            assertServiceIndexes(new Id<>("service" + i), all, view);
+            assertNodeIndexes(new Id<>("node" + i), all, view);
             Id<Revision> revision = new Id<>("revision" + i);
             List<Task> made = all.stream()
                     .filter(task -> task.origin().revision().equals(revision))
                     .toList();
             assertThat(view.loads().isUsed(revision)).isEqualTo(!made.isEmpty());
-            same(
+            assertSameElements(
                     view.failuresOf(revision),
                     made.stream()
                             .filter(task -> task.status().state() == TaskState.FAILED)
                             .toList());
         }
-        same(
+        assertSameElements(
                 view.tasksWaiting(List.of()),
                 all.stream()
                         .filter(task -> task.isDesired() && !task.isAssigned())
                         .toList());
-        same(
+        assertSameElements(
                 view.loads().ranking(),
                 view.nodes().all().stream()
                         .map(node -> view.loads().of(node.id()))
@@ -149,14 +149,14 @@ class DerivedIndexTest {
 
     /// AssertJ's `containsExactly` compares each element with every other, which would take most of this test's
     /// time.
-    private static <T> void same(Iterable<T> derived, List<T> found) {
+    private static <T> void assertSameElements(Iterable<T> derived, List<T> found) {
         assertThat(StreamSupport.stream(derived.spliterator(), false).toList()).isEqualTo(found);
     }
 
-    private static void services(Id<Service> service, List<Task> all, View view) {
+    private static void assertServiceIndexes(Id<Service> service, List<Task> all, View view) {
         List<Task> ofService =
                 all.stream().filter(task -> task.serviceId().equals(service)).toList();
-        same(
+        assertSameElements(
                 view.tasksOf(service).stream()
                         .sorted(Comparator.comparing(Task::id))
                         .toList(),
@@ -167,7 +167,7 @@ class DerivedIndexTest {
             List<Task> inSlot = ofService.stream()
                     .filter(task -> task.origin().slot() == number)
                     .toList();
-            same(view.tasksIn(service, slot, ""), inSlot);
+            assertSameElements(view.tasksIn(service, slot, ""), inSlot);
             if (inSlot.stream().anyMatch(task -> task.desiredState() != TaskState.REMOVE)) {
                 slots.add(slot);
             }
@@ -181,18 +181,18 @@ class DerivedIndexTest {
                 .count());
     }
 
-    private static void nodes(Id<Node> node, List<Task> all, View view) {
+    private static void assertNodeIndexes(Id<Node> node, List<Task> all, View view) {
         List<Task> held = all.stream()
                 .filter(task -> task.nodeId().filter(node::equals).isPresent() && !task.isEnded())
                 .toList();
         Load load = Load.none(node);
         for (Task task : held) {
-            load = load.moved(Reservation.of(view.revisionOf(task)), 1, task.isDesired() ? 1 : 0);
+            load = load.adjust(Reservation.of(view.revisionOf(task)), 1, task.isDesired() ? 1 : 0);
         }
         assertThat(view.loads().of(node)).isEqualTo(load);
         for (int i = 0; i < MOST; i++) {
             Id<Service> service = new Id<>("service" + i);
-            assertThat(view.loads().share(service, node)).isEqualTo((int) held.stream()
+            assertThat(view.loads().taskCount(service, node)).isEqualTo((int) held.stream()
                     .filter(task -> task.isDesired() && task.serviceId().equals(service))
                     .count());
         }

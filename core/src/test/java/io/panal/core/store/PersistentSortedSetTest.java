@@ -18,36 +18,36 @@ class PersistentSortedSetTest {
     ///     levels
     @ParameterizedTest
     @ValueSource(ints = {1, 50, 5_000})
-    void holdsWhatASortedSetHoldsWhateverIsPutInAndTakenOut(int within) {
+    void matchesATreeSetUnderRandomInsertsAndRemovals(int within) {
         var chance = new SplittableRandom(within);
         TreeSet<Integer> expected = new TreeSet<>();
-        PersistentSortedSet<Integer> sorted = PersistentSortedSet.by(ORDER);
+        PersistentSortedSet<Integer> sorted = PersistentSortedSet.empty(ORDER);
         for (int step = 0; step < 20_000; step++) {
             int value = chance.nextInt(within);
             // The set grows at first, and is empty in the end.
             boolean puts = chance.nextInt(20_000) > step;
             PersistentSortedSet<Integer> previous = sorted;
             int previousSize = expected.size();
-            sorted = changed(sorted, value, puts);
+            sorted = withEdit(sorted, value, puts);
             boolean isOther = puts ? expected.add(value) : expected.remove(value);
             assertThat(previous.size()).isEqualTo(previousSize);
             assertThat(sorted.size())
                     .isEqualTo(expected.size())
                     .isEqualTo(previousSize + (isOther ? puts ? 1 : -1 : 0));
-            assertThat(sorted.find(ORDER.of(value)).isPresent()).isEqualTo(puts);
+            assertThat(sorted.find(ORDER.rangeOf(value)).isPresent()).isEqualTo(puts);
             if (step % 500 == 0) {
                 assertThat(sorted.all()).containsExactlyElementsOf(expected);
-                assertThat(sorted.in(
+                assertThat(sorted.inRange(
                                 new PersistentSortedSet.KeyRange<>(0, within, element -> Integer.compare(element / 10, value / 10))))
                         .containsExactlyElementsOf(expected.subSet(value / 10 * 10, value / 10 * 10 + 10));
             }
         }
     }
 
-    private static PersistentSortedSet<Integer> changed(PersistentSortedSet<Integer> sorted, int value, boolean puts) {
+    private static PersistentSortedSet<Integer> withEdit(PersistentSortedSet<Integer> sorted, int value, boolean puts) {
         PersistentSortedSet.Editor<Integer> editor = sorted.edit();
         edit(editor, value, puts);
-        return editor.done();
+        return editor.build();
     }
 
     private static void edit(PersistentSortedSet.Editor<Integer> editor, int value, boolean puts) {
@@ -61,10 +61,10 @@ class PersistentSortedSetTest {
     /// @param most changes at once; they fall into a narrow or a wide range, so that whole branches come and go
     @ParameterizedTest
     @ValueSource(ints = {3, 100, 20_000})
-    void manyChangesAtOnceGiveWhatTheyGiveOneByOneAndLeaveTheFormerSetAlone(int most) {
+    void aBulkEditMatchesSingleEditsAndLeavesThePreviousSetUnchanged(int most) {
         var chance = new SplittableRandom(most);
         TreeSet<Integer> expected = new TreeSet<>();
-        PersistentSortedSet<Integer> sorted = PersistentSortedSet.by(ORDER);
+        PersistentSortedSet<Integer> sorted = PersistentSortedSet.empty(ORDER);
         for (int round = 0; round < 200; round++) {
             List<Integer> before = List.copyOf(expected);
             PersistentSortedSet<Integer> previous = sorted;
@@ -78,22 +78,22 @@ class PersistentSortedSetTest {
                 edit(editor, value, puts);
                 boolean _ = puts ? expected.add(value) : expected.remove(value);
             }
-            sorted = editor.done();
+            sorted = editor.build();
 
             assertThat(List.copyOf(previous.all())).isEqualTo(before);
             assertThat(List.copyOf(sorted.all())).isEqualTo(List.copyOf(expected));
-            assertThat(sorted.find(ORDER.of(from)).isPresent()).isEqualTo(expected.contains(from));
-            assertThat(sorted.in(new PersistentSortedSet.KeyRange<>(0, 2L * most, element -> element < from ? 0 : 1)))
+            assertThat(sorted.find(ORDER.rangeOf(from)).isPresent()).isEqualTo(expected.contains(from));
+            assertThat(sorted.inRange(new PersistentSortedSet.KeyRange<>(0, 2L * most, element -> element < from ? 0 : 1)))
                     .hasSameSizeAs(expected.headSet(from));
         }
     }
 
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 33, 40_000})
-    void whatComesInOrderStaysInOrder(int count) {
-        PersistentSortedSet<Integer> sorted = PersistentSortedSet.by(ORDER);
+    void ascendingInsertsAreIteratedInOrder(int count) {
+        PersistentSortedSet<Integer> sorted = PersistentSortedSet.empty(ORDER);
         for (int i = 0; i < count; i++) {
-            sorted = changed(sorted, i, true);
+            sorted = withEdit(sorted, i, true);
         }
         int expected = 0;
         for (int each : sorted.all()) {

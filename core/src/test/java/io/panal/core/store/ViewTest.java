@@ -20,7 +20,7 @@ class ViewTest {
     private static final Id<Service> SERVICE = new Id<>("service1");
 
     private static Task task(String id, int slot) {
-        return Task.created(
+        return Task.create(
                 new Id<>(id), new Task.Origin(SERVICE, slot, new Id<Revision>("r1"), 0), TaskState.RUNNING, NOW);
     }
 
@@ -29,7 +29,7 @@ class ViewTest {
     }
 
     @Test
-    void eachChangeIsOneTickOfTheClusterWideCounter() {
+    void eachChangeIncrementsTheClusterWideVersion() {
         View view = viewOf(new Change.Put(task("a", 1)), new Change.Put(task("b", 2)));
 
         assertThat(view.version()).isEqualTo(2);
@@ -38,7 +38,7 @@ class ViewTest {
     }
 
     @Test
-    void anIndexFollowsWhatChanges() {
+    void anIndexIsUpdatedWithEachChange() {
         Id<Node> node = new Id<>("node1");
         View before = viewOf(new Change.Put(task("a", 1)));
         View after =
@@ -53,7 +53,7 @@ class ViewTest {
     }
 
     @Test
-    void aBatchAndASnapshotComeBackFromTheirBytes() {
+    void batchesAndSnapshotsSurviveASerializationRoundTrip() {
         Batch batch = new Batch(
                 NOW,
                 List.of(new Change.Put(task("a", 1)), new Change.Put(task("b", 2)), new Change.Delete("task", "a")));

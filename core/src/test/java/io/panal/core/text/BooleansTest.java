@@ -28,7 +28,7 @@ class BooleansTest {
         "2,",
         "'',"
     })
-    void onlyGosWordsAreBooleans(String text, @Nullable Boolean value) {
+    void onlyGosBooleanLiteralsAreAccepted(String text, @Nullable Boolean value) {
         assertThat(Booleans.parse(text).orElse(null)).isEqualTo(value);
     }
 }

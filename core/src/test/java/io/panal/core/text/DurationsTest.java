@@ -26,7 +26,7 @@ class DurationsTest {
             """)
     void aDurationIsReadAndWrittenAsInGo(String text, long nanos, String written) {
         assertThat(Durations.parse(text)).contains(Duration.ofNanos(nanos));
-        assertThat(Durations.refusal(text)).isEmpty();
+        assertThat(Durations.parseError(text)).isEmpty();
         assertThat(Durations.format(nanos)).isEqualTo(written);
     }
 
@@ -51,9 +51,9 @@ class DurationsTest {
             1 s      | unknown unit " s" in duration
             1e3s     | unknown unit "e" in duration
             """)
-    void anythingElseIsRefusedInGosWords(String text, String reason) {
+    void anInvalidDurationIsRejectedWithGosMessage(String text, String reason) {
         assertThat(Durations.parse(text)).isEmpty();
-        assertThat(Durations.refusal(text)).contains("time: %s \"%s\"".formatted(reason, text));
+        assertThat(Durations.parseError(text)).contains("time: %s \"%s\"".formatted(reason, text));
     }
 
     @ParameterizedTest(name = "{0} s ago: {1}")
@@ -70,7 +70,7 @@ class DurationsTest {
         "7776000, 3 months",
         "63072000, 2 years"
     })
-    void agesAreDockers(long seconds, String shown) {
+    void agesAreFormattedAsInDocker(long seconds, String shown) {
         assertThat(Durations.human(seconds)).isEqualTo(shown);
     }
 }

@@ -18,7 +18,7 @@ class IgnoreFileTest {
             /../up              | up
             .                   | .
             """)
-    void aPatternIsACleanPath(String line, String pattern) {
+    void aPatternIsNormalizedLikeAPath(String line, String pattern) {
         assertThat(IgnoreFile.patterns(line)).containsExactly(pattern);
     }
 

@@ -21,7 +21,7 @@ class ImageNamesTest {
             a.example/library/web:1     | a.example/library/web:1   | a.example/library/web:1
             """)
     void aNameHasAShortAndAFullForm(String name, String familiar, String full) {
-        assertThat(ImageNames.tagged(ImageNames.familiar(name))).isEqualTo(familiar);
+        assertThat(ImageNames.withDefaultTag(ImageNames.familiar(name))).isEqualTo(familiar);
         assertThat(ImageNames.full(name)).isEqualTo(full);
     }
 
@@ -32,7 +32,7 @@ class ImageNamesTest {
         "host:5000/web, host:5000/web, host:5000/web"
     })
     void tablesShowADigestOnlyWithoutATag(String name, String shown, String repository) {
-        assertThat(ImageNames.inTables(name)).isEqualTo(shown);
+        assertThat(ImageNames.displayName(name)).isEqualTo(shown);
         assertThat(ImageNames.repository(name)).isEqualTo(repository);
     }
 }

@@ -32,7 +32,7 @@ class SizesTest {
             1.2.3m   |
             9000000p |
             """)
-    void sizesArePowersOf1024(String text, @Nullable Long bytes) {
+    void unitsArePowersOf1024(String text, @Nullable Long bytes) {
         assertThat(Sizes.parse(text).orElse(null)).isEqualTo(bytes);
     }
 

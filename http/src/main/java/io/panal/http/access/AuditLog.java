@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 
 /// This node's audit log: a JSON line for each request, in files of which the oldest is dropped. Thread-safe.
 ///
-/// Lines that the disk does not take wait in memory, and [#problem] says so.
+/// Lines that the disk does not take wait in memory, and [#flush] says so.
 public final class AuditLog {
     private static final System.Logger LOG = System.getLogger(AuditLog.class.getName());
     private static final long FILE_BYTES_MAX = 10 << 20;
@@ -79,7 +79,7 @@ public final class AuditLog {
     /// Adds one line an hour for each reader, because clients such as the dashboard poll.
     ///
     /// @param version differs if what was read has changed, which gets a line at once
-    synchronized void addReading(AuditLine line, int version) {
+    synchronized void addRead(AuditLine line, int version) {
         readings.values().removeIf(Deadline::isOver);
         var reading = new ReadKey(line.user(), line.key(), line.from(), version);
         if (readings.putIfAbsent(reading, Deadline.after(READING_INTERVAL)) == null) {
@@ -97,13 +97,13 @@ public final class AuditLog {
         } else {
             waiting.add(line);
         }
-        var _ = problem();
+        var _ = flush();
     }
 
     /// Writes what waits.
     ///
     /// @return why that has failed
-    public synchronized Optional<String> problem() {
+    public synchronized Optional<String> flush() {
         if (minute.isOver() && waiting.size() < WAITING_MAX) {
             omitted.forEach((user, count) -> waiting.add(new AuditLine(
                     Instant.now(),
@@ -177,7 +177,7 @@ public final class AuditLog {
             Deque<AuditLine> last = new ArrayDeque<>();
             try (Stream<String> lines =
                     Files.exists(file(name, age)) ? Files.lines(file(name, age), ISO_8859_1) : Stream.empty()) {
-                lines.flatMap(AuditLog::parsed).filter(matches).forEach(line -> {
+                lines.flatMap(AuditLog::parseLine).filter(matches).forEach(line -> {
                     last.add(line);
                     if (last.size() > count) {
                         last.remove();
@@ -189,7 +189,7 @@ public final class AuditLog {
         return found;
     }
 
-    private static Stream<AuditLine> parsed(String line) {
+    private static Stream<AuditLine> parseLine(String line) {
         try {
             return Stream.of(Codec.JSON.read(line.getBytes(ISO_8859_1), AuditLine.class));
         } catch (Codec.Malformed half) {

@@ -92,19 +92,19 @@ public final class Caller {
 
     /// Whether this thread answers a user who is no administrator.
     public static boolean isLimited() {
-        return CURRENT.isBound() && current().limited().isPresent();
+        return CURRENT.isBound() && current().nonAdminUser().isPresent();
     }
 
     /// Trims an answer, or an element of a list, to what the present caller may see.
     ///
     /// @return empty if that is nothing
-    public static Optional<Object> shown(Object response) {
+    public static Optional<Object> filterResponse(Object response) {
         Optional<Visibility> visibility = CURRENT.isBound() ? current().visibility() : Optional.empty();
         if (visibility.isEmpty()) {
             return Optional.of(response);
         }
         JsonNode tree = response instanceof JsonNode json ? json : Codec.JSON.tree(response);
-        return visibility.get().shows(current().operation().orElseThrow(), tree) ? Optional.of(tree) : Optional.empty();
+        return visibility.get().filterResponse(current().operation().orElseThrow(), tree) ? Optional.of(tree) : Optional.empty();
     }
 
     /// A few bytes of JSON can become an object of hundreds, so a user's body is measured before it is parsed.
@@ -157,7 +157,7 @@ public final class Caller {
         boolean isRelayedUser =
                 isRelayed && call.exchange().header(DEPLOYER_HEADER).isPresent();
         MemoryOwner owner =
-                isRelayedUser || limited().isPresent() ? MemoryOwner.ofUser(name()) : MemoryOwner.ADMINISTRATOR;
+                isRelayedUser || nonAdminUser().isPresent() ? MemoryOwner.ofUser(name()) : MemoryOwner.ADMINISTRATOR;
         try {
             boolean _ = owner.bind().call(() -> {
                 if (owner.isUser()) {
@@ -171,7 +171,7 @@ public final class Caller {
         }
     }
 
-    void identified(Optional<User> known, Optional<View> confirmed) {
+    void setIdentity(Optional<User> known, Optional<View> confirmed) {
         user = known;
         view = confirmed;
         name = known.map(User::name).orElse("unknown");
@@ -187,7 +187,7 @@ public final class Caller {
     }
 
     /// The user, unless it is an administrator.
-    public Optional<User> limited() {
+    public Optional<User> nonAdminUser() {
         return user.filter(known -> !known.rights().admin());
     }
 
@@ -197,7 +197,7 @@ public final class Caller {
     }
 
     public Optional<Visibility> visibility() {
-        return limited()
+        return nonAdminUser()
                 .map(known -> new Visibility(known, known.rights(), view.orElseThrow()).withFilters(labelFilters));
     }
 
@@ -207,7 +207,7 @@ public final class Caller {
             Exchange exchange = call.exchange();
             Optional<String> relayed = isRelayed ? exchange.header(HEADER) : Optional.empty();
             name = Printable.line(
-                    relayed.or(() -> exchange.account().map(id -> "unix:" + account(id)))
+                    relayed.or(() -> exchange.peerUid().map(id -> "unix:" + accountName(id)))
                             .or(() -> exchange.certificate()
                                     .map(certificate -> "tls:"
                                             + certificate
@@ -220,7 +220,7 @@ public final class Caller {
         return name;
     }
 
-    private static String account(int id) {
+    private static String accountName(int id) {
         String number = Integer.toUnsignedString(id);
         try {
             return id == 0
@@ -236,14 +236,14 @@ public final class Caller {
         }
     }
 
-    /// The name in the path, until [#note] knows better.
-    String object() {
+    /// The name in the path, until [#recordChange] knows better.
+    String objectName() {
         return changed.object();
     }
 
     /// Its command is on its way to the leader.
-    public void submits(ChangedFields change) {
-        note(change);
+    public void recordSubmission(ChangedFields change) {
+        recordChange(change);
         hasSubmitted = true;
     }
 
@@ -252,14 +252,14 @@ public final class Caller {
     }
 
     /// Without an object, it keeps the one that it has.
-    void note(ChangedFields next) {
+    void recordChange(ChangedFields next) {
         changed = next.object().isEmpty() ? new ChangedFields(changed.object(), changed.stack(), next.fields()) : next;
     }
 
     /// An administrator's `GET /swarm` contains the join tokens.
-    boolean asksForTokens() {
+    boolean readsJoinTokens() {
         return operation().equals(Optional.of(Operation.SWARM_INSPECT))
-                && limited().isEmpty();
+                && nonAdminUser().isEmpty();
     }
 
     boolean isAudited() {
@@ -286,7 +286,7 @@ public final class Caller {
                                 + (route.startsWith("DELETE") ? ".remove" : ""));
     }
 
-    AuditLine line(int status) {
+    AuditLine toAuditLine(int status) {
         Exchange exchange = call.exchange();
         String result = isDenied || status == 401 || status == 403 || status == 429
                 ? "denied"
@@ -306,7 +306,7 @@ public final class Caller {
                 name(),
                 key,
                 from,
-                asksForTokens() && status == 200 ? "swarm.join-tokens" : action(),
+                readsJoinTokens() && status == 200 ? "swarm.join-tokens" : action(),
                 Printable.line(changed.object(), NAME_MAX),
                 Printable.line(changed.stack(), NAME_MAX),
                 changed.fields(),

@@ -41,7 +41,7 @@ public final class Gate {
     /// The swarm's state on this node.
     public interface State {
         /// May be old; empty unless this node is a manager.
-        Optional<View> copy();
+        Optional<View> localView();
 
         /// The state with every change that was answered before the call.
         ///
@@ -57,7 +57,7 @@ public final class Gate {
     /// An unknown key may be newer than this manager's copy, but strangers must not keep the leader busy.
     private final Semaphore unknown = new Semaphore(2);
     private final Semaphore renewing = new Semaphore(1);
-    private volatile Stopwatch confirmed = Stopwatch.started();
+    private volatile Stopwatch confirmed = Stopwatch.start();
 
     public Gate(State state, AuditLog audit) {
         this.state = state;
@@ -67,32 +67,32 @@ public final class Gate {
     /// For the daemon's own sockets. Only a manager records their requests.
     public void admitAdministrator(String route, Call call, Endpoint endpoint) throws IOException {
         var caller = new Caller(route, call, false);
-        Optional<View> view = caller.isAudited() || caller.asksForTokens() ? state.copy() : Optional.empty();
+        Optional<View> view = caller.isAudited() || caller.readsJoinTokens() ? state.localView() : Optional.empty();
         caller.isWritten = view.isEmpty();
         if (view.isPresent()) {
             // Both must be read before they are gone.
             String _ = caller.name();
-            var _ = objectOf(caller, view.get());
+            var _ = resolveObject(caller, view.get());
         }
-        audited(caller, endpoint);
+        respondWithAudit(caller, endpoint);
     }
 
     /// For requests that a manager has let in, and passed on to this node.
     public void admitRelayed(String route, Call call, Endpoint endpoint) throws IOException {
         var caller = new Caller(route, call, true);
-        audited(caller, _ -> caller.respond(endpoint, call));
+        respondWithAudit(caller, _ -> caller.respond(endpoint, call));
     }
 
     /// For the port of users. No body is read before the key is known.
     public void admitUser(String route, Call call, Endpoint endpoint) throws IOException {
         var caller = new Caller(route, call, false);
-        caller.identified(Optional.empty(), Optional.empty());
-        audited(
+        caller.setIdentity(Optional.empty(), Optional.empty());
+        respondWithAudit(
                 caller,
-                right(caller) == Access.Right.ANYBODY
+                requiredRight(caller) == Access.Right.ANYBODY
                         ? endpoint
                         : _ -> {
-                            User user = knownUser(caller);
+                            User user = authenticate(caller);
                             try {
                                 if (counts.merge(user.id(), 1, Integer::sum) > REQUESTS_OF_A_USER) {
                                     throw new HttpRefusal(
@@ -100,9 +100,9 @@ public final class Gate {
                                             "user %s has %d open requests at this manager: end some of them"
                                                     .formatted(user.name(), REQUESTS_OF_A_USER));
                                 }
-                                User _ = identify(caller, Optional.of(confirm()));
+                                User _ = identify(caller, Optional.of(confirmWithLeader()));
                                 open.add(caller);
-                                caller.respond(endpoint, allowed(caller));
+                                caller.respond(endpoint, authorize(caller));
                             } finally {
                                 open.remove(caller);
                                 counts.computeIfPresent(user.id(), (_, count) -> count == 1 ? null : count - 1);
@@ -110,13 +110,13 @@ public final class Gate {
                         });
     }
 
-    private static Access.Right right(Caller caller) {
+    private static Access.Right requiredRight(Caller caller) {
         return caller.operation().map(Operation::right).orElse(Access.Right.ADMIN);
     }
 
-    private User knownUser(Caller caller) throws IOException {
+    private User authenticate(Caller caller) throws IOException {
         try {
-            return identify(caller, state.copy());
+            return identify(caller, state.localView());
         } catch (HttpRefusal refused) {
             if (caller.user().filter(User::isRemoved).isPresent()
                     || caller.call.exchange().certificate().isEmpty()
@@ -124,7 +124,7 @@ public final class Gate {
                 throw refused;
             }
             try {
-                return identify(caller, Optional.of(confirm()));
+                return identify(caller, Optional.of(confirmWithLeader()));
             } finally {
                 unknown.release();
             }
@@ -138,7 +138,7 @@ public final class Gate {
                 .map(Certificates::fingerprint)
                 .orElseThrow(() -> new HttpRefusal(
                         401, "this port needs a user's key: an administrator makes one with `panal user add`"));
-        caller.identified(view.flatMap(current -> current.userWithKey(key)), view);
+        caller.setIdentity(view.flatMap(current -> current.userWithKey(key)), view);
         Optional<String> reason = caller.user()
                 .map(user -> user.refusal(Instant.now()))
                 .orElseGet(() -> Optional.of(
@@ -150,33 +150,33 @@ public final class Gate {
         return caller.user().orElseThrow();
     }
 
-    private View confirm() throws IOException {
+    private View confirmWithLeader() throws IOException {
         try {
             View view = state.view();
-            confirmed = Stopwatch.started();
+            confirmed = Stopwatch.start();
             return view;
         } catch (HttpRefusal refused) {
             throw new HttpRefusal(503, "this manager cannot check a user's key now: " + refused.message());
         }
     }
 
-    private static Optional<Stored<?>> objectOf(Caller caller, View view) {
-        if (caller.object().isEmpty()) {
+    private static Optional<Stored<?>> resolveObject(Caller caller, View view) {
+        if (caller.objectName().isEmpty()) {
             return Optional.empty();
         }
         Optional<Stored<?>> found =
-                caller.operation().flatMap(operation -> Lookup.find(operation.subject(), caller.object(), view));
+                caller.operation().flatMap(operation -> Lookup.find(operation.subject(), caller.objectName(), view));
         found.ifPresent(object ->
-                caller.note(new ChangedFields(Stacks.nameOf(object, view), Stacks.of(object, view), List.of())));
+                caller.recordChange(new ChangedFields(Stacks.nameOf(object, view), Stacks.of(object, view), List.of())));
         return found;
     }
 
     /// @return the call with its object's id, because a name may mean another object a moment later
-    private Call allowed(Caller caller) throws HttpRefusal {
+    private Call authorize(Caller caller) throws HttpRefusal {
         Call call = caller.call;
-        String asked = caller.object();
-        Optional<Stored<?>> object = objectOf(caller, caller.view().orElseThrow());
-        if (caller.limited().isEmpty()) {
+        String asked = caller.objectName();
+        Optional<Stored<?>> object = resolveObject(caller, caller.view().orElseThrow());
+        if (caller.nonAdminUser().isEmpty()) {
             return call;
         }
         if (call.exchange().target().length() > TARGET_CHARACTERS_MAX) {
@@ -192,7 +192,7 @@ public final class Gate {
             throw new HttpRefusal(
                     429, "user %s has made too many changes: try again in a minute".formatted(caller.name()));
         }
-        Optional<String> unrecorded = caller.isAudited() ? audit.problem() : Optional.empty();
+        Optional<String> unrecorded = caller.isAudited() ? audit.flush() : Optional.empty();
         if (unrecorded.isPresent()) {
             throw new HttpRefusal(503, unrecorded.get() + ". Until then, only administrators change anything here");
         }
@@ -224,7 +224,7 @@ public final class Gate {
     private static void requireRight(Caller caller, String asked, Optional<Stored<?>> object) throws HttpRefusal {
         User user = caller.user().orElseThrow();
         Visibility visibility = caller.visibility().orElseThrow();
-        Access.Right right = right(caller);
+        Access.Right right = requiredRight(caller);
         if (right == Access.Right.ADMIN || right == Access.Right.HIDDEN) {
             throw new HttpRefusal(
                     right == Access.Right.ADMIN ? 403 : 404,
@@ -239,7 +239,7 @@ public final class Gate {
         if (subject != Operation.Subject.NONE
                 && !mayBeKept
                 && !asked.isEmpty()
-                && object.filter(visibility::sees).isEmpty()) {
+                && object.filter(visibility::isVisible).isEmpty()) {
             caller.isDenied = object.isPresent();
             throw new HttpRefusal(
                     404,
@@ -267,39 +267,39 @@ public final class Gate {
     }
 
     /// The line is written before the client has its status.
-    private void audited(Caller caller, Endpoint endpoint) throws IOException {
-        caller.call.exchange().whenAnswered(status -> write(caller, status));
+    private void respondWithAudit(Caller caller, Endpoint endpoint) throws IOException {
+        caller.call.exchange().setResponseListener(status -> writeAuditLine(caller, status));
         try {
             boolean _ = ScopedValue.where(Caller.CURRENT, caller).call(() -> {
                 endpoint.respond(caller.call);
                 return true;
             });
         } catch (HttpRefusal refused) {
-            write(caller, refused.status());
+            writeAuditLine(caller, refused.status());
             throw refused;
         } finally {
-            write(caller, 0);
+            writeAuditLine(caller, 0);
         }
     }
 
-    private void write(Caller caller, int status) {
-        if (!caller.isWritten && caller.asksForTokens() && status == 200) {
-            audit.addReading(
-                    caller.line(status),
-                    state.copy()
+    private void writeAuditLine(Caller caller, int status) {
+        if (!caller.isWritten && caller.readsJoinTokens() && status == 200) {
+            audit.addRead(
+                    caller.toAuditLine(status),
+                    state.localView()
                             .flatMap(View::cluster)
                             .map(swarm -> swarm.authority().joinTokens())
                             .hashCode());
         } else if (!caller.isWritten
                 && (caller.isAudited() || caller.isDenied || status == 401 || status == 403 || status == 429)) {
-            audit.add(caller.line(status));
+            audit.add(caller.toAuditLine(status));
         }
         caller.isWritten = true;
     }
 
     /// Ends the open requests of users who have changed, or whose key has expired. Does not block.
-    void review() {
-        Optional<View> view = state.copy();
+    void revalidateOpenRequests() {
+        Optional<View> view = state.localView();
         for (Caller caller : open) {
             User admitted = caller.user().orElseThrow();
             boolean isValid = view.flatMap(current -> current.users().find(admitted.id()))
@@ -315,13 +315,13 @@ public final class Gate {
             }
         }
         if (!open.isEmpty() && confirmed.hasReached(Duration.ofSeconds(1)) && renewing.tryAcquire()) {
-            Thread.ofVirtual().start(this::renew);
+            Thread.ofVirtual().start(this::renewLease);
         }
     }
 
-    private void renew() {
+    private void renewLease() {
         try {
-            View _ = confirm();
+            View _ = confirmWithLeader();
         } catch (IOException _) {
             // The lease runs out.
         } finally {

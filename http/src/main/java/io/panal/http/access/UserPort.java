@@ -35,7 +35,7 @@ public final class UserPort implements AutoCloseable {
     public record Host(
             Supplier<HttpServer> servers, Supplier<List<String>> addresses, Consumer<Optional<Integer>> firewall) {}
 
-    private record CertificateInputs(UserAuthority authority, List<String> addresses, Instant day) {}
+    private record CertificateInputs(UserAuthority ca, List<String> addresses, Instant day) {}
 
     private final Gate gate;
     private final Gate.State state;
@@ -55,7 +55,7 @@ public final class UserPort implements AutoCloseable {
     }
 
     /// The swarm's state has changed. Does not block.
-    public void stateChanged() {
+    public void onStateChanged() {
         changed.release();
     }
 
@@ -64,9 +64,9 @@ public final class UserPort implements AutoCloseable {
         try {
             while (true) {
                 // A manager that is starting has its state before this node counts as one.
-                isHinted = changed.tryAcquire(follow() || isHinted ? 1 : Long.MAX_VALUE, TimeUnit.SECONDS);
+                isHinted = changed.tryAcquire(reconcile() || isHinted ? 1 : Long.MAX_VALUE, TimeUnit.SECONDS);
                 changed.drainPermits();
-                gate.review();
+                gate.revalidateOpenRequests();
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -76,9 +76,9 @@ public final class UserPort implements AutoCloseable {
     /// Opens or closes the port, and renews its certificate.
     ///
     /// @return whether it should be open
-    public synchronized boolean follow() {
-        Optional<View> view = isClosed ? Optional.empty() : state.copy();
-        Optional<CertificateInputs> desired = view.flatMap(View::userAuthority)
+    public synchronized boolean reconcile() {
+        Optional<View> view = isClosed ? Optional.empty() : state.localView();
+        Optional<CertificateInputs> desired = view.flatMap(View::userCa)
                 .map(authority -> new CertificateInputs(
                         authority, host.addresses().get(), Instant.now().truncatedTo(ChronoUnit.DAYS)));
         try {
@@ -97,9 +97,9 @@ public final class UserPort implements AutoCloseable {
 
     private void serve(CertificateInputs desired) throws IOException {
         var authority = new TlsContexts.CertifiedKey(
-                Pem.certificates(desired.authority().certificate()),
-                Pem.key(desired.authority().key()));
-        var hosts = Stream.of(desired.addresses(), desired.authority().hosts(), List.of("localhost", "127.0.0.1"))
+                Pem.certificates(desired.ca().certificate()),
+                Pem.key(desired.ca().key()));
+        var hosts = Stream.of(desired.addresses(), desired.ca().hosts(), List.of("localhost", "127.0.0.1"))
                 .flatMap(List::stream)
                 .filter(name -> name.matches("[\\w.:-]+"))
                 .distinct()

@@ -17,8 +17,8 @@ public final class Exposition {
 
     /// Begins a metric; add its samples to the returned [Family].
     public Family family(Metric metric) {
-        text.append("# HELP %s %s\n".formatted(metric.word(), metric.help()));
-        text.append("# TYPE %s %s\n".formatted(metric.word(), metric.type()));
+        text.append("# HELP %s %s\n".formatted(metric.prometheusName(), metric.help()));
+        text.append("# TYPE %s %s\n".formatted(metric.prometheusName(), metric.type()));
         return new Family(metric);
     }
 
@@ -41,28 +41,28 @@ public final class Exposition {
 
         /// @param labels values by name
         public Family sample(Map<String, String> labels, long value) {
-            line(metric.word(), checked(labels), Long.toString(value));
+            appendSample(metric.prometheusName(), requireDeclaredLabels(labels), Long.toString(value));
             return this;
         }
 
         public void sample(Map<String, String> labels, double value) {
-            line(metric.word(), checked(labels), shown(value));
+            appendSample(metric.prometheusName(), requireDeclaredLabels(labels), formatValue(value));
         }
 
         public Family histogram(Map<String, String> labels, Histogram times) {
             long count = 0;
-            Map<String, String> bounded = new TreeMap<>(checked(labels));
+            Map<String, String> bounded = new TreeMap<>(requireDeclaredLabels(labels));
             for (Histogram.Bucket bucket : times.buckets()) {
-                bounded.put("le", shown(bucket.bound()));
-                line(metric.word() + "_bucket", bounded, Long.toString(bucket.count()));
+                bounded.put("le", formatValue(bucket.bound()));
+                appendSample(metric.prometheusName() + "_bucket", bounded, Long.toString(bucket.count()));
                 count = bucket.count();
             }
-            line(metric.word() + "_sum", labels, shown(times.seconds()));
-            line(metric.word() + "_count", labels, Long.toString(count));
+            appendSample(metric.prometheusName() + "_sum", labels, formatValue(times.totalSeconds()));
+            appendSample(metric.prometheusName() + "_count", labels, Long.toString(count));
             return this;
         }
 
-        private Map<String, String> checked(Map<String, String> labels) {
+        private Map<String, String> requireDeclaredLabels(Map<String, String> labels) {
             if (!labels.keySet().equals(Set.copyOf(metric.labels()))) {
                 throw new IllegalStateException(
                         "%s has the labels %s, not %s".formatted(metric, metric.labels(), labels));
@@ -71,22 +71,22 @@ public final class Exposition {
         }
     }
 
-    private void line(String name, Map<String, String> labels, String value) {
+    private void appendSample(String name, Map<String, String> labels, String value) {
         text.append(name);
         if (!labels.isEmpty()) {
             text.append(new TreeMap<>(labels)
                     .entrySet().stream()
-                            .map(label -> label.getKey() + "=\"" + escaped(label.getValue()) + "\"")
+                            .map(label -> label.getKey() + "=\"" + escapeLabelValue(label.getValue()) + "\"")
                             .collect(Collectors.joining(",", "{", "}")));
         }
         text.append(' ').append(value).append('\n');
     }
 
-    private static String escaped(String value) {
+    private static String escapeLabelValue(String value) {
         return value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
     }
 
-    private static String shown(double value) {
+    private static String formatValue(double value) {
         if (Double.isInfinite(value)) {
             return "+Inf";
         }

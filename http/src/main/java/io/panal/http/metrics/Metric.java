@@ -115,7 +115,7 @@ public enum Metric {
     }
 
     /// The name that Prometheus sees.
-    public String word() {
+    public String prometheusName() {
         return name().toLowerCase(Locale.ROOT);
     }
 

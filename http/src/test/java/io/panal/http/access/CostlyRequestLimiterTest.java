@@ -17,7 +17,7 @@ class CostlyRequestLimiterTest {
 
     @ParameterizedTest
     @CsvSource({"true, true", "true, false", "false, true", "false, false"})
-    void noWorkRunsBesideAnother(boolean isFirstLimited, boolean isSecondLimited) throws IOException {
+    void aConcurrentOperationIsRejectedAsBusy(boolean isFirstLimited, boolean isSecondLimited) throws IOException {
         Throwable refusal =
                 costly.run(isFirstLimited, () -> catchThrowable(() -> costly.run(isSecondLimited, () -> 1)));
         assertThat(refusal).isInstanceOf(HttpRefusal.class).hasMessageContaining("busy");
@@ -25,7 +25,7 @@ class CostlyRequestLimiterTest {
     }
 
     @Test
-    void workThatFailsGivesItsTurnBack() throws IOException {
+    void aFailedOperationReleasesItsPermit() throws IOException {
         assertThatThrownBy(() -> costly.run(true, () -> List.of().get(0)))
                 .isInstanceOf(IndexOutOfBoundsException.class);
         assertThat(costly.run(true, () -> 1)).isOne();

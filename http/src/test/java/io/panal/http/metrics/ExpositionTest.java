@@ -13,9 +13,9 @@ class ExpositionTest {
     void metricsHavePrometheusFormat() {
         var out = new Exposition();
         var times = new Histogram();
-        times.took(Duration.ofMillis(20));
-        times.took(Duration.ofMillis(300));
-        times.took(Duration.ofSeconds(20));
+        times.observe(Duration.ofMillis(20));
+        times.observe(Duration.ofMillis(300));
+        times.observe(Duration.ofSeconds(20));
 
         out.value(Metric.ENGINE_DAEMON_ENGINE_MEMORY_BYTES, 2.5e9);
         out.value(Metric.ENGINE_DAEMON_HEALTH_CHECKS_TOTAL, 7);
@@ -52,7 +52,7 @@ class ExpositionTest {
     }
 
     @Test
-    void aSampleHasTheLabelsThatTheManualNames() {
+    void aSampleWithUndeclaredLabelsIsRejected() {
         Exposition.Family nodes = new Exposition().family(Metric.SWARM_MANAGER_NODES);
 
         assertThatIllegalStateException().isThrownBy(() -> nodes.sample(Map.of("role", "worker"), 1));

@@ -28,10 +28,10 @@ public final class FileNames {
     /// The text for these bytes.
     public static String text(byte[] bytes) {
         String plain = new String(bytes, UTF_8);
-        return plain.indexOf(REPLACED) < 0 ? plain : escaped(bytes);
+        return plain.indexOf(REPLACED) < 0 ? plain : decodeWithEscapes(bytes);
     }
 
-    private static String escaped(byte[] bytes) {
+    private static String decodeWithEscapes(byte[] bytes) {
         var decoder = UTF_8.newDecoder();
         var in = ByteBuffer.wrap(bytes);
         var out = CharBuffer.allocate(bytes.length);
@@ -84,13 +84,13 @@ public final class FileNames {
     /// @throws IOException if no file can have this name, as with a zero byte or half of a surrogate pair
     public static Path path(String text) throws IOException {
         try {
-            return converted(text);
+            return toPathUnchecked(text);
         } catch (IllegalArgumentException invalid) {
-            throw new IOException("invalid file name: " + shown(text).replace('\0', '?'), invalid);
+            throw new IOException("invalid file name: " + toDisplayName(text).replace('\0', '?'), invalid);
         }
     }
 
-    private static Path converted(String text) {
+    private static Path toPathUnchecked(String text) {
         if (!hasEscapes(text)) {
             return Path.of(text);
         }
@@ -145,7 +145,7 @@ public final class FileNames {
     }
 
     /// The name for output and JSON, which cannot contain such bytes: as in dockerd, U+FFFD replaces them.
-    public static String shown(String text) {
+    public static String toDisplayName(String text) {
         return new String(bytes(text), UTF_8);
     }
 }

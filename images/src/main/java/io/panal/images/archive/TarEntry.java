@@ -73,17 +73,17 @@ public record TarEntry(
     }
 
     /// The same file with another name.
-    public TarEntry called(String other) {
+    public TarEntry withName(String other) {
         return new TarEntry(other, kind, mode, owner, modified, sizeBytes, link, device, capabilities);
     }
 
     /// The same file with another owner.
-    public TarEntry ownedBy(Owner other) {
+    public TarEntry withOwner(Owner other) {
         return new TarEntry(name, kind, mode, other, modified, sizeBytes, link, device, capabilities);
     }
 
     /// The same link with another target.
-    public TarEntry linkedTo(String other) {
+    public TarEntry withLinkTarget(String other) {
         return new TarEntry(name, kind, mode, owner, modified, sizeBytes, other, device, capabilities);
     }
 
@@ -93,12 +93,12 @@ public record TarEntry(
     }
 
     /// The same file with other permissions.
-    public TarEntry permitting(int other) {
+    public TarEntry withMode(int other) {
         return new TarEntry(name, kind, other, owner, modified, sizeBytes, link, device, capabilities);
     }
 
     /// The same program file with capabilities.
-    public TarEntry capableOf(String other) {
+    public TarEntry withCapabilities(String other) {
         return new TarEntry(name, kind, mode, owner, modified, sizeBytes, link, device, other);
     }
 }

@@ -29,7 +29,7 @@ public final class TarReader {
     private static final int LARGEST_HEADERS_BYTES = 1 << 20;
 
     /// The last second whose nanoseconds fit into a long, in 2262. Later times become 1970, and so do GNU tar's
-    /// negative ones, which [#number] reads as huge.
+    /// negative ones, which [#parseNumberField] reads as huge.
     private static final long LATEST_SECONDS = Long.MAX_VALUE / 1_000_000_000;
 
     private static final Set<String> USED_KEYS =
@@ -50,7 +50,7 @@ public final class TarReader {
         Map<String, String> extended = new HashMap<>();
         headersBytes = 0;
         while (true) {
-            pass();
+            skipToNextHeader();
             byte[] block = in.readNBytes(BLOCK);
             position += block.length;
             if (block.length == 0 || (block.length == BLOCK && isZero(block))) {
@@ -59,16 +59,16 @@ public final class TarReader {
             if (block.length < BLOCK) {
                 throw new EOFException("unexpected EOF");
             }
-            check(block);
-            left = number(block, 124, 12);
+            verifyChecksum(block);
+            left = parseNumberField(block, 124, 12);
             padding = (BLOCK - left % BLOCK) % BLOCK;
             switch (block[156]) {
-                case 'x' -> extended.putAll(records(header()));
-                case 'g' -> header();
-                case 'L' -> extended.put("path", text(header()));
-                case 'K' -> extended.put("linkpath", text(header()));
+                case 'x' -> extended.putAll(parsePaxRecords(readExtendedHeader()));
+                case 'g' -> readExtendedHeader();
+                case 'L' -> extended.put("path", decodeNulTerminated(readExtendedHeader()));
+                case 'K' -> extended.put("linkpath", decodeNulTerminated(readExtendedHeader()));
                 default -> {
-                    return Optional.of(entry(block, extended));
+                    return Optional.of(parseEntry(block, extended));
                 }
             }
         }
@@ -111,7 +111,7 @@ public final class TarReader {
 
     /// Reads up to the next header. An archive may end directly after its last file's content, without filling the
     /// last block: the docker client sends such archives if the Dockerfile is outside the context.
-    private void pass() throws IOException {
+    private void skipToNextHeader() throws IOException {
         try {
             in.skipNBytes(left);
         } catch (EOFException _) {
@@ -131,17 +131,17 @@ public final class TarReader {
         return true;
     }
 
-    private static void check(byte[] block) throws IOException {
+    private static void verifyChecksum(byte[] block) throws IOException {
         long sum = 0;
         for (int i = 0; i < BLOCK; i++) {
             sum += i >= 148 && i < 156 ? ' ' : block[i] & 0xff;
         }
-        if (sum != number(block, 148, 8)) {
+        if (sum != parseNumberField(block, 148, 8)) {
             throw new IOException("archive/tar: invalid tar header");
         }
     }
 
-    private byte[] header() throws IOException {
+    private byte[] readExtendedHeader() throws IOException {
         if (left > LARGEST_HEADERS_BYTES - headersBytes) {
             throw new IOException("archive/tar: header field too long");
         }
@@ -149,7 +149,7 @@ public final class TarReader {
         return content().readAllBytes();
     }
 
-    private static String text(byte[] bytes) {
+    private static String decodeNulTerminated(byte[] bytes) {
         int end = 0;
         while (end < bytes.length && bytes[end] != 0) {
             end++;
@@ -157,12 +157,12 @@ public final class TarReader {
         return end == 0 ? "" : FileNames.text(Arrays.copyOf(bytes, end));
     }
 
-    private static String field(byte[] block, int start, int length) {
-        return text(Arrays.copyOfRange(block, start, start + length));
+    private static String parseStringField(byte[] block, int start, int length) {
+        return decodeNulTerminated(Arrays.copyOfRange(block, start, start + length));
     }
 
     /// Octal digits or, if the first bit is set, a binary number.
-    private static long number(byte[] block, int start, int length) throws IOException {
+    private static long parseNumberField(byte[] block, int start, int length) throws IOException {
         if ((block[start] & 0x80) != 0) {
             return ByteBuffer.wrap(block, start + length - 8, 8).getLong() & Long.MAX_VALUE;
         }
@@ -189,7 +189,7 @@ public final class TarReader {
     }
 
     /// `LENGTH KEY=VALUE\n`, one after the other.
-    private static Map<String, String> records(byte[] bytes) throws IOException {
+    private static Map<String, String> parsePaxRecords(byte[] bytes) throws IOException {
         Map<String, String> records = new HashMap<>();
         int at = 0;
         while (at < bytes.length) {
@@ -215,41 +215,41 @@ public final class TarReader {
         return records;
     }
 
-    private TarEntry entry(byte[] block, Map<String, String> extended) throws IOException {
-        String prefix = field(block, 257, 6).equals("ustar") ? field(block, 345, 155) : "";
-        String name = field(block, 0, 100);
+    private TarEntry parseEntry(byte[] block, Map<String, String> extended) throws IOException {
+        String prefix = parseStringField(block, 257, 6).equals("ustar") ? parseStringField(block, 345, 155) : "";
+        String name = parseStringField(block, 0, 100);
         name = extended.getOrDefault("path", prefix.isEmpty() ? name : prefix + "/" + name);
-        TarEntry.Kind kind = kind(block[156], name);
+        TarEntry.Kind kind = parseTypeFlag(block[156], name);
         if (extended.containsKey("size")) {
-            left = decimal(extended.get("size"));
+            left = parseDecimal(extended.get("size"));
             padding = (BLOCK - left % BLOCK) % BLOCK;
         }
         if (kind != TarEntry.Kind.FILE) {
-            pass();
+            skipToNextHeader();
         }
-        var device = new TarEntry.Device((int) number(block, 329, 8), (int) number(block, 337, 8));
+        var device = new TarEntry.Device((int) parseNumberField(block, 329, 8), (int) parseNumberField(block, 337, 8));
         return new TarEntry(
                 name,
                 kind,
-                (int) number(block, 100, 8) & 07777,
+                (int) parseNumberField(block, 100, 8) & 07777,
                 new TarEntry.Owner(
-                        extended.containsKey("uid") ? decimal(extended.get("uid")) : number(block, 108, 8),
-                        extended.containsKey("gid") ? decimal(extended.get("gid")) : number(block, 116, 8)),
-                modified(extended, number(block, 136, 12)),
+                        extended.containsKey("uid") ? parseDecimal(extended.get("uid")) : parseNumberField(block, 108, 8),
+                        extended.containsKey("gid") ? parseDecimal(extended.get("gid")) : parseNumberField(block, 116, 8)),
+                parseModificationTime(extended, parseNumberField(block, 136, 12)),
                 left,
-                extended.getOrDefault("linkpath", field(block, 157, 100)),
+                extended.getOrDefault("linkpath", parseStringField(block, 157, 100)),
                 device.equals(TarEntry.Device.NONE) ? TarEntry.Device.NONE : device,
                 extended.getOrDefault(CAPABILITIES, ""));
     }
 
-    private static long decimal(String text) throws IOException {
+    private static long parseDecimal(String text) throws IOException {
         if (!text.matches("[0-9]{1,18}")) {
             throw new IOException("archive/tar: invalid tar header");
         }
         return Long.parseLong(text);
     }
 
-    private static TarEntry.Kind kind(byte flag, String name) throws IOException {
+    private static TarEntry.Kind parseTypeFlag(byte flag, String name) throws IOException {
         for (TarEntry.Kind kind : TarEntry.Kind.values()) {
             if (kind.flag == flag) {
                 return kind;
@@ -261,7 +261,7 @@ public final class TarReader {
         throw new IOException("archive/tar: unhandled tar header type %d".formatted((int) flag));
     }
 
-    private static Instant modified(Map<String, String> extended, long seconds) {
+    private static Instant parseModificationTime(Map<String, String> extended, long seconds) {
         String exact = extended.getOrDefault("mtime", "");
         if (exact.isEmpty() || !exact.matches("-?[0-9]{1,12}(\\.[0-9]{1,12})?")) {
             return Instant.ofEpochSecond(seconds > LATEST_SECONDS ? 0 : seconds);

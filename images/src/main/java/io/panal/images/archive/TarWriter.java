@@ -30,38 +30,38 @@ public final class TarWriter {
     /// @param content a stream at least as long as the entry says; the rest is not read
     /// @throws IOException also if the content is shorter
     public void add(TarEntry entry, InputStream content) throws IOException {
-        head(entry);
+        writeHeader(entry);
         copy(content, entry);
-        pad(entry.sizeBytes());
+        padToBlock(entry.sizeBytes());
     }
 
     /// Writes only the header. The caller writes the content and fills its last block.
-    public void head(TarEntry entry) throws IOException {
-        String name = name(entry);
+    public void writeHeader(TarEntry entry) throws IOException {
+        String name = entryName(entry);
         Map<String, String> extended = new LinkedHashMap<>();
-        extend(extended, "path", name, 100);
-        extend(extended, "linkpath", entry.link(), 100);
-        extend(extended, "size", entry.sizeBytes(), 11);
-        extend(extended, "uid", entry.owner().user(), 7);
-        extend(extended, "gid", entry.owner().group(), 7);
+        addPaxRecordIfNeeded(extended, "path", name, 100);
+        addPaxRecordIfNeeded(extended, "linkpath", entry.link(), 100);
+        addPaxRecordIfNeeded(extended, "size", entry.sizeBytes(), 11);
+        addPaxRecordIfNeeded(extended, "uid", entry.owner().user(), 7);
+        addPaxRecordIfNeeded(extended, "gid", entry.owner().group(), 7);
         if (!entry.capabilities().isEmpty()) {
             extended.put(TarReader.CAPABILITIES, entry.capabilities());
         }
         if (!extended.isEmpty()) {
-            byte[] records = records(extended);
-            out.write(header("PaxHeaders/entry", 'x', entry, records.length));
+            byte[] records = encodePaxRecords(extended);
+            out.write(encodeHeaderBlock("PaxHeaders/entry", 'x', entry, records.length));
             out.write(records);
-            pad(records.length);
+            padToBlock(records.length);
         }
-        out.write(header(name, entry.kind().flag, entry, entry.sizeBytes()));
+        out.write(encodeHeaderBlock(name, entry.kind().flag, entry, entry.sizeBytes()));
     }
 
-    private static String name(TarEntry entry) {
+    private static String entryName(TarEntry entry) {
         boolean directory = entry.kind() == TarEntry.Kind.DIRECTORY;
         return directory && !entry.name().endsWith("/") ? entry.name() + "/" : entry.name();
     }
 
-    private static void extend(Map<String, String> extended, String key, String value, int most) {
+    private static void addPaxRecordIfNeeded(Map<String, String> extended, String key, String value, int most) {
         byte[] bytes = FileNames.bytes(value);
         boolean isPlain = value.chars().allMatch(each -> each < 0x80);
         if (bytes.length > most || !isPlain) {
@@ -69,13 +69,13 @@ public final class TarWriter {
         }
     }
 
-    private static void extend(Map<String, String> extended, String key, long value, int digits) {
+    private static void addPaxRecordIfNeeded(Map<String, String> extended, String key, long value, int digits) {
         if (Long.toOctalString(value).length() > digits) {
             extended.put(key, String.valueOf(value));
         }
     }
 
-    private static byte[] records(Map<String, String> extended) {
+    private static byte[] encodePaxRecords(Map<String, String> extended) {
         var records = new ByteArrayOutputStream();
         extended.forEach((key, value) -> {
             byte[] pair = FileNames.bytes(" %s=%s\n".formatted(key, value));
@@ -89,39 +89,39 @@ public final class TarWriter {
         return records.toByteArray();
     }
 
-    private static byte[] header(String name, char flag, TarEntry entry, long size) {
+    private static byte[] encodeHeaderBlock(String name, char flag, TarEntry entry, long size) {
         byte[] block = new byte[TarReader.BLOCK];
-        text(block, 0, 100, name);
-        number(block, 100, 8, entry.mode());
-        number(block, 108, 8, entry.owner().user());
-        number(block, 116, 8, entry.owner().group());
-        number(block, 124, 12, size);
-        number(block, 136, 12, Math.max(0, entry.modified().getEpochSecond()));
+        putStringField(block, 0, 100, name);
+        putNumberField(block, 100, 8, entry.mode());
+        putNumberField(block, 108, 8, entry.owner().user());
+        putNumberField(block, 116, 8, entry.owner().group());
+        putNumberField(block, 124, 12, size);
+        putNumberField(block, 136, 12, Math.max(0, entry.modified().getEpochSecond()));
         block[156] = (byte) flag;
-        text(block, 157, 100, entry.link());
-        text(block, 257, 6, "ustar");
-        text(block, 263, 2, "00");
-        number(block, 329, 8, entry.device().major());
-        number(block, 337, 8, entry.device().minor());
+        putStringField(block, 157, 100, entry.link());
+        putStringField(block, 257, 6, "ustar");
+        putStringField(block, 263, 2, "00");
+        putNumberField(block, 329, 8, entry.device().major());
+        putNumberField(block, 337, 8, entry.device().minor());
         long sum = 8 * ' ';
         for (byte each : block) {
             sum += each & 0xff;
         }
-        number(block, 148, 7, sum);
+        putNumberField(block, 148, 7, sum);
         block[155] = ' ';
         return block;
     }
 
-    private static void text(byte[] block, int start, int length, String text) {
+    private static void putStringField(byte[] block, int start, int length, String text) {
         byte[] bytes = FileNames.bytes(text);
         System.arraycopy(bytes, 0, block, start, Math.min(length, bytes.length));
     }
 
     /// Values that do not fit go to the extended header.
-    private static void number(byte[] block, int start, int length, long value) {
+    private static void putNumberField(byte[] block, int start, int length, long value) {
         String digits = Long.toOctalString(value);
         boolean fits = digits.length() < length;
-        text(block, start, length, "0".repeat(fits ? length - 1 - digits.length() : length - 1) + (fits ? digits : ""));
+        putStringField(block, start, length, "0".repeat(fits ? length - 1 - digits.length() : length - 1) + (fits ? digits : ""));
     }
 
     private void copy(InputStream content, TarEntry entry) throws IOException {
@@ -130,14 +130,14 @@ public final class TarWriter {
         while (left > 0) {
             int count = content.read(piece, 0, (int) Math.min(piece.length, left));
             if (count < 0) {
-                throw new IOException("%s became shorter while it was read".formatted(FileNames.shown(entry.name())));
+                throw new IOException("%s became shorter while it was read".formatted(FileNames.toDisplayName(entry.name())));
             }
             out.write(piece, 0, count);
             left -= count;
         }
     }
 
-    private void pad(long size) throws IOException {
+    private void padToBlock(long size) throws IOException {
         out.write(new byte[(int) ((TarReader.BLOCK - size % TarReader.BLOCK) % TarReader.BLOCK)]);
     }
 

@@ -40,34 +40,34 @@ final class BlobUpload {
         for (int attempt = 1; ; attempt++) {
             try {
                 if (offset < blob.size()) {
-                    patch(offset);
+                    sendContentFrom(offset);
                 }
                 commit();
                 return;
             } catch (RegistryException failure) {
-                boolean mayPass = failure.kind() == RegistryException.Kind.UNREACHABLE || failure.isOutOfStep();
+                boolean mayPass = failure.kind() == RegistryException.Kind.UNREACHABLE || failure.isUploadOffsetMismatch();
                 if (!mayPass || attempt == ATTEMPTS) {
                     throw failure;
                 }
-                offset = receivedAfter(failure);
+                offset = findResumeOffset(failure);
             }
         }
     }
 
-    private void patch(long offset) throws IOException {
+    private void sendContentFrom(long offset) throws IOException {
         Map<String, String> headers = Map.of("Content-Type", BINARY, "Content-Range", offset + "-" + (blob.size() - 1));
         AtomicLong beat = new AtomicLong();
         Call call = new Call("PATCH", location, headers);
         HttpResponse<InputStream> response = session.upload(call, () -> body(offset, beat), beat);
-        moved(RegistrySession.expect(response, 202, 201, 204));
+        updateLocation(RegistrySession.expect(response, 202, 201, 204));
     }
 
     private BodyPublisher body(long offset, AtomicLong beat) {
         return BodyPublishers.fromPublisher(
-                BodyPublishers.ofInputStream(() -> counted(offset, beat)), blob.size() - offset);
+                BodyPublishers.ofInputStream(() -> openWithProgress(offset, beat)), blob.size() - offset);
     }
 
-    private InputStream counted(long offset, AtomicLong beat) {
+    private InputStream openWithProgress(long offset, AtomicLong beat) {
         try {
             return new ProgressInput(source.open(offset), offset, beat);
         } catch (IOException unreadable) {
@@ -98,9 +98,9 @@ final class BlobUpload {
     }
 
     /// If the registry has dropped the upload, the first failure says why.
-    private long receivedAfter(RegistryException failure) throws IOException {
+    private long findResumeOffset(RegistryException failure) throws IOException {
         try {
-            return received();
+            return queryReceivedBytes();
         } catch (RegistryException dropped) {
             failure.addSuppressed(dropped);
             throw failure;
@@ -108,15 +108,15 @@ final class BlobUpload {
     }
 
     /// The number of bytes of this upload that the registry has.
-    private long received() throws IOException {
+    private long queryReceivedBytes() throws IOException {
         HttpResponse<InputStream> response = RegistrySession.expect(session.send(new Call("GET", location)), 204, 202);
-        moved(response);
+        updateLocation(response);
         String range = response.headers().firstValue("Range").orElse("0-0");
         String end = range.substring(range.indexOf('-') + 1).trim();
         // Some registries answer 0--1 for nothing.
         long last = end.matches("-1|\\d{1,18}") ? Long.parseLong(end) : Long.MAX_VALUE;
         if (last >= Math.max(1, blob.size())) {
-            throw RegistryException.refused("the registry reports an impossible range of an upload: " + range);
+            throw RegistryException.invalid("the registry reports an impossible range of an upload: " + range);
         }
         // Registries answer 0-0 both for nothing and for one byte; we never send a single byte first.
         return last == 0 ? 0 : last + 1;
@@ -128,7 +128,7 @@ final class BlobUpload {
         RegistrySession.expect(session.send(call), 201, 204).body().close();
     }
 
-    private void moved(HttpResponse<InputStream> response) throws IOException {
+    private void updateLocation(HttpResponse<InputStream> response) throws IOException {
         response.body().close();
         location = WebAddresses.resolve(
                         response.uri(),

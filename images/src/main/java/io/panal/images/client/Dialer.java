@@ -67,12 +67,12 @@ final class Dialer {
         try {
             return web.hasCertificates(https);
         } catch (IOException unusable) {
-            throw RegistryException.refused(String.valueOf(unusable.getMessage()));
+            throw RegistryException.invalid(String.valueOf(unusable.getMessage()));
         }
     }
 
     /// Replaces the insecure registries; each host is checked again.
-    void trust(InsecureRegistries others) {
+    void setInsecureRegistries(InsecureRegistries others) {
         insecure = others;
         known.clear();
     }
@@ -92,8 +92,8 @@ final class Dialer {
         URI http = URI.create("http://" + host);
         boolean isProxied = web.proxies().isUsedFor(https);
         if ((isProxied || web.proxies().isUsedFor(http))
-                && insecure.holds(https.getAuthority(), addressesBehindProxy(https), hasCertificates)) {
-            return askInsecure(https, http);
+                && insecure.isInsecure(https.getAuthority(), addressesBehindProxy(https), hasCertificates)) {
+            return probeInsecureThroughProxy(https, http);
         }
         if (isProxied) {
             return new RegistryEndpoint(https, true);
@@ -105,8 +105,8 @@ final class Dialer {
             throw RegistryException.unreachable(
                     "Get \"%s/v2/\"".formatted(https), String.valueOf(unknown.getMessage()));
         }
-        if (!insecure.holds(https.getAuthority(), addresses, hasCertificates)) {
-            reach(https, addresses, portOf(https));
+        if (!insecure.isInsecure(https.getAuthority(), addresses, hasCertificates)) {
+            findReachableAddress(https, addresses, portOf(https));
             return new RegistryEndpoint(https, true);
         }
         return dialInsecure(https, http, addresses);
@@ -122,7 +122,7 @@ final class Dialer {
     }
 
     /// Only requests pass a proxy, and it answers them itself if the registry is down.
-    private RegistryEndpoint askInsecure(URI https, URI http) throws IOException {
+    private RegistryEndpoint probeInsecureThroughProxy(URI https, URI http) throws IOException {
         var encrypted = new RegistryEndpoint(https, false);
         var plain = new RegistryEndpoint(http, false);
         try {
@@ -149,7 +149,7 @@ final class Dialer {
     private static URI url(String host) throws RegistryException {
         URI url = URI.create("https://" + host);
         if (url.getHost() == null) {
-            throw RegistryException.refused("\"%s\" is not a valid host name of a registry".formatted(host));
+            throw RegistryException.invalid("\"%s\" is not a valid host name of a registry".formatted(host));
         }
         return url;
     }
@@ -157,24 +157,24 @@ final class Dialer {
     private static RegistryEndpoint dialInsecure(URI https, URI http, List<InetAddress> addresses)
             throws RegistryException {
         if (https.getPort() >= 0) {
-            InetSocketAddress peer = reach(http, addresses, https.getPort());
+            InetSocketAddress peer = findReachableAddress(http, addresses, https.getPort());
             return speaksTls(peer) ? new RegistryEndpoint(https, false) : new RegistryEndpoint(http, false);
         }
         try {
-            if (speaksTls(reach(https, addresses, 443))) {
+            if (speaksTls(findReachableAddress(https, addresses, 443))) {
                 return new RegistryEndpoint(https, false);
             }
         } catch (RegistryException closed) {
             // Plain HTTP is the last possibility, so report its error.
-            reach(http, addresses, 80);
+            findReachableAddress(http, addresses, 80);
             return new RegistryEndpoint(http, false);
         }
-        reach(http, addresses, 80);
+        findReachableAddress(http, addresses, 80);
         return new RegistryEndpoint(http, false);
     }
 
     /// The first address that accepts a connection.
-    private static InetSocketAddress reach(URI url, List<InetAddress> addresses, int port) throws RegistryException {
+    private static InetSocketAddress findReachableAddress(URI url, List<InetAddress> addresses, int port) throws RegistryException {
         String reason = "no address";
         for (InetAddress address : addresses) {
             InetSocketAddress peer = new InetSocketAddress(address, port);
@@ -182,7 +182,7 @@ final class Dialer {
                 socket.connect(peer, (int) TIMEOUT.toMillis());
                 return peer;
             } catch (IOException failure) {
-                reason = "dial tcp %s: %s".formatted(text(peer), reason(failure));
+                reason = "dial tcp %s: %s".formatted(formatAddress(peer), describeConnectFailure(failure));
             }
         }
         throw RegistryException.unreachable("Get \"%s/v2/\"".formatted(url), reason);
@@ -204,7 +204,7 @@ final class Dialer {
     }
 
     /// Go's message for the kernel's error.
-    static String reason(IOException failure) {
+    static String describeConnectFailure(IOException failure) {
         if (failure instanceof SocketTimeoutException) {
             return "i/o timeout";
         }
@@ -221,7 +221,7 @@ final class Dialer {
         return said.contains("timed out") ? "connect: connection timed out" : "connect: " + said;
     }
 
-    private static String text(InetSocketAddress peer) {
+    private static String formatAddress(InetSocketAddress peer) {
         String address = peer.getAddress().getHostAddress();
         return (address.contains(":") ? "[" + address + "]" : address) + ":" + peer.getPort();
     }

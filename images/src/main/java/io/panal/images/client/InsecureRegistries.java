@@ -21,7 +21,7 @@ record InsecureRegistries(List<String> named) {
 
     /// @param authority host and optional port, as the user wrote them
     /// @param hasCertificates whether it has files in `certs.d`; then only the user's list and this host are exempt
-    boolean holds(String authority, List<InetAddress> addresses, boolean hasCertificates) {
+    boolean isInsecure(String authority, List<InetAddress> addresses, boolean hasCertificates) {
         String host = URI.create("https://" + authority).getHost();
         boolean isInternal =
                 NameLookup.isPrivate(host) || OF_NOBODY.matcher(host).matches();
@@ -30,7 +30,7 @@ record InsecureRegistries(List<String> named) {
                 || named.stream().anyMatch(name -> name.equalsIgnoreCase(authority) || isRangeOf(name, addresses));
     }
 
-    /// Whether [#holds] needs a name's addresses.
+    /// Whether [#isInsecure] needs a name's addresses.
     boolean hasRanges() {
         return named.stream().anyMatch(name -> name.contains("/"));
     }

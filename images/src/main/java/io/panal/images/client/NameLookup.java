@@ -38,11 +38,11 @@ final class NameLookup {
         try {
             return List.of(question.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
         } catch (TimeoutException late) {
-            throw failed(host, "i/o timeout");
+            throw lookupFailure(host, "i/o timeout");
         } catch (ExecutionException failure) {
             String said = String.valueOf(failure.getCause());
             boolean isFinal = failure.getCause() instanceof UnknownHostException && !said.contains("Temporary failure");
-            throw failed(host, isFinal ? "no such host" : reason());
+            throw lookupFailure(host, isFinal ? "no such host" : diagnoseNameServer());
         }
     }
 
@@ -57,19 +57,19 @@ final class NameLookup {
         return AddressRanges.address(host).filter(NameLookup::isPrivate).isPresent();
     }
 
-    private static RegistryException failed(String host, String reason) {
-        return RegistryException.unreachable("dial tcp: lookup %s on %s:53: %s".formatted(host, server(), reason));
+    private static RegistryException lookupFailure(String host, String reason) {
+        return RegistryException.unreachable("dial tcp: lookup %s on %s:53: %s".formatted(host, firstNameServer(), reason));
     }
 
     /// Sends the name server a query for the root, only to find out what is wrong with it.
-    private static String reason() {
+    private static String diagnoseNameServer() {
         byte[] question = {0, 1, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0, 2, 0, 1};
         try (DatagramSocket socket = new DatagramSocket()) {
-            InetSocketAddress to = new InetSocketAddress(InetAddress.getByName(server()), 53);
+            InetSocketAddress to = new InetSocketAddress(InetAddress.getByName(firstNameServer()), 53);
             socket.connect(to);
             socket.setSoTimeout(PROBE_MILLIS);
             String route = "read udp %s:%d->%s:53: "
-                    .formatted(socket.getLocalAddress().getHostAddress(), socket.getLocalPort(), server());
+                    .formatted(socket.getLocalAddress().getHostAddress(), socket.getLocalPort(), firstNameServer());
             try {
                 socket.send(new DatagramPacket(question, question.length));
                 socket.receive(new DatagramPacket(new byte[512], 512));
@@ -80,11 +80,11 @@ final class NameLookup {
                 return route + "i/o timeout";
             }
         } catch (IOException unusable) {
-            return "dial udp %s:53: connect: network is unreachable".formatted(server());
+            return "dial udp %s:53: connect: network is unreachable".formatted(firstNameServer());
         }
     }
 
-    private static String server() {
+    private static String firstNameServer() {
         try {
             return Files.readAllLines(Path.of("/etc/resolv.conf"), StandardCharsets.UTF_8).stream()
                     .map(line -> line.trim().split("\\s+"))

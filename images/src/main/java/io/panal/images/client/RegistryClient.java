@@ -35,17 +35,17 @@ public final class RegistryClient implements AutoCloseable {
     public RegistryClient(String agent, List<String> insecure, List<String> mirrors, OutboundSettings outside) {
         this.agent = agent;
         this.mirrors = hosts(mirrors);
-        this.transport = new RegistryTransport(unchecked(insecure, mirrors), outside);
+        this.transport = new RegistryTransport(collectInsecureRegistries(insecure, mirrors), outside);
     }
 
     /// Replaces insecure registries and mirrors. Running downloads continue.
-    public void use(List<String> insecure, List<String> others) {
-        transport.trust(unchecked(insecure, others));
+    public void reconfigure(List<String> insecure, List<String> others) {
+        transport.setInsecureRegistries(collectInsecureRegistries(insecure, others));
         mirrors = hosts(others);
     }
 
     /// Introduces this program's own registry.
-    public void use(OwnRegistry registry) {
+    public void setOwnRegistry(OwnRegistry registry) {
         swarmRegistry = registry;
     }
 
@@ -62,7 +62,7 @@ public final class RegistryClient implements AutoCloseable {
         return mirrors.stream().map(RegistryClient::host).toList();
     }
 
-    private static InsecureRegistries unchecked(List<String> insecure, List<String> mirrors) {
+    private static InsecureRegistries collectInsecureRegistries(List<String> insecure, List<String> mirrors) {
         List<String> unchecked = new ArrayList<>(insecure);
         mirrors.stream()
                 .filter(url -> url.startsWith("http://"))
@@ -93,7 +93,7 @@ public final class RegistryClient implements AutoCloseable {
     /// @throws RegistryException with docker's message if nobody answers there
     public Repository repository(Reference name, RegistryCredentials credentials, Access access) throws IOException {
         return new Repository(
-                session(name.registryHost(), credentials, List.of(access.scope(name.path()))), name.untagged());
+                session(name.registryHost(), credentials, List.of(access.scope(name.path()))), name.withoutTagOrDigest());
     }
 
     /// A repository for pushing, which can mount blobs from another repository of the same registry.
@@ -103,7 +103,7 @@ public final class RegistryClient implements AutoCloseable {
         List<String> scopes = name.path().equals(mountedFrom.path())
                 ? List.of(push)
                 : List.of(push, Access.PULL.scope(mountedFrom.path()));
-        return new Repository(session(name.registryHost(), credentials, scopes), name.untagged());
+        return new Repository(session(name.registryHost(), credentials, scopes), name.withoutTagOrDigest());
     }
 
     /// Checks whether a registry exists and accepts the login, as `docker login` does.
@@ -116,16 +116,16 @@ public final class RegistryClient implements AutoCloseable {
                     .body()
                     .close();
         } catch (RegistryException failure) {
-            String told = RegistryTransport.told(HttpRequest.newBuilder(endpoint.at("/v2/"))
+            String told = RegistryTransport.describeRequest(HttpRequest.newBuilder(endpoint.resolve("/v2/"))
                     .method("GET", BodyPublishers.noBody())
                     .build());
-            throw failure.toldWith(told);
+            throw failure.withRequestPrefix(told);
         }
     }
 
     /// The names of all repositories, if the registry lists them.
     public List<String> catalog(String host, RegistryCredentials credentials) throws IOException {
-        return ResultPages.all(
+        return ResultPages.fetchAll(
                 session(host, credentials, List.of("registry:catalog:*")), "/v2/_catalog?n=1000", "repositories");
     }
 

@@ -10,7 +10,7 @@ public sealed interface RegistryCredentials {
 
     /// A user's name and password.
     record Password(String username, String password) implements RegistryCredentials {
-        String basic() {
+        String basicAuthHeader() {
             byte[] pair = (username + ":" + password).getBytes(StandardCharsets.UTF_8);
             return "Basic " + Base64.getEncoder().encodeToString(pair);
         }

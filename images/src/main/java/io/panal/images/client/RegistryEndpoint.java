@@ -12,7 +12,7 @@ record RegistryEndpoint(URI base, boolean isChecked, boolean isConfined) {
         this(base, isChecked, false);
     }
 
-    URI at(String pathAndQuery) {
+    URI resolve(String pathAndQuery) {
         return base.resolve(pathAndQuery);
     }
 }

@@ -41,7 +41,7 @@ public final class RegistryException extends IOException {
     }
 
     /// Request or answer are invalid.
-    public static RegistryException refused(String message) {
+    public static RegistryException invalid(String message) {
         return new RegistryException(Kind.REFUSED, "", message);
     }
 
@@ -66,19 +66,19 @@ public final class RegistryException extends IOException {
     }
 
     /// Whether the registry has another number of bytes of an upload than the sender assumed.
-    boolean isOutOfStep() {
+    boolean isUploadOffsetMismatch() {
         return code.equals("BLOB_UPLOAD_INVALID") || code.equals("RANGE_INVALID");
     }
 
     /// Whether the registry asks to try again later.
-    public boolean isTooMany() {
+    public boolean isRateLimited() {
         return code.equals("TOOMANYREQUESTS");
     }
 
     /// Whether a server has answered, but this host's certificates or its proxy's login do not fit.
-    public boolean isOfSettings() {
+    public boolean isLocalMisconfiguration() {
         return getCause() instanceof SettingsException
-                || (getCause() instanceof RegistryException inner && inner.isOfSettings());
+                || (getCause() instanceof RegistryException inner && inner.isLocalMisconfiguration());
     }
 
     /// The status with which docker's Engine API answers.
@@ -91,7 +91,7 @@ public final class RegistryException extends IOException {
     }
 
     /// The same failure with the prefix of `docker pull`.
-    public RegistryException whenPulling(Reference reference) {
+    public RegistryException withPullPrefix(Reference reference) {
         String before = switch (code) {
             case "MANIFEST_UNKNOWN" -> "manifest for %s not found: ".formatted(reference.familiar());
             case "NAME_UNKNOWN" -> "repository %s not found: ".formatted(reference.familiarName());
@@ -114,7 +114,7 @@ public final class RegistryException extends IOException {
     }
 
     /// The same failure with its request as prefix, unless it already has one.
-    RegistryException toldWith(String request) {
+    RegistryException withRequestPrefix(String request) {
         if (this.request.equals(request)) {
             return this;
         }
@@ -133,7 +133,7 @@ public final class RegistryException extends IOException {
         }
         Optional<RegistryException> told = errors(body).stream()
                 .findFirst()
-                .map(error -> of(status, error.path("code").asString("UNKNOWN"), said(error)));
+                .map(error -> of(status, error.path("code").asString("UNKNOWN"), errorMessage(error)));
         return told.orElseGet(() -> switch (status) {
             case 401 -> of(status, "UNAUTHORIZED", "authentication required");
             case 403 -> of(status, "DENIED", "requested access to the resource is denied");
@@ -143,7 +143,7 @@ public final class RegistryException extends IOException {
                 new RegistryException(
                         status >= 500 ? Kind.UNREACHABLE : Kind.REFUSED,
                         "",
-                        "received unexpected HTTP status: " + status + detail(body));
+                        "received unexpected HTTP status: " + status + detailsSuffix(body));
         });
     }
 
@@ -156,7 +156,7 @@ public final class RegistryException extends IOException {
         return new RegistryException(kind, code, code.toLowerCase(Locale.ROOT).replace('_', ' ') + ": " + message);
     }
 
-    private static String said(JsonNode error) {
+    private static String errorMessage(JsonNode error) {
         String message = error.path("message").asString("");
         return message.isEmpty() ? "no reason given" : message;
     }
@@ -174,7 +174,7 @@ public final class RegistryException extends IOException {
     }
 
     /// Token servers answer `{"details": "incorrect username or password"}`.
-    private static String detail(byte[] body) {
+    private static String detailsSuffix(byte[] body) {
         try {
             String details = JsonMapper.shared().readTree(body).path("details").asString("");
             return details.isEmpty() ? "" : ": " + details;

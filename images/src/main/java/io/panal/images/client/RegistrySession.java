@@ -52,50 +52,50 @@ final class RegistrySession {
 
     HttpResponse<InputStream> send(Call call, byte[] body) throws IOException {
         BodyPublisher publisher = body.length == 0 ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body);
-        return authorized(call, request -> transport.send(request.method(call.method(), publisher), endpoint));
+        return sendAuthenticated(call, request -> transport.send(request.method(call.method(), publisher), endpoint));
     }
 
     /// Sends a large body; `beat` says when it was last read.
     HttpResponse<InputStream> upload(Call call, Body body, AtomicLong beat) throws IOException {
-        return authorized(call, request -> {
+        return sendAuthenticated(call, request -> {
             beat.set(System.nanoTime());
             return transport.upload(request.method(call.method(), body.open()).build(), endpoint, beat);
         });
     }
 
     private interface RequestSender {
-        HttpResponse<InputStream> with(HttpRequest.Builder request) throws IOException;
+        HttpResponse<InputStream> send(HttpRequest.Builder request) throws IOException;
     }
 
-    private HttpResponse<InputStream> authorized(Call call, RequestSender exchange) throws IOException {
+    private HttpResponse<InputStream> sendAuthenticated(Call call, RequestSender exchange) throws IOException {
         Optional<String> shown = login.header();
-        HttpResponse<InputStream> response = exchange.with(request(call, shown));
+        HttpResponse<InputStream> response = exchange.send(request(call, shown));
         // A challenge names the server that gets the password, so the target of a redirect may not send one.
  if (response.statusCode() != 401 || !isRegistryOrigin(response.uri())) {
             return response;
         }
         List<LoginChallenge> challenges =
                 LoginChallenge.parse(response.headers().allValues("WWW-Authenticate"));
-        if (!asksAgain(call, challenges, shown)) {
+        if (!authenticateForRetry(call, challenges, shown)) {
             return response;
         }
         response.body().close();
-        return exchange.with(request(call, login.header()));
+        return exchange.send(request(call, login.header()));
     }
 
-    private boolean asksAgain(Call call, List<LoginChallenge> challenges, Optional<String> shown) throws IOException {
+    private boolean authenticateForRetry(Call call, List<LoginChallenge> challenges, Optional<String> shown) throws IOException {
         try {
-            return login.respond(challenges, shown);
+            return login.onUnauthorized(challenges, shown);
         } catch (RegistryException failure) {
-            String told = RegistryTransport.told(request(call, Optional.empty())
+            String told = RegistryTransport.describeRequest(request(call, Optional.empty())
                     .method(call.method(), BodyPublishers.noBody())
                     .build());
-            throw failure.toldWith(told);
+            throw failure.withRequestPrefix(told);
         }
     }
 
     private HttpRequest.Builder request(Call call, Optional<String> authorization) {
-        URI url = endpoint.at(call.pathAndQuery());
+        URI url = endpoint.resolve(call.pathAndQuery());
         HttpRequest.Builder request = HttpRequest.newBuilder(url).header("User-Agent", agent);
         call.headers().forEach(request::header);
         // An upload's address may be on another host, which must not get the login.

@@ -31,18 +31,18 @@ final class RegistryTransport implements AutoCloseable {
 
     RegistryTransport(InsecureRegistries insecure, OutboundSettings outside) {
         web = new WebClient(outside, CONNECT_TIMEOUT);
-        dialer = new Dialer(web, this::status, insecure);
+        dialer = new Dialer(web, this::probeStatus, insecure);
     }
 
-    void trust(InsecureRegistries insecure) {
-        dialer.trust(insecure);
+    void setInsecureRegistries(InsecureRegistries insecure) {
+        dialer.setInsecureRegistries(insecure);
     }
 
     RegistryEndpoint endpoint(String host) throws IOException {
         try {
             return dialer.endpoint(host);
         } catch (InterruptedException stopped) {
-            throw interrupted();
+            throw restoreInterruptAsCancellation();
         }
     }
 
@@ -53,26 +53,26 @@ final class RegistryTransport implements AutoCloseable {
         HttpRequest first = request.timeout(SILENCE_LIMIT).build();
         HttpRequest now = first;
         for (int hop = 0; hop <= MOST_REDIRECTS; hop++) {
-            HttpResponse<InputStream> response = exchange(now, registry, new AtomicLong(Long.MAX_VALUE));
+            HttpResponse<InputStream> response = sendOnce(now, registry, new AtomicLong(Long.MAX_VALUE));
             String elsewhere = WebClient.redirect(response).orElse(null);
             if (elsewhere == null) {
                 return response;
             }
             response.body().close();
-            now = redirected(first, WebAddresses.resolve(now.uri(), elsewhere));
+            now = buildRedirectRequest(first, WebAddresses.resolve(now.uri(), elsewhere));
         }
-        throw RegistryException.refused("stopped after %d redirects".formatted(MOST_REDIRECTS))
-                .toldWith(told(first));
+        throw RegistryException.invalid("stopped after %d redirects".formatted(MOST_REDIRECTS))
+                .withRequestPrefix(describeRequest(first));
     }
 
     /// Sends a request with a large body; `beat` contains the time in nanoseconds at which its source was last
     /// read.
     HttpResponse<InputStream> upload(HttpRequest request, RegistryEndpoint registry, AtomicLong beat)
             throws IOException {
-        return exchange(request, registry, beat);
+        return sendOnce(request, registry, beat);
     }
 
-    private HttpResponse<InputStream> exchange(HttpRequest request, RegistryEndpoint registry, AtomicLong beat)
+    private HttpResponse<InputStream> sendOnce(HttpRequest request, RegistryEndpoint registry, AtomicLong beat)
             throws IOException {
         requireAllowed(request.uri(), registry);
         try {
@@ -82,9 +82,9 @@ final class RegistryTransport implements AutoCloseable {
                     _ -> new TimedBody(SILENCE_LIMIT),
                     () -> beat.get() != Long.MAX_VALUE && System.nanoTime() - beat.get() > SILENCE_LIMIT.toNanos());
         } catch (IOException failure) {
-            throw failed(request, failure);
+            throw translateFailure(request, failure);
         } catch (InterruptedException stopped) {
-            throw interrupted();
+            throw restoreInterruptAsCancellation();
         }
     }
 
@@ -100,7 +100,7 @@ final class RegistryTransport implements AutoCloseable {
                 && AddressRanges.address(url.getHost()).isEmpty()
                 && !AddressRanges.isThisHost(url.getHost());
         if (registry.isConfined() && !isRegistry && !isCertified && !dialer.isListed(base) && isLocal(url)) {
-            throw RegistryException.refused(
+            throw RegistryException.invalid(
                     "the registry names the loopback or link-local address %.200s: a deployer's registry may only if an administrator lists it in insecure-registries"
                             .formatted(url.getHost()));
         }
@@ -119,21 +119,21 @@ final class RegistryTransport implements AutoCloseable {
             }
             throw unknown;
         } catch (InterruptedException _) {
-            throw interrupted();
+            throw restoreInterruptAsCancellation();
         }
     }
 
-    private int status(RegistryEndpoint registry) throws IOException {
-        HttpRequest request = HttpRequest.newBuilder(registry.at("/v2/"))
+    private int probeStatus(RegistryEndpoint registry) throws IOException {
+        HttpRequest request = HttpRequest.newBuilder(registry.resolve("/v2/"))
                 .timeout(SILENCE_LIMIT)
                 .build();
-        HttpResponse<InputStream> response = exchange(request, registry, new AtomicLong(Long.MAX_VALUE));
+        HttpResponse<InputStream> response = sendOnce(request, registry, new AtomicLong(Long.MAX_VALUE));
         response.body().close();
         return response.statusCode();
     }
 
     /// A login is only for the host that asked for it, so redirects to other hosts do not get it.
-    private static HttpRequest redirected(HttpRequest first, URI to) {
+    private static HttpRequest buildRedirectRequest(HttpRequest first, URI to) {
         boolean isSameHost = first.uri().getAuthority().equals(to.getAuthority())
                 && first.uri().getScheme().equals(to.getScheme());
         return HttpRequest.newBuilder(first, (name, value) -> isSameHost || !name.equalsIgnoreCase("Authorization"))
@@ -141,33 +141,33 @@ final class RegistryTransport implements AutoCloseable {
                 .build();
     }
 
-    private IOException failed(HttpRequest request, IOException cause) {
+    private IOException translateFailure(HttpRequest request, IOException cause) {
         dialer.forget(request.uri().getAuthority());
         String reason = switch (cause) {
             case SettingsException wrong -> String.valueOf(wrong.getMessage());
-            case HttpConnectTimeoutException _ -> "dial tcp %s: i/o timeout".formatted(authority(request));
+            case HttpConnectTimeoutException _ -> "dial tcp %s: i/o timeout".formatted(hostAndPort(request));
             case HttpTimeoutException _ -> "net/http: timeout awaiting response headers";
-            case ConnectException refused -> "dial tcp %s: %s".formatted(authority(request), Dialer.reason(refused));
+            case ConnectException refused -> "dial tcp %s: %s".formatted(hostAndPort(request), Dialer.describeConnectFailure(refused));
             default -> cause.getMessage() == null || cause.getMessage().contains("EOF") ? "EOF" : cause.getMessage();
         };
-        RegistryException failure = RegistryException.unreachable(told(request), reason);
+        RegistryException failure = RegistryException.unreachable(describeRequest(request), reason);
         failure.initCause(cause);
         return failure;
     }
 
-    private static String authority(HttpRequest request) {
+    private static String hostAndPort(HttpRequest request) {
         URI uri = request.uri();
         int port = uri.getPort() >= 0 ? uri.getPort() : uri.getScheme().equals("https") ? 443 : 80;
         return uri.getHost() + ":" + port;
     }
 
     /// `Get "http://host/path"`, the beginning of every error message in Go's client.
-    static String told(HttpRequest request) {
+    static String describeRequest(HttpRequest request) {
         String method = request.method();
         return method.charAt(0) + method.substring(1).toLowerCase(Locale.ROOT) + " \"" + request.uri() + "\"";
     }
 
-    static InterruptedIOException interrupted() {
+    static InterruptedIOException restoreInterruptAsCancellation() {
         Thread.currentThread().interrupt();
         return new InterruptedIOException("context canceled");
     }

@@ -81,11 +81,11 @@ public final class Repository {
             bytes = body.readNBytes(Manifest.LARGEST_BYTES + 1);
         }
         if (bytes.length > Manifest.LARGEST_BYTES) {
-            throw RegistryException.refused("manifest of %s is larger than 4 MiB".formatted(name.familiar()));
+            throw RegistryException.invalid("manifest of %s is larger than 4 MiB".formatted(name.familiar()));
         }
         if (Digest.isDigest(selector)
                 && !selector.equals(digest(selector, bytes).toString())) {
-            throw RegistryException.refused("manifest verification failed for digest " + selector);
+            throw RegistryException.invalid("manifest verification failed for digest " + selector);
         }
         try {
             return Manifest.parse(
@@ -93,7 +93,7 @@ public final class Repository {
         } catch (RegistryException told) {
             throw told;
         } catch (IOException unreadable) {
-            throw RegistryException.refused(String.valueOf(unreadable.getMessage()));
+            throw RegistryException.invalid(String.valueOf(unreadable.getMessage()));
         }
     }
 
@@ -118,7 +118,7 @@ public final class Repository {
     }
 
     /// Whether the repository has a blob.
-    public boolean holds(Digest blob) throws IOException {
+    public boolean hasBlob(Digest blob) throws IOException {
         HttpResponse<InputStream> response = session.send(new Call("HEAD", blobPath(blob)));
         if (response.statusCode() == 404) {
             response.body().close();
@@ -134,18 +134,18 @@ public final class Repository {
     public void push(Descriptor blob, BlobSource source, LongConsumer sent) throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
-                if (attempt > 1 && holds(blob.digest())) {
+                if (attempt > 1 && hasBlob(blob.digest())) {
                     // Only the answer was lost.
                     return;
                 }
                 HttpResponse<InputStream> opened =
                         RegistrySession.expect(session.send(new Call("POST", uploadsPath())), 202);
-                new BlobUpload(session, location(opened), blob, source, sent).run();
+                new BlobUpload(session, uploadLocation(opened), blob, source, sent).run();
                 return;
             } catch (RegistryException failure) {
                 // Some registries forget an upload after a broken connection, and all forget it when they restart.
                 boolean isFinal = failure.kind() == RegistryException.Kind.DENIED
-                        || (failure.kind() == RegistryException.Kind.REFUSED && !failure.isOutOfStep());
+                        || (failure.kind() == RegistryException.Kind.REFUSED && !failure.isUploadOffsetMismatch());
                 if (isFinal || attempt == PUSHES) {
                     throw failure;
                 }
@@ -166,15 +166,15 @@ public final class Repository {
             opened.body().close();
             return true;
         }
-        new BlobUpload(session, location(opened), blob, source, sent).run();
+        new BlobUpload(session, uploadLocation(opened), blob, source, sent).run();
         return false;
     }
 
-    private static String location(HttpResponse<InputStream> opened) throws IOException {
+    private static String uploadLocation(HttpResponse<InputStream> opened) throws IOException {
         opened.body().close();
         String location = opened.headers()
                 .firstValue("Location")
-                .orElseThrow(() -> RegistryException.refused("the registry opened an upload without saying where"));
+                .orElseThrow(() -> RegistryException.invalid("the registry opened an upload without saying where"));
         return WebAddresses.resolve(opened.uri(), location).toString();
     }
 
@@ -189,9 +189,9 @@ public final class Repository {
 
     /// All tags, in the registry's order.
     public List<String> tags() throws IOException {
-        List<String> tags = ResultPages.all(session, path() + "/tags/list?n=1000", "tags");
+        List<String> tags = ResultPages.fetchAll(session, path() + "/tags/list?n=1000", "tags");
         if (!tags.stream().allMatch(Reference::isTag)) {
-            throw RegistryException.refused("the registry lists an invalid tag of " + name.familiarName());
+            throw RegistryException.invalid("the registry lists an invalid tag of " + name.familiarName());
         }
         return tags;
     }

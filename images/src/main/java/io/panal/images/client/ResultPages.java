@@ -22,13 +22,13 @@ final class ResultPages {
     private ResultPages() {}
 
     /// @param field the JSON field with the names
-    static List<String> all(RegistrySession session, String pathAndQuery, String field) throws IOException {
+    static List<String> fetchAll(RegistrySession session, String pathAndQuery, String field) throws IOException {
         try (var budget = new ListBudget()) {
-            return all(session, pathAndQuery, field, budget);
+            return fetchAll(session, pathAndQuery, field, budget);
         }
     }
 
-    private static List<String> all(RegistrySession session, String pathAndQuery, String field, ListBudget budget)
+    private static List<String> fetchAll(RegistrySession session, String pathAndQuery, String field, ListBudget budget)
             throws IOException {
         List<String> names = new ArrayList<>();
         String next = pathAndQuery;
@@ -41,7 +41,7 @@ final class ResultPages {
                     names.add(name.asString(""));
                 }
             } catch (JacksonException notJson) {
-                throw RegistryException.refused("cannot read the registry's list: " + notJson.getOriginalMessage());
+                throw RegistryException.invalid("cannot read the registry's list: " + notJson.getOriginalMessage());
             }
             Matcher link = NEXT.matcher(response.headers().firstValue("Link").orElse(""));
             if (!link.find()) {
@@ -49,6 +49,6 @@ final class ResultPages {
             }
             next = WebAddresses.resolve(response.uri(), link.group(1)).toString();
         }
-        throw RegistryException.refused("the registry's list has no end");
+        throw RegistryException.invalid("the registry's list has no end");
     }
 }

@@ -12,7 +12,7 @@ public final class RetryDelays {
         try {
             Thread.sleep(pause);
         } catch (InterruptedException _) {
-            throw RegistryTransport.interrupted();
+            throw RegistryTransport.restoreInterruptAsCancellation();
         }
     }
 }

@@ -53,13 +53,13 @@ final class ScopeLogin {
     /// @param refused the `Authorization` header that the registry did not accept
     /// @return whether to repeat the request
     /// @throws RegistryException if we have no credentials, or the token server refuses them
-    boolean respond(List<LoginChallenge> challenges, Optional<String> refused) throws IOException {
+    boolean onUnauthorized(List<LoginChallenge> challenges, Optional<String> refused) throws IOException {
         synchronized (this) {
             if (!header.equals(refused)) {
                 return true;
             }
             for (LoginChallenge challenge : challenges) {
-                Optional<String> met = meet(challenge);
+                Optional<String> met = authorizationFor(challenge);
                 if (met.isPresent() && !met.equals(refused)) {
                     header = met;
                     return true;
@@ -69,22 +69,22 @@ final class ScopeLogin {
         }
     }
 
-    private Optional<String> meet(LoginChallenge challenge) throws IOException {
+    private Optional<String> authorizationFor(LoginChallenge challenge) throws IOException {
         return switch (challenge.scheme()) {
-            case "bearer" -> Optional.of("Bearer " + token(challenge));
-            case "basic" -> Optional.of(basic());
+            case "bearer" -> Optional.of("Bearer " + fetchToken(challenge));
+            case "basic" -> Optional.of(basicAuthHeader());
             default -> Optional.empty();
         };
     }
 
-    private String basic() throws RegistryException {
+    private String basicAuthHeader() throws RegistryException {
         if (credentials instanceof RegistryCredentials.Password password) {
-            return password.basic();
+            return password.basicAuthHeader();
         }
         throw new RegistryException(RegistryException.Kind.DENIED, "UNAUTHORIZED", "no basic auth credentials");
     }
 
-    private String token(LoginChallenge challenge) throws IOException {
+    private String fetchToken(LoginChallenge challenge) throws IOException {
         URI realm = realm(challenge);
         transport.requireAllowed(realm, endpoint);
         // The token server gets the password, so it is checked at least as well as its registry.
@@ -92,7 +92,7 @@ final class ScopeLogin {
                 || (realm.getScheme().equals("https")
                         && transport.endpoint(realm.getAuthority()).isChecked());
         HttpResponse<InputStream> response = transport.send(
-                question(realm, challenge), new RegistryEndpoint(endpoint.base(), isChecked, endpoint.isConfined()));
+                buildTokenRequest(realm, challenge), new RegistryEndpoint(endpoint.base(), isChecked, endpoint.isConfined()));
         try (InputStream body = response.body()) {
             byte[] bytes = body.readNBytes(LARGEST_TOKEN);
             if (response.statusCode() == 401 || response.statusCode() == 403) {
@@ -102,7 +102,7 @@ final class ScopeLogin {
             if (response.statusCode() != 200) {
                 throw RegistryException.of(response.statusCode(), bytes, false);
             }
-            return read(bytes);
+            return parseToken(bytes);
         }
     }
 
@@ -111,30 +111,30 @@ final class ScopeLogin {
         // If the registry has a certificate, never send the password unencrypted.
         boolean isWeaker = endpoint.isChecked() && !"https".equals(realm.getScheme());
         if (isWeaker) {
-            throw RegistryException.refused(
+            throw RegistryException.invalid(
                     "the registry names an insecure or invalid token server: " + challenge.parameter("realm"));
         }
         return realm;
     }
 
-    private HttpRequest.Builder question(URI realm, LoginChallenge challenge) {
+    private HttpRequest.Builder buildTokenRequest(URI realm, LoginChallenge challenge) {
         String service = challenge.parameter("service");
         if (credentials instanceof RegistryCredentials.IdentityToken(String _, String token)) {
-            String form = form(Map.of(
+            String form = encodeForm(Map.of(
                             "grant_type", "refresh_token",
                             "refresh_token", token,
                             "service", service,
                             "client_id", CLIENT))
-                    + "&scope=" + encoded(String.join(" ", scopes));
+                    + "&scope=" + urlEncode(String.join(" ", scopes));
             return HttpRequest.newBuilder(realm)
                     .header("Content-Type", "application/x-www-form-urlencoded")
                     .POST(BodyPublishers.ofString(form));
         }
-        String scope = scopes.stream().map(one -> "&scope=" + encoded(one)).collect(Collectors.joining());
-        String query = "service=" + encoded(service) + scope;
+        String scope = scopes.stream().map(one -> "&scope=" + urlEncode(one)).collect(Collectors.joining());
+        String query = "service=" + urlEncode(service) + scope;
         if (credentials instanceof RegistryCredentials.Password password) {
-            query = "account=" + encoded(password.username()) + "&" + query;
-            return get(realm, query).header("Authorization", password.basic());
+            query = "account=" + urlEncode(password.username()) + "&" + query;
+            return get(realm, query).header("Authorization", password.basicAuthHeader());
         }
         return get(realm, query);
     }
@@ -144,31 +144,31 @@ final class ScopeLogin {
         return HttpRequest.newBuilder(URI.create(realm + joint + query)).GET();
     }
 
-    private static String read(byte[] bytes) throws RegistryException {
+    private static String parseToken(byte[] bytes) throws RegistryException {
         try {
             JsonNode json = LimitedJson.read("the registry's token", bytes, LARGEST_TOKEN);
             String token = json.path("token").asString("");
             String either = token.isEmpty() ? json.path("access_token").asString("") : token;
             if (either.chars().anyMatch(each -> each < ' ' || each > '~')) {
-                throw RegistryException.refused("the token server's token has characters that no header may contain");
+                throw RegistryException.invalid("the token server's token has characters that no header may contain");
             }
             if (!either.isEmpty()) {
                 return either;
             }
         } catch (JacksonException notJson) {
-            throw RegistryException.refused("the token server's response is not JSON: " + notJson.getOriginalMessage());
+            throw RegistryException.invalid("the token server's response is not JSON: " + notJson.getOriginalMessage());
         }
-        throw RegistryException.refused("authorization server did not include a token in the response");
+        throw RegistryException.invalid("authorization server did not include a token in the response");
     }
 
-    private static String form(Map<String, String> fields) {
+    private static String encodeForm(Map<String, String> fields) {
         return fields.entrySet().stream()
-                .map(field -> field.getKey() + "=" + encoded(field.getValue()))
+                .map(field -> field.getKey() + "=" + urlEncode(field.getValue()))
                 .sorted()
                 .collect(Collectors.joining("&"));
     }
 
-    private static String encoded(String text) {
+    private static String urlEncode(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8);
     }
 }

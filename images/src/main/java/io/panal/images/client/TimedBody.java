@@ -78,13 +78,13 @@ public final class TimedBody extends BlockInput implements BodySubscriber<InputS
             } else if (isFinished) {
                 return -1;
             } else {
-                await();
+                awaitData();
             }
         }
     }
 
-    private void await() throws IOException {
-        switch (next()) {
+    private void awaitData() throws IOException {
+        switch (takeSignal()) {
             case Signal.Data(List<ByteBuffer> buffers) -> {
                 ready.addAll(buffers);
                 Flow.Subscription from = subscription;
@@ -100,7 +100,7 @@ public final class TimedBody extends BlockInput implements BodySubscriber<InputS
         }
     }
 
-    private Signal next() throws IOException {
+    private Signal takeSignal() throws IOException {
         try {
             Signal signal = signals.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
             if (signal == null) {

@@ -26,6 +26,6 @@ final class WebAddresses {
     }
 
     private static RegistryException invalid(String text) {
-        return RegistryException.refused("the registry names an invalid address: %.200s".formatted(text));
+        return RegistryException.invalid("the registry names an invalid address: %.200s".formatted(text));
     }
 }

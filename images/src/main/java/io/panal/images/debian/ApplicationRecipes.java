@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 
 /// The recipes of the applications in `examples/apps`.
 final class ApplicationRecipes {
-    private static final String APACHE = lines(
+    private static final String APACHE = formatLinePerWord(
                     "LoadModule %1$s_module /usr/lib/apache2/modules/mod_%1$s.so",
                     "mpm_prefork authz_core dir mime rewrite")
             + """
@@ -83,7 +83,7 @@ final class ApplicationRecipes {
                 new PackageStep.Text(
                         "usr/local/etc/php/conf.d/extensions.ini",
                         "zend_extension=opcache\ndisplay_errors=0\nlog_errors=1\n"
-                                + lines("extension=%s", "mysqlnd mysqli ctype fileinfo gd iconv xml")),
+                                + formatLinePerWord("extension=%s", "mysqlnd mysqli ctype fileinfo gd iconv xml")),
                 new PackageStep.Join("usr/share/ca-certificates/mozilla", "etc/ssl/certs/ca-certificates.crt"),
                 new PackageStep.Link("usr/bin/php", "php.default"),
                 new PackageStep.Remove("var/www/html/*"),
@@ -132,7 +132,7 @@ final class ApplicationRecipes {
         return new Recipe("patroni", "patroni", others, Recipes.INSTALLATION, steps, run);
     }
 
-    private static String lines(String format, String words) {
+    private static String formatLinePerWord(String format, String words) {
         return Stream.of(words.split(" "))
                 .map(word -> format.formatted(word) + "\n")
                 .collect(Collectors.joining());

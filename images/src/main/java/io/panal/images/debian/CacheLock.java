@@ -11,12 +11,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// Keeps other threads and programs from one part of the cache.
-record CacheLock(ReentrantLock here, FileChannel file) implements Closeable {
+record CacheLock(ReentrantLock threadLock, FileChannel file) implements Closeable {
     /// A file lock excludes other programs, but a second one within this program throws an exception.
     private static final Map<Path, ReentrantLock> HERE = new ConcurrentHashMap<>();
 
     /// @param waiting runs before each wait
-    static CacheLock take(Path cache, String part, Runnable waiting) throws IOException {
+    static CacheLock acquire(Path cache, String part, Runnable waiting) throws IOException {
         Path path = Files.createDirectories(cache).toRealPath().resolve(part + ".lock");
         ReentrantLock here = HERE.computeIfAbsent(path, _ -> new ReentrantLock());
         if (!here.tryLock()) {
@@ -24,7 +24,7 @@ record CacheLock(ReentrantLock here, FileChannel file) implements Closeable {
             here.lock();
         }
         try {
-            return new CacheLock(here, locked(path, waiting));
+            return new CacheLock(here, openAndLock(path, waiting));
         } catch (IOException | RuntimeException failed) {
             here.unlock();
             throw failed;
@@ -32,7 +32,7 @@ record CacheLock(ReentrantLock here, FileChannel file) implements Closeable {
     }
 
     /// The lock ends with the channel.
-    private static FileChannel locked(Path path, Runnable waiting) throws IOException {
+    private static FileChannel openAndLock(Path path, Runnable waiting) throws IOException {
         FileChannel file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
             if (file.tryLock() == null) {
@@ -51,7 +51,7 @@ record CacheLock(ReentrantLock here, FileChannel file) implements Closeable {
         try {
             file.close();
         } finally {
-            here.unlock();
+            threadLock.unlock();
         }
     }
 }

@@ -40,7 +40,7 @@ public final class DebianImages {
     /// @param progress gets a short line for each step
     /// @throws IOException if a package is not available, with apt's reason
     public static OciLayout nginx(Path cache, Consumer<String> progress) throws IOException {
-        return image(Recipes.nginx(), cache, progress);
+        return openOrBuild(Recipes.nginx(), cache, progress);
     }
 
     /// Debian's static busybox: a shell and a web server in two megabytes.
@@ -48,7 +48,7 @@ public final class DebianImages {
     /// @param progress gets a short line for each step
     /// @throws IOException if the package is not available, with apt's reason
     public static OciLayout busybox(Path cache, Consumer<String> progress) throws IOException {
-        return image(Recipes.busybox(), cache, progress);
+        return openOrBuild(Recipes.busybox(), cache, progress);
     }
 
     /// A Debian without apt that has these packages: the first layer of the playground's image.
@@ -56,7 +56,7 @@ public final class DebianImages {
     /// @param progress gets a short line for each step
     /// @throws IOException if a package is not available, with apt's reason
     public static OciLayout system(List<String> packages, Path cache, Consumer<String> progress) throws IOException {
-        return image(Recipes.system(packages), cache, progress);
+        return openOrBuild(Recipes.system(packages), cache, progress);
     }
 
     /// The replacement for an image of the public registry, if one can be built: busybox, debian, eclipse-temurin,
@@ -74,7 +74,7 @@ public final class DebianImages {
         if (recipe.isEmpty()) {
             return Optional.empty();
         }
-        OciLayout image = image(recipe.get(), cache, progress);
+        OciLayout image = openOrBuild(recipe.get(), cache, progress);
         String version = image.image().descriptor().annotations().getOrDefault(VERSION, "");
         String requested = tag.replaceFirst("-?(jdk|jre|bookworm|trixie|slim|stable)\\b.*", "");
         if (requested.isEmpty()
@@ -94,39 +94,39 @@ public final class DebianImages {
         return new Pusher(client, image).push(order, _ -> {});
     }
 
-    private static OciLayout image(Recipe recipe, Path cache, Consumer<String> progress) throws IOException {
+    private static OciLayout openOrBuild(Recipe recipe, Path cache, Consumer<String> progress) throws IOException {
         // A changed recipe gives another image.
         String fingerprint =
                 Digest.of(recipe.text().getBytes(StandardCharsets.UTF_8)).brief();
         Path made = cache.resolve(recipe.name() + "-" + fingerprint);
         // An image appears at once and never changes, so it is read without a lock.
         if (!Files.exists(made.resolve("index.json"))) {
-            try (var _ = CacheLock.take(cache, recipe.name(), () -> progress.accept("another pull is making it"))) {
+            try (var _ = CacheLock.acquire(cache, recipe.name(), () -> progress.accept("another pull is making it"))) {
                 if (!Files.exists(made.resolve("index.json"))) {
-                    make(recipe, cache, made, progress);
+                    build(recipe, cache, made, progress);
                 }
             }
         }
         return OciLayout.open(made);
     }
 
-    private static void make(Recipe recipe, Path cache, Path made, Consumer<String> progress) throws IOException {
+    private static void build(Recipe recipe, Path cache, Path made, Consumer<String> progress) throws IOException {
         List<Archive> archives;
-        try (var _ = CacheLock.take(cache, "packages", () -> progress.accept("apt is fetching for another image"))) {
+        try (var _ = CacheLock.acquire(cache, "packages", () -> progress.accept("apt is fetching for another image"))) {
             archives = new Packages(cache.resolve("packages")).fetch(recipe, progress);
         }
         Path draft = cache.resolve("draft-" + UUID.randomUUID());
         try {
             progress.accept("unpacking %d packages".formatted(archives.size()));
             RootDirectory root = RootDirectory.unpack(archives, draft.resolve("root"));
-            long newest = root.newest();
-            root.settle(recipe.steps());
+            long newest = root.latestModificationSeconds();
+            root.configure(recipe.steps());
             progress.accept("packing the image " + recipe.name());
             LayoutWriter writer = new LayoutWriter(draft.resolve("layout"));
             AtomicReference<LayoutWriter.Layer> layer = new AtomicReference<>();
-            root.pack(newest, tar -> layer.set(writer.layer(tar)));
+            root.pack(newest, tar -> layer.set(writer.writeLayer(tar)));
             Map<String, String> labels = labels(recipe, main(recipe, archives));
-            Map<String, Object> config = config(recipe, archives, Instant.ofEpochSecond(newest));
+            Map<String, Object> config = imageConfiguration(recipe, archives, Instant.ofEpochSecond(newest));
             writer.finish(layer.get(), config, labels);
             FileTrees.delete(made);
             Files.move(draft.resolve("layout"), made, StandardCopyOption.ATOMIC_MOVE);
@@ -162,7 +162,7 @@ public final class DebianImages {
         return recipe.version().isEmpty() ? main.upstream() : recipe.version();
     }
 
-    private static Map<String, Object> config(Recipe recipe, List<Archive> archives, Instant created)
+    private static Map<String, Object> imageConfiguration(Recipe recipe, List<Archive> archives, Instant created)
             throws IOException {
         Archive main = main(recipe, archives);
         Recipe.Run run = recipe.run();

@@ -13,14 +13,14 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /// Runs a program of the host and waits for its end.
-record HostProgram(List<String> words) {
+record HostProgram(List<String> command) {
     private static final int MINUTES = 10;
     private static final int LONGEST_COMPLAINT = 2000;
     private static final int ELF_MACHINE_OFFSET = 18;
     private static final int ELF_AARCH64 = 183;
 
     HostProgram {
-        words = List.copyOf(words);
+        command = List.copyOf(command);
     }
 
     static HostProgram of(String... words) {
@@ -28,11 +28,11 @@ record HostProgram(List<String> words) {
     }
 
     /// A static program. If it is for the other processor, QEMU's emulator on the path runs it.
-    static HostProgram ofAnyProcessor(Path program, String argument) throws IOException {
+    static HostProgram ofAnyArchitecture(Path program, String argument) throws IOException {
         try (InputStream header = Files.newInputStream(program)) {
             header.skipNBytes(ELF_MACHINE_OFFSET);
             boolean isArm = header.read() == ELF_AARCH64;
-            if (isArm == Platform.here().architecture().equals("arm64")) {
+            if (isArm == Platform.ofHost().architecture().equals("arm64")) {
                 return of(program.toString(), argument);
             }
             return of(isArm ? "qemu-aarch64" : "qemu-x86_64", program.toString(), argument);
@@ -69,7 +69,7 @@ record HostProgram(List<String> words) {
     private void run(ProcessBuilder.Redirect target, Reader reader) throws IOException {
         Path complaints = Files.createTempFile("panal", ".err");
         try {
-            ProcessBuilder builder = new ProcessBuilder(words).redirectOutput(target);
+            ProcessBuilder builder = new ProcessBuilder(command).redirectOutput(target);
             builder.environment().putAll(OutboundSettings.ofProcess().variables());
             builder.environment().put("LC_ALL", "C");
             builder.environment().put("DEBIAN_FRONTEND", "noninteractive");
@@ -83,7 +83,7 @@ record HostProgram(List<String> words) {
                 process.destroyForcibly();
             }
             if (process.exitValue() != 0) {
-                throw failed("exit code " + process.exitValue(), Files.readString(complaints));
+                throw failure("exit code " + process.exitValue(), Files.readString(complaints));
             }
         } finally {
             Files.deleteIfExists(complaints);
@@ -96,7 +96,7 @@ record HostProgram(List<String> words) {
         } catch (IOException missing) {
             throw new IOException(
                     "building an image from Debian's packages needs %s, which this host does not have"
-                            .formatted(words.getFirst()),
+                            .formatted(command.getFirst()),
                     missing);
         }
     }
@@ -104,16 +104,16 @@ record HostProgram(List<String> words) {
     private void await(Process process) throws IOException {
         try {
             if (!process.waitFor(MINUTES, TimeUnit.MINUTES)) {
-                throw failed("no end after " + MINUTES + " minutes", "");
+                throw failure("no end after " + MINUTES + " minutes", "");
             }
         } catch (InterruptedException _) {
-            throw Interrupts.failure(words.getFirst() + " was stopped");
+            throw Interrupts.failure(command.getFirst() + " was stopped");
         }
     }
 
-    private IOException failed(String how, String complaint) {
+    private IOException failure(String how, String complaint) {
         String said = complaint.strip();
         String end = said.substring(Math.max(0, said.length() - LONGEST_COMPLAINT));
-        return new IOException("%s: %s: %s".formatted(words.getFirst(), how, end));
+        return new IOException("%s: %s: %s".formatted(command.getFirst(), how, end));
     }
 }

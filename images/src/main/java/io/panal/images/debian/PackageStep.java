@@ -76,7 +76,7 @@ sealed interface PackageStep {
             case Link(String at, String to) -> link(root.resolve(at), to);
             case LinkAll(String at, String glob) -> linkAll(root, at, glob);
             case Remove(String glob) -> RootDirectory.remove(root, glob);
-            case Directory(String at, String mode) -> directory(root.resolve(at), mode);
+            case Directory(String at, String mode) -> createDirectory(root.resolve(at), mode);
             case Owner(String at, int id) -> setOwner(root.resolve(at), id);
             case Text(String at, String content) -> {
                 Files.createDirectories(root.resolve(at).resolveSibling("."));
@@ -84,10 +84,10 @@ sealed interface PackageStep {
             }
             case Line(String at, String line) ->
                 Files.writeString(root.resolve(at), line + "\n", StandardOpenOption.APPEND);
-            case Join(String from, String to) -> join(root.resolve(from), root.resolve(to));
-            case Script script -> script(root.resolve(script.at()), script.text());
-            case Java(String at, boolean isWhole) -> java(root.resolve(at), isWhole);
-            case Applets() -> applets(root);
+            case Join(String from, String to) -> concatenateFiles(root.resolve(from), root.resolve(to));
+            case Script script -> writeScript(root.resolve(script.at()), script.text());
+            case Java(String at, boolean isWhole) -> installJava(root.resolve(at), isWhole);
+            case Applets() -> linkBusyboxApplets(root);
         }
     }
 
@@ -114,7 +114,7 @@ sealed interface PackageStep {
         }
     }
 
-    private static void directory(Path at, String mode) throws IOException {
+    private static void createDirectory(Path at, String mode) throws IOException {
         Files.createDirectories(at);
         boolean isSticky = mode.startsWith("t");
         Files.setPosixFilePermissions(at, PosixFilePermissions.fromString(isSticky ? mode.substring(1) : mode));
@@ -130,7 +130,7 @@ sealed interface PackageStep {
         }
     }
 
-    private static void join(Path from, Path to) throws IOException {
+    private static void concatenateFiles(Path from, Path to) throws IOException {
         StringBuilder text = new StringBuilder();
         for (Path file : Directories.list(from).stream().sorted().toList()) {
             text.append(Files.readString(file).strip()).append('\n');
@@ -139,13 +139,13 @@ sealed interface PackageStep {
         Files.writeString(to, text);
     }
 
-    private static void script(Path at, String text) throws IOException {
+    private static void writeScript(Path at, String text) throws IOException {
         Files.createDirectories(at.resolveSibling("."));
         Files.writeString(at, text);
         Files.setPosixFilePermissions(at, PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
-    private static void java(Path at, boolean isWhole) throws IOException {
+    private static void installJava(Path at, boolean isWhole) throws IOException {
         Path home = Path.of(System.getProperty("java.home"));
         Files.createDirectories(at.resolveSibling("."));
         if (isWhole) {
@@ -183,8 +183,8 @@ sealed interface PackageStep {
         }
     }
 
-    private static void applets(Path root) throws IOException {
-        List<String> names = HostProgram.ofAnyProcessor(root.resolve("bin/busybox"), "--list-full")
+    private static void linkBusyboxApplets(Path root) throws IOException {
+        List<String> names = HostProgram.ofAnyArchitecture(root.resolve("bin/busybox"), "--list-full")
                 .output()
                 .lines()
                 .toList();

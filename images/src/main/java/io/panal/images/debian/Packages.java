@@ -58,7 +58,7 @@ final class Packages {
                 .map(one -> one.file.toString().replaceFirst(".*_([a-z0-9]+)\\.deb", "$1"))
                 .filter(name -> name.equals("amd64") || name.equals("arm64"))
                 .findFirst()
-                .orElseGet(() -> Platform.here().architecture());
+                .orElseGet(() -> Platform.ofHost().architecture());
     }
 
     /// Downloads packages with all dependencies, and returns them sorted by file name.
@@ -71,26 +71,26 @@ final class Packages {
                 all.stream().filter(one -> !Files.exists(one.file)).toList();
         if (!missing.isEmpty()) {
             progress.accept("fetching %d of %d packages".formatted(missing.size(), all.size()));
-            apt(recipe, "archives", "--download-only").run();
+            aptInstallCommand(recipe, "archives", "--download-only").run();
         }
         return all.stream().filter(one -> !recipe.leftOut().contains(one.name)).toList();
     }
 
     private List<Archive> resolve(Recipe recipe, Consumer<String> progress) throws IOException {
         try {
-            return list(recipe);
+            return listWithDependencies(recipe);
         } catch (IOException unknown) {
             // A new machine has no package lists yet.
             progress.accept("fetching apt's package lists");
             HostProgram.of("apt-get", "-qq", "update").run();
-            return list(recipe);
+            return listWithDependencies(recipe);
         }
     }
 
-    private List<Archive> list(Recipe recipe) throws IOException {
+    private List<Archive> listWithDependencies(Recipe recipe) throws IOException {
         List<Archive> archives = new ArrayList<>();
         // Apt lists only packages that it has not downloaded, so it gets a directory that stays empty.
-        Set<String> lines = new TreeSet<>(apt(recipe, "none", "--print-uris")
+        Set<String> lines = new TreeSet<>(aptInstallCommand(recipe, "none", "--print-uris")
                 .output()
                 .lines()
                 .filter(line -> line.startsWith("'"))
@@ -102,7 +102,7 @@ final class Packages {
         return archives;
     }
 
-    private HostProgram apt(Recipe recipe, String place, String action) {
+    private HostProgram aptInstallCommand(Recipe recipe, String place, String action) {
         List<String> words = new ArrayList<>(List.of(
                 "apt-get",
                 "-qq",

@@ -68,7 +68,7 @@ final class RootDirectory {
 
     /// Applies the steps, creates the dynamic loader's cache if this user may, and removes documentation and
     /// similar files.
-    void settle(List<PackageStep> steps) throws IOException {
+    void configure(List<PackageStep> steps) throws IOException {
         for (PackageStep step : steps) {
             step.run(root);
         }
@@ -93,7 +93,7 @@ final class RootDirectory {
     }
 
     /// The latest modification time of the packages' files, in seconds since 1970.
-    long newest() throws IOException {
+    long latestModificationSeconds() throws IOException {
         LatestModificationVisitor newest = new LatestModificationVisitor();
         Files.walkFileTree(root, newest);
         return newest.seconds;

@@ -36,7 +36,7 @@ public final class LayoutWriter {
     public record Layer(Descriptor blob, Digest diffId) {}
 
     /// Compresses a tar stream with gzip; equal tars give equal layers.
-    public Layer layer(InputStream tar) throws IOException {
+    public Layer writeLayer(InputStream tar) throws IOException {
         Path draft = Files.createTempFile(directory, "layer", "");
         MessageDigest plain = Hashes.sha256();
         MessageDigest packed = Hashes.sha256();
@@ -45,9 +45,9 @@ public final class LayoutWriter {
                 OutputStream sink = new DigestOutputStream(gzip, plain)) {
             tar.transferTo(sink);
         }
-        Descriptor blob = new Descriptor(MediaType.OCI_LAYER_GZIP, Digest.finished(packed.digest()), Files.size(draft));
-        Files.move(draft, OciLayout.file(directory, blob.digest()), StandardCopyOption.REPLACE_EXISTING);
-        return new Layer(blob, Digest.finished(plain.digest()));
+        Descriptor blob = new Descriptor(MediaType.OCI_LAYER_GZIP, Digest.fromSha256Hash(packed.digest()), Files.size(draft));
+        Files.move(draft, OciLayout.blobPath(directory, blob.digest()), StandardCopyOption.REPLACE_EXISTING);
+        return new Layer(blob, Digest.fromSha256Hash(plain.digest()));
     }
 
     /// These images stay on their host, so fast compression matters more than a tenth of the size.
@@ -69,27 +69,27 @@ public final class LayoutWriter {
         files.put("type", "layers");
         files.put("diff_ids", List.of(layer.diffId.toString()));
         whole.put("rootfs", files);
-        Descriptor configuration = blob(MediaType.OCI_CONFIG, whole);
+        Descriptor configuration = writeJsonBlob(MediaType.OCI_CONFIG, whole);
         Map<String, Object> manifest = new LinkedHashMap<>();
         manifest.put("schemaVersion", 2);
         manifest.put("mediaType", MediaType.OCI_MANIFEST);
         manifest.put("config", json(configuration));
         manifest.put("layers", List.of(json(layer.blob)));
         manifest.put("annotations", annotations);
-        Descriptor image = blob(MediaType.OCI_MANIFEST, manifest);
+        Descriptor image = writeJsonBlob(MediaType.OCI_MANIFEST, manifest);
         Files.writeString(directory.resolve("oci-layout"), "{\"imageLayoutVersion\":\"1.0.0\"}");
         Map<String, Object> index = new LinkedHashMap<>();
         index.put("schemaVersion", 2);
         index.put("mediaType", MediaType.OCI_INDEX);
         index.put("manifests", List.of(json(image)));
-        Files.writeString(directory.resolve("index.json"), text(index));
+        Files.writeString(directory.resolve("index.json"), serialize(index));
         return OciLayout.open(directory);
     }
 
-    private Descriptor blob(String mediaType, Map<String, Object> json) throws IOException {
-        byte[] bytes = text(json).getBytes(StandardCharsets.UTF_8);
+    private Descriptor writeJsonBlob(String mediaType, Map<String, Object> json) throws IOException {
+        byte[] bytes = serialize(json).getBytes(StandardCharsets.UTF_8);
         Descriptor blob = Descriptor.of(mediaType, bytes);
-        Files.write(OciLayout.file(directory, blob.digest()), bytes);
+        Files.write(OciLayout.blobPath(directory, blob.digest()), bytes);
         return blob;
     }
 
@@ -101,7 +101,7 @@ public final class LayoutWriter {
         return fields;
     }
 
-    private static String text(Map<String, Object> json) {
+    private static String serialize(Map<String, Object> json) {
         return JsonMapper.shared().writeValueAsString(json);
     }
 }

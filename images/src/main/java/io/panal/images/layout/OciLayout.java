@@ -27,7 +27,7 @@ public record OciLayout(Path directory, Descriptor manifest) implements ContentS
 
     /// The image's parts.
     public Manifest.Image image() throws IOException {
-        byte[] bytes = Files.readAllBytes(file(directory, manifest.digest()));
+        byte[] bytes = Files.readAllBytes(blobPath(directory, manifest.digest()));
         if (Manifest.parse(bytes, manifest.mediaType()) instanceof Manifest.Image image) {
             return image;
         }
@@ -36,17 +36,17 @@ public record OciLayout(Path directory, Descriptor manifest) implements ContentS
 
     @Override
     public boolean has(Digest digest) {
-        return Files.exists(file(directory, digest));
+        return Files.exists(blobPath(directory, digest));
     }
 
     @Override
     public InputStream open(Digest digest, long offset) throws IOException {
-        InputStream bytes = Files.newInputStream(file(directory, digest));
+        InputStream bytes = Files.newInputStream(blobPath(directory, digest));
         bytes.skipNBytes(offset);
         return bytes;
     }
 
-    static Path file(Path directory, Digest digest) {
+    static Path blobPath(Path directory, Digest digest) {
         return directory.resolve("blobs").resolve(digest.algorithm()).resolve(digest.hex());
     }
 }

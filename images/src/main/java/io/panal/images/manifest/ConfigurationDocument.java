@@ -72,18 +72,18 @@ public final class ConfigurationDocument {
     ///
     /// @throws tools.jackson.core.JacksonException if it is not JSON, is too large, or names more than 500 layers
     public static JsonNode read(byte[] json) {
-        JsonNode document = spelled(TOP, LimitedJson.read("the image's configuration", json, LARGEST_BYTES));
+        JsonNode document = normalizeFieldNames(TOP, LimitedJson.read("the image's configuration", json, LARGEST_BYTES));
         if (document.path("rootfs").path("diff_ids").size() > LAYERS_MAX) {
             throw new StreamConstraintsException("the image has more than %d layers".formatted(LAYERS_MAX));
         }
         return document;
     }
 
-    private static JsonNode spelled(String place, JsonNode node) {
+    private static JsonNode normalizeFieldNames(String place, JsonNode node) {
         List<String> names = NAMES.get(place);
         if (names != null && node instanceof ArrayNode list) {
             ArrayNode all = JsonMapper.shared().createArrayNode();
-            list.forEach(each -> all.add(spelled(place, each)));
+            list.forEach(each -> all.add(normalizeFieldNames(place, each)));
             return all;
         }
         if (names == null || !(node instanceof ObjectNode object)) {
@@ -95,7 +95,7 @@ public final class ConfigurationDocument {
                     .filter(entry.getKey()::equalsIgnoreCase)
                     .findFirst()
                     .orElse(entry.getKey());
-            result.set(name, spelled(name.toLowerCase(Locale.ROOT), entry.getValue()));
+            result.set(name, normalizeFieldNames(name.toLowerCase(Locale.ROOT), entry.getValue()));
         });
         return result;
     }

@@ -53,7 +53,7 @@ public sealed interface Manifest {
         }
 
         /// The image that fits the platform best.
-        public Optional<Descriptor> matching(Platform requested) {
+        public Optional<Descriptor> bestMatch(Platform requested) {
             return requested.best(manifests, Descriptor::platform);
         }
     }
@@ -63,9 +63,9 @@ public sealed interface Manifest {
     /// @param contentType the content type of the response or request that contained it; empty if there was none
     /// @throws IOException if it is not a supported manifest
     static Manifest parse(byte[] bytes, String contentType) throws IOException {
-        JsonNode json = json(bytes);
+        JsonNode json = parseJsonObject(bytes);
         String inner = json.path("mediaType").asString("");
-        String type = inner.isEmpty() ? guess(json, contentType) : inner;
+        String type = inner.isEmpty() ? inferMediaType(json, contentType) : inner;
         JsonNode about = json.path("subject");
         Optional<Descriptor> subject = about.isObject() ? Optional.of(Descriptor.read(about)) : Optional.empty();
         Descriptor self = new Descriptor(
@@ -85,7 +85,7 @@ public sealed interface Manifest {
                         : "unsupported manifest media type: " + (type.isEmpty() ? "none" : type));
     }
 
-    private static JsonNode json(byte[] bytes) throws IOException {
+    private static JsonNode parseJsonObject(byte[] bytes) throws IOException {
         try {
             JsonNode json = LimitedJson.read("the manifest", bytes, LARGEST_BYTES);
             if (json.isObject()) {
@@ -99,7 +99,7 @@ public sealed interface Manifest {
         throw new IOException("manifest is not a JSON object");
     }
 
-    private static String guess(JsonNode json, String contentType) {
+    private static String inferMediaType(JsonNode json, String contentType) {
         String plain = contentType.split(";", 2)[0].trim();
         if (MediaType.MANIFESTS.contains(plain)) {
             return plain;

@@ -13,7 +13,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// @param variant empty if the architecture has none
 public record Platform(String os, String architecture, String variant) {
     /// The platform of this host.
-    public static Platform here() {
+    public static Platform ofHost() {
         String java = System.getProperty("os.arch").toLowerCase(Locale.ROOT);
         return switch (java) {
             case "amd64", "x86_64" -> new Platform("linux", "amd64", "");
@@ -32,7 +32,7 @@ public record Platform(String os, String architecture, String variant) {
     }
 
     /// Writes the platform into an image's configuration, or an entry of an index.
-    public void describe(ObjectNode document) {
+    public void writeTo(ObjectNode document) {
         document.put("architecture", architecture).put("os", os).remove("variant");
         if (!variant.isEmpty()) {
             document.put("variant", variant);
@@ -42,7 +42,7 @@ public record Platform(String os, String architecture, String variant) {
     /// Whether this platform can run programs built for the other one.
     ///
     /// A missing variant fits any; a processor also runs programs for older variants.
-    public boolean runs(Platform built) {
+    public boolean canRun(Platform built) {
         if (!os.equals(built.os) || !architecture.equals(built.architecture)) {
             return false;
         }
@@ -54,7 +54,7 @@ public record Platform(String os, String architecture, String variant) {
         Comparator<String> newest = Comparator.<String, Boolean>comparing(offered -> offered.compareTo(variant) <= 0)
                 .thenComparing(offered -> offered.compareTo(variant) <= 0 ? offered : "");
         return candidates.stream()
-                .filter(each -> platform.apply(each).filter(this::runs).isPresent())
+                .filter(each -> platform.apply(each).filter(this::canRun).isPresent())
                 .max(Comparator.comparing(each -> platform.apply(each).orElseThrow().variant, newest));
     }
 

@@ -47,7 +47,7 @@ public final class PublicImages implements Upstream {
     }
 
     @Override
-    public void bring(String registry, String path, String tag, boolean isHere) throws IOException {
+    public void fetchInto(String registry, String path, String tag, boolean isHere) throws IOException {
         Instant now = clock.instant();
         String key = path + ":" + tag;
         CachedTag last = known.get(key);
@@ -72,7 +72,7 @@ public final class PublicImages implements Upstream {
             }
         }
         if (!isHere) {
-            make(path, tag, here);
+            buildAndPushSubstitute(path, tag, here);
         }
     }
 
@@ -83,13 +83,13 @@ public final class PublicImages implements Upstream {
             return now;
         }
         RemoteContent content = RemoteContent.of(repository, there.selector());
-        room.require(content.sizeBytes());
+        room.requireSpace(content.sizeBytes());
         Pusher.Order order = new Pusher.Order(here, content.target(), RegistryCredentials.anonymous());
         Descriptor _ = new Pusher(client, content).push(order, _ -> {});
         return Optional.of(content.target().digest());
     }
 
-    private void make(String path, String tag, Reference here) throws IOException {
+    private void buildAndPushSubstitute(String path, String tag, Reference here) throws IOException {
         Optional<OciLayout> image = DebianImages.find(path, tag, cache, _ -> {});
         if (image.isPresent()) {
             Descriptor pushed = DebianImages.push(image.get(), here, client);

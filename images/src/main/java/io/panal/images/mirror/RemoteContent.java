@@ -28,9 +28,9 @@ record RemoteContent(
         manifests.put(top.descriptor().digest(), top);
         Manifest chosen = top;
         if (top instanceof Manifest.Index index) {
-            Descriptor match = index.matching(Platform.here())
+            Descriptor match = index.bestMatch(Platform.ofHost())
                     .orElseThrow(
-                            () -> RegistryException.missing("no matching manifest for %s".formatted(Platform.here())));
+                            () -> RegistryException.missing("no matching manifest for %s".formatted(Platform.ofHost())));
             chosen = repository.manifest(match.digest().toString());
             manifests.put(match.digest(), chosen);
         }

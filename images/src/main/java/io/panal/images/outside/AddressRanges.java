@@ -34,11 +34,11 @@ public final class AddressRanges {
         return address(range.substring(0, slash))
                 .map(InetAddress::getAddress)
                 .filter(base -> base.length == bytes.length && free >= 0)
-                .filter(base -> prefix(base, free).equals(prefix(bytes, free)))
+                .filter(base -> networkPrefix(base, free).equals(networkPrefix(bytes, free)))
                 .isPresent();
     }
 
-    private static BigInteger prefix(byte[] address, int freeBits) {
+    private static BigInteger networkPrefix(byte[] address, int freeBits) {
         return new BigInteger(1, address).shiftRight(freeBits);
     }
 }

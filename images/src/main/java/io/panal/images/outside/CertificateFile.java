@@ -52,15 +52,15 @@ record CertificateFile(Path path, Map<String, Object> version) {
     }
 
     /// Passes over what is no certificate, as Docker does: one bad entry must not cost a bundle's others.
-    List<X509Certificate> authorities() throws IOException {
+    List<X509Certificate> readCaCertificates() throws IOException {
         List<X509Certificate> found = new ArrayList<>();
         for (String block : text().split("(?=-----BEGIN )", -1)) {
-            found.addAll(valid(block));
+            found.addAll(parseOrSkip(block));
         }
         return found;
     }
 
-    private static List<X509Certificate> valid(String block) {
+    private static List<X509Certificate> parseOrSkip(String block) {
         try {
             return Pem.certificates(block);
         } catch (IOException _) {

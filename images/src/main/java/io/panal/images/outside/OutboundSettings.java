@@ -60,7 +60,7 @@ public final class OutboundSettings {
         return variables;
     }
 
-    SystemCas authorities() {
+    SystemCas systemCas() {
         return new SystemCas(environment);
     }
 

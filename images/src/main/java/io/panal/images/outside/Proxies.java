@@ -39,7 +39,7 @@ public final class Proxies {
     }
 
     /// A proxy's address without its user and password, also if the address is invalid or stands in quotes.
-    public static String masked(String address) {
+    public static String maskCredentials(String address) {
         return address.replaceFirst("(?s)^(\\W*(?:https?|socks5h?)://)?.*@", "$1xxxxx:xxxxx@");
     }
 
@@ -47,17 +47,17 @@ public final class Proxies {
     public boolean isUsedFor(URI url) {
         String host = String.valueOf(url.getHost()).toLowerCase(Locale.ROOT);
         int port = url.getPort() >= 0 ? url.getPort() : isTls(url) ? 443 : 80;
-        return !setting(url).isEmpty()
+        return !proxyAddressFor(url).isEmpty()
                 && !AddressRanges.isThisHost(host)
-                && exempt.stream().noneMatch(entry -> covers(entry, host, port));
+                && exempt.stream().noneMatch(entry -> matchesNoProxyEntry(entry, host, port));
     }
 
     /// @throws SettingsException if the proxy's address is invalid
     Optional<ProxyServer> server(URI url) throws IOException {
-        return isUsedFor(url) ? Optional.of(ProxyServer.parse(setting(url))) : Optional.empty();
+        return isUsedFor(url) ? Optional.of(ProxyServer.parse(proxyAddressFor(url))) : Optional.empty();
     }
 
-    private String setting(URI url) {
+    private String proxyAddressFor(URI url) {
         return isTls(url) ? https : http;
     }
 
@@ -65,16 +65,16 @@ public final class Proxies {
         return "https".equalsIgnoreCase(url.getScheme());
     }
 
-    private static boolean covers(String entry, String host, int port) {
+    private static boolean matchesNoProxyEntry(String entry, String host, int port) {
         Matcher parts = WITH_PORT.matcher(entry);
         if (parts.matches()) {
-            return parts.group(2).equals(Integer.toString(port)) && covers(parts.group(1), host);
+            return parts.group(2).equals(Integer.toString(port)) && matchesNoProxyEntry(parts.group(1), host);
         }
-        return entry.equals("*") || covers(entry, host);
+        return entry.equals("*") || matchesNoProxyEntry(entry, host);
     }
 
     /// Names are not resolved, so a range covers only hosts that are written as addresses.
-    private static boolean covers(String entry, String host) {
+    private static boolean matchesNoProxyEntry(String entry, String host) {
         Optional<InetAddress> address = AddressRanges.address(host);
         if (address.isPresent()) {
             return AddressRanges.contains(entry, address.get()) || address.equals(AddressRanges.address(entry));
@@ -94,7 +94,7 @@ public final class Proxies {
                         Stream.concat(exempt.stream(), Stream.of("localhost", "127.0.0.1", "::1"))
                                 .toList());
         Map<String, String> variables = new HashMap<>();
-        for (var variable : Map.of("HTTP_PROXY", url(http), "HTTPS_PROXY", url(https), "NO_PROXY", direct)
+        for (var variable : Map.of("HTTP_PROXY", normalizeProxyUrl(http), "HTTPS_PROXY", normalizeProxyUrl(https), "NO_PROXY", direct)
                 .entrySet()) {
             variables.put(variable.getKey(), variable.getValue());
             variables.put(variable.getKey().toLowerCase(Locale.ROOT), variable.getValue());
@@ -102,12 +102,12 @@ public final class Proxies {
         return variables;
     }
 
-    private static String url(String setting) {
+    private static String normalizeProxyUrl(String setting) {
         try {
             return ProxyServer.parse(setting).url();
         } catch (IOException _) {
             // The other program quotes the address when it refuses it.
-            return masked(setting);
+            return maskCredentials(setting);
         }
     }
 }

@@ -26,7 +26,7 @@ record ProxyServer(String scheme, String host, int port, Optional<String> login)
         Matcher parts = ADDRESS.matcher(text.strip());
         if (!parts.matches() || (parts.group(4) != null && Integer.parseInt(parts.group(4)) > LAST_PORT)) {
             throw new SettingsException("the proxy's address \"%s\" is invalid: write http://[USER:PASSWORD@]HOST:PORT"
-                    .formatted(Proxies.masked(text)));
+                    .formatted(Proxies.maskCredentials(text)));
         }
         String scheme = parts.group(1) == null ? "http" : parts.group(1).toLowerCase(Locale.ROOT);
         int usualPort = switch (scheme) {
@@ -38,10 +38,10 @@ record ProxyServer(String scheme, String host, int port, Optional<String> login)
                 scheme,
                 parts.group(3),
                 parts.group(4) == null ? usualPort : Integer.parseInt(parts.group(4)),
-                Optional.ofNullable(parts.group(2)).map(ProxyServer::unescaped));
+                Optional.ofNullable(parts.group(2)).map(ProxyServer::percentDecode));
     }
 
-    private static String unescaped(String login) {
+    private static String percentDecode(String login) {
         String bytes = new String(login.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
         return ESCAPE.matcher(bytes.contains(":") ? bytes : bytes + ":")
                 .replaceAll(escape ->

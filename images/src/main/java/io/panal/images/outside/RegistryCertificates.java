@@ -19,11 +19,11 @@ import javax.net.ssl.KeyManager;
 
 /// One registry's directory in `certs.d`, at one moment: authorities in `*.crt`, and client certificates in
 /// `NAME.cert` with `NAME.key`.
-record RegistryCertificates(List<CertificateFile> authorities, List<Pair> clients) {
+record RegistryCertificates(List<CertificateFile> caFiles, List<Pair> clients) {
     static final RegistryCertificates NONE = new RegistryCertificates(List.of(), List.of());
 
     RegistryCertificates {
-        authorities = List.copyOf(authorities);
+        caFiles = List.copyOf(caFiles);
         clients = List.copyOf(clients);
     }
 
@@ -36,7 +36,7 @@ record RegistryCertificates(List<CertificateFile> authorities, List<Pair> client
         return isHub ? root.resolve(Reference.DEFAULT_DOMAIN) : directory;
     }
 
-    static RegistryCertificates in(Path directory) throws IOException {
+    static RegistryCertificates scan(Path directory) throws IOException {
         List<CertificateFile> authorities = new ArrayList<>();
         List<Pair> clients = new ArrayList<>();
         for (Path path : CertificateFile.list(directory)) {
@@ -44,7 +44,7 @@ record RegistryCertificates(List<CertificateFile> authorities, List<Pair> client
             Path chain = directory.resolve(name.replaceFirst("\\.key$", ".cert"));
             Path key = directory.resolve(name.replaceFirst("\\.cert$", ".key"));
             if (name.endsWith(".crt")) {
-                authorities.add(file(path));
+                authorities.add(requireReadableFile(path));
             } else if (!Files.exists(key) && name.endsWith(".cert")) {
                 throw new SettingsException(
                         "missing key %s for client certificate %s. CA certificates must use the extension .crt"
@@ -53,13 +53,13 @@ record RegistryCertificates(List<CertificateFile> authorities, List<Pair> client
                 throw new SettingsException(
                         "missing client certificate %s for key %s".formatted(chain.getFileName(), path));
             } else if (name.endsWith(".cert")) {
-                clients.add(new Pair(file(chain), file(key)));
+                clients.add(new Pair(requireReadableFile(chain), requireReadableFile(key)));
             }
         }
         return new RegistryCertificates(authorities, clients);
     }
 
-    private static CertificateFile file(Path path) throws SettingsException {
+    private static CertificateFile requireReadableFile(Path path) throws SettingsException {
         return CertificateFile.at(path)
                 .orElseThrow(() -> new SettingsException(path + " is not a readable file: replace or remove it"));
     }
@@ -69,7 +69,7 @@ record RegistryCertificates(List<CertificateFile> authorities, List<Pair> client
         List<TlsContexts.CertifiedKey> entries = new ArrayList<>();
         for (Pair pair : clients) {
             try {
-                entries.add(entry(pair));
+                entries.add(loadClientCertificate(pair));
             } catch (IOException unusable) {
                 throw new SettingsException(
                         "cannot use the client certificate %s with %s: %s"
@@ -81,20 +81,20 @@ record RegistryCertificates(List<CertificateFile> authorities, List<Pair> client
         return entries.isEmpty() ? Optional.empty() : Optional.of(TlsContexts.keys(entries));
     }
 
-    private static TlsContexts.CertifiedKey entry(Pair pair) throws IOException {
+    private static TlsContexts.CertifiedKey loadClientCertificate(Pair pair) throws IOException {
         List<X509Certificate> chain = Pem.certificates(pair.chain().text());
         if (chain.isEmpty()) {
             throw new IOException("the file contains no certificate in PEM form");
         }
         PrivateKey key = Pem.key(pair.key().text());
-        if (!isPair(key, chain.getFirst().getPublicKey())) {
+        if (!isKeyPair(key, chain.getFirst().getPublicKey())) {
             throw new IOException("private key does not match public key");
         }
         return new TlsContexts.CertifiedKey(chain, key);
     }
 
     /// With the wrong key, the server would only close the connection.
-    private static boolean isPair(PrivateKey key, PublicKey certified) {
+    private static boolean isKeyPair(PrivateKey key, PublicKey certified) {
         try {
             Signature signature = Signature.getInstance(
                     switch (key.getAlgorithm()) {

@@ -29,15 +29,15 @@ final class ServerTrust extends X509ExtendedTrustManager {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
         List<X509Certificate> usable = roots.stream()
-                .filter(root -> objection(root, chain[0]).isEmpty())
+                .filter(root -> rejectionReason(root, chain[0]).isEmpty())
                 .toList();
         try {
             ((X509ExtendedTrustManager) TlsContexts.trusting(usable)).checkServerTrusted(chain, type, engine);
         } catch (CertificateException | RuntimeException refused) {
             // Without any root, the JDK throws an unchecked exception.
             Optional<String> reason = roots.stream()
-                    .filter(root -> TlsFailures.isUnknownAuthority(refused) && hasIssued(root, chain))
-                    .flatMap(root -> objection(root, chain[0]).stream())
+                    .filter(root -> TlsFailures.isUnknownCa(refused) && hasIssued(root, chain))
+                    .flatMap(root -> rejectionReason(root, chain[0]).stream())
                     .findFirst();
             if (reason.isPresent()) {
                 throw new CertificateException(reason.get());
@@ -50,7 +50,7 @@ final class ServerTrust extends X509ExtendedTrustManager {
         return Stream.of(chain).anyMatch(each -> each.getIssuerX500Principal().equals(root.getSubjectX500Principal()));
     }
 
-    private static Optional<String> objection(X509Certificate root, X509Certificate server) {
+    private static Optional<String> rejectionReason(X509Certificate root, X509Certificate server) {
         Instant now = Instant.now();
         Instant first = root.getNotBefore().toInstant();
         Instant last = root.getNotAfter().toInstant();
@@ -59,13 +59,13 @@ final class ServerTrust extends X509ExtendedTrustManager {
                     "its CA \"%s\" is valid only from %s to %s; check this node's clock, or replace it"
                             .formatted(root.getSubjectX500Principal(), first, last));
         }
-        return maySign(root, server)
+        return satisfiesNameConstraints(root, server)
                 ? Optional.empty()
                 : Optional.of(
                         "its CA \"%s\" may not sign for its names".formatted(root.getSubjectX500Principal()));
     }
 
-    private static boolean maySign(X509Certificate root, X509Certificate server) {
+    private static boolean satisfiesNameConstraints(X509Certificate root, X509Certificate server) {
         byte[] wrapped = root.getExtensionValue(NAME_CONSTRAINTS);
         if (wrapped == null) {
             return true;
@@ -83,30 +83,30 @@ final class ServerTrust extends X509ExtendedTrustManager {
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
-        throw unused();
+        throw unsupportedCheck();
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
-        throw unused();
+        throw unsupportedCheck();
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
-        throw unused();
+        throw unsupportedCheck();
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
-        throw unused();
+        throw unsupportedCheck();
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
-        throw unused();
+        throw unsupportedCheck();
     }
 
-    private static CertificateException unused() {
+    private static CertificateException unsupportedCheck() {
         return new CertificateException("only the JDK's HTTP client may use these CAs");
     }
 

@@ -32,7 +32,7 @@ public final class TlsFailures {
 
     /// Whether the server speaks TLS, but has ended the handshake, as it does without the right client certificate.
     public static boolean isRefusal(Throwable failure) {
-        return alert(causes(failure)).isPresent();
+        return findRejectionAlert(causes(failure)).isPresent();
     }
 
     /// @param host whose certificate was checked
@@ -40,7 +40,7 @@ public final class TlsFailures {
     /// @return empty if certificates are not the reason
     static Optional<String> explain(Throwable failure, String host, Optional<Path> directory) {
         List<Throwable> causes = causes(failure);
-        Optional<String> alert = alert(causes);
+        Optional<String> alert = findRejectionAlert(causes);
         if (alert.isPresent()) {
             String advice = directory
                     .map(place ->
@@ -49,7 +49,7 @@ public final class TlsFailures {
                     .orElse("");
             return Optional.of("remote error: tls: " + alert.get().replace('_', ' ') + advice);
         }
-        if (isUnknownAuthority(failure)) {
+        if (isUnknownCa(failure)) {
             return Optional.of(UNVERIFIED
                     + "certificate signed by unknown authority; on this node, put the PEM certificate of the CA of %s %s%s"
                             .formatted(
@@ -72,11 +72,11 @@ public final class TlsFailures {
     }
 
     /// Whether no trusted authority has signed the server's certificate.
-    public static boolean isUnknownAuthority(Throwable failure) {
-        return causes(failure).stream().anyMatch(TlsFailures::meansUnknownAuthority);
+    public static boolean isUnknownCa(Throwable failure) {
+        return causes(failure).stream().anyMatch(TlsFailures::indicatesUnknownCa);
     }
 
-    private static boolean meansUnknownAuthority(Throwable cause) {
+    private static boolean indicatesUnknownCa(Throwable cause) {
         return switch (cause) {
             case CertPathBuilderException _ -> true;
             // An authority of the same name with another key has signed it.
@@ -90,7 +90,7 @@ public final class TlsFailures {
         };
     }
 
-    private static Optional<String> alert(List<Throwable> causes) {
+    private static Optional<String> findRejectionAlert(List<Throwable> causes) {
         return causes.stream()
                 .filter(SSLException.class::isInstance)
                 .map(cause -> REFUSED_CLIENT.matcher(String.valueOf(cause.getMessage())))

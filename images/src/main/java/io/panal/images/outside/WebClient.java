@@ -76,10 +76,10 @@ public final class WebClient implements AutoCloseable {
 
     /// Whether an administrator has given the registry an authority or a client certificate.
     public boolean hasCertificates(URI registry) throws IOException {
-        return !RegistryCertificates.in(directory(registry)).equals(RegistryCertificates.NONE);
+        return !RegistryCertificates.scan(certificateDirectory(registry)).equals(RegistryCertificates.NONE);
     }
 
-    private Path directory(URI registry) {
+    private Path certificateDirectory(URI registry) {
         return RegistryCertificates.directory(outside.certificates(), registry);
     }
 
@@ -97,14 +97,14 @@ public final class WebClient implements AutoCloseable {
         try {
             response = await(client.sendAsync(sent.build(), body), isStalled);
         } catch (ExecutionException failed) {
-            throw explained(Objects.requireNonNullElse(failed.getCause(), failed), request.uri(), trust);
+            throw translateFailure(Objects.requireNonNullElse(failed.getCause(), failed), request.uri(), trust);
         }
         if (proxy.isPresent() && response.statusCode() == PROXY_WANTS_LOGIN) {
             // A refused tunnel has no body.
             if (response.body() != null) {
                 response.body().close();
             }
-            throw refusedLogin(proxy.get());
+            throw proxyAuthenticationFailure(proxy.get());
         }
         return response;
     }
@@ -136,26 +136,26 @@ public final class WebClient implements AutoCloseable {
         }
     }
 
-    private IOException explained(Throwable failure, URI url, Trust trust) throws IOException {
+    private IOException translateFailure(Throwable failure, URI url, Trust trust) throws IOException {
         Optional<String> advice =
-                TlsFailures.explain(failure, url.getHost(), trust.registry().map(this::directory));
+                TlsFailures.explain(failure, url.getHost(), trust.registry().map(this::certificateDirectory));
         if (advice.isPresent()) {
             return new SettingsException(advice.get(), failure);
         }
         return switch (failure) {
             case IOException broken ->
-                proxies.server(url).map(proxy -> ofProxy(broken, proxy)).orElse(broken);
+                proxies.server(url).map(proxy -> translateProxyFailure(broken, proxy)).orElse(broken);
             // The JDK's client reports an invalid Content-Length so.
             case NumberFormatException _ -> new IOException("malformed HTTP response", failure);
             default -> throw new IllegalStateException("a request to %s failed".formatted(url.getHost()), failure);
         };
     }
 
-    private static IOException ofProxy(IOException failure, ProxyServer proxy) {
+    private static IOException translateProxyFailure(IOException failure, ProxyServer proxy) {
         String said = String.valueOf(failure.getMessage());
         if (said.equals(TUNNEL_REFUSED + 401)) {
             // Some proxies answer a wrong password so.
-            return refusedLogin(proxy);
+            return proxyAuthenticationFailure(proxy);
         }
         if (said.startsWith(TUNNEL_REFUSED)) {
             return new IOException(
@@ -174,7 +174,7 @@ public final class WebClient implements AutoCloseable {
         };
     }
 
-    private static SettingsException refusedLogin(ProxyServer proxy) {
+    private static SettingsException proxyAuthenticationFailure(ProxyServer proxy) {
         return new SettingsException(
                 proxy.login().isPresent()
                         ? "Proxy Authentication Required: the proxy %s refuses the user and password in its address"
@@ -183,10 +183,10 @@ public final class WebClient implements AutoCloseable {
     }
 
     private HttpClient client(Optional<ProxyServer> proxy, Trust trust) throws IOException {
-        Optional<Path> directory = trust.registry().map(this::directory);
+        Optional<Path> directory = trust.registry().map(this::certificateDirectory);
         RegistryCertificates ofRegistry =
-                directory.isEmpty() ? RegistryCertificates.NONE : RegistryCertificates.in(directory.get());
-        List<CertificateFile> system = trust.isChecked() ? outside.authorities().files() : List.of();
+                directory.isEmpty() ? RegistryCertificates.NONE : RegistryCertificates.scan(directory.get());
+        List<CertificateFile> system = trust.isChecked() ? outside.systemCas().files() : List.of();
         var route = new ClientKey(
                 proxy, ofRegistry.equals(RegistryCertificates.NONE) ? Optional.empty() : directory, trust.isChecked());
         synchronized (clients) {
@@ -207,8 +207,8 @@ public final class WebClient implements AutoCloseable {
     /// @param more authorities beside this host's
     public HttpClient clientFor(URI server, List<X509Certificate> more) throws IOException {
         Set<X509Certificate> roots = new LinkedHashSet<>(more);
-        for (CertificateFile file : outside.authorities().files()) {
-            roots.addAll(file.authorities());
+        for (CertificateFile file : outside.systemCas().files()) {
+            roots.addAll(file.readCaCertificates());
         }
         return build(
                 new ClientKey(proxies.server(server), Optional.empty(), true),
@@ -222,10 +222,10 @@ public final class WebClient implements AutoCloseable {
         }
         Set<X509Certificate> roots = new LinkedHashSet<>();
         for (CertificateFile file : system) {
-            roots.addAll(file.authorities());
+            roots.addAll(file.readCaCertificates());
         }
-        for (CertificateFile file : ofRegistry.authorities()) {
-            roots.addAll(file.authorities());
+        for (CertificateFile file : ofRegistry.caFiles()) {
+            roots.addAll(file.readCaCertificates());
         }
         return TlsContexts.of(ofRegistry.keys(), new ServerTrust(List.copyOf(roots)));
     }

@@ -34,7 +34,7 @@ public final class Webhooks {
         try {
             request = request(receiver, body);
         } catch (IllegalArgumentException malformed) {
-            return unreached("its secret contains no address that begins with http:// or https://");
+            return unreachableFailure("its secret contains no address that begins with http:// or https://");
         }
         String host = request.uri().getHost();
         try (var client = new WebClient(OutboundSettings.ofProcess(), TIMEOUT)) {
@@ -45,11 +45,11 @@ public final class Webhooks {
             var failure = new Failure("%s responds with status %d".formatted(host, status), !BUSY.contains(status));
             return status / 100 == 2 ? Optional.empty() : Optional.of(failure);
         } catch (HttpTimeoutException _) {
-            return unreached("%s does not respond within %d s".formatted(host, TIMEOUT.toSeconds()));
+            return unreachableFailure("%s does not respond within %d s".formatted(host, TIMEOUT.toSeconds()));
         } catch (SettingsException refused) {
-            return unreached(String.valueOf(refused.getMessage()));
+            return unreachableFailure(String.valueOf(refused.getMessage()));
         } catch (ConnectException _) {
-            return unreached("the leader cannot connect to " + host
+            return unreachableFailure("the leader cannot connect to " + host
                     + (request.uri().getPort() < 0 ? "" : ":" + request.uri().getPort()));
         } catch (IOException | RuntimeException broken) {
             // Its words may quote the server, and the server the request. No receiver may end the daemon.
@@ -57,7 +57,7 @@ public final class Webhooks {
         }
     }
 
-    private static Optional<Failure> unreached(String reason) {
+    private static Optional<Failure> unreachableFailure(String reason) {
         return Optional.of(new Failure(reason, false));
     }
 

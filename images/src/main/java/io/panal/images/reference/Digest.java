@@ -55,7 +55,7 @@ public record Digest(String algorithm, String hex) {
 
     /// The SHA-256 of some bytes.
     public static Digest of(byte[] bytes) {
-        return finished(Hashes.sha256().digest(bytes));
+        return fromSha256Hash(Hashes.sha256().digest(bytes));
     }
 
     /// The SHA-256 of a text in UTF-8.
@@ -64,7 +64,7 @@ public record Digest(String algorithm, String hex) {
     }
 
     /// The digest for a finished SHA-256 hash.
-    public static Digest finished(byte[] hash) {
+    public static Digest fromSha256Hash(byte[] hash) {
         return new Digest("sha256", HexFormat.of().formatHex(hash));
     }
 

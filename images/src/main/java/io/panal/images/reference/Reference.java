@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 ///
 /// @param domain host and port; `docker.io` by default
 /// @param path such as `library/nginx`
-/// @param tag may be missing; [#taggedByDefault] adds `latest`
+/// @param tag may be missing; [#withDefaultTag] adds `latest`
 public record Reference(String domain, String path, Optional<String> tag, Optional<Digest> digest) {
     /// The registry for names without a host.
     public static final String DEFAULT_DOMAIN = ImageNames.DEFAULT_DOMAIN;
@@ -88,7 +88,7 @@ public record Reference(String domain, String path, Optional<String> tag, Option
 
     /// The short name with tag and digest: `nginx:1.27`.
     public String familiar() {
-        return familiarName() + suffix();
+        return familiarName() + tagAndDigestSuffix();
     }
 
     /// The registry's host, with its port if it has one.
@@ -102,12 +102,12 @@ public record Reference(String domain, String path, Optional<String> tag, Option
     }
 
     /// This name with `latest` if it has neither tag nor digest.
-    public Reference taggedByDefault() {
-        return tag.isPresent() || digest.isPresent() ? this : tagged("latest");
+    public Reference withDefaultTag() {
+        return tag.isPresent() || digest.isPresent() ? this : withTag("latest");
     }
 
     /// The same repository with a tag and without a digest.
-    public Reference tagged(String other) {
+    public Reference withTag(String other) {
         return new Reference(domain, path, Optional.of(other), Optional.empty());
     }
 
@@ -117,7 +117,7 @@ public record Reference(String domain, String path, Optional<String> tag, Option
     }
 
     /// The repository without tag and digest.
-    public Reference untagged() {
+    public Reference withoutTagOrDigest() {
         return new Reference(domain, path, Optional.empty(), Optional.empty());
     }
 
@@ -129,10 +129,10 @@ public record Reference(String domain, String path, Optional<String> tag, Option
     /// The full form, `docker.io/library/nginx:1.27`.
     @Override
     public String toString() {
-        return name() + suffix();
+        return name() + tagAndDigestSuffix();
     }
 
-    private String suffix() {
+    private String tagAndDigestSuffix() {
         return tag.map(name -> ":" + name).orElse("")
                 + digest.map(exact -> "@" + exact).orElse("");
     }

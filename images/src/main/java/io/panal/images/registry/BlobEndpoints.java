@@ -26,38 +26,38 @@ final class BlobEndpoints {
         String mounted = exchange.parameter("mount");
         String from = exchange.parameter("from");
         if (!mounted.isEmpty() && Reference.isPath(from)) {
-            Digest digest = digest(mounted);
+            Digest digest = parseDigest(mounted);
             if (storage.mount(name, from, digest)) {
-                created(exchange, name, digest);
+                respondCreated(exchange, name, digest);
                 return;
             }
         }
         String whole = exchange.parameter("digest");
         String id = storage.uploads().begin();
         if (whole.isEmpty()) {
-            accepted(exchange, 202, name, id);
+            respondWithUploadStatus(exchange, 202, name, id);
         } else {
-            commit(exchange, name, id, digest(whole));
+            commit(exchange, name, id, parseDigest(whole));
         }
     }
 
-    void progress(RegistryExchange exchange, String name, String id) throws IOException, RegistryFailure {
-        accepted(exchange, 204, name, id);
+    void reportUploadProgress(RegistryExchange exchange, String name, String id) throws IOException, RegistryFailure {
+        respondWithUploadStatus(exchange, 204, name, id);
     }
 
     void append(RegistryExchange exchange, String name, String id) throws IOException, RegistryFailure {
-        storage.uploads().append(id, start(exchange), exchange.body());
-        accepted(exchange, 202, name, id);
+        storage.uploads().append(id, contentRangeStart(exchange), exchange.body());
+        respondWithUploadStatus(exchange, 202, name, id);
     }
 
     /// Receives the last part, if any, and the digest of the whole blob.
     void commit(RegistryExchange exchange, String name, String id, Digest digest) throws IOException, RegistryFailure {
-        storage.uploads().append(id, start(exchange), exchange.body());
+        storage.uploads().append(id, contentRangeStart(exchange), exchange.body());
         storage.commit(name, id, digest);
-        created(exchange, name, digest);
+        respondCreated(exchange, name, digest);
     }
 
-    private static long start(RegistryExchange exchange) throws RegistryFailure {
+    private static long contentRangeStart(RegistryExchange exchange) throws RegistryFailure {
         String range = exchange.header("Content-Range");
         if (range.isEmpty()) {
             return -1;
@@ -98,7 +98,7 @@ final class BlobEndpoints {
         exchange.respondWithFile(206, ranged, file, from, last - from + 1);
     }
 
-    private void accepted(RegistryExchange exchange, int status, String name, String id)
+    private void respondWithUploadStatus(RegistryExchange exchange, int status, String name, String id)
             throws IOException, RegistryFailure {
         long length = storage.uploads().length(id);
         String location = "/v2/" + name + "/blobs/uploads/" + id;
@@ -107,13 +107,13 @@ final class BlobEndpoints {
                 Map.of("Location", location, "Docker-Upload-UUID", id, "Range", "0-" + Math.max(0, length - 1)));
     }
 
-    private static void created(RegistryExchange exchange, String name, Digest digest) throws IOException {
+    private static void respondCreated(RegistryExchange exchange, String name, Digest digest) throws IOException {
         exchange.respond(
                 201,
                 Map.of("Location", "/v2/" + name + "/blobs/" + digest, "Docker-Content-Digest", digest.toString()));
     }
 
-    static Digest digest(String text) throws RegistryFailure {
+    static Digest parseDigest(String text) throws RegistryFailure {
         try {
             return Digest.parse(text);
         } catch (InvalidReferenceException wrong) {

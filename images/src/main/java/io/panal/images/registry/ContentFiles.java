@@ -17,7 +17,7 @@ public record ContentFiles(Path root) implements RegistryContent {
     }
 
     @Override
-    public void keep(Path draft, Digest digest) throws IOException {
+    public void store(Path draft, Digest digest) throws IOException {
         RegistryFiles.publish(draft, file(digest));
     }
 

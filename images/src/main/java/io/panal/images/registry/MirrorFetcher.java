@@ -43,7 +43,7 @@ final class MirrorFetcher implements AutoCloseable {
         this.upstream = upstream;
     }
 
-    void listeningOn(InetSocketAddress address) {
+    void setRegistryAddress(InetSocketAddress address) {
         registry = address.getAddress().getHostAddress() + ":" + address.getPort();
     }
 
@@ -61,7 +61,7 @@ final class MirrorFetcher implements AutoCloseable {
                     RegistryFailure.Code.TOOMANYREQUESTS,
                     "%d images are being fetched: try again".formatted(MOST_AT_ONCE));
         }
-        Future<?> arrival = coming.computeIfAbsent(key, _ -> threads.submit(() -> bringInTime(path, tag)));
+        Future<?> arrival = coming.computeIfAbsent(key, _ -> threads.submit(() -> fetchWithTimeout(path, tag)));
         long seconds = preference.matches("wait=\\d")
                 ? Long.parseLong(preference.substring("wait=".length()))
                 : TIMEOUT.toSeconds();
@@ -76,17 +76,17 @@ final class MirrorFetcher implements AutoCloseable {
         }
     }
 
-    private void bringInTime(String path, String tag) {
+    private void fetchWithTimeout(String path, String tag) {
         Future<?> errand = threads.submit(() -> {
-            upstream.bring(registry, path, tag, isHere(path, tag));
+            upstream.fetchInto(registry, path, tag, isStored(path, tag));
             return path;
         });
         try {
             errand.get(longest.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException failed) {
-            missed(path, tag, String.valueOf(failed.getCause()));
+            logFetchFailure(path, tag, String.valueOf(failed.getCause()));
         } catch (TimeoutException _) {
-            missed(path, tag, "it did not arrive within %d s".formatted(longest.toSeconds()));
+            logFetchFailure(path, tag, "it did not arrive within %d s".formatted(longest.toSeconds()));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
@@ -96,11 +96,11 @@ final class MirrorFetcher implements AutoCloseable {
         }
     }
 
-    private static void missed(String path, String tag, String reason) {
+    private static void logFetchFailure(String path, String tag, String reason) {
         LOG.log(Level.INFO, () -> "image not mirrored path=%s tag=%s reason=%s".formatted(path, tag, reason));
     }
 
-    private boolean isHere(String path, String tag) throws IOException {
+    private boolean isStored(String path, String tag) throws IOException {
         try {
             Manifest _ = storage.manifest(path, tag);
             return true;

@@ -22,7 +22,7 @@ final class PushPermits {
     private record Permit(OwnRegistry.Push push, Instant end) {}
 
     /// @return the secret
-    String give(OwnRegistry.Push push) {
+    String issue(OwnRegistry.Push push) {
         Instant now = Instant.now();
         open.values().removeIf(permit -> now.isAfter(permit.end()));
         String secret = UUID.randomUUID().toString();
@@ -49,7 +49,7 @@ final class PushPermits {
     }
 
     /// Checks a manifest before it is stored; a tag uses the permit up.
-    void take(RegistryExchange exchange, String name, String selector, Digest digest) throws RegistryFailure {
+    void authorizeManifest(RegistryExchange exchange, String name, String selector, Digest digest) throws RegistryFailure {
         OwnRegistry.Push push = require(exchange, name);
         boolean isAllowed = push.manifests().contains(digest.toString())
                 && (selector.equals(digest.toString())

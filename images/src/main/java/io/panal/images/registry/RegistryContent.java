@@ -12,7 +12,7 @@ public interface RegistryContent {
     /// Stores content that is checked and durably on disk; it may exist already.
     ///
     /// @param draft its file, which now belongs to the store
-    void keep(Path draft, Digest digest) throws IOException;
+    void store(Path draft, Digest digest) throws IOException;
 
     /// No repository uses this content any more.
     void drop(Digest digest) throws IOException;

@@ -19,11 +19,11 @@ final class RegistryFiles {
 
     /// Writes a small file through a temporary one.
     static void write(Path target, byte[] content, Path temporary) throws IOException {
-        publish(draft(content, temporary), target);
+        publish(writeTemporary(content, temporary), target);
     }
 
     /// Writes a small file that will be moved to its place later.
-    static Path draft(byte[] content, Path temporary) throws IOException {
+    static Path writeTemporary(byte[] content, Path temporary) throws IOException {
         Path draft = temporary.resolve(UUID.randomUUID().toString());
         try (FileChannel channel = FileChannel.open(draft, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             ByteBuffer bytes = ByteBuffer.wrap(content);
@@ -40,11 +40,11 @@ final class RegistryFiles {
         Path directory = parent(target);
         createDirectories(directory);
         Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        force(directory);
+        fsyncDirectory(directory);
     }
 
     /// Makes a directory's entries durable.
-    static void force(Path directory) throws IOException {
+    static void fsyncDirectory(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
         }
@@ -56,7 +56,7 @@ final class RegistryFiles {
         }
         createDirectories(parent(directory));
         Files.createDirectories(directory);
-        force(parent(directory));
+        fsyncDirectory(parent(directory));
     }
 
     private static Path parent(Path path) {
@@ -64,7 +64,7 @@ final class RegistryFiles {
     }
 
     /// The names in a directory, sorted; empty if it does not exist.
-    static List<String> names(Path directory) throws IOException {
+    static List<String> listNames(Path directory) throws IOException {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.map(entry -> entry.getFileName().toString()).sorted().toList();
         } catch (NoSuchFileException none) {

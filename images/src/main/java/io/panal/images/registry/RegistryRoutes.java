@@ -44,14 +44,14 @@ final class RegistryRoutes implements Handler {
         this.blobs = new BlobEndpoints(storage);
         // The first match counts. Repository names may contain any of these words, so longer endings come first.
         this.routes = List.of(
-                new Route("/v2/?()()", this::hello),
-                new Route("/v2/_catalog()()", this::catalog),
-                new Route("/v2/(.+)/manifests/([^/]+)", this::manifest),
-                new Route("/v2/(.+)/blobs/uploads/?()", this::uploads),
-                new Route("/v2/(.+)/blobs/uploads/([^/]+)", this::upload),
-                new Route("/v2/(.+)/blobs/([^/]+)", this::blob),
-                new Route("/v2/(.+)/tags/list()", this::tags),
-                new Route("/v2/(.+)/referrers/([^/]+)", this::referrers));
+                new Route("/v2/?()()", this::serveVersionCheck),
+                new Route("/v2/_catalog()()", this::serveCatalog),
+                new Route("/v2/(.+)/manifests/([^/]+)", this::serveManifest),
+                new Route("/v2/(.+)/blobs/uploads/?()", this::serveUploadStart),
+                new Route("/v2/(.+)/blobs/uploads/([^/]+)", this::serveUpload),
+                new Route("/v2/(.+)/blobs/([^/]+)", this::serveBlob),
+                new Route("/v2/(.+)/tags/list()", this::serveTagList),
+                new Route("/v2/(.+)/referrers/([^/]+)", this::serveReferrers));
     }
 
     /// @param path has groups for the repository's name and the last part
@@ -68,7 +68,7 @@ final class RegistryRoutes implements Handler {
     /// Answers one request, including invalid ones and internal errors.
     @Override
     public void handle(Exchange http) throws IOException {
-        http.outlastInput();
+        http.allowHalfClose();
         var exchange = new RegistryExchange(http);
         try {
             route(exchange);
@@ -79,7 +79,7 @@ final class RegistryRoutes implements Handler {
         } catch (ClosedByInterruptException _) {
             throw new InterruptedIOException("the request was interrupted");
         } catch (IOException failure) {
-            if (http.isAnswered()) {
+            if (http.hasResponded()) {
                 throw failure;
             }
             LOG.log(
@@ -112,27 +112,27 @@ final class RegistryRoutes implements Handler {
         throw new RegistryFailure(RegistryFailure.Code.NOT_FOUND, exchange.path());
     }
 
-    private void hello(RegistryExchange exchange, String name, String last) throws IOException, RegistryFailure {
-        only(exchange, "GET", "HEAD");
+    private void serveVersionCheck(RegistryExchange exchange, String name, String last) throws IOException, RegistryFailure {
+        requireMethod(exchange, "GET", "HEAD");
         exchange.respond(200, Map.of("Content-Type", JSON), "{}".getBytes(StandardCharsets.UTF_8));
     }
 
-    private void catalog(RegistryExchange exchange, String name, String last) throws IOException, RegistryFailure {
-        only(exchange, "GET");
-        page(exchange, Map.of(), "repositories", storage.listRepositories());
+    private void serveCatalog(RegistryExchange exchange, String name, String last) throws IOException, RegistryFailure {
+        requireMethod(exchange, "GET");
+        respondWithPage(exchange, Map.of(), "repositories", storage.listRepositories());
     }
 
-    private void tags(RegistryExchange exchange, String name, String last) throws IOException, RegistryFailure {
-        only(exchange, "GET");
-        page(exchange, Map.of("name", name), "tags", storage.listTags(name));
+    private void serveTagList(RegistryExchange exchange, String name, String last) throws IOException, RegistryFailure {
+        requireMethod(exchange, "GET");
+        respondWithPage(exchange, Map.of("name", name), "tags", storage.listTags(name));
     }
 
-    private void uploads(RegistryExchange exchange, String name, String last) throws IOException, RegistryFailure {
-        only(exchange, "POST");
+    private void serveUploadStart(RegistryExchange exchange, String name, String last) throws IOException, RegistryFailure {
+        requireMethod(exchange, "POST");
         blobs.begin(exchange, name);
     }
 
-    private void manifest(RegistryExchange exchange, String name, String selector) throws IOException, RegistryFailure {
+    private void serveManifest(RegistryExchange exchange, String name, String selector) throws IOException, RegistryFailure {
         switch (exchange.method()) {
             case "GET", "HEAD" -> {
                 if (Reference.isTag(selector)) {
@@ -172,13 +172,13 @@ final class RegistryRoutes implements Handler {
         if (isTag && !Reference.isTag(selector)) {
             throw new RegistryFailure(RegistryFailure.Code.TAG_INVALID, selector);
         }
-        Digest digest = isTag ? Digest.of(bytes) : BlobEndpoints.digest(selector);
+        Digest digest = isTag ? Digest.of(bytes) : BlobEndpoints.parseDigest(selector);
         if (!digest.matches(digest.hasher().digest(bytes))) {
             throw new RegistryFailure(RegistryFailure.Code.DIGEST_INVALID, selector);
         }
         Manifest manifest = parse(bytes, exchange.header("Content-Type"));
         if (permits.isPresent()) {
-            permits.get().take(exchange, name, selector, digest);
+            permits.get().authorizeManifest(exchange, name, selector, digest);
         }
         storage.put(name, selector, manifest, digest);
         Map<String, String> headers = new HashMap<>(
@@ -197,11 +197,11 @@ final class RegistryRoutes implements Handler {
         }
     }
 
-    private void upload(RegistryExchange exchange, String name, String id) throws IOException, RegistryFailure {
+    private void serveUpload(RegistryExchange exchange, String name, String id) throws IOException, RegistryFailure {
         switch (exchange.method()) {
-            case "GET" -> blobs.progress(exchange, name, id);
+            case "GET" -> blobs.reportUploadProgress(exchange, name, id);
             case "PATCH" -> blobs.append(exchange, name, id);
-            case "PUT" -> blobs.commit(exchange, name, id, BlobEndpoints.digest(exchange.parameter("digest")));
+            case "PUT" -> blobs.commit(exchange, name, id, BlobEndpoints.parseDigest(exchange.parameter("digest")));
             case "DELETE" -> {
                 storage.uploads().cancel(id);
                 exchange.respond(204, Map.of());
@@ -210,8 +210,8 @@ final class RegistryRoutes implements Handler {
         }
     }
 
-    private void blob(RegistryExchange exchange, String name, String text) throws IOException, RegistryFailure {
-        Digest digest = BlobEndpoints.digest(text);
+    private void serveBlob(RegistryExchange exchange, String name, String text) throws IOException, RegistryFailure {
+        Digest digest = BlobEndpoints.parseDigest(text);
         switch (exchange.method()) {
             case "GET", "HEAD" -> blobs.read(exchange, name, digest);
             case "DELETE" -> {
@@ -222,9 +222,9 @@ final class RegistryRoutes implements Handler {
         }
     }
 
-    private void referrers(RegistryExchange exchange, String name, String text) throws IOException, RegistryFailure {
-        only(exchange, "GET");
-        Digest subject = BlobEndpoints.digest(text);
+    private void serveReferrers(RegistryExchange exchange, String name, String text) throws IOException, RegistryFailure {
+        requireMethod(exchange, "GET");
+        Digest subject = BlobEndpoints.parseDigest(text);
         String requested = exchange.parameter("artifactType");
         List<Map<String, Object>> descriptors = storage.listReferrers(name, subject).stream()
                 .filter(one -> requested.isEmpty() || one.artifactType().equals(requested))
@@ -248,7 +248,7 @@ final class RegistryRoutes implements Handler {
                 "annotations", manifest.descriptor().annotations());
     }
 
-    private static void page(RegistryExchange exchange, Map<String, Object> frame, String field, List<String> all)
+    private static void respondWithPage(RegistryExchange exchange, Map<String, Object> frame, String field, List<String> all)
             throws IOException, RegistryFailure {
         String last = exchange.parameter("last");
         List<String> after =
@@ -275,7 +275,7 @@ final class RegistryRoutes implements Handler {
         return Math.min(available, Integer.parseInt(asked));
     }
 
-    private static void only(RegistryExchange exchange, String... methods) throws RegistryFailure {
+    private static void requireMethod(RegistryExchange exchange, String... methods) throws RegistryFailure {
         if (!List.of(methods).contains(exchange.method())) {
             throw new RegistryFailure(RegistryFailure.Code.UNSUPPORTED, exchange.method());
         }

@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// A registry over plain HTTP, for private networks. Everybody may push, unless it is [#restricted].
+/// A registry over plain HTTP, for private networks. Everybody may push, unless it is [#startRestricted].
 public final class RegistryServer implements AutoCloseable {
     private static final Map<String, String> HEADERS =
             Map.of("Docker-Distribution-Api-Version", "registry/2.0", "X-Content-Type-Options", "nosniff");
@@ -37,7 +37,7 @@ public final class RegistryServer implements AutoCloseable {
             server.close();
             throw taken;
         }
-        arrivals.listeningOn(address);
+        arrivals.setRegistryAddress(address);
     }
 
     /// Serves a directory, which is created if necessary. Use only one server for a directory.
@@ -58,7 +58,7 @@ public final class RegistryServer implements AutoCloseable {
     /// Serves a registry that everybody may read, but that accepts only pushes with a [#permit].
     ///
     /// @param directory the directory for names and uploads
-    public static RegistryServer restricted(
+    public static RegistryServer startRestricted(
             InetSocketAddress address, Path directory, RegistryContent content, Upstream upstream) throws IOException {
         return new RegistryServer(address, RegistryStorage.open(directory, content), upstream, true);
     }
@@ -67,7 +67,7 @@ public final class RegistryServer implements AutoCloseable {
     ///
     /// @return the bearer token for its requests
     public synchronized String permit(OwnRegistry.Push push) {
-        return permits.give(push);
+        return permits.issue(push);
     }
 
     /// All stored images. Those are spare that no tag leads to; they were last used when they were pushed.

@@ -76,7 +76,7 @@ final class RegistryStorage {
             if (!Files.exists(blobLink(from, digest)) || !Files.exists(content.file(digest))) {
                 return false;
             }
-            link(blobLink(repository, digest), "");
+            writeLinkFile(blobLink(repository, digest), "");
             return true;
         }
     }
@@ -87,8 +87,8 @@ final class RegistryStorage {
     void commit(String repository, String upload, Digest digest) throws IOException, RegistryFailure {
         uploads.finish(upload, digest, draft -> {
             try (var _ = HeldLock.lock(lock.readLock())) {
-                content.keep(draft, digest);
-                link(blobLink(repository, digest), "");
+                content.store(draft, digest);
+                writeLinkFile(blobLink(repository, digest), "");
             }
         });
     }
@@ -102,7 +102,7 @@ final class RegistryStorage {
     private void unlinkBlob(String repository, Digest digest) throws IOException {
         try (var _ = HeldLock.lock(lock.writeLock())) {
             Files.deleteIfExists(blobLink(repository, digest));
-            dropUnlinked(digest);
+            dropIfUnlinked(digest);
         }
     }
 
@@ -111,7 +111,7 @@ final class RegistryStorage {
         Digest digest = resolve(repository, selector);
         Path file = manifestLink(repository, digest);
         if (!Files.exists(file) || !Files.exists(content.file(digest))) {
-            throw unknown(selector);
+            throw manifestNotFound(selector);
         }
         return Manifest.parse(Files.readAllBytes(content.file(digest)), Files.readString(file));
     }
@@ -123,7 +123,7 @@ final class RegistryStorage {
             }
             Path tag = tags(repository).resolve(selector);
             if (!Reference.isTag(selector) || !Files.exists(tag)) {
-                throw unknown(selector);
+                throw manifestNotFound(selector);
             }
             return Digest.parse(Files.readString(tag));
         } catch (InvalidReferenceException wrong) {
@@ -131,29 +131,29 @@ final class RegistryStorage {
         }
     }
 
-    private static RegistryFailure unknown(String selector) {
+    private static RegistryFailure manifestNotFound(String selector) {
         return new RegistryFailure(RegistryFailure.Code.MANIFEST_UNKNOWN, "unknown tag=" + selector);
     }
 
     /// Stores a manifest whose parts all exist, and sets the tag if it was uploaded with one.
     void put(String repository, String selector, Manifest manifest, Digest digest) throws IOException, RegistryFailure {
         try (var _ = HeldLock.lock(lock.readLock())) {
-            checkParts(repository, manifest);
+            requireReferencedContent(repository, manifest);
             if (!Files.exists(manifestLink(repository, digest)) || !Files.exists(content.file(digest))) {
-                content.keep(RegistryFiles.draft(manifest.bytes().toArray(), drafts()), digest);
+                content.store(RegistryFiles.writeTemporary(manifest.bytes().toArray(), drafts()), digest);
             }
-            link(manifestLink(repository, digest), manifest.descriptor().mediaType());
+            writeLinkFile(manifestLink(repository, digest), manifest.descriptor().mediaType());
             Descriptor subject = manifest.subject().orElse(null);
             if (subject != null) {
-                link(referrers(repository, subject.digest()).resolve(fileName(digest)), "");
+                writeLinkFile(referrers(repository, subject.digest()).resolve(fileName(digest)), "");
             }
             if (Reference.isTag(selector)) {
-                link(tags(repository).resolve(selector), digest.toString());
+                writeLinkFile(tags(repository).resolve(selector), digest.toString());
             }
         }
     }
 
-    private void checkParts(String repository, Manifest manifest) throws RegistryFailure {
+    private void requireReferencedContent(String repository, Manifest manifest) throws RegistryFailure {
         List<Path> links = new ArrayList<>();
         switch (manifest) {
             case Manifest.Image image -> {
@@ -183,7 +183,7 @@ final class RegistryStorage {
                 return;
             }
             Digest digest = resolve(repository, selector);
-            for (String tag : RegistryFiles.names(tags(repository))) {
+            for (String tag : RegistryFiles.listNames(tags(repository))) {
                 if (Files.readString(tags(repository).resolve(tag)).equals(selector)) {
                     Files.deleteIfExists(tags(repository).resolve(tag));
                 }
@@ -193,7 +193,7 @@ final class RegistryStorage {
             if (subject != null) {
                 Files.deleteIfExists(referrers(repository, subject.digest()).resolve(fileName(digest)));
             }
-            dropUnlinked(digest);
+            dropIfUnlinked(digest);
         }
     }
 
@@ -202,7 +202,7 @@ final class RegistryStorage {
         if (!Files.isDirectory(manifests(repository))) {
             throw new RegistryFailure(RegistryFailure.Code.NAME_UNKNOWN, repository);
         }
-        return RegistryFiles.names(tags(repository));
+        return RegistryFiles.listNames(tags(repository));
     }
 
     /// All repositories that have a manifest, sorted.
@@ -225,7 +225,7 @@ final class RegistryStorage {
     /// The attachments of a manifest, as descriptors (OCI referrers).
     List<Manifest> listReferrers(String repository, Digest subject) throws IOException, RegistryFailure {
         List<Manifest> found = new ArrayList<>();
-        for (String name : RegistryFiles.names(referrers(repository, subject))) {
+        for (String name : RegistryFiles.listNames(referrers(repository, subject))) {
             found.add(manifest(repository, name.replace('-', ':')));
         }
         return found;
@@ -233,8 +233,8 @@ final class RegistryStorage {
 
     /// A manifest of a repository.
     ///
-    /// @param isHeld whether a tag leads to it, an index contains it, or it is attached to another
-    private record StoredManifest(Manifest manifest, Digest digest, boolean isHeld, Instant pushedAt) {
+    /// @param isReferenced whether a tag leads to it, an index contains it, or it is attached to another
+    private record StoredManifest(Manifest manifest, Digest digest, boolean isReferenced, Instant pushedAt) {
         Stream<Descriptor> blobs() {
             return manifest instanceof Manifest.Image image
                     ? Stream.concat(Stream.of(image.config()), image.layers().stream())
@@ -242,13 +242,13 @@ final class RegistryStorage {
         }
     }
 
-    private List<StoredManifest> entries(String repository) throws IOException {
+    private List<StoredManifest> listStoredManifests(String repository) throws IOException {
         Set<String> held = new HashSet<>();
-        for (String tag : RegistryFiles.names(tags(repository))) {
+        for (String tag : RegistryFiles.listNames(tags(repository))) {
             held.add(Files.readString(tags(repository).resolve(tag)));
         }
         Map<Digest, Manifest> all = new HashMap<>();
-        for (String name : RegistryFiles.names(manifests(repository))) {
+        for (String name : RegistryFiles.listNames(manifests(repository))) {
             try {
                 all.put(digest(name), manifest(repository, name.replace('-', ':')));
             } catch (RegistryFailure lost) {
@@ -287,10 +287,10 @@ final class RegistryStorage {
     List<ImageBudget.Image> images() throws IOException {
         List<ImageBudget.Image> images = new ArrayList<>();
         for (String repository : listRepositories()) {
-            for (StoredManifest entry : entries(repository)) {
+            for (StoredManifest entry : listStoredManifests(repository)) {
                 Map<String, Long> parts = new HashMap<>();
                 entry.blobs().forEach(blob -> parts.put(blob.digest().toString(), blob.size()));
-                images.add(new ImageBudget.Image(entry.digest().toString(), !entry.isHeld(), entry.pushedAt(), parts));
+                images.add(new ImageBudget.Image(entry.digest().toString(), !entry.isReferenced(), entry.pushedAt(), parts));
             }
         }
         return images;
@@ -304,15 +304,15 @@ final class RegistryStorage {
         for (String repository : repositoriesWith("/_blobs/")) {
             Set<String> used = new HashSet<>();
             try {
-                for (StoredManifest entry : entries(repository)) {
-                    if (!entry.isHeld() && digests.contains(entry.digest().toString())) {
+                for (StoredManifest entry : listStoredManifests(repository)) {
+                    if (!entry.isReferenced() && digests.contains(entry.digest().toString())) {
                         deleteManifest(repository, entry.digest().toString());
                         deleted.add(entry.digest().toString());
                     } else {
                         entry.blobs().forEach(blob -> used.add(fileName(blob.digest())));
                     }
                 }
-                for (String name : RegistryFiles.names(repository(repository).resolve("_blobs"))) {
+                for (String name : RegistryFiles.listNames(repository(repository).resolve("_blobs"))) {
                     if (!used.contains(name)) {
                         unlinkBlob(repository, digest(name));
                     }
@@ -324,7 +324,7 @@ final class RegistryStorage {
         return deleted;
     }
 
-    private void dropUnlinked(Digest digest) throws IOException {
+    private void dropIfUnlinked(Digest digest) throws IOException {
         try (Stream<Path> files = Files.walk(root.resolve("repositories"))) {
             boolean isLinked = files.anyMatch(file ->
                     file.endsWith("_blobs/" + fileName(digest)) || file.endsWith("_manifests/" + fileName(digest)));
@@ -334,7 +334,7 @@ final class RegistryStorage {
         }
     }
 
-    private void link(Path link, String content) throws IOException {
+    private void writeLinkFile(Path link, String content) throws IOException {
         if (!Files.exists(link) || !Files.readString(link).equals(content)) {
             RegistryFiles.write(link, content.getBytes(StandardCharsets.UTF_8), drafts());
         }

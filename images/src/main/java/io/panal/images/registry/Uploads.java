@@ -56,14 +56,14 @@ final class Uploads {
     /// The number of received bytes. Interrupts a sender that is still active: its client asks only after losing
     /// that connection.
     long length(String id) throws IOException, RegistryFailure {
-        existing(id);
-        Upload upload = takenOver(id);
+        requireUploadFile(id);
+        Upload upload = interruptSender(id);
         synchronized (upload) {
-            return Files.size(existing(id));
+            return Files.size(requireUploadFile(id));
         }
     }
 
-    private Upload takenOver(String id) {
+    private Upload interruptSender(String id) {
         Upload upload = open.computeIfAbsent(id, _ -> new Upload());
         Thread before = upload.sender;
         if (before != null) {
@@ -78,10 +78,10 @@ final class Uploads {
     /// @return the new number of bytes
     /// @throws RegistryFailure if the real position differs
     long append(String id, long from, InputStream body) throws IOException, RegistryFailure {
-        existing(id);
-        Upload upload = takenOver(id);
+        requireUploadFile(id);
+        Upload upload = interruptSender(id);
         synchronized (upload) {
-            Path file = existing(id);
+            Path file = requireUploadFile(id);
             upload.sender = Thread.currentThread();
             try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.APPEND)) {
                 if (from >= 0 && from != channel.size()) {
@@ -130,10 +130,10 @@ final class Uploads {
     ///
     /// @throws RegistryFailure if the content does not match the digest; the upload is deleted
     void finish(String id, Digest digest, Publication publication) throws IOException, RegistryFailure {
-        existing(id);
+        requireUploadFile(id);
         Upload upload = open.computeIfAbsent(id, _ -> new Upload());
         synchronized (upload) {
-            Path file = existing(id);
+            Path file = requireUploadFile(id);
             boolean isKnown =
                     upload.hashed == Files.size(file) && digest.algorithm().equals("sha256");
             byte[] hash = isKnown ? upload.hash.digest() : hash(file, digest.hasher());
@@ -163,7 +163,7 @@ final class Uploads {
     /// Forgets an upload. The monitor is removed after the file: with a second monitor, one thread could write
     /// while another checks.
     private void drop(String id) throws IOException {
-        Upload upload = takenOver(id);
+        Upload upload = interruptSender(id);
         synchronized (upload) {
             Files.deleteIfExists(file(id));
             open.remove(id);
@@ -172,13 +172,13 @@ final class Uploads {
 
     /// Deletes an upload that its client cancelled.
     void cancel(String id) throws IOException, RegistryFailure {
-        existing(id);
+        requireUploadFile(id);
         drop(id);
     }
 
     /// Deletes uploads without new data since then.
     void dropOlderThan(Instant oldest) throws IOException {
-        for (String id : RegistryFiles.names(directory)) {
+        for (String id : RegistryFiles.listNames(directory)) {
             try {
                 if (Files.getLastModifiedTime(file(id)).toInstant().isBefore(oldest)) {
                     drop(id);
@@ -198,7 +198,7 @@ final class Uploads {
         }
     }
 
-    private Path existing(String id) throws IOException, RegistryFailure {
+    private Path requireUploadFile(String id) throws IOException, RegistryFailure {
         if (!id.matches("[0-9a-f-]{36}") || !isUnfinished(file(id))) {
             open.remove(id);
             throw new RegistryFailure(RegistryFailure.Code.BLOB_UPLOAD_UNKNOWN, id);

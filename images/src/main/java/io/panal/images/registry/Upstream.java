@@ -15,5 +15,5 @@ public interface Upstream {
     /// @param registry host and port of the registry
     /// @param path the path of the repository, such as `library/nginx`
     /// @param isHere whether the registry has any image for this tag
-    void bring(String registry, String path, String tag, boolean isHere) throws IOException;
+    void fetchInto(String registry, String path, String tag, boolean isHere) throws IOException;
 }

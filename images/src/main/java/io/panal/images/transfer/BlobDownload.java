@@ -27,14 +27,14 @@ final class BlobDownload {
     }
 
     /// A failure of the sink ends the copy. After a failure of the origin, the origin decides whether to try again.
-    void into(ContentSink sink) throws IOException {
+    void downloadInto(ContentSink sink) throws IOException {
         for (int failures = 1; ; failures++) {
             try (Writer writer = sink.open(blob)) {
                 copy(writer);
-                finish(writer);
+                commitOrReset(writer);
                 return;
             } catch (OriginFailure broken) {
-                Optional<Duration> pause = origin.again(blob, failures, broken.reason);
+                Optional<Duration> pause = origin.retryDelay(blob, failures, broken.reason);
                 if (pause.isEmpty()) {
                     throw broken.reason;
                 }
@@ -68,7 +68,7 @@ final class BlobDownload {
             for (int count; (count = read(body, chunk)) >= 0; ) {
                 if (offset + count > blob.size()) {
                     writer.reset();
-                    throw new OriginFailure(wrong());
+                    throw new OriginFailure(verificationFailure());
                 }
                 writer.write(ByteBuffer.wrap(chunk, 0, count));
                 offset += count;
@@ -100,16 +100,16 @@ final class BlobDownload {
         }
     }
 
-    private void finish(Writer writer) throws IOException, OriginFailure {
+    private void commitOrReset(Writer writer) throws IOException, OriginFailure {
         try {
             writer.commit();
         } catch (ContentSink.DigestMismatchException _) {
             writer.reset();
-            throw new OriginFailure(wrong());
+            throw new OriginFailure(verificationFailure());
         }
     }
 
-    private IOException wrong() {
-        return RegistryException.refused("filesystem layer verification failed for digest " + blob.digest());
+    private IOException verificationFailure() {
+        return RegistryException.invalid("filesystem layer verification failed for digest " + blob.digest());
     }
 }

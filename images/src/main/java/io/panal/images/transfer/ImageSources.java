@@ -31,53 +31,53 @@ record ImageSources(RegistryClient client, Puller.Order order, Consumer<PullProg
 
     /// The work to do with the repository.
     interface RepositoryOperation<T> {
-        T of(Repository repository) throws IOException;
+        T apply(Repository repository) throws IOException;
     }
 
     /// The result from the first source that has the image. If none has it, the registry's own error.
-    <T> T first(RepositoryOperation<T> use) throws IOException {
+    <T> T tryInOrder(RepositoryOperation<T> use) throws IOException {
         for (Repository mirror : client.mirrors(order.name())) {
             try {
-                return runWatched(mirror, use);
+                return retryWhileBusy(mirror, use);
             } catch (RegistryException passed) {
-                passed(mirror, passed);
+                logSkippedMirror(mirror, passed);
             }
         }
-        return use.of(client.repository(order.name(), order.credentials(), Access.PULL));
+        return use.apply(client.repository(order.name(), order.credentials(), Access.PULL));
     }
 
     /// The first mirror that has the image, or the registry, whether it has it or not.
-    Repository chosen() throws IOException {
+    Repository chooseRepository() throws IOException {
         for (Repository mirror : client.mirrors(order.name())) {
             try {
-                Manifest _ = runWatched(
+                Manifest _ = retryWhileBusy(
                         mirror, repository -> repository.manifest(order.name().selector()));
                 return mirror;
             } catch (RegistryException passed) {
-                passed(mirror, passed);
+                logSkippedMirror(mirror, passed);
             }
         }
         return client.repository(order.name(), order.credentials(), Access.PULL);
     }
 
-    private void passed(Repository mirror, RegistryException reason) {
+    private void logSkippedMirror(Repository mirror, RegistryException reason) {
         LOG.log(
                 Level.DEBUG,
                 () -> "mirror passed reference=%s mirror=%s reason=%s"
                         .formatted(order.name(), mirror.name().domain(), reason.getMessage()));
     }
 
-    private <T> T runWatched(Repository mirror, RepositoryOperation<T> use) throws IOException {
+    private <T> T retryWhileBusy(Repository mirror, RepositoryOperation<T> use) throws IOException {
         long began = System.nanoTime();
         for (int refusals = 0; ; ) {
             long asked = System.nanoTime();
             try {
-                return use.of(mirror);
+                return use.apply(mirror);
             } catch (RegistryException busy) {
                 boolean isFetching = System.nanoTime() - asked > HOLD_THRESHOLD.toNanos();
                 var waited = Duration.ofNanos(System.nanoTime() - began);
                 refusals += isFetching ? 0 : 1;
-                if (!busy.isTooMany() || refusals == ASKED_AGAIN || waited.compareTo(FETCH_TIMEOUT) > 0) {
+                if (!busy.isRateLimited() || refusals == ASKED_AGAIN || waited.compareTo(FETCH_TIMEOUT) > 0) {
                     throw busy;
                 }
                 if (isFetching) {

@@ -19,11 +19,11 @@ public interface Origin {
     InputStream blob(Descriptor blob, long offset) throws IOException;
 
     /// The sink has a complete, checked manifest or blob.
-    void arrived(Descriptor part);
+    void onStored(Descriptor part);
 
     /// The download of a blob failed, or its content does not match the digest.
     ///
     /// @param failures number of this blob's failures, including this one
     /// @return the delay before the next attempt; empty to give up
-    Optional<Duration> again(Descriptor blob, int failures, IOException reason);
+    Optional<Duration> retryDelay(Descriptor blob, int failures, IOException reason);
 }

@@ -33,7 +33,7 @@ public final class Parallel {
                 }
             } catch (ExecutionException failure) {
                 threads.shutdownNow();
-                throw cause(failure);
+                throw unwrapCause(failure);
             } catch (InterruptedException stopped) {
                 threads.shutdownNow();
                 Thread.currentThread().interrupt();
@@ -42,7 +42,7 @@ public final class Parallel {
         }
     }
 
-    private static IOException cause(ExecutionException failure) {
+    private static IOException unwrapCause(ExecutionException failure) {
         return switch (failure.getCause()) {
             case IOException told -> told;
             case RuntimeException bug -> throw bug;

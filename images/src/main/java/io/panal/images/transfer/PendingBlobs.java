@@ -17,7 +17,7 @@ final class PendingBlobs implements ContentSink.Downloads {
         }
     }
 
-    synchronized void arrived(Descriptor blob) {
+    synchronized void markDownloaded(Descriptor blob) {
         digests.remove(blob.digest().toString());
         notifyAll();
     }

@@ -20,7 +20,7 @@ final class ProgressThrottle {
         this.total = total;
     }
 
-    void at(long current) {
+    void onProgress(long current) {
         long now = System.nanoTime();
         if (now - told >= PAUSE) {
             told = now;

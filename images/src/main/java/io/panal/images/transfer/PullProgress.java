@@ -44,14 +44,14 @@ public record PullProgress(Optional<String> id, String status, Optional<Amount> 
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("status", status);
         if (isStep) {
-            fields.put("progressDetail", amount.map(PullProgress::detail).orElse(Map.of()));
+            fields.put("progressDetail", amount.map(PullProgress::progressDetail).orElse(Map.of()));
         }
-        amount.ifPresent(how -> fields.put("progress", bar(how)));
+        amount.ifPresent(how -> fields.put("progress", formatProgressBar(how)));
         id.ifPresent(what -> fields.put("id", what));
         return JsonMapper.shared().writeValueAsString(fields);
     }
 
-    private static Map<String, Object> detail(Amount amount) {
+    private static Map<String, Object> progressDetail(Amount amount) {
         Map<String, Object> detail = new LinkedHashMap<>();
         detail.put("current", amount.current);
         if (amount.total > 0) {
@@ -61,20 +61,20 @@ public record PullProgress(Optional<String> id, String status, Optional<Amount> 
     }
 
     /// `[=====>    ]  32.77kB/1.069MB`, which some clients print unchanged.
-    private static String bar(Amount amount) {
+    private static String formatProgressBar(Amount amount) {
         if (amount.total <= 0) {
-            return "%8s".formatted(size(amount.current));
+            return "%8s".formatted(formatSize(amount.current));
         }
         int filled = (int) Math.min(BAR, amount.current * BAR / amount.total);
         String arrow = "=".repeat(filled) + ">" + " ".repeat(BAR - filled);
         String numbers = amount.current > amount.total
-                ? "%8s".formatted(size(amount.current))
-                : "%8s/%s".formatted(size(amount.current), size(amount.total));
+                ? "%8s".formatted(formatSize(amount.current))
+                : "%8s/%s".formatted(formatSize(amount.current), formatSize(amount.total));
         return "[" + arrow + "] " + numbers;
     }
 
     /// Docker's format for sizes: four digits, powers of a thousand.
-    private static String size(long bytes) {
+    private static String formatSize(long bytes) {
         return Sizes.decimal(bytes, 4);
     }
 }

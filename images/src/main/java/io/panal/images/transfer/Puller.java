@@ -51,16 +51,16 @@ public final class Puller {
     /// @param platform the image to choose from an index
     public record Order(Reference name, RegistryCredentials credentials, Platform platform) {
         public Order {
-            name = name.taggedByDefault();
+            name = name.withDefaultTag();
         }
 
         /// For this host's platform.
         public Order(Reference name, RegistryCredentials credentials) {
-            this(name, credentials, Platform.here());
+            this(name, credentials, Platform.ofHost());
         }
 
-        private boolean isForHere() {
-            return platform.equals(Platform.here());
+        private boolean isForHostPlatform() {
+            return platform.equals(Platform.ofHost());
         }
     }
 
@@ -69,42 +69,42 @@ public final class Puller {
     /// @throws RegistryException with the message and status of docker's `/distribution/NAME/json`
     public Resolved resolve(Order order) throws IOException {
         try {
-            return new ImageSources(client, order).first(repository -> resolve(order, repository));
+            return new ImageSources(client, order).tryInOrder(repository -> resolve(order, repository));
         } catch (RegistryException failure) {
-            return substitute(order, failure, _ -> {})
-                    .map(found -> new Resolved(found.manifest(), List.of(Platform.here())))
+            return findSubstitute(order, failure, _ -> {})
+                    .map(found -> new Resolved(found.manifest(), List.of(Platform.ofHost())))
                     .orElseThrow(() -> failure);
         }
     }
 
     /// The digest of the manifest that a pull would choose for the order's platform; stores nothing.
-    public Digest choose(Order order) throws IOException {
+    public Digest resolvePlatformDigest(Order order) throws IOException {
         Origin origin = registry(order);
         try {
             return new Pull(order, origin, _ -> {})
-                    .chosen(origin.manifest(order.name.selector()))
+                    .selectPlatformManifest(origin.manifest(order.name.selector()))
                     .descriptor()
                     .digest();
         } catch (RegistryException failure) {
-            throw failure.whenPulling(order.name);
+            throw failure.withPullPrefix(order.name);
         }
     }
 
     /// All tags of a name's repository.
     public List<String> tags(Order order) throws IOException {
-        return new ImageSources(client, order).first(Repository::tags);
+        return new ImageSources(client, order).tryInOrder(Repository::tags);
     }
 
-    private Optional<Substitutes.Substitute> substitute(
+    private Optional<Substitutes.Substitute> findSubstitute(
             Order order, RegistryException failure, Consumer<PullProgress> progress) throws IOException {
         // A substitute would hide the message that says how to get the real image.
-        if (failure.kind() != RegistryException.Kind.UNREACHABLE || failure.isOfSettings() || !order.isForHere()) {
+        if (failure.kind() != RegistryException.Kind.UNREACHABLE || failure.isLocalMisconfiguration() || !order.isForHostPlatform()) {
             return Optional.empty();
         }
         Optional<Digest> requested = order.name.digest();
         try (var making = new SubstituteBuildProgress(order.name.selector(), progress)) {
             return substitutes
-                    .find(order.name, making::step)
+                    .find(order.name, making::beginStep)
                     .filter(found -> requested.isEmpty()
                             || requested.get().equals(found.manifest().digest()));
         }
@@ -158,18 +158,18 @@ public final class Puller {
         try {
             return new Pull(order, origin, one).run();
         } catch (RegistryException failure) {
-            Optional<Substitutes.Substitute> found = substitute(order, failure, one);
+            Optional<Substitutes.Substitute> found = findSubstitute(order, failure, one);
             // An image that the user has loaded or pulled under this name must not give way to a stand-in.
             if (found.isPresent()
                     && sink.current(order.name).stream()
                             .allMatch(found.get().manifest().digest()::equals)) {
-                return take(order, found.get(), one);
+                return installSubstitute(order, found.get(), one);
             }
-            throw failure.whenPulling(order.name);
+            throw failure.withPullPrefix(order.name);
         }
     }
 
-    private PulledImage take(Order order, Substitutes.Substitute found, Consumer<PullProgress> progress)
+    private PulledImage installSubstitute(Order order, Substitutes.Substitute found, Consumer<PullProgress> progress)
             throws IOException {
         progress.accept(PullProgress.line("No registry responds: this is " + found.origin()));
         Descriptor self = found.manifest();
@@ -182,7 +182,7 @@ public final class Puller {
             parts.add(image.config());
             parts.add(self);
             for (Descriptor part : parts) {
-                copy(part, found.content());
+                copyToSink(part, found.content());
             }
             PulledImage pulled = new PulledImage(order.name, self, image);
             sink.complete(pulled, progress);
@@ -193,7 +193,7 @@ public final class Puller {
         }
     }
 
-    private void copy(Descriptor part, ContentSource from) throws IOException {
+    private void copyToSink(Descriptor part, ContentSource from) throws IOException {
         lock(part.digest());
         try {
             if (sink.retain(part.digest())) {
@@ -234,18 +234,18 @@ public final class Puller {
             String selector = order.name.selector();
             Optional<Descriptor> known = origin.resolve(selector);
             Manifest top = manifest(known, selector);
-            progress.accept(PullProgress.about(shown(), "Pulling from " + order.name.path()));
-            Manifest.Image image = chosen(top);
+            progress.accept(PullProgress.about(progressId(), "Pulling from " + order.name.path()));
+            Manifest.Image image = selectPlatformManifest(top);
             // The index stands for its image for this platform.
-            Manifest chosen = order.isForHere() ? top : image;
+            Manifest chosen = order.isForHostPlatform() ? top : image;
             PulledImage pulled = new PulledImage(order.name, chosen.descriptor(), image);
             Digest target = chosen.descriptor().digest();
-            boolean isCurrent = sink.current(order.name).equals(Optional.of(target)) && isWhole(image);
+            boolean isCurrent = sink.current(order.name).equals(Optional.of(target)) && hasAllBlobs(image);
             if (!isCurrent) {
                 // Manifests come first, because other clients of the image may be waiting for them.
-                keep(chosen);
+                storeManifest(chosen);
                 if (!target.equals(image.descriptor().digest())) {
-                    keep(image);
+                    storeManifest(image);
                 }
                 fetch(image);
                 sink.complete(pulled, progress);
@@ -259,7 +259,7 @@ public final class Puller {
         }
 
         /// The tag or, for a digest, the whole name, as docker shows it.
-        private String shown() {
+        private String progressId() {
             return order.name.digest().isPresent() ? order.name.familiar() : order.name.selector();
         }
 
@@ -267,24 +267,24 @@ public final class Puller {
             return origin.manifest(known.map(one -> one.digest().toString()).orElse(selector));
         }
 
-        private Manifest.Image chosen(Manifest top) throws IOException {
+        private Manifest.Image selectPlatformManifest(Manifest top) throws IOException {
             return switch (top) {
                 case Manifest.Image image -> image;
                 case Manifest.Index index -> {
-                    Descriptor match = index.matching(order.platform)
+                    Descriptor match = index.bestMatch(order.platform)
                             .orElseThrow(() ->
                                     RegistryException.missing("no matching manifest for %s in the manifest list entries"
                                             .formatted(order.platform)));
                     if (origin.manifest(match.digest().toString()) instanceof Manifest.Image image) {
                         yield image;
                     }
-                    throw RegistryException.refused("index of %s names another index".formatted(order.name.familiar()));
+                    throw RegistryException.invalid("index of %s names another index".formatted(order.name.familiar()));
                 }
             };
         }
 
-        private boolean isWhole(Manifest.Image image) throws IOException {
-            for (Descriptor part : parts(image)) {
+        private boolean hasAllBlobs(Manifest.Image image) throws IOException {
+            for (Descriptor part : requiredBlobs(image)) {
                 if (!sink.has(part.digest())) {
                     return false;
                 }
@@ -292,7 +292,7 @@ public final class Puller {
             return true;
         }
 
-        private List<Descriptor> parts(Manifest.Image image) {
+        private List<Descriptor> requiredBlobs(Manifest.Image image) {
             List<Descriptor> parts = new ArrayList<>(image.layers());
             parts.removeIf(Descriptor::isForeign);
             // No layer can be unpacked without the configuration.
@@ -302,8 +302,8 @@ public final class Puller {
 
         private void fetch(Manifest.Image image) throws IOException {
             List<Parallel.Job> jobs = new ArrayList<>();
-            var pending = new PendingBlobs(parts(image));
-            for (Descriptor part : parts(image).stream().distinct().toList()) {
+            var pending = new PendingBlobs(requiredBlobs(image));
+            for (Descriptor part : requiredBlobs(image).stream().distinct().toList()) {
                 boolean isLayer = !part.digest().equals(image.config().digest());
                 if (isLayer) {
                     progress.accept(step(part, "Pulling fs layer"));
@@ -311,7 +311,7 @@ public final class Puller {
                 Consumer<PullProgress> to = isLayer ? progress : _ -> {};
                 jobs.add(() -> {
                     fetch(part, to);
-                    pending.arrived(part);
+                    pending.markDownloaded(part);
                 });
             }
             Parallel.Job download = () -> Parallel.run(LAYERS_AT_ONCE, jobs);
@@ -323,13 +323,13 @@ public final class Puller {
             lock(part.digest());
             try {
                 if (sink.retain(part.digest())) {
-                    origin.arrived(part);
+                    origin.onStored(part);
                     to.accept(step(part, "Already exists"));
                     return;
                 }
                 ProgressThrottle pace = new ProgressThrottle(to, part.digest().brief(), "Downloading", part.size());
-                new BlobDownload(origin, part, pace::at).into(sink);
-                origin.arrived(part);
+                new BlobDownload(origin, part, pace::onProgress).downloadInto(sink);
+                origin.onStored(part);
                 to.accept(step(part, "Verifying Checksum"));
                 to.accept(step(part, "Download complete"));
             } finally {
@@ -337,14 +337,14 @@ public final class Puller {
             }
         }
 
-        private void keep(Manifest manifest) throws IOException {
+        private void storeManifest(Manifest manifest) throws IOException {
             Descriptor self = manifest.descriptor();
             lock(self.digest());
             try {
                 if (!sink.retain(self.digest())) {
                     write(manifest);
                 }
-                origin.arrived(self);
+                origin.onStored(self);
             } finally {
                 unlock(self.digest());
             }

@@ -34,7 +34,7 @@ public final class Pusher {
     public record Order(
             Reference name, Descriptor target, RegistryCredentials credentials, Optional<Reference> sibling) {
         public Order {
-            name = name.taggedByDefault();
+            name = name.withDefaultTag();
         }
 
         /// Sends all layers.
@@ -84,8 +84,8 @@ public final class Pusher {
 
         Descriptor run() throws IOException {
             Manifest sent = switch (top) {
-                case Manifest.Image image -> send(image);
-                case Manifest.Index index -> send(index);
+                case Manifest.Image image -> pushImageBlobs(image);
+                case Manifest.Index index -> pushIndexImages(index);
             };
             repository.put(sent, tag);
             Descriptor self = sent.descriptor();
@@ -93,11 +93,11 @@ public final class Pusher {
             return self;
         }
 
-        private Manifest send(Manifest.Index index) throws IOException {
+        private Manifest pushIndexImages(Manifest.Index index) throws IOException {
             List<Manifest.Image> present = new ArrayList<>();
             for (Descriptor one : index.manifests()) {
-                if (source.has(one.digest()) && read(one) instanceof Manifest.Image image && isWhole(image)) {
-                    present.add(send(image));
+                if (source.has(one.digest()) && read(one) instanceof Manifest.Image image && hasAllBlobs(image)) {
+                    present.add(pushImageBlobs(image));
                 }
             }
             if (present.isEmpty()) {
@@ -111,7 +111,7 @@ public final class Pusher {
             return present.size() == index.manifests().size() ? index : present.getFirst();
         }
 
-        private boolean isWhole(Manifest.Image image) throws IOException {
+        private boolean hasAllBlobs(Manifest.Image image) throws IOException {
             for (Descriptor layer : image.layers()) {
                 if (!layer.isForeign() && !source.has(layer.digest())) {
                     return false;
@@ -120,34 +120,34 @@ public final class Pusher {
             return source.has(image.config().digest());
         }
 
-        private Manifest.Image send(Manifest.Image image) throws IOException {
+        private Manifest.Image pushImageBlobs(Manifest.Image image) throws IOException {
             List<Parallel.Job> jobs = new ArrayList<>();
             for (Descriptor layer : image.layers().stream().distinct().toList()) {
                 if (!layer.isForeign()) {
                     progress.accept(PullProgress.step(layer.digest().brief(), "Preparing"));
-                    jobs.add(() -> send(layer, progress));
+                    jobs.add(() -> pushBlob(layer, progress));
                 }
             }
             Parallel.run(LAYERS_AT_ONCE, jobs);
-            send(image.config(), _ -> {});
+            pushBlob(image.config(), _ -> {});
             return image;
         }
 
-        private void send(Descriptor blob, Consumer<PullProgress> to) throws IOException {
+        private void pushBlob(Descriptor blob, Consumer<PullProgress> to) throws IOException {
             String id = blob.digest().brief();
-            if (repository.holds(blob.digest())) {
+            if (repository.hasBlob(blob.digest())) {
                 to.accept(PullProgress.step(id, "Layer already exists"));
                 return;
             }
             ProgressThrottle pace = new ProgressThrottle(to, id, "Pushing", blob.size());
             Reference from = order.sibling.orElse(null);
             if (from == null) {
-                repository.push(blob, offset -> source.open(blob.digest(), offset), pace::at);
+                repository.push(blob, offset -> source.open(blob.digest(), offset), pace::onProgress);
                 to.accept(PullProgress.step(id, "Pushed"));
                 return;
             }
             boolean isMounted =
-                    repository.mountOrPush(blob, from, offset -> source.open(blob.digest(), offset), pace::at);
+                    repository.mountOrPush(blob, from, offset -> source.open(blob.digest(), offset), pace::onProgress);
             to.accept(PullProgress.step(id, isMounted ? "Mounted from " + from.path() : "Pushed"));
         }
 

@@ -29,7 +29,7 @@ final class RegistryOrigin implements Origin {
         try (var _ = HeldLock.lock(asking)) {
             Repository repository = known;
             if (repository == null) {
-                repository = sources.chosen();
+                repository = sources.chooseRepository();
                 known = repository;
             }
             return repository;
@@ -52,13 +52,13 @@ final class RegistryOrigin implements Origin {
     }
 
     @Override
-    public void arrived(Descriptor part) {
+    public void onStored(Descriptor part) {
         // Registries need no notification.
     }
 
     /// If a registry refuses a request, it will refuse it again.
     @Override
-    public Optional<Duration> again(Descriptor blob, int failures, IOException reason) {
+    public Optional<Duration> retryDelay(Descriptor blob, int failures, IOException reason) {
         boolean isFinal =
                 reason instanceof RegistryException refusal && refusal.kind() != RegistryException.Kind.UNREACHABLE;
         return isFinal || failures >= ATTEMPTS

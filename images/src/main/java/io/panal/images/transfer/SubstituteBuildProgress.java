@@ -24,7 +24,7 @@ final class SubstituteBuildProgress implements AutoCloseable {
         this.progress = progress;
     }
 
-    synchronized void step(String next) {
+    synchronized void beginStep(String next) {
         if (step.isEmpty()) {
             LATER.execute(this::repeat);
         }

@@ -27,18 +27,18 @@ class FileNamesTest {
         "eda080, \ufffd",
         "2541, %A"
     })
-    void everyNameComesBackWithItsBytes(String hex, String shown) throws IOException {
+    void aNameKeepsItsBytesInEveryRoundTrip(String hex, String shown) throws IOException {
         byte[] name = HexFormat.of().parseHex(hex);
         String text = FileNames.text(name);
 
         assertThat(FileNames.bytes(text)).isEqualTo(name);
-        assertThat(FileNames.shown(text)).isEqualTo(shown);
+        assertThat(FileNames.toDisplayName(text)).isEqualTo(shown);
         assertThat(FileNames.text(FileNames.path(text))).isEqualTo(text);
         assertThat(FileNames.text(FileNames.path("/" + text))).isEqualTo("/" + text);
-        assertThat(archived(text)).isEqualTo(text);
+        assertThat(tarRoundTrip(text)).isEqualTo(text);
     }
 
-    private static String archived(String name) throws IOException {
+    private static String tarRoundTrip(String name) throws IOException {
         var archive = new ByteArrayOutputStream();
         var tar = new TarWriter(archive);
         tar.add(TarEntry.file(name, 0644, TarEntry.Owner.ROOT, Instant.EPOCH, 0));
@@ -50,7 +50,7 @@ class FileNamesTest {
     }
 
     @Test
-    void anyBytesComeBack() {
+    void randomBytesSurviveARoundTrip() {
         var random = new Random(7);
         for (int i = 0; i < 10_000; i++) {
             byte[] name = new byte[random.nextInt(1, 12)];
@@ -60,7 +60,7 @@ class FileNamesTest {
     }
 
     @Test
-    void aDirectoryThatIsThereHasItsNameWithoutASlash(@TempDir Path folder) throws IOException {
+    void anExistingDirectoryHasNoTrailingSlash(@TempDir Path folder) throws IOException {
         Path made = Files.createDirectory(folder.resolve(FileNames.path(FileNames.text(new byte[] {'a', -23}))));
 
         assertThat(FileNames.bytes(FileNames.text(made))).isEqualTo(concat(folder + "/a", (byte) -23));

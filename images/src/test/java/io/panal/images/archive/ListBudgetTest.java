@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class ListBudgetTest {
     @Test
-    void listsEndBeforeTheyFillTheHeapTogether() throws IOException {
+    void concurrentListsFailBeforeTheyFillTheHeap() throws IOException {
         long third = Runtime.getRuntime().maxMemory() / 3;
         try (var second = new ListBudget()) {
             try (var first = new ListBudget()) {

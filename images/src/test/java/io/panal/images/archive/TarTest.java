@@ -30,7 +30,7 @@ class TarTest {
             TarEntry.file(LONG, 0644, TarEntry.Owner.ROOT, AT, 5),
             TarEntry.symbolicLink("dir/link", TarEntry.Owner.ROOT, AT, "../" + LONG));
 
-    private static byte[] written() throws IOException {
+    private static byte[] writeSampleArchive() throws IOException {
         var bytes = new ByteArrayOutputStream();
         var tar = new TarWriter(bytes);
         for (TarEntry entry : ENTRIES) {
@@ -53,14 +53,14 @@ class TarTest {
     }
 
     @Test
-    void whatIsWrittenIsReadAgain() throws IOException {
-        assertThat(read(new ByteArrayInputStream(written()))).isEqualTo(ENTRIES);
+    void entriesSurviveARoundTrip() throws IOException {
+        assertThat(read(new ByteArrayInputStream(writeSampleArchive()))).isEqualTo(ENTRIES);
     }
 
     @Test
     void capabilitiesOfAProgramMayHoldAnyBytes() throws IOException {
         TarEntry program = TarEntry.file("bin/ping", 0755, TarEntry.Owner.ROOT, AT, 0)
-                .capableOf(FileNames.text(new byte[] {1, 0, 0, 2, 0, 32, '\n', '=', (byte) 0xff, 0}));
+                .withCapabilities(FileNames.text(new byte[] {1, 0, 0, 2, 0, 32, '\n', '=', (byte) 0xff, 0}));
         var bytes = new ByteArrayOutputStream();
         var tar = new TarWriter(bytes);
         tar.add(program);
@@ -84,7 +84,7 @@ class TarTest {
     }
 
     @Test
-    void whatIsNoArchiveIsNotTakenForAnEmptyOne() throws IOException {
+    void shortGarbageIsNotReadAsAnEmptyArchive() throws IOException {
         assertThat(read(InputStream.nullInputStream())).isEmpty();
         assertThatThrownBy(() -> read(new ByteArrayInputStream(new byte[] {31, -117, 8, 0})))
                 .hasMessage("unexpected EOF");
@@ -92,8 +92,8 @@ class TarTest {
 
     @Test
     @RequiresRoot
-    void theSystemsTarReadsWhatWeWriteAndWeWhatItWrites(@TempDir Path directory) throws Exception {
-        Files.write(directory.resolve("ours.tar"), written());
+    void archivesAreCompatibleWithTheSystemsTarInBothDirections(@TempDir Path directory) throws Exception {
+        Files.write(directory.resolve("ours.tar"), writeSampleArchive());
         Path tree = Files.createDirectory(directory.resolve("tree"));
 
         run(directory, "tar", "-xf", "ours.tar", "-C", "tree");
@@ -118,14 +118,14 @@ class TarTest {
     }
 
     @Test
-    void whatIsNoArchiveIsRefused() {
+    void anInvalidHeaderIsRejected() {
         var noise = new ByteArrayInputStream("noise".repeat(300).getBytes(UTF_8));
 
         assertThatThrownBy(() -> new TarReader(noise).next()).hasMessageContaining("invalid tar header");
     }
 
     @Test
-    void aRecordThatEndsWithItsLengthIsRefused() throws IOException {
+    void aPaxRecordWithOnlyALengthIsRejected() throws IOException {
         var bytes = new ByteArrayOutputStream();
         var tar = new TarWriter(bytes);
         tar.add(
@@ -149,7 +149,7 @@ class TarTest {
     }
 
     @Test
-    void aNameThatNoFileCanHaveIsRefused() {
+    void anInvalidFileNameIsRejected() {
         for (String name : List.of("a\0", "\ud800", "\udcff\0")) {
             assertThatThrownBy(() -> FileNames.path(name)).isInstanceOf(IOException.class);
         }

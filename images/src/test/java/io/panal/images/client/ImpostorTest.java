@@ -33,17 +33,17 @@ class ImpostorTest {
         impostor.start();
         try {
             // Java leads this address to the host itself, and the client does not count it as private.
-            assertThatIOException().isThrownBy(() -> ask("0.0.0.0", impostor)).withMessageContaining("certificate");
+            assertThatIOException().isThrownBy(() -> resolveTag("0.0.0.0", impostor)).withMessageContaining("certificate");
             assertThat(requests).hasValue(0);
 
-            ask("127.0.0.1", impostor);
+            resolveTag("127.0.0.1", impostor);
             assertThat(requests).as("a private address needs no certificate").hasPositiveValue();
         } finally {
             impostor.stop(0);
         }
     }
 
-    private static void ask(String host, HttpServer server) throws Exception {
+    private static void resolveTag(String host, HttpServer server) throws Exception {
         try (RegistryClient client = new RegistryClient("panal-test")) {
             Reference name = Reference.parse(host + ":" + server.getAddress().getPort() + "/web");
             var _ = client.repository(name, RegistryCredentials.anonymous(), Access.PULL)

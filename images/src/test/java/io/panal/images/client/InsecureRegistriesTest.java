@@ -30,8 +30,8 @@ class InsecureRegistriesTest {
         "notlocal, 10.0.0.7, true",
         "not-local.io, 10.0.0.7, false",
     })
-    void aCertificateIsNeededWhereverANameCanHaveOne(String host, String address, boolean isInsecure) {
-        assertThat(REGISTRIES.holds(host, List.of(InetAddress.ofLiteral(address)), false))
+    void aPublicNameNeedsACertificateUnlessListedAsInsecure(String host, String address, boolean isInsecure) {
+        assertThat(REGISTRIES.isInsecure(host, List.of(InetAddress.ofLiteral(address)), false))
                 .isEqualTo(isInsecure);
     }
 
@@ -44,6 +44,6 @@ class InsecureRegistriesTest {
         "[::1]:5000, true",
     })
     void aRegistryWithCertificatesOfItsOwnIsCheckedUnlessItIsListedOrOnThisHost(String host, boolean isInsecure) {
-        assertThat(REGISTRIES.holds(host, List.of(), true)).isEqualTo(isInsecure);
+        assertThat(REGISTRIES.isInsecure(host, List.of(), true)).isEqualTo(isInsecure);
     }
 }

@@ -25,16 +25,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RedirectTest {
     /// Public registries store blobs on other hosts, which refuse requests with a login.
     @Test
-    void aLoginDoesNotFollowToTheHostThatABlobLiesOn() throws Exception {
+    void credentialsAreNotSentToARedirectedBlobHost() throws Exception {
         AtomicReference<Optional<String>> shown = new AtomicReference<>();
-        HttpServer elsewhere = server(exchange -> {
+        HttpServer elsewhere = startServer(exchange -> {
             shown.set(Optional.ofNullable(exchange.getRequestHeaders().getFirst("Authorization")));
             String range = String.valueOf(exchange.getRequestHeaders().getFirst("Range"));
             byte[] response = range.getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(206, response.length);
             exchange.getResponseBody().write(response);
         });
-        HttpServer registry = server(exchange -> {
+        HttpServer registry = startServer(exchange -> {
             if (exchange.getRequestHeaders().getFirst("Authorization") == null) {
                 exchange.getResponseHeaders().set("WWW-Authenticate", "Basic realm=\"tests\"");
                 exchange.sendResponseHeaders(401, -1);
@@ -72,9 +72,9 @@ class RedirectTest {
             200 | Server           | hostile                 | {"tags":["../../a:b"]}  | invalid tag
             202 | Location         | file:///marker          | {}                      | invalid address
             """)
-    void whatARegistryNamesIsChecked(int status, String header, String value, String body, String reason)
+    void urlsFromARegistryAreValidated(int status, String header, String value, String body, String reason)
             throws Exception {
-        HttpServer registry = server(exchange -> {
+        HttpServer registry = startServer(exchange -> {
             exchange.getResponseHeaders().set(header, value);
             exchange.sendResponseHeaders(exchange.getRequestURI().getPath().contains("/web/") ? status : 200, 0);
             exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
@@ -103,15 +103,15 @@ class RedirectTest {
             307 | Location         | http://0.0.0.0:%d/
             200 | Link             | <http://127.0.0.1:%d/>; rel=next
             """)
-    void aDeployersRegistryLeadsToNothingElseOnThisHost(int status, String header, String value) throws Exception {
+    void aDeployersRegistryCannotRedirectToOtherLocalServices(int status, String header, String value) throws Exception {
         var requests = new AtomicInteger();
         byte[] body = "{\"token\":\"t\",\"tags\":[\"a\"]}".getBytes(StandardCharsets.UTF_8);
-        HttpServer inner = server(exchange -> {
+        HttpServer inner = startServer(exchange -> {
             requests.incrementAndGet();
             exchange.sendResponseHeaders(200, 0);
             exchange.getResponseBody().write(body);
         });
-        HttpServer registry = server(exchange -> {
+        HttpServer registry = startServer(exchange -> {
             exchange.getResponseHeaders()
                     .set(header, value.formatted(inner.getAddress().getPort()));
             exchange.sendResponseHeaders(exchange.getRequestHeaders().containsKey("Authorization") ? 200 : status, 0);
@@ -132,7 +132,7 @@ class RedirectTest {
                 assertThat(client.repository(name, RegistryCredentials.anonymous(), Access.PULL)
                                 .tags())
                         .contains("a");
-                client.use(List.of(name.domain()), List.of());
+                client.reconfigure(List.of(name.domain()), List.of());
                 assertThat(client.repository(name, deployer, Access.PULL).tags())
                         .contains("a");
             }
@@ -145,12 +145,12 @@ class RedirectTest {
     @Test
     void theTargetOfARedirectCannotAskForTheLogin() throws Exception {
         List<String> paths = new CopyOnWriteArrayList<>();
-        HttpServer storage = server(exchange -> {
+        HttpServer storage = startServer(exchange -> {
             paths.add(exchange.getRequestURI().getPath());
             exchange.getResponseHeaders().set("WWW-Authenticate", "Bearer realm=\"http://127.0.0.1:%d/token\"".formatted(exchange.getLocalAddress().getPort()));
             exchange.sendResponseHeaders(401, -1);
         });
-        HttpServer registry = server(exchange -> {
+        HttpServer registry = startServer(exchange -> {
             exchange.getResponseHeaders().set("Location", "http://127.0.0.1:%d/tags".formatted(storage.getAddress().getPort()));
             exchange.sendResponseHeaders(exchange.getRequestURI().getPath().contains("/web/") ? 307 : 200, -1);
         });
@@ -167,14 +167,14 @@ class RedirectTest {
     }
 
     private interface Responder {
-        void to(HttpExchange exchange) throws IOException;
+        void respond(HttpExchange exchange) throws IOException;
     }
 
-    private static HttpServer server(Responder response) throws IOException {
+    private static HttpServer startServer(Responder response) throws IOException {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
             try (exchange) {
-                response.to(exchange);
+                response.respond(exchange);
             }
         });
         server.start();

@@ -55,7 +55,7 @@ class ScopeLoginTest {
     private final RegistryClient client = new RegistryClient("panal-test");
 
     @AfterEach
-    void end() throws Exception {
+    void closeAll() throws Exception {
         client.close();
         for (AutoCloseable one : open.reversed()) {
             one.close();
@@ -63,13 +63,13 @@ class ScopeLoginTest {
     }
 
     @Test
-    void aPasswordOpensARegistryWithBasicLogin() throws Exception {
+    void aPasswordAuthenticatesWithBasicAuth() throws Exception {
         Path users = Files.writeString(directory.resolve("htpasswd"), HTPASSWD);
-        String host = registry("""
+        String host = startRegistry("""
                 auth:
                   htpasswd: {realm: tests, path: %s}
                 """.formatted(users));
-        roundTrip(Reference.parse(host + "/a/web:1"), ANN);
+        pushAndPull(Reference.parse(host + "/a/web:1"), ANN);
         assertThatThrownBy(() -> client.ping(host, new Password("ann", "wrong")))
                 .isInstanceOfSatisfying(
                         RegistryException.class, no -> assertThat(no.status()).isEqualTo(401))
@@ -82,37 +82,37 @@ class ScopeLoginTest {
 
     @Test
     @RequiresPrograms("openssl")
-    void layersAreTakenOverFromAnotherRepositoryUnderOneToken() throws Exception {
+    void layersAreMountedFromAnotherRepositoryWithOneToken() throws Exception {
         TokenServer tokens = new TokenServer();
         open.add(tokens);
-        Path key = Files.writeString(directory.resolve("certificate.pem"), tokens.certificate(directory));
-        String host = registry("""
+        Path key = Files.writeString(directory.resolve("certificate.pem"), tokens.createCertificate(directory));
+        String host = startRegistry("""
                 auth:
                   token: {realm: "%s", service: tests, issuer: tests, rootcertbundle: %s}
                 """.formatted(tokens.url(), key));
         Reference first = Reference.parse(host + "/a/web:1");
         MemoryContent here = new MemoryContent();
-        Manifest.Image image = SampleImage.in(here, 8, MediaType.OCI_LAYER_GZIP, 50_000);
+        Manifest.Image image = SampleImage.create(here, 8, MediaType.OCI_LAYER_GZIP, 50_000);
         new Pusher(client, here).push(new Pusher.Order(first, image.descriptor(), ANN), _ -> {});
         List<String> lines = Collections.synchronizedList(new ArrayList<>());
         Pusher.Order second = new Pusher.Order(
-                Reference.parse(host + "/b/web:1"), image.descriptor(), ANN, Optional.of(first.untagged()));
+                Reference.parse(host + "/b/web:1"), image.descriptor(), ANN, Optional.of(first.withoutTagOrDigest()));
         new Pusher(client, here).push(second, line -> lines.add(line.status()));
         assertThat(lines).contains("Mounted from a/web").doesNotContain("Pushed");
     }
 
     @Test
     @RequiresPrograms("openssl")
-    void aTokenServersTokensOpenARegistryForWhatTheyNameOnly() throws Exception {
+    void aBearerTokenGrantsAccessOnlyToItsScope() throws Exception {
         TokenServer tokens = new TokenServer();
         open.add(tokens);
-        Path key = Files.writeString(directory.resolve("certificate.pem"), tokens.certificate(directory));
-        String host = registry("""
+        Path key = Files.writeString(directory.resolve("certificate.pem"), tokens.createCertificate(directory));
+        String host = startRegistry("""
                 auth:
                   token: {realm: "%s", service: tests, issuer: tests, rootcertbundle: %s}
                 """.formatted(tokens.url(), key));
         Reference name = Reference.parse(host + "/a/web:1");
-        roundTrip(name, ANN);
+        pushAndPull(name, ANN);
         assertThat(tokens.scopes).contains("repository:a/web:pull,push").contains("repository:a/web:pull");
         Puller puller = new Puller(client, new MemoryContent());
         puller.pull(new Puller.Order(name, new IdentityToken("ann", "refresh")), _ -> {});
@@ -127,16 +127,16 @@ class ScopeLoginTest {
                         + "denied: requested access to the resource is denied");
     }
 
-    private void roundTrip(Reference name, RegistryCredentials credentials) throws Exception {
+    private void pushAndPull(Reference name, RegistryCredentials credentials) throws Exception {
         MemoryContent here = new MemoryContent();
-        Manifest.Image image = SampleImage.in(here, 7, MediaType.OCI_LAYER_ZSTD, 2_000_000, 30_000);
+        Manifest.Image image = SampleImage.create(here, 7, MediaType.OCI_LAYER_ZSTD, 2_000_000, 30_000);
         new Pusher(client, here).push(new Pusher.Order(name, image.descriptor(), credentials), _ -> {});
         MemoryContent there = new MemoryContent();
         new Puller(client, there).pull(new Puller.Order(name, credentials), _ -> {});
         assertThat(there.blobs.keySet()).isEqualTo(here.blobs.keySet());
     }
 
-    private String registry(String authentication) throws Exception {
+    private String startRegistry(String authentication) throws Exception {
         int port = freePort();
         Path file = Files.writeString(
                 directory.resolve("registry.yml"), """
@@ -151,7 +151,7 @@ class ScopeLoginTest {
                 .start();
         open.add(() -> process.destroyForcibly().waitFor());
         Instant deadline = Instant.now().plusSeconds(20);
-        while (!responds(port)) {
+        while (!isListening(port)) {
             assertThat(process.isAlive() && Instant.now().isBefore(deadline))
                     .as(Files.readString(directory.resolve("registry.log")))
                     .isTrue();
@@ -160,7 +160,7 @@ class ScopeLoginTest {
         return "127.0.0.1:" + port;
     }
 
-    private static boolean responds(int port) {
+    private static boolean isListening(int port) {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             return socket.isConnected();
         } catch (IOException notYet) {
@@ -198,7 +198,7 @@ class ScopeLoginTest {
         }
 
         /// A self-signed certificate for the signing key, which the registry trusts.
-        String certificate(Path directory) throws Exception {
+        String createCertificate(Path directory) throws Exception {
             Path key = directory.resolve("key.pem");
             String body = Base64.getMimeEncoder(64, new byte[] {'\n'})
                     .encodeToString(keys.getPrivate().getEncoded());
@@ -228,9 +228,9 @@ class ScopeLoginTest {
                 String form = exchange.getRequestMethod().equals("POST")
                         ? new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8)
                         : exchange.getRequestURI().getRawQuery();
-                Map<String, String> fields = fields(form);
+                Map<String, String> fields = parseForm(form);
                 String basic = String.valueOf(exchange.getRequestHeaders().getFirst("Authorization"));
-                boolean isAnn = basic.equals(ANN.basic())
+                boolean isAnn = basic.equals(ANN.basicAuthHeader())
                         || fields.getOrDefault("refresh_token", "").equals("refresh");
                 if (!isAnn && basic.startsWith("Basic")) {
                     exchange.sendResponseHeaders(401, -1);
@@ -244,7 +244,7 @@ class ScopeLoginTest {
             }
         }
 
-        private static Map<String, String> fields(String form) {
+        private static Map<String, String> parseForm(String form) {
             Map<String, String> fields = new LinkedHashMap<>();
             for (String pair : form.split("&")) {
                 int equals = pair.indexOf('=');
@@ -270,7 +270,7 @@ class ScopeLoginTest {
                         "{\"iss\":\"tests\",\"sub\":\"ann\",\"aud\":\"tests\",\"exp\":%d,\"nbf\":%d,\"iat\":%d,\"access\":[%s]}"
                                 .formatted(now + 60, now - 60, now, access);
                 String head = "{\"typ\":\"JWT\",\"alg\":\"ES256\",\"x5c\":[\"" + chain + "\"]}";
-                String signed = encoded(head) + "." + encoded(claims);
+                String signed = encodeBase64Url(head) + "." + encodeBase64Url(claims);
                 Signature signature = Signature.getInstance("SHA256withECDSAinP1363Format");
                 signature.initSign(keys.getPrivate());
                 signature.update(signed.getBytes(StandardCharsets.UTF_8));
@@ -280,7 +280,7 @@ class ScopeLoginTest {
             }
         }
 
-        private static String encoded(String text) {
+        private static String encodeBase64Url(String text) {
             return BASE64.encodeToString(text.getBytes(StandardCharsets.UTF_8));
         }
 

@@ -41,7 +41,7 @@ class DebianImagesTest {
     private static OciLayout nginx;
 
     @BeforeAll
-    static void make() throws Exception {
+    static void buildNginx() throws Exception {
         cache = directory.resolve("cache");
         nginx = DebianImages.nginx(cache, _ -> {});
     }
@@ -56,8 +56,8 @@ class DebianImagesTest {
 
     @Test
     void nginxRunsAndServesDebiansPageAndLogsToTheContainersOutput() throws Exception {
-        Path root = unpacked(nginx);
-        String said = inside(root, """
+        Path root = unpack(nginx);
+        String said = runInChroot(root, """
                 nginx -g 'daemon off;' &
                 for try in 1 2 3 4 5 6 7 8 9 10; do curl -sf http://127.0.0.1/ && break; sleep 0.3; done
                 id www-data
@@ -73,7 +73,7 @@ class DebianImagesTest {
     }
 
     @Test
-    void aStoredImageDoesNotWaitForOneThatIsBeingMade() throws Exception {
+    void aCachedImageDoesNotWaitForAnotherImagesBuild() throws Exception {
         List<OciLayout> found = new ArrayList<>();
         try (var other = Executors.newVirtualThreadPerTaskExecutor()) {
             // The first step stops the making, after another thread has asked for the stored image.
@@ -89,8 +89,8 @@ class DebianImagesTest {
 
     /// Replaces the site's file, as users of the public image do.
     @Test
-    void aSiteInThePlaceOfNginxsOwnIsServed() throws Exception {
-        String said = inside(unpacked(nginx), """
+    void aCustomDefaultConfIsServed() throws Exception {
+        String said = runInChroot(unpack(nginx), """
                 echo 'server { listen 80; location /api/ { return 200 "mine"; } }' >/etc/nginx/conf.d/default.conf
                 nginx
                 for try in 1 2 3 4 5 6 7 8 9 10; do curl -sf http://127.0.0.1/api/ && break; sleep 0.3; done
@@ -100,7 +100,7 @@ class DebianImagesTest {
     }
 
     @Test
-    void nginxSaysWhatItIsAndHowItIsRun() throws Exception {
+    void theNginxConfigurationHasTheCommandPortAndStopSignal() throws Exception {
         JsonNode config = config(nginx).path("config");
         assertThat(config.path("Cmd").toString()).isEqualTo("[\"nginx\",\"-g\",\"daemon off;\"]");
         assertThat(config.path("ExposedPorts").has("80/tcp")).isTrue();
@@ -128,7 +128,7 @@ class DebianImagesTest {
     }
 
     @Test
-    void anImageIsMadeOnlyOnce() throws Exception {
+    void anImageIsBuiltOnlyOnce() throws Exception {
         List<String> lines = new ArrayList<>();
         assertThat(DebianImages.nginx(cache, lines::add)).isEqualTo(nginx);
         assertThat(lines).isEmpty();
@@ -137,15 +137,15 @@ class DebianImagesTest {
     @Test
     void busyboxHasAShellAndItsTools() throws Exception {
         OciLayout busybox = DebianImages.busybox(cache, _ -> {});
-        assertThat(inside(unpacked(busybox), "id; ls /bin/sh; nslookup 2>&1 | head -n 1; which httpd"))
+        assertThat(runInChroot(unpack(busybox), "id; ls /bin/sh; nslookup 2>&1 | head -n 1; which httpd"))
                 .contains("uid=0(root)")
                 .contains("/bin/sh")
                 .contains("/httpd");
     }
 
     @Test
-    void postgresMakesItsDatabaseByItsVariablesAndScripts() throws Exception {
-        String said = inside(unpacked(found("postgres", "15")), """
+    void postgresInitializesItsDatabaseFromVariablesAndScripts() throws Exception {
+        String said = runInChroot(unpack(cachedImage("postgres", "15")), """
                 mkdir -p /docker-entrypoint-initdb.d
                 echo 'CREATE TABLE greetings (text text); INSERT INTO greetings VALUES ($$hola$$);' >/docker-entrypoint-initdb.d/1.sql
                 export LANG=C.UTF-8 PGDATA=/var/lib/postgresql/data POSTGRES_PASSWORD=secret POSTGRES_USER=ana POSTGRES_DB=shop
@@ -165,22 +165,22 @@ class DebianImagesTest {
 
     @Test
     void postgresCanBeStartedWithoutItsEntryPoint() throws Exception {
-        OciLayout postgres = found("postgres", "latest");
+        OciLayout postgres = cachedImage("postgres", "latest");
         String path = config(postgres).path("config").path("Env").get(0).asString();
 
-        assertThat(inside(unpacked(postgres), path + "; pg_ctl --version; stat -c %U:%G /var/lib/postgresql/data"))
+        assertThat(runInChroot(unpack(postgres), path + "; pg_ctl --version; stat -c %U:%G /var/lib/postgresql/data"))
                 .contains("pg_ctl (PostgreSQL)", "postgres:postgres");
     }
 
     @Test
-    void postgresWithoutAPasswordSaysWhatToSet() throws Exception {
-        assertThat(inside(unpacked(found("postgres", "latest")), "PGDATA=/data docker-entrypoint.sh postgres; echo $?"))
+    void postgresWithoutAPasswordFailsAndNamesTheVariable() throws Exception {
+        assertThat(runInChroot(unpack(cachedImage("postgres", "latest")), "PGDATA=/data docker-entrypoint.sh postgres; echo $?"))
                 .endsWith("set POSTGRES_PASSWORD, or POSTGRES_HOST_AUTH_METHOD=trust to let everybody in\n1\n");
     }
 
     @Test
-    void theRegistryAnswersOnItsPort() throws Exception {
-        String said = inside(unpacked(found("registry", "2")), """
+    void theRegistryRespondsOnItsPort() throws Exception {
+        String said = runInChroot(unpack(cachedImage("registry", "2")), """
                 /entrypoint.sh /etc/docker/registry/config.yml 2>/dev/null &
                 bash -c 'for try in $(seq 50); do
                     { exec 3<>/dev/tcp/127.0.0.1/5000; } 2>/dev/null && break
@@ -192,23 +192,23 @@ class DebianImagesTest {
     }
 
     @Test
-    void javaIsTheOneOfThisHost() throws Exception {
+    void theJavaImageHasTheHostsJavaVersion() throws Exception {
         String version = System.getProperty("java.version");
-        OciLayout java = found("eclipse-temurin", Runtime.version().feature() + "-jre");
-        assertThat(inside(unpacked(java), "/opt/java/openjdk/bin/java -version"))
+        OciLayout java = cachedImage("eclipse-temurin", Runtime.version().feature() + "-jre");
+        assertThat(runInChroot(unpack(java), "/opt/java/openjdk/bin/java -version"))
                 .contains('"' + version + '"');
         assertThat(config(java).path("config").path("Env").toString()).contains("JAVA_VERSION=jdk-" + version);
     }
 
     @Test
-    void anotherVersionThanTheOneThereIsIsRefused() {
+    void anUnavailableVersionIsRejected() {
         assertThatThrownBy(() -> DebianImages.find("library/nginx", "0.9", cache, _ -> {}))
                 .hasMessageMatching(
                         "no public registry responds, and for nginx only version 1\\.[0-9.]+ is available here, not 0\\.9");
     }
 
     /// The large images are made once for all tests and the lab, and again when their recipe changes.
-    private static OciLayout found(String name, String tag) throws Exception {
+    private static OciLayout cachedImage(String name, String tag) throws Exception {
         return DebianImages.find("library/" + name, tag, Path.of("/var/cache/panal/images"), _ -> {})
                 .orElseThrow();
     }
@@ -233,7 +233,7 @@ class DebianImagesTest {
         }
     }
 
-    private static Path unpacked(OciLayout layout) throws Exception {
+    private static Path unpack(OciLayout layout) throws Exception {
         Path root = Files.createTempDirectory(directory, "root");
         ROOTS.add(root);
         String layer = layout.image().layers().getFirst().digest().hex();
@@ -243,7 +243,7 @@ class DebianImagesTest {
     }
 
     /// Runs a script in new namespaces with this directory as root. All of its processes end with it.
-    private static String inside(Path root, String script) throws Exception {
+    private static String runInChroot(Path root, String script) throws Exception {
         String outside =
                 "ip link set lo up && ip address add 10.9.9.9/32 dev lo && mount --rbind /dev \"$0/dev\" && mount -t proc proc \"$0/proc\""
                         + " && exec chroot \"$0\" /bin/sh -c \"$1\" 2>&1";

@@ -28,14 +28,14 @@ public final class DebianTool {
                 .flatMap(path -> List.of(path.split(File.pathSeparator)).stream())
                 .anyMatch(directory -> Files.isExecutable(Path.of(directory, name)));
         if (!isOnPath) {
-            Path root = unpacked(name);
+            Path root = ensureUnpacked(name);
             words.set(0, root.resolve("usr/bin").resolve(name).toString());
-            builder.environment().put("LD_LIBRARY_PATH", libraries(root));
+            builder.environment().put("LD_LIBRARY_PATH", libraryPath(root));
         }
         return builder;
     }
 
-    private static synchronized Path unpacked(String name) throws IOException {
+    private static synchronized Path ensureUnpacked(String name) throws IOException {
         Path root = PLACE.resolve(name);
         if (!Files.exists(root)) {
             Recipe.Run none = new Recipe.Run(List.of(), List.of(), Map.of(), List.of(), List.of(), "");
@@ -48,7 +48,7 @@ public final class DebianTool {
         return root;
     }
 
-    private static String libraries(Path root) throws IOException {
+    private static String libraryPath(Path root) throws IOException {
         try (var directories = Files.list(root.resolve("usr/lib"))) {
             List<String> found = directories
                     .filter(directory -> directory.getFileName().toString().endsWith("-linux-gnu"))

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class PackageStepTest {
     @Test
-    void aCopyOfDebiansJdkNeedsNothingOfItsHost(@TempDir Path place) throws IOException {
+    void aCopyOfDebiansJdkIsSelfContained(@TempDir Path place) throws IOException {
         Path jdk = Files.createDirectory(place.resolve("jdk"));
         Path configuration = Files.writeString(place.resolve("jvm-amd64.cfg"), "-server KNOWN");
         Files.createSymbolicLink(jdk.resolve("jvm.cfg"), configuration);

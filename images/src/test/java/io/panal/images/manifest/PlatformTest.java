@@ -16,7 +16,7 @@ class PlatformTest {
             arm/v6   | arm/v7 arm64            | none
             arm64    | amd64 arm64/v8          | arm64/v8
             """)
-    void theNewestVariantThatRunsIsChosen(String requested, String offered, String chosen) {
+    void theNewestCompatibleVariantIsChosen(String requested, String offered, String chosen) {
         Optional<String> best = linux(requested).best(List.of(offered.split(" ")), each -> Optional.of(linux(each)));
 
         assertThat(best.orElse("none")).isEqualTo(chosen);

@@ -12,11 +12,11 @@ class MirrorDiskLimitsTest {
     private Path disk;
 
     @Test
-    void whatIsTooLargeOrFillsTheDiskIsNotFetched() {
-        assertThatCode(() -> new MirrorDiskLimits(disk, 5 << 20, 0).require(5 << 20)).doesNotThrowAnyException();
-        assertThatThrownBy(() -> new MirrorDiskLimits(disk, 5 << 20, 0).require(6 << 20))
+    void anImageThatIsTooLargeOrFillsTheDiskIsNotFetched() {
+        assertThatCode(() -> new MirrorDiskLimits(disk, 5 << 20, 0).requireSpace(5 << 20)).doesNotThrowAnyException();
+        assertThatThrownBy(() -> new MirrorDiskLimits(disk, 5 << 20, 0).requireSpace(6 << 20))
                 .hasMessage("it has 6 MiB, the mirror accepts at most 5 MiB");
-        assertThatThrownBy(() -> new MirrorDiskLimits(disk, 5 << 20, Long.MAX_VALUE).require(1 << 20))
+        assertThatThrownBy(() -> new MirrorDiskLimits(disk, 5 << 20, Long.MAX_VALUE).requireSpace(1 << 20))
                 .hasMessageStartingWith("it has 1 MiB, but of ");
     }
 }

@@ -54,15 +54,15 @@ class MirrorTest {
     }
 
     @Test
-    void aMirrorFetchesOnceWhatManyAskForUnderThePublicName() throws Exception {
+    void aMirrorFetchesAnImageOnceForManyPullsOfThePublicName() throws Exception {
         MemoryContent there = new MemoryContent();
-        Manifest.Image image = SampleImage.in(there, 1, MediaType.OCI_LAYER_GZIP, 100_000, 10);
+        Manifest.Image image = SampleImage.create(there, 1, MediaType.OCI_LAYER_GZIP, 100_000, 10);
         AtomicInteger pushes = new AtomicInteger();
         try (RegistryClient plain = new RegistryClient("panal-test");
                 RegistryServer mirror = RegistryServer.start(ANYWHERE, directory, (registry, path, tag, isHere) -> {
                     if (!isHere && path.equals("library/thing")) {
                         pushes.incrementAndGet();
-                        Reference name = name(registry + "/" + path + ":" + tag);
+                        Reference name = parseReference(registry + "/" + path + ":" + tag);
                         new Pusher(plain, there)
                                 .push(
                                         new Pusher.Order(name, image.descriptor(), RegistryCredentials.anonymous()),
@@ -70,27 +70,27 @@ class MirrorTest {
                     }
                 });
                 RegistryClient client = clientOf(mirror)) {
-            Reference name = name("thing");
+            Reference name = parseReference("thing");
             for (int node = 0; node < 3; node++) {
                 MemoryContent here = new MemoryContent();
                 new Puller(client, here).pull(new Puller.Order(name, RegistryCredentials.anonymous()), _ -> {});
                 assertThat(here.blobs.keySet()).isEqualTo(there.blobs.keySet());
-                assertThat(here.names).containsKey(name.taggedByDefault());
+                assertThat(here.names).containsKey(name.withDefaultTag());
             }
         }
         assertThat(pushes).hasValue(1);
     }
 
     @Test
-    void aPullThatWaitsForItsMirrorSaysSo() throws Exception {
+    void aPullReportsThatItWaitsForTheMirror() throws Exception {
         MemoryContent there = new MemoryContent();
-        Manifest.Image image = SampleImage.in(there, 1, MediaType.OCI_LAYER_GZIP, 1_000, 10);
+        Manifest.Image image = SampleImage.create(there, 1, MediaType.OCI_LAYER_GZIP, 1_000, 10);
         Semaphore told = new Semaphore(0);
         try (RegistryClient plain = new RegistryClient("panal-test");
                 RegistryServer mirror = RegistryServer.start(ANYWHERE, directory, (registry, path, tag, isHere) -> {
                     if (!isHere) {
                         told.acquireUninterruptibly();
-                        Reference name = name(registry + "/" + path + ":" + tag);
+                        Reference name = parseReference(registry + "/" + path + ":" + tag);
                         var order = new Pusher.Order(name, image.descriptor(), RegistryCredentials.anonymous());
                         new Pusher(plain, there).push(order, _ -> {});
                     }
@@ -98,7 +98,7 @@ class MirrorTest {
                 RegistryClient client = clientOf(mirror)) {
             List<String> lines = new ArrayList<>();
             new Puller(client, new MemoryContent())
-                    .pull(new Puller.Order(name("slow"), RegistryCredentials.anonymous()), line -> {
+                    .pull(new Puller.Order(parseReference("slow"), RegistryCredentials.anonymous()), line -> {
                         lines.add(line.status());
                         told.release();
                     });
@@ -108,7 +108,7 @@ class MirrorTest {
     }
 
     @Test
-    void aLongStepOfMakingAnImageIsRepeated() {
+    void theProgressLineOfALongBuildStepIsRepeated() {
         Semaphore told = new Semaphore(0);
         List<String> lines = new CopyOnWriteArrayList<>();
         Substitutes slow = (_, progress) -> {
@@ -117,7 +117,7 @@ class MirrorTest {
             throw new IOException("disk full");
         };
         try (RegistryClient client = new RegistryClient("panal-test")) {
-            var order = new Puller.Order(name("127.0.0.1:1/slow"), RegistryCredentials.anonymous());
+            var order = new Puller.Order(parseReference("127.0.0.1:1/slow"), RegistryCredentials.anonymous());
             assertThatThrownBy(() -> new Puller(client, new MemoryContent(), slow).pull(order, line -> {
                         lines.add(line.json());
                         told.release();
@@ -128,14 +128,14 @@ class MirrorTest {
     }
 
     @Test
-    void aMadeImageNeverReplacesTheUsersOwn() throws IOException {
+    void aSubstituteImageNeverReplacesTheUsersImage() throws IOException {
         var made = new MemoryContent();
-        var standIn = SampleImage.in(made, 1, MediaType.OCI_LAYER_GZIP, 10).descriptor();
+        var standIn = SampleImage.create(made, 1, MediaType.OCI_LAYER_GZIP, 10).descriptor();
         var store = new MemoryContent();
-        var loaded = SampleImage.in(store, 2, MediaType.OCI_LAYER_GZIP, 10)
+        var loaded = SampleImage.create(store, 2, MediaType.OCI_LAYER_GZIP, 10)
                 .descriptor()
                 .digest();
-        var order = new Puller.Order(name("127.0.0.1:1/postgres"), RegistryCredentials.anonymous());
+        var order = new Puller.Order(parseReference("127.0.0.1:1/postgres"), RegistryCredentials.anonymous());
         try (RegistryClient client = new RegistryClient("panal-test")) {
             var puller =
                     new Puller(client, store, (_, _) -> Optional.of(new Substitutes.Substitute(made, standIn, "made")));
@@ -149,7 +149,7 @@ class MirrorTest {
 
     /// A failed download is tried again, and the client gets an answer in the meantime.
     @Test
-    void aMirrorWhoseUpstreamBreaksTriesAgain() throws Exception {
+    void aMirrorRetriesAFailedUpstreamOnTheNextRequest() throws Exception {
         AtomicInteger asked = new AtomicInteger();
         try (RegistryServer mirror = RegistryServer.start(ANYWHERE, directory, (_, _, _, _) -> {
                     asked.incrementAndGet();
@@ -171,18 +171,18 @@ class MirrorTest {
 
     /// The client gets the registry's answer, not the mirror's.
     @Test
-    void whatAMirrorHasNotIsAskedOfTheRegistry() throws Exception {
+    void anImageMissingFromTheMirrorIsRequestedFromTheRegistry() throws Exception {
         try (RegistryServer mirror = RegistryServer.start(ANYWHERE, directory, Upstream.NONE);
                 RegistryClient client = clientOf(mirror)) {
             Puller.Order order =
-                    new Puller.Order(name("panal/there-is-no-such-image"), RegistryCredentials.anonymous());
+                    new Puller.Order(parseReference("panal/there-is-no-such-image"), RegistryCredentials.anonymous());
             assertThatThrownBy(() -> new Puller(client, new MemoryContent()).resolve(order))
                     .isInstanceOf(RegistryException.class)
                     .hasMessageNotContaining("127.0.0.1:" + mirror.address().getPort());
         }
     }
 
-    private static Reference name(String text) {
+    private static Reference parseReference(String text) {
         try {
             return Reference.parse(text);
         } catch (InvalidReferenceException invalid) {

@@ -60,7 +60,7 @@ class CompanyRegistryTest {
     private final List<String> headersAtRegistry = new CopyOnWriteArrayList<>();
 
     @BeforeAll
-    static void certify() throws Exception {
+    static void createCertificates() throws Exception {
         String script = """
                 new() { name=$1; shift; openssl req -x509 -days 2 -subj /CN=$name -key $name.key -out $name.cert "$@"; }
                 for name in ca other server sec1; do openssl ecparam -genkey -name prime256v1 -out $name.key; done
@@ -94,9 +94,9 @@ class CompanyRegistryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"certs.d/%s/any.crt", "bundle.pem", "second/any"})
-    void anAuthorityCountsWhileItsFileIsThere(String place) throws Exception {
+    void aCaIsTrustedOnlyWhileItsFileContainsIt(String place) throws Exception {
         // Java leads this address to the host itself, and the client does not count it as private.
-        String name = "0.0.0.0:" + registry(false, this::welcome);
+        String name = "0.0.0.0:" + startRegistry(false, this::respondOk);
         RegistryClient client = client(Map.of());
         assertThatIOException()
                 .isThrownBy(() -> ping(client, name))
@@ -104,7 +104,7 @@ class CompanyRegistryTest {
                 .withMessageContaining(host + "/certs.d/" + name + "/ca.crt")
                 .withMessageNotContaining("insecure");
 
-        Path file = put("ca.cert", place.formatted(name));
+        Path file = installFile("ca.cert", place.formatted(name));
         Files.writeString(file, "é\n" + Pem.text("CERTIFICATE", new byte[9]) + Files.readString(file), ISO_8859_1);
         ping(client, name);
 
@@ -114,21 +114,21 @@ class CompanyRegistryTest {
 
     @ParameterizedTest
     @CsvSource({"limited, may not sign for its names", "expired, is valid only from"})
-    void anAuthoritysOwnLimitsHold(String root, String reason) throws Exception {
-        String name = "0.0.0.0:" + registry(false, this::welcome);
-        put(root + ".cert", "certs.d/" + name + "/old.crt");
+    void theConstraintsOfACaCertificateAreEnforced(String root, String reason) throws Exception {
+        String name = "0.0.0.0:" + startRegistry(false, this::respondOk);
+        installFile(root + ".cert", "certs.d/" + name + "/old.crt");
         RegistryClient client = client(Map.of());
         assertThatIOException().isThrownBy(() -> ping(client, name)).withMessageContaining(reason);
 
-        put("fitting.cert", "certs.d/" + name + "/renewed.crt");
+        installFile("fitting.cert", "certs.d/" + name + "/renewed.crt");
         ping(client, name);
     }
 
     @Test
-    void oneRegistrysAuthorityDoesNotCountForAnother() throws Exception {
-        String first = "0.0.0.0:" + registry(false, this::welcome);
-        String second = "0.0.0.0:" + registry(false, this::welcome);
-        put("ca.cert", "certs.d/" + first + "/ca.crt");
+    void oneRegistrysCaIsNotTrustedForAnother() throws Exception {
+        String first = "0.0.0.0:" + startRegistry(false, this::respondOk);
+        String second = "0.0.0.0:" + startRegistry(false, this::respondOk);
+        installFile("ca.cert", "certs.d/" + first + "/ca.crt");
         RegistryClient client = client(Map.of());
 
         ping(client, first);
@@ -137,23 +137,23 @@ class CompanyRegistryTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"pkcs1", "sec1", "pkcs8"})
-    void theClientCertificateThatTheRegistryAsksForIsShown(String form) throws Exception {
-        String name = "0.0.0.0:" + registry(true, this::welcome);
+    void theClientCertificateThatTheRegistryRequestsIsPresented(String form) throws Exception {
+        String name = "0.0.0.0:" + startRegistry(true, this::respondOk);
         String directory = "certs.d/" + name + "/";
-        put("ca.cert", directory + "ca.crt");
-        put("other.cert", directory + "a.cert");
-        put("other.key", directory + "a.key");
+        installFile("ca.cert", directory + "ca.crt");
+        installFile("other.cert", directory + "a.cert");
+        installFile("other.key", directory + "a.key");
         RegistryClient client = client(Map.of());
         assertThatIOException().isThrownBy(() -> ping(client, name));
 
-        put(form + ".cert", directory + "client.cert");
+        installFile(form + ".cert", directory + "client.cert");
         assertThatIOException().isThrownBy(() -> ping(client, name)).withMessageContaining("missing key client.key");
 
         Files.delete(host.resolve(directory + "client.cert"));
-        Path key = put("other.key", directory + "client.key");
+        Path key = installFile("other.key", directory + "client.key");
         assertThatIOException().isThrownBy(() -> ping(client, name)).withMessageContaining("missing client cert");
 
-        put(form + ".cert", directory + "client.cert");
+        installFile(form + ".cert", directory + "client.cert");
         assertThatIOException().isThrownBy(() -> ping(client, name)).withMessageContaining("does not match");
 
         Files.write(key, Files.readAllBytes(made.resolve(form + ".key")));
@@ -161,32 +161,32 @@ class CompanyRegistryTest {
     }
 
     @Test
-    void aRegistryThatIsNotCheckedGetsItsClientCertificateToo() throws Exception {
-        String name = "127.0.0.1:" + registry(true, this::welcome);
-        put("sec1.cert", "certs.d/" + name + "/client.cert");
-        put("sec1.key", "certs.d/" + name + "/client.key");
+    void anInsecureRegistryGetsItsClientCertificateToo() throws Exception {
+        String name = "127.0.0.1:" + startRegistry(true, this::respondOk);
+        installFile("sec1.cert", "certs.d/" + name + "/client.cert");
+        installFile("sec1.key", "certs.d/" + name + "/client.key");
 
         ping(client(Map.of()), name);
     }
 
     @Test
     void theProxyAloneGetsItsPasswordAndTheTokenServerSharesTheRegistrysCertificates() throws Exception {
-        int tokens = registry(true, exchange -> {
+        int tokens = startRegistry(true, exchange -> {
             headersAtRegistry.addAll(exchange.getRequestHeaders().keySet());
             exchange.sendResponseHeaders(200, 0);
             exchange.getResponseBody().write("{\"token\":\"t\"}".getBytes(ISO_8859_1));
         });
         String name = "registry.example:"
-                + registry(true, exchange -> {
+                + startRegistry(true, exchange -> {
                     exchange.getResponseHeaders()
                             .set("WWW-Authenticate", "Bearer realm=\"https://tokens.example:%d/\"".formatted(tokens));
                     exchange.sendResponseHeaders(
                             exchange.getRequestHeaders().containsKey("Authorization") ? 200 : 401, -1);
                 });
-        put("ca.cert", "certs.d/" + name + "/ca.crt");
-        put("sec1.cert", "certs.d/" + name + "/client.cert");
-        put("sec1.key", "certs.d/" + name + "/client.key");
-        String proxy = "@127.0.0.1:" + proxy();
+        installFile("ca.cert", "certs.d/" + name + "/ca.crt");
+        installFile("sec1.cert", "certs.d/" + name + "/client.cert");
+        installFile("sec1.key", "certs.d/" + name + "/client.key");
+        String proxy = "@127.0.0.1:" + startProxy();
 
         ping(client(Map.of("https_proxy", "http://ann:m%40rker!" + proxy)), name);
 
@@ -199,15 +199,15 @@ class CompanyRegistryTest {
     }
 
     @Test
-    void behindAProxyAnInternalRegistryMayBePlainUntilItHasAnAuthority() throws Exception {
-        String name = "registry.internal:" + start(HttpServer.create(ANY_PORT, 0), this::welcome);
-        String proxy = "ann:m@rker!@127.0.0.1:" + proxy();
+    void behindAProxyAnInternalRegistryMayUseHttpUntilItHasACa() throws Exception {
+        String name = "registry.internal:" + start(HttpServer.create(ANY_PORT, 0), this::respondOk);
+        String proxy = "ann:m@rker!@127.0.0.1:" + startProxy();
         RegistryClient client = client(Map.of("HTTP_PROXY", proxy, "HTTPS_PROXY", "127.0.0.1:1"));
 
         ping(client, name);
         assertThat(proxied).contains("GET http://" + name + "/v2/");
 
-        put("ca.cert", "certs.d/" + name + "/ca.crt");
+        installFile("ca.cert", "certs.d/" + name + "/ca.crt");
         assertThatIOException()
                 .isThrownBy(() -> ping(client, name))
                 .withMessageEndingWith("proxyconnect tcp: dial tcp 127.0.0.1:1: connect: connection refused");
@@ -227,21 +227,21 @@ class CompanyRegistryTest {
         client.ping(name, RegistryCredentials.anonymous());
     }
 
-    private Path put(String file, String place) throws IOException {
+    private Path installFile(String file, String place) throws IOException {
         Files.createDirectories(host.resolve(place).getParent());
         return Files.copy(made.resolve(file), host.resolve(place));
     }
 
     private interface Responder {
-        void to(HttpExchange exchange) throws IOException;
+        void respond(HttpExchange exchange) throws IOException;
     }
 
-    private void welcome(HttpExchange exchange) throws IOException {
+    private void respondOk(HttpExchange exchange) throws IOException {
         exchange.sendResponseHeaders(200, -1);
     }
 
     /// @return its port
-    private int registry(boolean wantsCertificate, Responder response) throws IOException {
+    private int startRegistry(boolean wantsCertificate, Responder response) throws IOException {
         var context = TlsContexts.of(
                 Optional.of(TlsContexts.keys(made.resolve("server.cert"), made.resolve("server.key"))),
                 TlsContexts.trusting(Pem.certificates(made.resolve("ca.cert"))));
@@ -260,7 +260,7 @@ class CompanyRegistryTest {
     private int start(HttpServer server, Responder response) {
         server.createContext("/", exchange -> {
             try (exchange) {
-                response.to(exchange);
+                response.respond(exchange);
             }
         });
         server.start();
@@ -269,13 +269,13 @@ class CompanyRegistryTest {
     }
 
     /// Starts a proxy for Ann, for which every name means this host.
-    private int proxy() throws IOException {
+    private int startProxy() throws IOException {
         var listener = new ServerSocket(0, 0, LOOPBACK);
         opened.add(listener);
-        background(() -> {
+        runInBackground(() -> {
             while (true) {
                 Socket client = listener.accept();
-                background(() -> relay(client));
+                runInBackground(() -> relay(client));
             }
         });
         return listener.getLocalPort();
@@ -283,7 +283,7 @@ class CompanyRegistryTest {
 
     private void relay(Socket client) throws IOException {
         try (client) {
-            String head = head(client.getInputStream());
+            String head = readRequestHead(client.getInputStream());
             if (!head.contains("Proxy-Authorization: " + ANN)) {
                 client.getOutputStream()
                         .write("HTTP/1.1 407 Who\r\nProxy-Authenticate: Basic realm=\"p\"\r\nContent-Length: 0\r\n\r\n"
@@ -298,13 +298,13 @@ class CompanyRegistryTest {
                 (isTunnel ? client : server)
                         .getOutputStream()
                         .write((isTunnel ? "HTTP/1.1 200 OK\r\n\r\n" : head).getBytes(ISO_8859_1));
-                background(() -> client.getInputStream().transferTo(server.getOutputStream()));
+                runInBackground(() -> client.getInputStream().transferTo(server.getOutputStream()));
                 server.getInputStream().transferTo(client.getOutputStream());
             }
         }
     }
 
-    private static String head(InputStream in) throws IOException {
+    private static String readRequestHead(InputStream in) throws IOException {
         var head = new StringBuilder();
         for (int each = in.read(); each >= 0; each = in.read()) {
             if (head.append((char) each).indexOf("\r\n\r\n") >= 0) {
@@ -319,7 +319,7 @@ class CompanyRegistryTest {
     }
 
     /// The work ends when its socket closes.
-    private static void background(SocketTask work) {
+    private static void runInBackground(SocketTask work) {
         Thread.ofVirtual().start(new FutureTask<>(() -> {
             work.run();
             return true;

@@ -43,7 +43,7 @@ class ProxiesTest {
         "https://[2001:db8:0::2]:5000/, ''",
         "https://1.0.0.0/, proxy.example:3128",
     })
-    void aProxyIsAskedForWhatIsNeitherThisHostNorExempt(String url, String proxy) throws IOException {
+    void aProxyIsUsedExceptForLocalhostAndNoProxyEntries(String url, String proxy) throws IOException {
         assertThat(PROXIES.server(URI.create(url)).map(ProxyServer::toString).orElse(""))
                 .isEqualTo(proxy);
     }
@@ -56,8 +56,8 @@ class ProxiesTest {
             http://a%5Cnn:m+%ä@[fd00::1]:1  | http://xxxxx:xxxxx@[fd00::1]:1 | http://a%5Cnn:m%2B%25%C3%A4@[fd00::1]:1
             http://ann:marker@proxy:port    | http://xxxxx:xxxxx@proxy:port | http://xxxxx:xxxxx@proxy:port
             """)
-    void aPasswordIsHiddenFromPeopleAndEscapedForPrograms(String address, String shown, String passed) {
-        assertThat(Proxies.masked(address)).isEqualTo(shown);
+    void aPasswordIsMaskedForDisplayAndEscapedInEnvironmentVariables(String address, String shown, String passed) {
+        assertThat(Proxies.maskCredentials(address)).isEqualTo(shown);
         assertThat(new Proxies(Map.of("HTTPS_PROXY", address)).variables())
                 .containsEntry("https_proxy", passed)
                 .containsEntry("HTTPS_PROXY", passed);

@@ -25,7 +25,7 @@ class ReferenceTest {
                     Host/a                  | Host/a                       | Host/a                  | Host
                     a__b/c-d.e--f           | docker.io/a__b/c-d.e--f      | a__b/c-d.e--f           | registry-1.docker.io
                     """)
-    void namesAreCompletedAsDockerDoes(String text, String whole, String familiar, String host) throws Exception {
+    void namesAreNormalizedAsInDocker(String text, String whole, String familiar, String host) throws Exception {
         Reference reference = Reference.parse(text);
         assertThat(reference).hasToString(whole);
         assertThat(reference.familiar()).isEqualTo(familiar);
@@ -46,25 +46,25 @@ class ReferenceTest {
                     ''            | invalid reference format
                     e946dd833dd124fe3380cea472bbdc230821b7d560dc8f6c93089e3471043ef7 | invalid repository name (e946dd833dd124fe3380cea472bbdc230821b7d560dc8f6c93089e3471043ef7), cannot specify 64-byte hexadecimal strings
                     """)
-    void badNamesAreRefusedWithDockersWords(String text, String words) {
+    void invalidNamesAreRejectedWithDockersMessages(String text, String words) {
         assertThatThrownBy(() -> Reference.parse(text))
                 .isInstanceOf(InvalidReferenceException.class)
                 .hasMessage(words);
     }
 
     @Test
-    void aDigestIsAskedForBeforeATag() throws Exception {
+    void aDigestTakesPrecedenceOverATag() throws Exception {
         Reference both = Reference.parse("nginx:1@" + DIGEST);
         assertThat(both.selector()).isEqualTo(DIGEST);
         assertThat(both.tag()).contains("1");
         assertThat(both.familiar()).isEqualTo("nginx:1@" + DIGEST);
-        assertThat(Reference.parse("nginx").taggedByDefault().familiar()).isEqualTo("nginx:latest");
-        assertThat(Reference.parse("nginx").pinnedTo(Digest.parse(DIGEST)).taggedByDefault())
+        assertThat(Reference.parse("nginx").withDefaultTag().familiar()).isEqualTo("nginx:latest");
+        assertThat(Reference.parse("nginx").pinnedTo(Digest.parse(DIGEST)).withDefaultTag())
                 .hasToString("docker.io/library/nginx@" + DIGEST);
     }
 
     @Test
-    void aDigestOfAnUnknownAlgorithmOrALengthNotItsOwnIsRefused() {
+    void aDigestWithAnUnknownAlgorithmOrAWrongLengthIsRejected() {
         assertThatThrownBy(() -> Reference.parse("a@md5:d41d8cd98f00b204e9800998ecf8427e"))
                 .hasMessage("unsupported digest algorithm");
         assertThatThrownBy(() -> Reference.parse("a@sha256:d41d8cd98f00b204e9800998ecf8427e"))

@@ -17,7 +17,7 @@ class MirrorFetcherTest {
     /// Clients that wait get the existing image, and a new request starts a new download.
     @Test
     @Timeout(60)
-    void anImageThatComesForEverIsGivenUp() throws Exception {
+    void anUpstreamDownloadThatNeverEndsIsCancelled() throws Exception {
         CountDownLatch givenUp = new CountDownLatch(2);
         Upstream endless = (_, _, _, _) -> {
             try {

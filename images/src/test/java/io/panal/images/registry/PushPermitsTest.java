@@ -28,8 +28,8 @@ class PushPermitsTest {
     private String host = "127.0.0.1:5000";
 
     @BeforeEach
-    void serve(@TempDir Path directory) throws IOException {
-        server = RegistryServer.restricted(
+    void startServer(@TempDir Path directory) throws IOException {
+        server = RegistryServer.startRestricted(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 directory,
                 new ContentFiles(directory.resolve("blobs")),
@@ -37,11 +37,11 @@ class PushPermitsTest {
     }
 
     @AfterEach
-    void end() throws IOException {
+    void stopServer() throws IOException {
         server.close();
     }
 
-    private String ask(String request, String secret, String body) throws IOException {
+    private String sendRequest(String request, String secret, String body) throws IOException {
         try (var socket =
                 new Socket(server.address().getAddress(), server.address().getPort())) {
             socket.getOutputStream()
@@ -59,22 +59,22 @@ class PushPermitsTest {
         String secret = server.permit(new OwnRegistry.Push("app", "1", List.of(digest)));
 
         assertThat(List.of(
-                        ask("PUT /v2/app/manifests/1", "guessed", DESIRED),
-                        ask("POST /v2/app/blobs/uploads/", "guessed", ""),
-                        ask("PUT /v2/app/manifests/1", secret, OTHER),
-                        ask("PUT /v2/app/manifests/2", secret, DESIRED),
-                        ask("PUT /v2/other/manifests/1", secret, DESIRED),
-                        ask("DELETE /v2/app/manifests/1", secret, "")))
+                        sendRequest("PUT /v2/app/manifests/1", "guessed", DESIRED),
+                        sendRequest("POST /v2/app/blobs/uploads/", "guessed", ""),
+                        sendRequest("PUT /v2/app/manifests/1", secret, OTHER),
+                        sendRequest("PUT /v2/app/manifests/2", secret, DESIRED),
+                        sendRequest("PUT /v2/other/manifests/1", secret, DESIRED),
+                        sendRequest("DELETE /v2/app/manifests/1", secret, "")))
                 .allMatch(response -> response.startsWith("HTTP/1.1 403"));
-        assertThat(ask("PUT /v2/app/manifests/1", secret, DESIRED)).startsWith("HTTP/1.1 201");
-        assertThat(ask("PUT /v2/app/manifests/1", secret, DESIRED)).startsWith("HTTP/1.1 403");
-        assertThat(ask("GET /v2/app/manifests/1", "", "")).endsWith(DESIRED);
+        assertThat(sendRequest("PUT /v2/app/manifests/1", secret, DESIRED)).startsWith("HTTP/1.1 201");
+        assertThat(sendRequest("PUT /v2/app/manifests/1", secret, DESIRED)).startsWith("HTTP/1.1 403");
+        assertThat(sendRequest("GET /v2/app/manifests/1", "", "")).endsWith(DESIRED);
     }
 
     @Test
-    void aPageWhoseNameLeadsHereReadsNothing() throws IOException {
-        assertThat(ask("GET /v2/_catalog", "", "")).startsWith("HTTP/1.1 200");
+    void aDnsRebindingRequestIsForbidden() throws IOException {
+        assertThat(sendRequest("GET /v2/_catalog", "", "")).startsWith("HTTP/1.1 200");
         host = "127.0.0.1.example.org:5000";
-        assertThat(ask("GET /v2/_catalog", "", "")).startsWith("HTTP/1.1 403");
+        assertThat(sendRequest("GET /v2/_catalog", "", "")).startsWith("HTTP/1.1 403");
     }
 }

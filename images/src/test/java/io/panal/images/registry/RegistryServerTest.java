@@ -57,27 +57,27 @@ class RegistryServerTest {
     private String base;
 
     @BeforeEach
-    void serve() throws Exception {
+    void startServer() throws Exception {
         server = RegistryServer.start(ANYWHERE, directory.resolve("storage"));
         base = "http://127.0.0.1:" + server.address().getPort();
     }
 
     @AfterEach
-    void end() {
+    void stopServer() {
         client.close();
         http.close();
         server.close();
     }
 
     @Test
-    void skopeoTakesAnImageOutAndBringsItBackUnchanged() throws Exception {
+    void skopeoPullsAndPushesAnImageUnchanged() throws Exception {
         MemoryContent here = new MemoryContent();
-        Manifest.Image image = SampleImage.in(here, 11, MediaType.OCI_LAYER_ZSTD, 1_000_000, 20);
+        Manifest.Image image = SampleImage.create(here, 11, MediaType.OCI_LAYER_ZSTD, 1_000_000, 20);
         push(here, image, "a/web:1");
         String out = "oci:" + directory.resolve("out") + ":web";
-        skopeo("copy", "--src-tls-verify=false", docker("a/web:1"), out);
-        skopeo("copy", "--dest-tls-verify=false", out, docker("b/web:2"));
-        skopeo("copy", "--src-tls-verify=false", "--dest-tls-verify=false", docker("a/web:1"), docker("c/web:3"));
+        skopeo("copy", "--src-tls-verify=false", skopeoReference("a/web:1"), out);
+        skopeo("copy", "--dest-tls-verify=false", out, skopeoReference("b/web:2"));
+        skopeo("copy", "--src-tls-verify=false", "--dest-tls-verify=false", skopeoReference("a/web:1"), skopeoReference("c/web:3"));
         MemoryContent there = new MemoryContent();
         for (String name : List.of("b/web:2", "c/web:3")) {
             Puller.Order order = new Puller.Order(reference(name), RegistryCredentials.anonymous());
@@ -85,10 +85,10 @@ class RegistryServerTest {
                     .isEqualTo(image.descriptor().digest());
         }
         assertThat(there.blobs.keySet()).isEqualTo(here.blobs.keySet());
-        assertThat(skopeo("list-tags", "--tls-verify=false", docker("b/web"))).contains("\"2\"");
+        assertThat(skopeo("list-tags", "--tls-verify=false", skopeoReference("b/web"))).contains("\"2\"");
     }
 
-    private String docker(String name) {
+    private String skopeoReference(String name) {
         return "docker://127.0.0.1:" + server.address().getPort() + "/" + name;
     }
 
@@ -100,12 +100,12 @@ class RegistryServerTest {
     }
 
     @Test
-    void anUploadThatAKilledServerHalfHadIsTakenUpAgain() throws Exception {
+    void aPartialUploadIsResumedAfterAServerCrash() throws Exception {
         byte[] blob = random(3_000_000);
         Digest digest = Digest.of(blob);
         Path storage = directory.resolve("killed");
-        Process first = fork(storage);
-        String location = begin(first, "web");
+        Process first = startServerProcess(storage);
+        String location = beginUpload(first, "web");
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port(first))) {
             socket.getOutputStream()
                     .write("PATCH %s HTTP/1.1\r\nHost: x\r\nContent-Length: %d\r\n\r\n"
@@ -121,7 +121,7 @@ class RegistryServerTest {
             }
             first.destroyForcibly().waitFor();
         }
-        Process second = fork(storage);
+        Process second = startServerProcess(storage);
         String root = "http://127.0.0.1:" + port(second);
         assertThat(send("GET", root + "/v2/web/blobs/" + digest).statusCode()).isEqualTo(404);
         HttpResponse<byte[]> status = send("GET", root + location);
@@ -139,7 +139,7 @@ class RegistryServerTest {
     }
 
     @Test
-    void aFullDiskIsNamedAndGetsItsSpaceBack() throws Exception {
+    void aFullDiskIsReportedAndTheUploadIsDeleted() throws Exception {
         String location = send("POST", base + "/v2/web/blobs/uploads/")
                 .headers()
                 .firstValue("Location")
@@ -155,7 +155,7 @@ class RegistryServerTest {
     }
 
     @Test
-    void anUploadThatTheStoreHasTakenCannotBeContinued() throws Exception {
+    void aCommittedUploadCannotBeContinued() throws Exception {
         String location = send("POST", base + "/v2/web/blobs/uploads/")
                 .headers()
                 .firstValue("Location")
@@ -169,7 +169,7 @@ class RegistryServerTest {
         assertThat(stored).isEmptyFile();
     }
 
-    private String begin(Process process, String name) throws Exception {
+    private String beginUpload(Process process, String name) throws Exception {
         String url = "http://127.0.0.1:" + port(process) + "/v2/" + name + "/blobs/uploads/";
         return send("POST", url).headers().firstValue("Location").orElseThrow();
     }
@@ -180,7 +180,7 @@ class RegistryServerTest {
         return Objects.requireNonNull(ports.get(process));
     }
 
-    private Process fork(Path storage) throws Exception {
+    private Process startServerProcess(Path storage) throws Exception {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         String classes = System.getProperty("java.class.path");
         Process process = new ProcessBuilder(java, "-cp", classes, ServerProgram.class.getName(), storage.toString())
@@ -193,7 +193,7 @@ class RegistryServerTest {
     }
 
     @Test
-    void whatIsNotWhatItsDigestSaysIsRefusedAndLeavesNothing() throws Exception {
+    void aBlobWithAWrongDigestIsRejectedAndNotStored() throws Exception {
         byte[] blob = random(1000);
         Digest other = Digest.of("other");
         String location = send("POST", base + "/v2/web/blobs/uploads/")
@@ -210,7 +210,7 @@ class RegistryServerTest {
     }
 
     @Test
-    void aBlobComesWholeInOneRequestAndGoesInParts() throws Exception {
+    void aBlobCanBeUploadedInOneRequestAndDownloadedInRanges() throws Exception {
         byte[] blob = random(100_000);
         String digest = Digest.of(blob).toString();
         assertThat(send("POST", base + "/v2/a/b/blobs/uploads/?digest=" + digest, blob, Map.of())
@@ -234,9 +234,9 @@ class RegistryServerTest {
     }
 
     @Test
-    void aManifestWhosePartsAreNotHereIsRefused() throws Exception {
+    void aManifestWithMissingBlobsIsRejected() throws Exception {
         MemoryContent here = new MemoryContent();
-        Manifest.Image image = SampleImage.in(here, 12, MediaType.OCI_LAYER_GZIP, 100);
+        Manifest.Image image = SampleImage.create(here, 12, MediaType.OCI_LAYER_GZIP, 100);
         HttpResponse<byte[]> response = send(
                 "PUT",
                 base + "/v2/web/manifests/1",
@@ -250,12 +250,12 @@ class RegistryServerTest {
     }
 
     @Test
-    void attachmentsAreListedWithWhatTheyBelongTo() throws Exception {
+    void referrersAreListedForTheirSubject() throws Exception {
         MemoryContent here = new MemoryContent();
-        Manifest.Image image = SampleImage.in(here, 13, MediaType.OCI_LAYER_GZIP, 100);
+        Manifest.Image image = SampleImage.create(here, 13, MediaType.OCI_LAYER_GZIP, 100);
         push(here, image, "web:1");
         Map<String, Object> config = SampleImage.json(image.config());
-        Manifest signature = SampleImage.manifest(
+        Manifest signature = SampleImage.putManifest(
                 here,
                 Map.of(
                         "schemaVersion",
@@ -282,9 +282,9 @@ class RegistryServerTest {
     }
 
     @Test
-    void aManifestGoesWithItsTagsAndATagGoesAlone() throws Exception {
+    void deletingAManifestDeletesItsTagsButDeletingATagKeepsTheManifest() throws Exception {
         MemoryContent here = new MemoryContent();
-        Manifest.Image image = SampleImage.in(here, 14, MediaType.OCI_LAYER_GZIP, 100);
+        Manifest.Image image = SampleImage.create(here, 14, MediaType.OCI_LAYER_GZIP, 100);
         push(here, image, "web:1");
         push(here, image, "web:2");
         push(here, image, "web:3");
@@ -301,20 +301,20 @@ class RegistryServerTest {
 
     /// Docker's daemon sends requests in this way: a read then returns a chunk's header without any content.
     @Test
-    void aChunksHeadMayComeAlone() throws Exception {
+    void aChunkHeaderMayArriveWithoutItsData() throws Exception {
         byte[] blob = random(200_000);
         String location = send("POST", base + "/v2/web/blobs/uploads/")
                 .headers()
                 .firstValue("Location")
                 .orElseThrow();
-        try (Socket socket = connected()) {
+        try (Socket socket = connect()) {
             OutputStream out = socket.getOutputStream();
             out.write(ascii("PATCH " + location + " HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n"));
             for (int from = 0; from < blob.length; from += 50_000) {
                 out.write(ascii("c350\r\n"));
-                untilTaken(location, from);
+                awaitUploadSize(location, from);
                 out.write(blob, from, 50_000);
-                untilTaken(location, from + 50_000);
+                awaitUploadSize(location, from + 50_000);
                 out.write(ascii("\r\n"));
             }
             out.write(ascii("0\r\n\r\n"));
@@ -324,7 +324,7 @@ class RegistryServerTest {
         assertThat(send("PUT", url).statusCode()).isEqualTo(201);
     }
 
-    private void untilTaken(String location, long bytes) throws Exception {
+    private void awaitUploadSize(String location, long bytes) throws Exception {
         Path file = directory.resolve("storage/uploads").resolve(location.substring(location.lastIndexOf('/') + 1));
         Instant deadline = Instant.now().plusSeconds(10);
         while (Files.size(file) < bytes) {
@@ -334,13 +334,13 @@ class RegistryServerTest {
     }
 
     @Test
-    void requestsThatComeTogetherAreAnsweredInTheirOrder() throws Exception {
-        try (Socket socket = connected()) {
+    void pipelinedRequestsGetResponsesInOrder() throws Exception {
+        try (Socket socket = connect()) {
             socket.getOutputStream()
                     .write(ascii("GET /v2/ HTTP/1.1\r\nHost: x\r\n\r\nGET /v1 HTTP/1.1\r\nHost: x\r\n\r\n"
                             + "POST /v2/web/blobs/uploads/ HTTP/1.1\r\nHost: x\r\nContent-Length: 3\r\n\r\nabc"
                             + "GET /v2/_catalog HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n"));
-            assertThat(statuses(socket)).containsExactly("200", "404", "202", "200");
+            assertThat(readStatusCodes(socket)).containsExactly("200", "404", "202", "200");
         }
     }
 
@@ -352,31 +352,31 @@ class RegistryServerTest {
             Transfer-Encoding: chunked,chunked| HTTP/1.1 | 400
             Transfer-Encoding: chunked        | HTTP/1.0 | 400
             """)
-    void whatDoesNotSayWhereItEndsIsRefusedAndNothingIsReadAfterIt(String field, String version, String status)
+    void aRequestWithAmbiguousFramingIsRejectedAndEndsTheConnection(String field, String version, String status)
             throws Exception {
         for (String length : List.of("", "Content-Length: 3\r\n")) {
-            try (Socket socket = connected()) {
+            try (Socket socket = connect()) {
                 socket.getOutputStream()
                         .write(ascii(
                                 "PUT /v2/ %s\r\nHost: x\r\n%s%s\r\n\r\n0\r\n\r\nGET /v2/ HTTP/1.1\r\nHost: x\r\n\r\n"
                                         .formatted(version, length, field)));
-                assertThat(statuses(socket)).containsExactly(status);
+                assertThat(readStatusCodes(socket)).containsExactly(status);
             }
         }
     }
 
     @Test
     void aBodyWithTwoLengthsIsRefused() throws Exception {
-        try (Socket socket = connected()) {
+        try (Socket socket = connect()) {
             socket.getOutputStream()
                     .write(ascii(
                             "PUT /v2/ HTTP/1.1\r\nHost: x\r\nContent-Length: 5\r\nTransfer-Encoding: chunked\r\n\r\n"
                                     + "0\r\n\r\nGET /v2/ HTTP/1.1\r\nHost: x\r\n\r\n"));
-            assertThat(statuses(socket)).containsExactly("400");
+            assertThat(readStatusCodes(socket)).containsExactly("400");
         }
     }
 
-    private static List<String> statuses(Socket socket) throws Exception {
+    private static List<String> readStatusCodes(Socket socket) throws Exception {
         String said = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
         return Pattern.compile("HTTP/1.1 (\\d+)")
                 .matcher(said)
@@ -385,7 +385,7 @@ class RegistryServerTest {
                 .toList();
     }
 
-    private Socket connected() throws Exception {
+    private Socket connect() throws Exception {
         Socket socket =
                 new Socket(InetAddress.getLoopbackAddress(), server.address().getPort());
         socket.setSoTimeout(10_000);
@@ -402,7 +402,7 @@ class RegistryServerTest {
     }
 
     @Test
-    void nonsenseIsAnsweredAndTheServerStays() throws Exception {
+    void invalidRequestsGetErrorResponsesAndTheServerKeepsRunning() throws Exception {
         assertThat(send("GET", base + "/v2/..%2f..%2fetc/tags/list").statusCode())
                 .isEqualTo(400);
         assertThat(send("GET", base + "/v2/_blobs/tags/list").statusCode()).isEqualTo(400);

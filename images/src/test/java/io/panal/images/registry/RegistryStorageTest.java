@@ -25,7 +25,7 @@ class RegistryStorageTest {
     /// Either is correct, depending on who comes first: the blob without the late bytes, or an error for the wrong
     /// digest.
     @Test
-    void aBlobHasTheBytesOfItsDigestWhoeverAddsWhileItIsFinished() throws Exception {
+    void aBlobMatchesItsDigestDespiteAnAppendDuringTheCommit() throws Exception {
         RegistryStorage storage = RegistryStorage.open(directory, new ContentFiles(directory.resolve("blobs")));
         for (int round = 0; round < ROUNDS; round++) {
             byte[] content = new byte[100_000 + round];

@@ -45,13 +45,13 @@ class FaultTest {
     private Manifest.Image image;
 
     @BeforeEach
-    void serve() throws Exception {
+    void startServer() throws Exception {
         server = RegistryServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), directory);
-        image = SampleImage.in(here, 21, MediaType.OCI_LAYER_GZIP, 3_000_000, 40_000);
+        image = SampleImage.create(here, 21, MediaType.OCI_LAYER_GZIP, 3_000_000, 40_000);
     }
 
     @AfterEach
-    void end() {
+    void stopServer() {
         client.close();
         server.close();
     }
@@ -60,7 +60,7 @@ class FaultTest {
         return Reference.parse(host + "/web:1");
     }
 
-    private Reference direct() throws Exception {
+    private Reference directReference() throws Exception {
         return reference("127.0.0.1:" + server.address().getPort());
     }
 
@@ -74,30 +74,30 @@ class FaultTest {
     }
 
     @Test
-    void aPullGoesOnWhereTheNetworkCutIt() throws Exception {
-        push(direct());
+    void aPullResumesAfterAConnectionLoss() throws Exception {
+        push(directReference());
         try (FlakyTcpProxy relay = new FlakyTcpProxy(server.address(), 3, 700_000)) {
             MemoryContent there = new MemoryContent();
             pull(reference(relay.host()), there);
-            assertThat(relay.left()).isZero();
+            assertThat(relay.remainingCuts()).isZero();
             assertThat(there.blobs.keySet()).isEqualTo(here.blobs.keySet());
         }
     }
 
     @Test
-    void aPushGoesOnWhereTheNetworkCutIt() throws Exception {
+    void aPushResumesAfterAConnectionLoss() throws Exception {
         try (FlakyTcpProxy relay = new FlakyTcpProxy(server.address(), 3, 700_000)) {
             push(reference(relay.host()));
-            assertThat(relay.left()).isZero();
+            assertThat(relay.remainingCuts()).isZero();
         }
         MemoryContent there = new MemoryContent();
-        pull(direct(), there);
+        pull(directReference(), there);
         assertThat(there.blobs.keySet()).isEqualTo(here.blobs.keySet());
     }
 
     @Test
-    void bytesThatAreNotWhatTheirDigestSaysAreNotKept() throws Exception {
-        push(direct());
+    void aBlobWithAWrongDigestIsDiscarded() throws Exception {
+        push(directReference());
         Descriptor layer = image.layers().getFirst();
         String hex = layer.digest().hex();
         Path file =
@@ -106,7 +106,7 @@ class FaultTest {
         bytes[2_000_000] ^= 1;
         Files.write(file, bytes);
         MemoryContent there = new MemoryContent();
-        assertThatThrownBy(() -> pull(direct(), there))
+        assertThatThrownBy(() -> pull(directReference(), there))
                 .hasMessage("filesystem layer verification failed for digest " + layer.digest());
         assertThat(there.has(layer.digest())).isFalse();
         assertThat(there.open(layer).offset()).isZero();
@@ -114,15 +114,15 @@ class FaultTest {
     }
 
     @RepeatedTest(10)
-    void whatManyPullsWantIsFetchedOnce() throws Exception {
-        push(direct());
+    void concurrentPullsFetchEachBlobOnce() throws Exception {
+        push(directReference());
         MemoryContent there = new MemoryContent();
         Puller puller = new Puller(client, there);
         List<Future<PulledImage>> pulls = new ArrayList<>();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int number = 0; number < 10; number++) {
                 pulls.add(threads.submit(
-                        () -> puller.pull(new Puller.Order(direct(), RegistryCredentials.anonymous()), _ -> {})));
+                        () -> puller.pull(new Puller.Order(directReference(), RegistryCredentials.anonymous()), _ -> {})));
             }
         }
         for (Future<PulledImage> pull : pulls) {

@@ -37,21 +37,21 @@ class TransferTest {
     private String host;
 
     @BeforeEach
-    void serve() throws Exception {
+    void startServer() throws Exception {
         server = RegistryServer.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), directory);
         host = "127.0.0.1:" + server.address().getPort();
     }
 
     @AfterEach
-    void end() {
+    void stopServer() {
         client.close();
         server.close();
     }
 
     @Test
-    void whatIsPushedIsPulledByteForByteWithDockersProgress() throws Exception {
+    void aPushedImageIsPulledUnchangedWithDockersProgressLines() throws Exception {
         MemoryContent here = new MemoryContent();
-        Manifest.Image image = SampleImage.in(here, 1, MediaType.OCI_LAYER_ZSTD, 3_000_000, 10, 70_000, 1);
+        Manifest.Image image = SampleImage.create(here, 1, MediaType.OCI_LAYER_ZSTD, 3_000_000, 10, 70_000, 1);
         Reference name = Reference.parse(host + "/a/web:1");
         List<String> pushed = push(here, name, image.descriptor());
         String layer = image.layers().get(1).digest().brief();
@@ -83,9 +83,9 @@ class TransferTest {
     }
 
     @Test
-    void aPullGoesOnWhereAnEarlierOneEnded() throws Exception {
+    void aPullResumesAPartialDownload() throws Exception {
         MemoryContent here = new MemoryContent();
-        Manifest.Image image = SampleImage.in(here, 2, MediaType.OCI_LAYER_GZIP, 500_000);
+        Manifest.Image image = SampleImage.create(here, 2, MediaType.OCI_LAYER_GZIP, 500_000);
         Reference name = Reference.parse(host + "/web");
         push(here, name, image.descriptor());
         MemoryContent there = new MemoryContent();
@@ -98,11 +98,11 @@ class TransferTest {
     }
 
     @Test
-    void ofAnIndexTheImageOfThePlatformIsTaken() throws Exception {
+    void aPullSelectsThePlatformsImageFromAnIndex() throws Exception {
         MemoryContent here = new MemoryContent();
-        Manifest.Image intel = SampleImage.in(here, 3, MediaType.OCI_LAYER_GZIP, 100);
-        Manifest.Image arm = SampleImage.in(here, 4, MediaType.OCI_LAYER_GZIP, 100);
-        Manifest index = SampleImage.manifest(
+        Manifest.Image intel = SampleImage.create(here, 3, MediaType.OCI_LAYER_GZIP, 100);
+        Manifest.Image arm = SampleImage.create(here, 4, MediaType.OCI_LAYER_GZIP, 100);
+        Manifest index = SampleImage.putManifest(
                 here,
                 Map.of(
                         "schemaVersion",
@@ -110,12 +110,12 @@ class TransferTest {
                         "mediaType",
                         MediaType.DOCKER_LIST,
                         "manifests",
-                        List.of(entry(arm, "arm64"), entry(intel, "amd64"))));
+                        List.of(indexEntry(arm, "arm64"), indexEntry(intel, "amd64"))));
         Reference name = Reference.parse(host + "/multi:1");
         push(here, name, index.descriptor());
         MemoryContent there = new MemoryContent();
         Puller puller = new Puller(client, there);
-        boolean isArm = Platform.here().architecture().equals("arm64");
+        boolean isArm = Platform.ofHost().architecture().equals("arm64");
         Platform foreign = new Platform("linux", isArm ? "amd64" : "arm64", "");
         Puller.Order other = new Puller.Order(name, RegistryCredentials.anonymous(), foreign);
         PulledImage elsewhere = puller.pull(other, _ -> {});
@@ -136,7 +136,7 @@ class TransferTest {
                 .hasMessage("no matching manifest for linux/s390x in the manifest list entries");
     }
 
-    private static Map<String, Object> entry(Manifest.Image image, String architecture) {
+    private static Map<String, Object> indexEntry(Manifest.Image image, String architecture) {
         return Map.of(
                 "mediaType", image.descriptor().mediaType(),
                 "digest", image.descriptor().digest().toString(),
@@ -145,7 +145,7 @@ class TransferTest {
     }
 
     @Test
-    void whatIsNotThereIsToldInDockersWords() throws Exception {
+    void aMissingImageFailsWithDockersMessage() throws Exception {
         Puller puller = new Puller(client, new MemoryContent());
         Puller.Order order = new Puller.Order(Reference.parse(host + "/web:none"), RegistryCredentials.anonymous());
         assertThatThrownBy(() -> puller.pull(order, _ -> {}))
@@ -157,7 +157,7 @@ class TransferTest {
     }
 
     @Test
-    void aRegistryThatIsNotThereIsToldAtOnceInDockersWords() throws Exception {
+    void anUnreachableRegistryFailsImmediatelyWithDockersMessage() throws Exception {
         server.close();
         Puller puller = new Puller(client, new MemoryContent());
         Puller.Order order = new Puller.Order(Reference.parse(host + "/web:1"), RegistryCredentials.anonymous());
@@ -169,7 +169,7 @@ class TransferTest {
     }
 
     @Test
-    void aNameWithoutAnAddressIsToldWithTheServerThatWasAsked() throws Exception {
+    void aFailedLookupIsReportedWithTheDnsServer() throws Exception {
         Puller puller = new Puller(client, new MemoryContent());
         Puller.Order order =
                 new Puller.Order(Reference.parse("no.such.host.invalid/web:1"), RegistryCredentials.anonymous());
@@ -182,7 +182,7 @@ class TransferTest {
     @Test
     void tagsAndRepositoriesAreListedThroughAllPages() throws Exception {
         MemoryContent here = new MemoryContent();
-        Manifest.Image image = SampleImage.in(here, 5, MediaType.OCI_LAYER_GZIP, 10);
+        Manifest.Image image = SampleImage.create(here, 5, MediaType.OCI_LAYER_GZIP, 10);
         for (int number = 0; number < 5; number++) {
             push(here, Reference.parse(host + "/r" + number + "/x:t" + number), image.descriptor());
         }

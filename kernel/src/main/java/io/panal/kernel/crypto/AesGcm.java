@@ -49,7 +49,7 @@ final class AesGcm extends CipherSpi {
             throw new InvalidAlgorithmParameterException("AES-GCM needs a nonce of 12 bytes and a tag of 16 bytes");
         }
         byte[] bytes = secret.getEncoded();
-        if (bytes == null || !GcmContext.isKey(bytes.length)) {
+        if (bytes == null || !GcmContext.isValidKeyLength(bytes.length)) {
             throw new InvalidKeyException("not an AES key of 16, 24 or 32 bytes");
         }
         boolean isSameKey = Arrays.equals(key, bytes);

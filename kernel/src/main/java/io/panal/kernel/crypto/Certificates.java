@@ -41,8 +41,8 @@ public final class Certificates {
 
     private Certificates() {}
 
-    public static TlsContexts.CertifiedKey authority(String name) throws IOException {
-        return made(
+    public static TlsContexts.CertifiedKey createCa(String name) throws IOException {
+        return issue(
                 name,
                 Optional.empty(),
                 NEVER,
@@ -54,7 +54,7 @@ public final class Certificates {
     /// Signed by itself.
     public static TlsContexts.CertifiedKey client(String name, Instant end) throws IOException {
         var usage = new ExtendedKeyUsage(KeyPurposeId.id_kp_clientAuth);
-        return made(name, Optional.empty(), end, List.of(Extension.create(Extension.extendedKeyUsage, false, usage)));
+        return issue(name, Optional.empty(), end, List.of(Extension.create(Extension.extendedKeyUsage, false, usage)));
     }
 
     /// @param hosts names and IP addresses
@@ -64,7 +64,7 @@ public final class Certificates {
                 .map(host ->
                         new GeneralName(IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName, host))
                 .toArray(GeneralName[]::new));
-        return made(
+        return issue(
                 "server",
                 Optional.of(authority),
                 end,
@@ -85,7 +85,7 @@ public final class Certificates {
         }
     }
 
-    private static TlsContexts.CertifiedKey made(
+    private static TlsContexts.CertifiedKey issue(
             String name, Optional<TlsContexts.CertifiedKey> issuer, Instant end, List<Extension> extensions)
             throws IOException {
         try {

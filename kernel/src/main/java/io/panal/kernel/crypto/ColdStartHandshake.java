@@ -24,10 +24,10 @@ public final class ColdStartHandshake {
 
     /// Computes the curve's table in another thread. Call this before reading the certificates and connecting.
     public static void prepare() {
-        Thread.ofPlatform().daemon().name("curve").start(ColdStartHandshake::useCurve);
+        Thread.ofPlatform().daemon().name("curve").start(ColdStartHandshake::warmUpCurve);
     }
 
-    private static void useCurve() {
+    private static void warmUpCurve() {
         try {
             var generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec(CURVE));
@@ -38,7 +38,7 @@ public final class ColdStartHandshake {
     }
 
     /// Encrypts a connection to any server that the context trusts, without checking its name.
-    public static SSLSocket withAnyone(SSLContext context, Socket plain, String host) throws IOException {
+    public static SSLSocket connectWithoutHostCheck(SSLContext context, Socket plain, String host) throws IOException {
         var socket = (SSLSocket) context.getSocketFactory().createSocket(plain, host, plain.getPort(), true);
         SSLParameters parameters = socket.getSSLParameters();
         parameters.setNamedGroups(CURVES);
@@ -51,13 +51,13 @@ public final class ColdStartHandshake {
     ///
     /// @param host a name or an address
     /// @throws SSLPeerUnverifiedException if the certificate is for other names, with the docker client's message
-    public static SSLSocket with(SSLContext context, Socket plain, String host) throws IOException {
-        SSLSocket socket = withAnyone(context, plain, host);
+    public static SSLSocket connect(SSLContext context, Socket plain, String host) throws IOException {
+        SSLSocket socket = connectWithoutHostCheck(context, plain, host);
         var shown = (X509Certificate) socket.getSession().getPeerCertificates()[0];
         HostNames names = HostNames.of(shown);
-        if (!names.include(host)) {
+        if (!names.matches(host)) {
             socket.close();
-            throw new SSLPeerUnverifiedException("tls: failed to verify certificate: x509: " + names.refusal(host));
+            throw new SSLPeerUnverifiedException("tls: failed to verify certificate: x509: " + names.mismatchMessage(host));
         }
         return socket;
     }

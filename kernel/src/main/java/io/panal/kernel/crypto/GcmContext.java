@@ -41,7 +41,7 @@ final class GcmContext {
         try {
             context = ((MemorySegment) NEW.invokeExact()).reinterpret(Arena.ofAuto(), GcmContext::free);
         } catch (Throwable impossible) {
-            throw LibCrypto.broken(impossible);
+            throw LibCrypto.callFailure(impossible);
         }
     }
 
@@ -49,7 +49,7 @@ final class GcmContext {
         try {
             FREE.invokeExact(context);
         } catch (Throwable impossible) {
-            throw LibCrypto.broken(impossible);
+            throw LibCrypto.callFailure(impossible);
         }
     }
 
@@ -58,11 +58,11 @@ final class GcmContext {
             return (MemorySegment)
                     LibCrypto.function(name, FunctionDescriptor.of(ADDRESS)).invokeExact();
         } catch (Throwable impossible) {
-            throw LibCrypto.broken(impossible);
+            throw LibCrypto.callFailure(impossible);
         }
     }
 
-    static boolean isKey(int bytes) {
+    static boolean isValidKeyLength(int bytes) {
         return bytes == 16 || bytes == 24 || bytes == 32;
     }
 
@@ -85,7 +85,7 @@ final class GcmContext {
             LibCrypto.check("EVP_CipherInit_ex", (int) INIT.invokeExact(
                     context, algorithm, MemorySegment.NULL, key, MemorySegment.ofArray(nonce), direction));
         } catch (Throwable impossible) {
-            throw LibCrypto.broken(impossible);
+            throw LibCrypto.callFailure(impossible);
         }
     }
 
@@ -103,7 +103,7 @@ final class GcmContext {
                         UPDATE.invokeExact(context, into, written, input.asSlice(done, length), length));
             }
         } catch (Throwable impossible) {
-            throw LibCrypto.broken(impossible);
+            throw LibCrypto.callFailure(impossible);
         }
     }
 
@@ -116,7 +116,7 @@ final class GcmContext {
             LibCrypto.check("EVP_CTRL_GCM_GET_TAG", (int)
                     CONTROL.invokeExact(context, GET_TAG, TAG_BYTES, output.asSlice(length)));
         } catch (Throwable impossible) {
-            throw LibCrypto.broken(impossible);
+            throw LibCrypto.callFailure(impossible);
         }
     }
 
@@ -135,7 +135,7 @@ final class GcmContext {
             }
             return isRight;
         } catch (Throwable impossible) {
-            throw LibCrypto.broken(impossible);
+            throw LibCrypto.callFailure(impossible);
         }
     }
 

@@ -44,17 +44,17 @@ record HostNames(List<String> names, List<InetAddress> addresses) {
     }
 
     /// @param host a name or an address; case and a final dot do not matter
-    boolean include(String host) {
+    boolean matches(String host) {
         if (isLiteral(host)) {
             return addresses.contains(InetAddress.ofLiteral(host));
         }
         String desired = host.toLowerCase(Locale.ROOT);
         String name = desired.endsWith(".") ? desired.substring(0, desired.length() - 1) : desired;
-        return names.stream().anyMatch(pattern -> fits(pattern, name));
+        return names.stream().anyMatch(pattern -> matchesPattern(pattern, name));
     }
 
     /// The docker client's message for a host that is not included.
-    String refusal(String host) {
+    String mismatchMessage(String host) {
         boolean literal = isLiteral(host);
         List<String> valid =
                 literal ? addresses.stream().map(InetAddress::getHostAddress).toList() : names;
@@ -71,7 +71,7 @@ record HostNames(List<String> names, List<InetAddress> addresses) {
     }
 
     /// A star stands for exactly one label, the first.
-    private static boolean fits(String pattern, String name) {
+    private static boolean matchesPattern(String pattern, String name) {
         if (!pattern.startsWith("*.")) {
             return !pattern.isEmpty() && pattern.equals(name);
         }

@@ -47,7 +47,7 @@ final class LibCrypto {
         }
     }
 
-    static IllegalStateException broken(Throwable impossible) {
+    static IllegalStateException callFailure(Throwable impossible) {
         return impossible instanceof IllegalStateException known
                 ? known
                 : new IllegalStateException("could not call an OpenSSL function", impossible);
@@ -66,15 +66,15 @@ final class LibCrypto {
 
         private Hash() {}
 
-        static void begin(int[] state) {
+        static void init(int[] state) {
             try {
                 check("SHA256_Init", (int) INIT.invokeExact(MemorySegment.ofArray(state)));
             } catch (Throwable impossible) {
-                throw broken(impossible);
+                throw callFailure(impossible);
             }
         }
 
-        static void add(int[] state, MemorySegment bytes) {
+        static void update(int[] state, MemorySegment bytes) {
             MemorySegment into = MemorySegment.ofArray(state);
             try {
                 for (long done = 0; done < bytes.byteSize(); done += PIECE) {
@@ -82,16 +82,16 @@ final class LibCrypto {
                     check("SHA256_Update", (int) UPDATE.invokeExact(into, bytes.asSlice(done, length), length));
                 }
             } catch (Throwable impossible) {
-                throw broken(impossible);
+                throw callFailure(impossible);
             }
         }
 
-        static void end(int[] state, byte[] hash) {
+        static void finish(int[] state, byte[] hash) {
             try {
                 check("SHA256_Final", (int)
                         FINAL.invokeExact(MemorySegment.ofArray(hash), MemorySegment.ofArray(state)));
             } catch (Throwable impossible) {
-                throw broken(impossible);
+                throw callFailure(impossible);
             }
         }
     }

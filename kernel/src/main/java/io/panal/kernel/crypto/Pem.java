@@ -80,7 +80,7 @@ public final class Pem {
     /// @throws IOException if the text has no such key
     public static PrivateKey key(String text) throws IOException {
         List<byte[]> blocks = blocks(text, "PRIVATE KEY");
-        var specification = new PKCS8EncodedKeySpec(blocks.isEmpty() ? LegacyKeyFormats.pkcs8(text) : blocks.getFirst());
+        var specification = new PKCS8EncodedKeySpec(blocks.isEmpty() ? LegacyKeyFormats.toPkcs8(text) : blocks.getFirst());
         var unknown = new IOException("the private key is not an EC, RSA or EdDSA key");
         for (String algorithm : List.of("EC", "RSA", "EdDSA")) {
             try {
@@ -94,7 +94,7 @@ public final class Pem {
 
     /// A class of its own, so that only those who have such a key wait for Bouncy Castle to load.
     private static final class LegacyKeyFormats {
-        static byte[] pkcs8(String text) throws IOException {
+        static byte[] toPkcs8(String text) throws IOException {
             try (var parser = new PEMParser(new StringReader(text))) {
                 for (Object found = parser.readObject(); found != null; found = parser.readObject()) {
                     if (found instanceof PEMKeyPair pair) {

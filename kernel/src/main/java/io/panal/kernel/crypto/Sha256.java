@@ -21,7 +21,7 @@ final class Sha256 extends MessageDigestSpi implements Cloneable {
 
     @Override
     protected void engineReset() {
-        LibCrypto.Hash.begin(state);
+        LibCrypto.Hash.init(state);
     }
 
     @Override
@@ -31,19 +31,19 @@ final class Sha256 extends MessageDigestSpi implements Cloneable {
 
     @Override
     protected void engineUpdate(byte[] input, int offset, int length) {
-        LibCrypto.Hash.add(state, MemorySegment.ofArray(input).asSlice(offset, length));
+        LibCrypto.Hash.update(state, MemorySegment.ofArray(input).asSlice(offset, length));
     }
 
     @Override
     protected void engineUpdate(ByteBuffer input) {
-        LibCrypto.Hash.add(state, MemorySegment.ofBuffer(input));
+        LibCrypto.Hash.update(state, MemorySegment.ofBuffer(input));
         input.position(input.limit());
     }
 
     @Override
     protected byte[] engineDigest() {
         byte[] hash = new byte[HASH_BYTES];
-        LibCrypto.Hash.end(state, hash);
+        LibCrypto.Hash.finish(state, hash);
         engineReset();
         return hash;
     }

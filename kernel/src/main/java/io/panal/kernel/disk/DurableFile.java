@@ -91,7 +91,7 @@ public record DurableFile(Path path) {
     /// @throws IOException if the file is unreadable, incomplete or damaged
     public Optional<byte[]> load() throws IOException {
         Optional<byte[]> framed = read();
-        return framed.isEmpty() ? framed : Optional.of(unframed(framed.get()));
+        return framed.isEmpty() ? framed : Optional.of(verifyAndStripHeader(framed.get()));
     }
 
     /// Removes the file, if it exists.
@@ -116,7 +116,7 @@ public record DurableFile(Path path) {
         return Objects.requireNonNull(path.toAbsolutePath().getParent(), "the path has no directory");
     }
 
-    private byte[] unframed(byte[] framed) throws IOException {
+    private byte[] verifyAndStripHeader(byte[] framed) throws IOException {
         var buffer = ByteBuffer.wrap(framed);
         if (framed.length < HEADER_BYTES || buffer.getInt() != MAGIC) {
             throw new IOException(path + " does not begin like a file that Panal wrote");

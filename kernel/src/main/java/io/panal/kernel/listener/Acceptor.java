@@ -26,7 +26,7 @@ public final class Acceptor implements Closeable {
     private final ServerSocketChannel listening;
     private final Budget budget;
     private final Handler handler;
-    private final Thread server = LastingThreads.virtual("accept").unstarted(this::accept);
+    private final Thread server = LastingThreads.virtual("accept").unstarted(this::acceptUntilClosed);
     private final Map<SocketChannel, Thread> clients = new ConcurrentHashMap<>();
 
     /// Serves one connection, which is closed afterwards. The thread is interrupted if the client is displaced.
@@ -65,11 +65,11 @@ public final class Acceptor implements Closeable {
         return listening.socket().getLocalPort();
     }
 
-    private void accept() {
+    private void acceptUntilClosed() {
         while (listening.isOpen()) {
             try {
                 SocketChannel client = listening.accept();
-                Budget.Share share = budget.take(Budget.source(client.getRemoteAddress()), 1, () -> end(client));
+                Budget.Share share = budget.take(Budget.source(client.getRemoteAddress()), 1, () -> disconnect(client));
                 Thread serving = Thread.ofVirtual().name("client").unstarted(() -> serve(client, share));
                 clients.put(client, serving);
                 serving.start();
@@ -97,8 +97,8 @@ public final class Acceptor implements Closeable {
     }
 
     /// The handler may be waiting for another socket than its client's.
-    private void end(SocketChannel client) {
-        drop(client);
+    private void disconnect(SocketChannel client) {
+        closeQuietly(client);
         Optional.ofNullable(clients.get(client)).ifPresent(Thread::interrupt);
     }
 
@@ -123,13 +123,13 @@ public final class Acceptor implements Closeable {
         } catch (IOException failure) {
             // If one direction fails, the other one is useless.
             LOG.log(Level.DEBUG, () -> "relayed connection failed reason=%s".formatted(failure));
-            drop(from);
-            drop(to);
+            closeQuietly(from);
+            closeQuietly(to);
         }
     }
 
     /// Closes a connection whose failure interests nobody.
-    public static void drop(Closeable connection) {
+    public static void closeQuietly(Closeable connection) {
         try {
             connection.close();
         } catch (IOException failure) {
@@ -147,6 +147,6 @@ public final class Acceptor implements Closeable {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
-        clients.keySet().forEach(this::end);
+        clients.keySet().forEach(this::disconnect);
     }
 }

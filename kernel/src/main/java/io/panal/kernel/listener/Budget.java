@@ -68,7 +68,7 @@ public final class Budget {
     /// @param source who is charged: an address, a node or a task
     /// @param displace ends the connection; must not block, and is not called after the share's release
     public synchronized Share take(Object source, long amount, Runnable displace) {
-        keepFree(amount);
+        evictUntilFree(amount);
         var share = new Share(source, displace);
         sources.computeIfAbsent(source, _ -> new Source()).shares.add(share);
         share.resize(amount);
@@ -76,7 +76,7 @@ public final class Budget {
     }
 
     /// Displaces connections until this amount is free, or none is left.
-    public synchronized void keepFree(long amount) {
+    public synchronized void evictUntilFree(long amount) {
         while (sum > 0 && !tryHold(sum + amount)) {
             Source largest = Collections.max(sources.values(), Comparator.comparingLong(source -> source.sum));
             Share lost = Collections.max(
@@ -118,7 +118,7 @@ public final class Budget {
                     account.sum += requested - amount;
                     sum += requested - amount;
                     amount = requested;
-                    keepFree(0);
+                    evictUntilFree(0);
                 }
             }
         }

@@ -118,7 +118,7 @@ public final class MemoryAccount {
         public boolean tryTake(long bytes) {
             synchronized (MemoryAccount.this) {
                 peakBytes = Math.max(peakBytes, takenBytes + bytes);
-                boolean isGranted = tryHold(takenBytes + bytes);
+                boolean isGranted = tryReserve(takenBytes + bytes);
                 takenBytes += isGranted ? bytes : 0;
                 return isGranted;
             }
@@ -143,7 +143,7 @@ public final class MemoryAccount {
         /// @param guaranteedBytes a size up to this is granted even by a full account
         public boolean tryResize(long bytes, long guaranteedBytes) {
             synchronized (MemoryAccount.this) {
-                if (bytes > guaranteedBytes && !tryHold(bytes)) {
+                if (bytes > guaranteedBytes && !tryReserve(bytes)) {
                     return false;
                 }
                 resize(bytes);
@@ -156,7 +156,7 @@ public final class MemoryAccount {
             synchronized (MemoryAccount.this) {
                 long change = bytes - held.bytes();
                 long ofReserve = Math.clamp(change, -held.reserveBytes, 0);
-                book(change - ofReserve, ofReserve);
+                addUsage(change - ofReserve, ofReserve);
                 takenBytes = bytes;
             }
         }
@@ -165,11 +165,11 @@ public final class MemoryAccount {
         public void awaitSize(long bytes, Duration timeout) throws MemoryExhaustedException, InterruptedException {
             Deadline end = Deadline.after(timeout);
             synchronized (MemoryAccount.this) {
-                while (!tryHold(bytes)) {
+                while (!tryReserve(bytes)) {
                     if (held.bytes() > 0 || bytes > ownerBytesMax() || end.isOver()) {
                         throw recordRefusal(bytes);
                     }
-                    MemoryAccount.this.wait(Math.max(1, end.left().toMillis()));
+                    MemoryAccount.this.wait(Math.max(1, end.remaining().toMillis()));
                 }
             }
         }
@@ -197,13 +197,13 @@ public final class MemoryAccount {
                 queued.add(this);
                 try {
                     while (!tryAdmit(expectedBytes) && !end.isOver()) {
-                        MemoryAccount.this.wait(Math.max(1, end.left().toMillis()));
+                        MemoryAccount.this.wait(Math.max(1, end.remaining().toMillis()));
                     }
                 } finally {
                     queued.remove(this);
                     MemoryAccount.this.notifyAll();
                 }
-                boolean _ = tryHold(Math.min(expectedBytes, commonCapacityBytes - total.commonBytes));
+                boolean _ = tryReserve(Math.min(expectedBytes, commonCapacityBytes - total.commonBytes));
                 if (expectedBytes > reserveShareBytes) {
                     ticket = ++tickets;
                     admitted.add(this);
@@ -218,7 +218,7 @@ public final class MemoryAccount {
             // Passing ends with the work that the first claim has found running, so that one cannot starve.
             boolean mayPass = admitted.stream().anyMatch(running -> running.ticket < first.ticket);
             boolean isSmall = bytes <= reserveShareBytes;
-            return ((isFirst || mayPass || isSmall) && tryHold(bytes)) || (isFirst && admitted.isEmpty());
+            return ((isFirst || mayPass || isSmall) && tryReserve(bytes)) || (isFirst && admitted.isEmpty());
         }
 
         /// Moves the owner's other claims to the end of the queue, so that owners take turns.
@@ -230,7 +230,7 @@ public final class MemoryAccount {
             }
         }
 
-        private boolean tryHold(long bytes) {
+        private boolean tryReserve(long bytes) {
             long more = bytes - held.bytes();
             if (more <= 0) {
                 return true;
@@ -241,7 +241,7 @@ public final class MemoryAccount {
             if (ofOwner.bytes() + more > ownerBytesMax() || ofReserve > Math.max(0, freeReserveBytes(ofOwner))) {
                 return false;
             }
-            book(ofCommon, ofReserve);
+            addUsage(ofCommon, ofReserve);
             return true;
         }
 
@@ -257,7 +257,7 @@ public final class MemoryAccount {
                             RESERVE_SHARES * reserveShareBytes - total.reserveBytes);
         }
 
-        private void book(long commonBytes, long reserveBytes) {
+        private void addUsage(long commonBytes, long reserveBytes) {
             Usage ofOwner = byOwner.computeIfAbsent(owner, _ -> new Usage());
             for (Usage usage : List.of(held, ofOwner, total)) {
                 usage.commonBytes += commonBytes;
@@ -281,7 +281,7 @@ public final class MemoryAccount {
                     .map(entry -> "; most is held for " + entry.getKey().name())
                     .orElse("");
             refusals++;
-            lastRefusal = Optional.of(new Refusal(cause + largest, Stopwatch.started()));
+            lastRefusal = Optional.of(new Refusal(cause + largest, Stopwatch.start()));
             return new MemoryExhaustedException(cause);
         }
 

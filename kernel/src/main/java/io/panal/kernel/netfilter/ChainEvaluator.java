@@ -83,7 +83,7 @@ final class ChainEvaluator {
         Match match = Match.ALWAYS;
         for (Attributes expression : expressions) {
             String name = expression.text(1).orElse("");
-            Attributes data = expression.nested(2).orElse(Attributes.of(ByteBuffer.allocate(0)));
+            Attributes data = expression.children(2).orElse(Attributes.of(ByteBuffer.allocate(0)));
             Set<Outcome> verdicts = evaluateVerdict(name, data, registers);
             if (!verdicts.isEmpty()) {
                 Set<Outcome> outcomes = EnumSet.copyOf(verdicts);
@@ -106,8 +106,8 @@ final class ChainEvaluator {
             case "reject" -> Set.of(Outcome.DROPPED);
             case "nat", "redir", "tproxy", "synproxy", "queue", "fwd", "notrack" -> Set.of(Outcome.DIVERTED);
             case "payload" -> data.big32(1).isEmpty() ? Set.of(Outcome.DIVERTED) : Set.of();
-            case "immediate" -> number(data, 1) == VERDICT_REGISTER ? followVerdict(data) : Set.of();
-            case "lookup" -> number(data, 3) == VERDICT_REGISTER ? followVerdictMap(data, registers) : Set.of();
+            case "immediate" -> intAttribute(data, 1) == VERDICT_REGISTER ? followVerdict(data) : Set.of();
+            case "lookup" -> intAttribute(data, 3) == VERDICT_REGISTER ? followVerdictMap(data, registers) : Set.of();
             case "target" ->
                 switch (data.text(1).orElse("")) {
                     case "REJECT" -> Set.of(Outcome.DROPPED);
@@ -120,7 +120,7 @@ final class ChainEvaluator {
 
     /// @param holder an `immediate` expression, or an element of a verdict map
     private Set<Outcome> followVerdict(Attributes holder) throws IOException {
-        Optional<Attributes> verdict = holder.nested(2).flatMap(data -> data.nested(2));
+        Optional<Attributes> verdict = holder.children(2).flatMap(data -> data.children(2));
         String chain = verdict.flatMap(found -> found.text(2)).orElse("");
         return switch (verdict.flatMap(found -> found.big32(1)).orElse(CONTINUE)) {
             case DROP -> Set.of(Outcome.DROPPED);
@@ -142,7 +142,7 @@ final class ChainEvaluator {
     }
 
     private Optional<byte[]> readKey(Attributes lookup, Registers registers) throws IOException {
-        return reader.keyBytes(lookup.text(1).orElse("")).flatMap(length -> registers.read(number(lookup, 2), length));
+        return reader.keyBytes(lookup.text(1).orElse("")).flatMap(length -> registers.read(intAttribute(lookup, 2), length));
     }
 
     private Match evaluateCondition(String name, Attributes data, Registers registers) throws IOException {
@@ -151,9 +151,9 @@ final class ChainEvaluator {
             case "cmp" -> compare(data, registers);
             case "range" ->
                 registers
-                        .matchAtLeast(number(data, 1), constant(data, 3))
-                        .and(registers.matchAtMost(number(data, 1), constant(data, 4)))
-                        .invertIf(number(data, 2) == NOT_EQUAL);
+                        .matchAtLeast(intAttribute(data, 1), constantOperand(data, 3))
+                        .and(registers.matchAtMost(intAttribute(data, 1), constantOperand(data, 4)))
+                        .invertIf(intAttribute(data, 2) == NOT_EQUAL);
             case "lookup" -> matchSet(data, registers);
             case "match" -> IptablesMatches.evaluate(data, packet.port(), conntrackState);
             default -> load(name, data, registers);
@@ -161,9 +161,9 @@ final class ChainEvaluator {
     }
 
     private static Match compare(Attributes comparison, Registers registers) {
-        int register = number(comparison, 1);
-        int operator = number(comparison, 2);
-        byte[] operand = constant(comparison, 3);
+        int register = intAttribute(comparison, 1);
+        int operator = intAttribute(comparison, 2);
+        byte[] operand = constantOperand(comparison, 3);
         return switch (operator) {
             case EQUAL, NOT_EQUAL -> registers.matchEqual(register, operand).invertIf(operator == NOT_EQUAL);
             case AT_MOST, GREATER -> registers.matchAtMost(register, operand).invertIf(operator == GREATER);
@@ -174,7 +174,7 @@ final class ChainEvaluator {
     private Match matchSet(Attributes lookup, Registers registers) throws IOException {
         Optional<byte[]> key = readKey(lookup, registers);
         lookup.big32(3).ifPresent(registers::forgetFrom);
-        boolean isInverted = number(lookup, 5) == 1;
+        boolean isInverted = intAttribute(lookup, 5) == 1;
         return key.isEmpty()
                 ? Match.MAYBE
                 : Match.of(reader.findElement(lookup.text(1).orElse(""), key.get())
@@ -185,14 +185,14 @@ final class ChainEvaluator {
     /// Runs an expression that fills a register. An unknown one may change any register, or end the rule.
     private Match load(String name, Attributes data, Registers registers) {
         Optional<int[]> content = switch (name) {
-            case "payload" -> Optional.of(packet.payload(number(data, 2), number(data, 3), number(data, 4)));
-            case "meta" -> packet.meta(number(data, 2)).map(Registers::known);
+            case "payload" -> Optional.of(packet.payload(intAttribute(data, 2), intAttribute(data, 3), intAttribute(data, 4)));
+            case "meta" -> packet.meta(intAttribute(data, 2)).map(Registers::toCells);
             case "bitwise" ->
-                data.nested(4).map(_ -> registers.mask(number(data, 1), constant(data, 4), constant(data, 5)));
-            case "ct" -> number(data, 2) == CONNTRACK_STATE ? word(conntrackState) : Optional.empty();
+                data.children(4).map(_ -> registers.mask(intAttribute(data, 1), constantOperand(data, 4), constantOperand(data, 5)));
+            case "ct" -> intAttribute(data, 2) == CONNTRACK_STATE ? registerWord(conntrackState) : Optional.empty();
             case "fib" ->
-                number(data, 2) == FIB_ADDRESS_TYPE && number(data, 3) == FIB_OF_DESTINATION
-                        ? word(LOCAL_ADDRESS)
+                intAttribute(data, 2) == FIB_ADDRESS_TYPE && intAttribute(data, 3) == FIB_OF_DESTINATION
+                        ? registerWord(LOCAL_ADDRESS)
                         : Optional.empty();
             default -> Optional.empty();
         };
@@ -205,16 +205,16 @@ final class ChainEvaluator {
         return Match.ALWAYS;
     }
 
-    private static Optional<int[]> word(int number) {
-        return Optional.of(Registers.known(Expression.host32(number)));
+    private static Optional<int[]> registerWord(int number) {
+        return Optional.of(Registers.toCells(Expression.host32(number)));
     }
 
     /// Returns -1 for a missing attribute.
-    private static int number(Attributes data, int attribute) {
+    private static int intAttribute(Attributes data, int attribute) {
         return data.big32(attribute).orElse(-1);
     }
 
-    private static byte[] constant(Attributes data, int attribute) {
-        return data.nested(attribute).flatMap(nested -> nested.bytes(1)).orElseThrow();
+    private static byte[] constantOperand(Attributes data, int attribute) {
+        return data.children(attribute).flatMap(nested -> nested.bytes(1)).orElseThrow();
     }
 }

@@ -71,20 +71,20 @@ public final class Conntrack {
     }
 
     /// The entries whose replies come from one of some addresses.
-    public static List<Connection> repliedBy(Netlink netlink, Predicate<InetAddress> replying) throws IOException {
-        return matching(netlink, each -> replying.test(each.server().getAddress()));
+    public static List<Connection> listByServer(Netlink netlink, Predicate<InetAddress> replying) throws IOException {
+        return list(netlink, each -> replying.test(each.server().getAddress()));
     }
 
-    public static List<Connection> matching(Netlink netlink, Predicate<Connection> which) throws IOException {
+    public static List<Connection> list(Netlink netlink, Predicate<Connection> which) throws IOException {
         List<Connection> connections = new ArrayList<>();
         // The count is per namespace and cheap, but a dump walks through the entries of all namespaces.
-        if (netlink.askNumber("count connections", SUBSYSTEM | GET_COUNT).equals(Optional.of(0))) {
+        if (netlink.queryNumber("count connections", SUBSYSTEM | GET_COUNT).equals(Optional.of(0))) {
             return connections;
         }
         NetlinkMessage request = new NetlinkMessage("list connections", SUBSYSTEM | GET, 0);
         request.fixed8(0).fixed8(0).fixed16(0);
         for (NetlinkReply reply : netlink.dump(request)) {
-            connection(reply.body().get(0), reply.attributes(4)).filter(which).ifPresent(connections::add);
+            parseConnection(reply.body().get(0), reply.attributes(4)).filter(which).ifPresent(connections::add);
         }
         return connections;
     }
@@ -94,7 +94,7 @@ public final class Conntrack {
         netlink.send(connections.stream().map(Connection::removal).toList());
     }
 
-    private static Optional<Connection> connection(int family, NetlinkReply.Attributes attributes) {
+    private static Optional<Connection> parseConnection(int family, NetlinkReply.Attributes attributes) {
         Optional<InetAddress> client = source(attributes, ORIGINAL);
         Optional<InetAddress> destination = target(attributes, ORIGINAL);
         Optional<InetAddress> server = source(attributes, REPLY);
@@ -103,8 +103,8 @@ public final class Conntrack {
             return Optional.empty();
         }
         boolean isOpen = attributes
-                .nested(PROTOCOL_STATE)
-                .flatMap(protocol -> protocol.nested(TCP))
+                .children(PROTOCOL_STATE)
+                .flatMap(protocol -> protocol.children(TCP))
                 .flatMap(tcp -> tcp.bytes(STATE))
                 .filter(state -> state[0] < TIME_WAIT)
                 .isPresent();
@@ -115,13 +115,13 @@ public final class Conntrack {
                 !target(attributes, REPLY).equals(client),
                 protocol(attributes),
                 isOpen,
-                removal(family, replyTuple.get())));
+                deleteRequest(family, replyTuple.get())));
     }
 
-    private static NetlinkMessage removal(int family, byte[] replyTuple) {
+    private static NetlinkMessage deleteRequest(int family, byte[] replyTuple) {
         NetlinkMessage message = new NetlinkMessage("delete conntrack entry", SUBSYSTEM | DELETE, 0);
         message.fixed8(family).fixed8(0).fixed16(0);
-        return message.bytes(REPLY | NESTED, replyTuple).accepting(KernelException.ENOENT);
+        return message.bytes(REPLY | NESTED, replyTuple).ignoreErrors(KernelException.ENOENT);
     }
 
     private static Optional<InetAddress> source(NetlinkReply.Attributes connection, int direction) {
@@ -134,8 +134,8 @@ public final class Conntrack {
 
     private static byte protocol(NetlinkReply.Attributes connection) {
         return connection
-                .nested(ORIGINAL)
-                .flatMap(tuple -> tuple.nested(TUPLE_PROTOCOL))
+                .children(ORIGINAL)
+                .flatMap(tuple -> tuple.children(TUPLE_PROTOCOL))
                 .flatMap(protocol -> protocol.bytes(PROTOCOL_NUMBER))
                 .map(bytes -> bytes[0])
                 .orElse((byte) 0);
@@ -144,8 +144,8 @@ public final class Conntrack {
     private static Optional<InetAddress> address(
             NetlinkReply.Attributes connection, int direction, int ipv4, int ipv6) {
         return connection
-                .nested(direction)
-                .flatMap(tuple -> tuple.nested(TUPLE_IP))
+                .children(direction)
+                .flatMap(tuple -> tuple.children(TUPLE_IP))
                 .flatMap(ip -> ip.bytes(ipv4).or(() -> ip.bytes(ipv6)))
                 .map(Routes::address);
     }
@@ -153,8 +153,8 @@ public final class Conntrack {
     /// 0 for a protocol without ports.
     private static int port(NetlinkReply.Attributes connection, int direction, int which) {
         return connection
-                .nested(direction)
-                .flatMap(tuple -> tuple.nested(TUPLE_PROTOCOL))
+                .children(direction)
+                .flatMap(tuple -> tuple.children(TUPLE_PROTOCOL))
                 .flatMap(protocol -> protocol.bytes(which))
                 .map(bytes -> Short.toUnsignedInt(
                         ByteBuffer.wrap(bytes).order(ByteOrder.BIG_ENDIAN).getShort()))

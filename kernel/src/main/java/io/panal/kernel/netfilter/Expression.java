@@ -121,7 +121,7 @@ public record Expression(String name, NetlinkMessage.Part data) {
 
     public static Expression load(byte[] constant, int register) {
         return new Expression(
-                "immediate", data -> data.big32(1, register).nested(2, value -> value.bytes(1, constant)));
+                "immediate", data -> data.big32(1, register).nest(2, value -> value.bytes(1, constant)));
     }
 
     public static Expression equal(int register, byte[] value) {
@@ -134,7 +134,7 @@ public record Expression(String name, NetlinkMessage.Part data) {
 
     private static Expression compare(int register, int how, byte[] value) {
         return new Expression(
-                "cmp", data -> data.big32(1, register).big32(2, how).nested(3, right -> right.bytes(1, value)));
+                "cmp", data -> data.big32(1, register).big32(2, how).nest(3, right -> right.bytes(1, value)));
     }
 
     /// Clears the bits that are not in the mask.
@@ -149,32 +149,32 @@ public record Expression(String name, NetlinkMessage.Part data) {
                 data -> data.big32(1, register)
                         .big32(2, register)
                         .big32(3, mask.length)
-                        .nested(4, value -> value.bytes(1, mask))
-                        .nested(5, value -> value.bytes(1, others)));
+                        .nest(4, value -> value.bytes(1, mask))
+                        .nest(5, value -> value.bytes(1, others)));
     }
 
     /// The packet came in by an interface whose name begins with this.
     public static Expression[] incomingByAny(String prefix) {
-        return named(6, true, prefix.getBytes(StandardCharsets.UTF_8));
+        return matchInterfaceName(6, true, prefix.getBytes(StandardCharsets.UTF_8));
     }
 
     /// The packet leaves by an interface whose name begins with this.
     public static Expression[] outgoingByAny(String prefix) {
-        return named(7, true, prefix.getBytes(StandardCharsets.UTF_8));
+        return matchInterfaceName(7, true, prefix.getBytes(StandardCharsets.UTF_8));
     }
 
     /// The packet came in by this interface, or by another one.
     public static Expression[] incoming(boolean is, String device) {
-        return named(6, is, device);
+        return matchInterfaceName(6, is, device);
     }
 
     /// The packet leaves by this interface, or by another one.
     public static Expression[] outgoing(boolean is, String device) {
-        return named(7, is, device);
+        return matchInterfaceName(7, is, device);
     }
 
-    private static Expression[] named(int key, boolean is, String device) {
-        return named(key, is, interfaceName(device));
+    private static Expression[] matchInterfaceName(int key, boolean is, String device) {
+        return matchInterfaceName(key, is, interfaceName(device));
     }
 
     /// An interface's name as a register has it.
@@ -182,7 +182,7 @@ public record Expression(String name, NetlinkMessage.Part data) {
         return Arrays.copyOf(device.getBytes(StandardCharsets.UTF_8), NAME_BYTES);
     }
 
-    private static Expression[] named(int key, boolean is, byte[] name) {
+    private static Expression[] matchInterfaceName(int key, boolean is, byte[] name) {
         return new Expression[] {
             new Expression("meta", data -> data.big32(1, NAME).big32(2, key)),
             is ? equal(NAME, name) : notEqual(NAME, name)
@@ -219,7 +219,7 @@ public record Expression(String name, NetlinkMessage.Part data) {
     }
 
     /// Continues only if the set contains the register's value.
-    public static Expression contained(String set, int register) {
+    public static Expression isInSet(String set, int register) {
         return new Expression("lookup", data -> data.text(1, set).big32(2, register));
     }
 
@@ -236,7 +236,7 @@ public record Expression(String name, NetlinkMessage.Part data) {
     /// Continues only if a local socket would receive the packet.
     ///
     /// @param register receives whether that socket is transparent
-    public static Expression listener(int register) {
+    public static Expression hasLocalSocket(int register) {
         return new Expression("socket", data -> data.big32(1, 0).big32(2, register));
     }
 
@@ -278,7 +278,7 @@ public record Expression(String name, NetlinkMessage.Part data) {
     }
 
     /// Excludes the packet from connection tracking. Valid only before conntrack sees the packet.
-    public static Expression untracked() {
+    public static Expression noTrack() {
         return new Expression("notrack", data -> {});
     }
 
@@ -287,16 +287,16 @@ public record Expression(String name, NetlinkMessage.Part data) {
         return new Expression(
                 "immediate",
                 data -> data.big32(1, VERDICT)
-                        .nested(
+                        .nest(
                                 2,
-                                value -> value.nested(
+                                value -> value.nest(
                                         2, verdict -> verdict.big32(1, GO_TO).text(2, chain))));
     }
 
     private static Expression verdict(int code) {
         return new Expression(
                 "immediate",
-                data -> data.big32(1, VERDICT).nested(2, value -> value.nested(2, verdict -> verdict.big32(1, code))));
+                data -> data.big32(1, VERDICT).nest(2, value -> value.nest(2, verdict -> verdict.big32(1, code))));
     }
 
     public static Expression resetConnection() {
@@ -342,7 +342,7 @@ public record Expression(String name, NetlinkMessage.Part data) {
         return Arrays.stream(parts).flatMap(Arrays::stream).toArray(Expression[]::new);
     }
 
-    public static Expression[] one(Expression... steps) {
+    public static Expression[] group(Expression... steps) {
         return steps;
     }
 

@@ -42,11 +42,11 @@ public enum Field {
 
     /// The user data of a map: the byte orders of key and value, their expressions, and that values are no ranges.
     static byte[] userData(List<Field> key, List<Field> value) {
-        return concatenated(List.of(
+        return concatenate(List.of(
                 entry(0, byteOrder(key)),
                 entry(1, byteOrder(value)),
-                entry(3, expression(key)),
-                entry(4, expression(value)),
+                entry(3, encodeExpression(key)),
+                entry(4, encodeExpression(value)),
                 entry(6, Expression.host32(0))));
     }
 
@@ -54,41 +54,41 @@ public enum Field {
         return Expression.host32(fields.size() == 1 ? BIG_ENDIAN : 0);
     }
 
-    private static byte[] expression(List<Field> fields) {
+    private static byte[] encodeExpression(List<Field> fields) {
         if (fields.size() > 1) {
-            return expression(
+            return encodeExpression(
                     CONCATENATION,
-                    fields.stream().map(field -> expression(List.of(field))).toList());
+                    fields.stream().map(field -> encodeExpression(List.of(field))).toList());
         }
         // A payload has a header and a field of it; a number generator has a mode, a modulus and an offset.
         return switch (fields.getFirst()) {
-            case DESTINATION4 -> expression(PAYLOAD, numbers(12, 12));
-            case DESTINATION6 -> expression(PAYLOAD, numbers(13, 9));
-            case TCP_PORT -> expression(PAYLOAD, numbers(8, 2));
-            case UDP_PORT -> expression(PAYLOAD, numbers(6, 2));
-            case SLOT -> expression(NUMBER_GENERATOR, numbers(0, 1, 0));
+            case DESTINATION4 -> encodeExpression(PAYLOAD, encodeIntegers(12, 12));
+            case DESTINATION6 -> encodeExpression(PAYLOAD, encodeIntegers(13, 9));
+            case TCP_PORT -> encodeExpression(PAYLOAD, encodeIntegers(8, 2));
+            case UDP_PORT -> encodeExpression(PAYLOAD, encodeIntegers(6, 2));
+            case SLOT -> encodeExpression(NUMBER_GENERATOR, encodeIntegers(0, 1, 0));
         };
     }
 
-    private static List<byte[]> numbers(int... values) {
+    private static List<byte[]> encodeIntegers(int... values) {
         return IntStream.of(values).mapToObj(Expression::host32).toList();
     }
 
-    private static byte[] expression(int kind, List<byte[]> parts) {
-        return numbered(List.of(Expression.host32(kind), numbered(parts)));
+    private static byte[] encodeExpression(int kind, List<byte[]> parts) {
+        return encodeIndexedEntries(List.of(Expression.host32(kind), encodeIndexedEntries(parts)));
     }
 
-    private static byte[] numbered(List<byte[]> parts) {
-        return concatenated(IntStream.range(0, parts.size())
+    private static byte[] encodeIndexedEntries(List<byte[]> parts) {
+        return concatenate(IntStream.range(0, parts.size())
                 .mapToObj(number -> entry(number, parts.get(number)))
                 .toList());
     }
 
     static byte[] entry(int number, byte[] value) {
-        return concatenated(List.of(new byte[] {(byte) number, (byte) value.length}, value));
+        return concatenate(List.of(new byte[] {(byte) number, (byte) value.length}, value));
     }
 
-    private static byte[] concatenated(List<byte[]> parts) {
+    private static byte[] concatenate(List<byte[]> parts) {
         ByteBuffer all =
                 ByteBuffer.allocate(parts.stream().mapToInt(part -> part.length).sum());
         parts.forEach(all::put);

@@ -22,15 +22,15 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
     /// Identifies a chain.
     public record Name(Nftables.Family family, String table, String chain, boolean isLegacy) {
         /// Another chain of the same table.
-        public Name beside(String other) {
+        public Name withChain(String other) {
             return new Name(family, table, other, isLegacy);
         }
 
         /// The chain's name for users.
-        public String shown() {
+        public String displayName() {
             return isLegacy
                     ? "chain %s of %s".formatted(chain, LegacyIptables.program(family))
-                    : "chain %s of table %s %s".formatted(chain, family.word(), table);
+                    : "chain %s of table %s %s".formatted(chain, family.nftName(), table);
         }
     }
 
@@ -74,9 +74,9 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
     }
 
     /// This chain and those that rules of its table jump to.
-    public List<Name> withTargets() {
+    public List<Name> selfAndJumpTargets() {
         Stream<String> targets = jumps().map(Rule::target).distinct().sorted();
-        return Stream.concat(Stream.of(name), targets.map(name::beside)).toList();
+        return Stream.concat(Stream.of(name), targets.map(name::withChain)).toList();
     }
 
     private Stream<Rule> jumps() {
@@ -84,8 +84,8 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
     }
 
     /// Whether it drops or rejects the packets that no rule accepts.
-    public boolean drops() {
-        return dropsByPolicy || firstDrop(rules(name.chain())).isPresent();
+    public boolean dropsByDefault() {
+        return dropsByPolicy || indexOfCatchAllDrop(rules(name.chain())).isPresent();
     }
 
     /// Whether a rule of its table contains a name, such as an interface or chain.
@@ -96,46 +96,46 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
     }
 
     /// The chains that a packet passes if no rule decides it, from this one to the one in which the default begins.
-    public List<String> way() {
+    public List<String> defaultPath() {
         List<String> way = new ArrayList<>(List.of(name.chain()));
         while (true) {
             List<Rule> rules = rules(way.getLast());
-            OptionalInt drop = firstDrop(rules);
-            if (drop.isEmpty() || isOfDefault(rules.get(drop.getAsInt()), Reach.ALL)) {
+            OptionalInt drop = indexOfCatchAllDrop(rules);
+            if (drop.isEmpty() || isDefaultRule(rules.get(drop.getAsInt()), Reach.ALL)) {
                 return way;
             }
             way.add(rules.get(drop.getAsInt()).target());
         }
     }
 
-    /// Whether the end of the [#way] also drops packets that an administrator has chosen to send there.
+    /// Whether the end of the [#defaultPath] also drops packets that an administrator has chosen to send there.
     public boolean endsInExplicitDrop() {
-        List<String> way = way();
+        List<String> way = defaultPath();
         return way.contains(DOCKER_USER)
                 || jumps().anyMatch(jump -> jump.reach() != Reach.ALL && way.contains(jump.target()));
     }
 
     /// The rules that a packet passes before the default drops it.
-    public List<Rule> passed() {
-        return way().stream()
+    public List<Rule> rulesBeforeDefaultDrop() {
+        return defaultPath().stream()
                 .map(this::rules)
-                .flatMap(rules -> rules.stream().limit(firstDrop(rules).orElse(rules.size())))
+                .flatMap(rules -> rules.stream().limit(indexOfCatchAllDrop(rules).orElse(rules.size())))
                 .toList();
     }
 
-    /// The chain on the [#way] with a rule that drops all of IPv4.
-    public Optional<String> droppingIpv4() {
-        return way().stream()
+    /// The chain on the [#defaultPath] with a rule that drops all of IPv4.
+    public Optional<String> findChainDroppingIpv4() {
+        return defaultPath().stream()
                 .filter(chain -> rules(chain).stream().anyMatch(Rule::dropsIpv4))
                 .findFirst();
     }
 
     /// Where the default begins: from this index on, rules only log and drop what no other rule has decided.
     ///
-    /// @param rules the rules of the last chain of the [#way], or some of them
-    public int beginOfDefault(List<Rule> rules) {
-        int begin = firstDrop(rules).orElse(rules.size());
-        while (begin > 0 && isOfDefault(rules.get(begin - 1), Reach.ALL)) {
+    /// @param rules the rules of the last chain of the [#defaultPath], or some of them
+    public int indexOfDefaultRules(List<Rule> rules) {
+        int begin = indexOfCatchAllDrop(rules).orElse(rules.size());
+        while (begin > 0 && isDefaultRule(rules.get(begin - 1), Reach.ALL)) {
             begin--;
         }
         // An empty chain may get an administrator's drops at any moment, as when ufw is enabled.
@@ -147,7 +147,7 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
         return begin;
     }
 
-    private OptionalInt firstDrop(List<Rule> rules) {
+    private OptionalInt indexOfCatchAllDrop(List<Rule> rules) {
         return IntStream.range(0, rules.size())
                 .filter(at -> dropsAll(rules.get(at)))
                 .findFirst();
@@ -169,7 +169,7 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
     /// A broad reject only chooses how the default answers. A drop with any condition is somebody's decision.
     ///
     /// @param arriving the packets that reach the rule
-    private boolean isOfDefault(Rule rule, Reach arriving) {
+    private boolean isDefaultRule(Rule rule, Reach arriving) {
         Reach reach = arriving.and(rule.reach());
         return switch (rule.verdict()) {
             case NONE -> true;
@@ -177,7 +177,7 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
             case REJECT -> reach != Reach.SOME;
             case JUMP ->
                 !rule.target().equals(DOCKER_USER)
-                        && rules(rule.target()).stream().allMatch(each -> isOfDefault(each, reach));
+                        && rules(rule.target()).stream().allMatch(each -> isDefaultRule(each, reach));
             case RETURN, OTHER -> false;
         };
     }

@@ -44,7 +44,7 @@ public final class FilterChains {
                             && each != Nftables.Family.BRIDGE
                             && each.number() == reply.body().get(0))
                     .findFirst();
-            Optional<Integer> number = chain.nested(4).flatMap(hook -> hook.big32(1));
+            Optional<Integer> number = chain.children(4).flatMap(hook -> hook.big32(1));
             Optional<Nftables.Hook> hook = Stream.of(Nftables.Hook.INPUT, Nftables.Hook.FORWARD)
                     .filter(each -> number.equals(Optional.of(each.number())))
                     .findFirst();
@@ -52,37 +52,37 @@ public final class FilterChains {
                 var name = new FilterChain.Name(
                         family.get(), chain.text(1).orElse(""), chain.text(3).orElse(""), false);
                 boolean drops = chain.big32(5).equals(Optional.of(DROP));
-                found.add(new FilterChain(name, hook.get(), drops, rules(netlink, name)));
+                found.add(new FilterChain(name, hook.get(), drops, readTableRules(netlink, name)));
             }
         }
         return found;
     }
 
-    private static Map<String, List<Rule>> rules(Netlink netlink, FilterChain.Name of) throws IOException {
+    private static Map<String, List<Rule>> readTableRules(Netlink netlink, FilterChain.Name of) throws IOException {
         NetlinkMessage request = new NetlinkMessage("list rules", Nftables.SUBSYSTEM | GET_RULE, 0);
         request.fixed8(of.family().number()).fixed8(0).fixed16(0).text(1, of.table());
         Map<String, List<Rule>> chains = new HashMap<>();
         for (NetlinkReply reply : netlink.dump(request)) {
             Attributes rule = reply.attributes(4);
             chains.computeIfAbsent(rule.text(2).orElse(""), _ -> new ArrayList<>())
-                    .add(rule(rule));
+                    .add(parseRule(rule));
         }
         return chains;
     }
 
-    private static Rule rule(Attributes rule) {
+    private static Rule parseRule(Attributes rule) {
         Reach reach = Reach.ALL;
         Verdict verdict = Verdict.NONE;
         String target = "";
         for (ByteBuffer element : rule.list(4)) {
             Attributes expression = Attributes.of(element);
             String name = expression.text(1).orElse("");
-            Attributes data = expression.nested(2).orElse(Attributes.of(ByteBuffer.allocate(0)));
+            Attributes data = expression.children(2).orElse(Attributes.of(ByteBuffer.allocate(0)));
             reach = reach.and(reach(name, data));
             if (verdict == Verdict.NONE) {
                 verdict = verdict(name, data);
                 target = verdict == Verdict.JUMP
-                        ? code(data).flatMap(code -> code.text(2)).orElse("")
+                        ? verdictAttributes(data).flatMap(code -> code.text(2)).orElse("")
                         : "";
             }
         }
@@ -107,7 +107,7 @@ public final class FilterChains {
     }
 
     private static boolean equalsIpv4(Attributes comparison) {
-        byte[] value = comparison.nested(3).flatMap(right -> right.bytes(1)).orElse(new byte[0]);
+        byte[] value = comparison.children(3).flatMap(right -> right.bytes(1)).orElse(new byte[0]);
         return comparison.big32(2).equals(Optional.of(0)) && Arrays.equals(value, new byte[] {Expression.FAMILY_IPV4});
     }
 
@@ -119,7 +119,7 @@ public final class FilterChains {
             // A map of verdicts writes to register 0.
             case "lookup" -> data.big32(3).equals(Optional.of(0)) ? Verdict.OTHER : Verdict.NONE;
             case "immediate" ->
-                code(data)
+                verdictAttributes(data)
                         .flatMap(code -> code.big32(1))
                         .map(FilterChains::verdict)
                         .orElse(Verdict.NONE);
@@ -136,7 +136,7 @@ public final class FilterChains {
         };
     }
 
-    private static Optional<Attributes> code(Attributes immediate) {
-        return immediate.nested(2).flatMap(value -> value.nested(2));
+    private static Optional<Attributes> verdictAttributes(Attributes immediate) {
+        return immediate.children(2).flatMap(value -> value.children(2));
     }
 }

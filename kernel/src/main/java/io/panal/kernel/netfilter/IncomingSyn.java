@@ -45,9 +45,9 @@ public record IncomingSyn(Links.Link device, InetAddress destination, int port) 
 
     /// Returns bytes of a header, in the form that [Registers] hold.
     int[] payload(int base, int offset, int length) {
-        int[] header = Registers.unknown(Math.max(HEADER_BYTES_MAX, offset + length));
+        int[] header = Registers.unknownCells(Math.max(HEADER_BYTES_MAX, offset + length));
         if (base == NETWORK_HEADER) {
-            int[] address = Registers.known(destination.getAddress());
+            int[] address = Registers.toCells(destination.getAddress());
             header[isIpv6() ? 6 : 9] = Protocol.TCP.number();
             header[isIpv6() ? 8 : 12] = Registers.SOURCE;
             System.arraycopy(address, 0, header, isIpv6() ? 24 : 16, address.length);

@@ -72,7 +72,7 @@ public final class InputPath {
     /// Returns empty unless the packet passes the chain's hook.
     private static Optional<BaseChain> parseChain(NetlinkReply reply, IncomingSyn packet) {
         Attributes chain = reply.attributes(4);
-        Optional<Attributes> hook = chain.nested(4);
+        Optional<Attributes> hook = chain.children(4);
         Optional<Nftables.Family> family = Stream.of(Nftables.Family.INET, Nftables.Family.NETDEV, packet.family())
                 .filter(candidate -> candidate.number() == reply.body().get(0))
                 .findFirst();

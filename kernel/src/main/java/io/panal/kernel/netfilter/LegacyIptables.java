@@ -76,24 +76,24 @@ public final class LegacyIptables {
     public record TableFingerprint(Nftables.Family family, List<Integer> layout) {}
 
     /// The filter tables of the calling thread's namespace. Reading them does not create them.
-    public static List<TableFingerprint> shapesHere() throws IOException {
+    public static List<TableFingerprint> readFingerprints() throws IOException {
         List<TableFingerprint> shapes = new ArrayList<>();
         for (Family family : Family.values()) {
             Path names = Path.of("/proc/thread-self/net", family.names);
             if (Files.exists(names) && Files.readAllLines(names).contains(FILTER)) {
-                shapes.add(shape(family));
+                shapes.add(readFingerprint(family));
             }
         }
         return shapes;
     }
 
-    private static TableFingerprint shape(Family family) throws IOException {
+    private static TableFingerprint readFingerprint(Family family) throws IOException {
         int descriptor = Sockets.packetSocket(family.family.number());
         try {
-            ByteBuffer info = ask(descriptor, family, GET_INFO, ByteBuffer.allocate(INFO_BYTES));
+            ByteBuffer info = queryFilterTable(descriptor, family, GET_INFO, ByteBuffer.allocate(INFO_BYTES));
             int size = info.getInt(SIZE);
             ByteBuffer request = ByteBuffer.allocate(ENTRIES_OFFSET + size).order(ByteOrder.nativeOrder());
-            ByteBuffer entries = ask(descriptor, family, GET_ENTRIES, request.putInt(NAME_BYTES, size))
+            ByteBuffer entries = queryFilterTable(descriptor, family, GET_ENTRIES, request.putInt(NAME_BYTES, size))
                     .slice(ENTRIES_OFFSET, size)
                     .order(ByteOrder.nativeOrder());
             List<Integer> layout = new ArrayList<>(List.of(size));
@@ -156,7 +156,7 @@ public final class LegacyIptables {
     }
 
     /// @param request receives the table's name at its beginning
-    private static ByteBuffer ask(int descriptor, Family family, int option, ByteBuffer request) throws IOException {
+    private static ByteBuffer queryFilterTable(int descriptor, Family family, int option, ByteBuffer request) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             request.put(0, FILTER.getBytes(StandardCharsets.US_ASCII));
             MemorySegment value = arena.allocate(request.capacity(), 8);

@@ -48,7 +48,7 @@ public final class Nftables {
     public Nftables(Family family, String table) {
         this.family = family;
         this.table = table;
-        messages.add(batchMark(BATCH_BEGIN));
+        messages.add(batchDelimiter(BATCH_BEGIN));
     }
 
     /// Families of tables; `INET` covers IPv4 and IPv6.
@@ -70,7 +70,7 @@ public final class Nftables {
         }
 
         /// The name that `nft` uses.
-        public String word() {
+        public String nftName() {
             return switch (this) {
                 case INET -> "inet";
                 case IPV4 -> "ip";
@@ -147,27 +147,27 @@ public final class Nftables {
 
     /// Creates the table without content; an existing one is emptied.
     public Nftables recreateTable() {
-        table(NEW_TABLE);
-        table(DELETE_TABLE);
-        table(NEW_TABLE);
+        addTableMessage(NEW_TABLE);
+        addTableMessage(DELETE_TABLE);
+        addTableMessage(NEW_TABLE);
         return this;
     }
 
     /// Removes the table, if it exists.
     public Nftables removeTable() {
-        table(NEW_TABLE);
-        table(DELETE_TABLE);
+        addTableMessage(NEW_TABLE);
+        addTableMessage(DELETE_TABLE);
         return this;
     }
 
-    private void table(int type) {
-        message((type == NEW_TABLE ? "add table " : "remove table ") + table, type, type == NEW_TABLE ? CREATE : 0)
+    private void addTableMessage(int type) {
+        addMessage((type == NEW_TABLE ? "add table " : "remove table ") + table, type, type == NEW_TABLE ? CREATE : 0)
                 .text(1, table);
     }
 
     /// Adds a chain that other chains jump to.
     public Nftables chain(String name) {
-        message("add chain " + name, NEW_CHAIN, CREATE).text(1, table).text(3, name);
+        addMessage("add chain " + name, NEW_CHAIN, CREATE).text(1, table).text(3, name);
         return this;
     }
 
@@ -175,27 +175,27 @@ public final class Nftables {
     ///
     /// @param type `filter`, `nat` or `route`
     public Nftables chain(String name, String type, Hook hook, int priority) {
-        message("add chain " + name, NEW_CHAIN, CREATE)
+        addMessage("add chain " + name, NEW_CHAIN, CREATE)
                 .text(1, table)
                 .text(3, name)
-                .nested(4, at -> at.big32(1, hook.number).big32(2, priority))
+                .nest(4, at -> at.big32(1, hook.number).big32(2, priority))
                 .text(7, type);
         return this;
     }
 
     /// Adds a base chain for packets that leave by an interface (family NETDEV, Linux 5.16).
     public Nftables egressChain(String name, String device) {
-        message("add chain " + name, NEW_CHAIN, CREATE)
+        addMessage("add chain " + name, NEW_CHAIN, CREATE)
                 .text(1, table)
                 .text(3, name)
-                .nested(4, at -> at.big32(1, 1).big32(2, 0).text(3, device))
+                .nest(4, at -> at.big32(1, 1).big32(2, 0).text(3, device))
                 .text(7, "filter");
         return this;
     }
 
     /// Removes a chain with its rules. No rule or map may refer to it.
     public Nftables removeChain(String name) {
-        message("remove chain " + name, DELETE_CHAIN, 0).text(1, table).text(3, name);
+        addMessage("remove chain " + name, DELETE_CHAIN, 0).text(1, table).text(3, name);
         return this;
     }
 
@@ -220,7 +220,7 @@ public final class Nftables {
     }
 
     public Nftables removeRule(String chain, long handle) {
-        message("remove rule from " + chain, DELETE_RULE, 0)
+        addMessage("remove rule from " + chain, DELETE_RULE, 0)
                 .text(1, table)
                 .text(2, chain)
                 .bytes(3, big64(handle));
@@ -232,13 +232,13 @@ public final class Nftables {
     }
 
     private NetlinkMessage newRule(String chain, int flags, Expression... expressions) {
-        return message("add rule to " + chain, NEW_RULE, CREATE | flags)
+        return addMessage("add rule to " + chain, NEW_RULE, CREATE | flags)
                 .text(1, table)
                 .text(2, chain)
-                .nested(4, list -> {
+                .nest(4, list -> {
                     for (Expression expression : expressions) {
-                        list.nested(
-                                1, element -> element.text(1, expression.name()).nested(2, expression.data()));
+                        list.nest(
+                                1, element -> element.text(1, expression.name()).nest(2, expression.data()));
                     }
                 });
     }
@@ -256,11 +256,11 @@ public final class Nftables {
 
     /// Replaces all elements of an [#expiringSet]. Adding an element again would not renew it in every kernel.
     public Nftables refill(String set, List<Element> elements, Duration life) {
-        message("empty " + set, DELETE_ELEMENT, 0).text(1, table).text(2, set);
+        addMessage("empty " + set, DELETE_ELEMENT, 0).text(1, table).text(2, set);
         // A time-out of zero means for ever, and the kernel rounds down to its ticks.
         return life.toMillis() < 20
                 ? this
-                : elements(set, NEW_ELEMENT, elements, (message, _) -> message.bytes(4, big64(life.toMillis())));
+                : addElementMessages(set, NEW_ELEMENT, elements, (message, _) -> message.bytes(4, big64(life.toMillis())));
     }
 
     /// Adds a set of interface names. `nft` lists them as empty unless the user data say that they are in
@@ -286,7 +286,7 @@ public final class Nftables {
     }
 
     private NetlinkMessage newSet(String name, List<Type> key) {
-        return message("add set " + name, NEW_SET, CREATE)
+        return addMessage("add set " + name, NEW_SET, CREATE)
                 .text(1, table)
                 .text(2, name)
                 .big32(4, Type.number(key))
@@ -295,38 +295,38 @@ public final class Nftables {
     }
 
     public Nftables add(String set, List<Element> elements) {
-        return elements(set, NEW_ELEMENT, elements, (message, element) -> {
+        return addElementMessages(set, NEW_ELEMENT, elements, (message, element) -> {
             if (element.value.length > 0) {
-                message.nested(2, value -> value.bytes(1, element.value));
+                message.nest(2, value -> value.bytes(1, element.value));
             }
         });
     }
 
     /// Adds a key to a verdict map; its packets continue in `chain`.
     public Nftables goTo(String map, byte[] key, String chain) {
-        return elements(
+        return addElementMessages(
                 map,
                 NEW_ELEMENT,
                 List.of(Element.of(key)),
-                (message, element) -> message.nested(
+                (message, element) -> message.nest(
                         2,
-                        data -> data.nested(2, verdict -> verdict.big32(1, GOTO).text(2, chain))));
+                        data -> data.nest(2, verdict -> verdict.big32(1, GOTO).text(2, chain))));
     }
 
     public Nftables remove(String set, List<byte[]> keys) {
-        return elements(set, DELETE_ELEMENT, keys.stream().map(Element::of).toList(), (message, element) -> {});
+        return addElementMessages(set, DELETE_ELEMENT, keys.stream().map(Element::of).toList(), (message, element) -> {});
     }
 
-    private Nftables elements(String set, int type, List<Element> elements, ValueWriter value) {
+    private Nftables addElementMessages(String set, int type, List<Element> elements, ValueWriter value) {
         for (int from = 0; from < elements.size(); from += ELEMENTS_PER_MESSAGE) {
             List<Element> part = elements.subList(from, Math.min(elements.size(), from + ELEMENTS_PER_MESSAGE));
-            message((type == NEW_ELEMENT ? "add to " : "remove from ") + set, type, type == NEW_ELEMENT ? CREATE : 0)
+            addMessage((type == NEW_ELEMENT ? "add to " : "remove from ") + set, type, type == NEW_ELEMENT ? CREATE : 0)
                     .text(1, table)
                     .text(2, set)
-                    .nested(3, list -> {
+                    .nest(3, list -> {
                         for (Element element : part) {
-                            list.nested(1, entry -> {
-                                entry.nested(1, key -> key.bytes(1, element.key));
+                            list.nest(1, entry -> {
+                                entry.nest(1, key -> key.bytes(1, element.key));
                                 value.write(entry, element);
                             });
                         }
@@ -351,19 +351,19 @@ public final class Nftables {
     public void commit(Netlink netlink) throws IOException {
         if (!isEmpty()) {
             List<NetlinkMessage> all = new ArrayList<>(messages);
-            all.add(batchMark(BATCH_END));
+            all.add(batchDelimiter(BATCH_END));
             netlink.sendBatch(all);
         }
     }
 
     /// The number of changes to the nf_tables of the socket's namespace, by any program.
     public static int generation(Netlink netlink) throws IOException {
-        return netlink.askNumber("read the generation of nf_tables", SUBSYSTEM | GET_GENERATION)
+        return netlink.queryNumber("read the generation of nf_tables", SUBSYSTEM | GET_GENERATION)
                 .orElse(0);
     }
 
     /// Concatenates the parts of a key or value, each padded to four bytes as in the kernel's registers.
-    public static byte[] joined(byte[]... parts) {
+    public static byte[] concatenate(byte[]... parts) {
         byte[] all = new byte[0];
         for (byte[] part : parts) {
             int start = all.length;
@@ -373,14 +373,14 @@ public final class Nftables {
         return all;
     }
 
-    private NetlinkMessage message(String what, int type, int flags) {
+    private NetlinkMessage addMessage(String what, int type, int flags) {
         NetlinkMessage message = new NetlinkMessage("nf_tables: " + what, SUBSYSTEM | type, flags);
         message.fixed8(family.number).fixed8(0).fixed16(0);
         messages.add(message);
         return message;
     }
 
-    private static NetlinkMessage batchMark(int type) {
+    private static NetlinkMessage batchDelimiter(int type) {
         NetlinkMessage message = new NetlinkMessage("nf_tables: commit", type, 0);
         int subsystem =
                 java.nio.ByteOrder.nativeOrder() == java.nio.ByteOrder.LITTLE_ENDIAN ? SUBSYSTEM : SUBSYSTEM >> 8;

@@ -18,13 +18,13 @@ final class Registers {
     private static final byte LOOPBACK4 = 127;
     private static final InetAddress LOOPBACK6 = InetAddress.ofLiteral("::1");
 
-    private final int[] cells = unknown(BYTES);
+    private final int[] cells = unknownCells(BYTES);
 
-    static int[] unknown(int length) {
+    static int[] unknownCells(int length) {
         return IntStream.range(0, length).map(_ -> UNKNOWN).toArray();
     }
 
-    static int[] known(byte[] bytes) {
+    static int[] toCells(byte[] bytes) {
         return IntStream.range(0, bytes.length).map(at -> bytes[at] & 0xff).toArray();
     }
 
@@ -59,7 +59,7 @@ final class Registers {
 
     /// Computes `(register & mask) ^ toggled`.
     int[] mask(int register, byte[] mask, byte[] toggled) {
-        int[] result = unknown(mask.length);
+        int[] result = unknownCells(mask.length);
         for (int at = 0; at < mask.length; at++) {
             int cell = cells[offset(register) + at];
             if (cell >= 0 || mask[at] == 0) {

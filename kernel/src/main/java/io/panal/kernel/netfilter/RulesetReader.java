@@ -21,7 +21,7 @@ record RulesetReader(Netlink netlink, Nftables.Family family, String table) {
     private static final int CATCH_ALL = 2;
 
     boolean isActive() throws IOException {
-        return first(request(GET_TABLE))
+        return queryFirst(request(GET_TABLE))
                 .flatMap(found -> found.big32(2))
                 .filter(flags -> (flags & DORMANT) == 0)
                 .isPresent();
@@ -36,23 +36,23 @@ record RulesetReader(Netlink netlink, Nftables.Family family, String table) {
     }
 
     Optional<Integer> keyBytes(String set) throws IOException {
-        return first(request(GET_SET).text(2, set)).flatMap(found -> found.big32(5));
+        return queryFirst(request(GET_SET).text(2, set)).flatMap(found -> found.big32(5));
     }
 
     /// Returns the element that matches a key: the key itself, its interval, or `*`.
     Optional<Attributes> findElement(String set, byte[] key) throws IOException {
         Optional<Attributes> found =
-                first(elementRequest(set, element -> element.nested(1, data -> data.bytes(1, key))));
+                queryFirst(elementRequest(set, element -> element.nest(1, data -> data.bytes(1, key))));
         if (found.isEmpty()) {
             // Kernels before 5.13 do not know the flag.
-            found = first(elementRequest(set, element -> element.big32(3, CATCH_ALL))
-                    .accepting(KernelException.ENOENT, KernelException.EINVAL));
+            found = queryFirst(elementRequest(set, element -> element.big32(3, CATCH_ALL))
+                    .ignoreErrors(KernelException.ENOENT, KernelException.EINVAL));
         }
-        return found.flatMap(reply -> reply.nested(3)).flatMap(list -> list.nested(1));
+        return found.flatMap(reply -> reply.children(3)).flatMap(list -> list.children(1));
     }
 
     private NetlinkMessage elementRequest(String set, NetlinkMessage.Part element) {
-        return request(GET_ELEMENT).text(2, set).nested(3, list -> list.nested(1, element));
+        return request(GET_ELEMENT).text(2, set).nest(3, list -> list.nest(1, element));
     }
 
     private NetlinkMessage request(int type) {
@@ -61,11 +61,11 @@ record RulesetReader(Netlink netlink, Nftables.Family family, String table) {
                 .fixed8(0)
                 .fixed16(0)
                 .text(1, table)
-                .accepting(KernelException.ENOENT);
+                .ignoreErrors(KernelException.ENOENT);
     }
 
-    private Optional<Attributes> first(NetlinkMessage request) throws IOException {
-        List<NetlinkReply> replies = netlink.ask(request);
+    private Optional<Attributes> queryFirst(NetlinkMessage request) throws IOException {
+        List<NetlinkReply> replies = netlink.query(request);
         return replies.stream().findFirst().map(reply -> reply.attributes(4));
     }
 }

@@ -40,23 +40,23 @@ public record TableContent(Map<String, List<String>> parts) {
     public static Optional<TableContent> read(Netlink netlink, Nftables.Family family, String table)
             throws IOException {
         Map<String, List<String>> parts = new TreeMap<>();
-        for (NetlinkReply.Attributes each : ofTable(netlink, family, table, GET_TABLE)) {
+        for (NetlinkReply.Attributes each : dumpObjects(netlink, family, table, GET_TABLE)) {
             parts.put("table " + table, List.of(hex(each, 2)));
         }
         if (parts.isEmpty()) {
             return Optional.empty();
         }
-        for (NetlinkReply.Attributes chain : ofTable(netlink, family, table, GET_CHAIN)) {
+        for (NetlinkReply.Attributes chain : dumpObjects(netlink, family, table, GET_CHAIN)) {
             boolean atHook = chain.bytes(HOOK).isPresent();
             String name = (atHook ? "chain " : "helper chain ") + chain.text(3).orElse("");
             parts.put(name, List.of(hex(chain, HOOK) + " " + hex(chain, 5) + " " + hex(chain, 7)));
         }
-        for (NetlinkReply.Attributes rule : ofTable(netlink, family, table, GET_RULE)) {
+        for (NetlinkReply.Attributes rule : dumpObjects(netlink, family, table, GET_RULE)) {
             String chain = rule.text(2).orElse("");
             String owner = parts.containsKey("chain " + chain) ? "rules of " : "helper rules of ";
             parts.computeIfAbsent(owner + chain, _ -> new ArrayList<>()).add(hex(rule, 4));
         }
-        for (NetlinkReply.Attributes set : ofTable(netlink, family, table, GET_SET)) {
+        for (NetlinkReply.Attributes set : dumpObjects(netlink, family, table, GET_SET)) {
             String name = set.text(2).orElse("");
             parts.put("set " + name, List.of(hex(set, 3) + hex(set, 4) + hex(set, 5) + hex(set, 6) + hex(set, 7)));
             parts.put("elements of " + name, List.copyOf(elements(netlink, family, table, name)));
@@ -64,14 +64,14 @@ public record TableContent(Map<String, List<String>> parts) {
         return Optional.of(new TableContent(parts));
     }
 
-    private static List<NetlinkReply.Attributes> ofTable(
+    private static List<NetlinkReply.Attributes> dumpObjects(
             Netlink netlink, Nftables.Family family, String table, int request) throws IOException {
         NetlinkMessage message = new NetlinkMessage("list table " + table, SUBSYSTEM | request, 0);
         message.fixed8(family.number()).fixed8(0).fixed16(0);
         if (request == GET_RULE || request == GET_SET) {
             message.text(1, table);
         }
-        return netlink.dump(message.accepting(KernelException.ENOENT)).stream()
+        return netlink.dump(message.ignoreErrors(KernelException.ENOENT)).stream()
                 .map(reply -> reply.attributes(HEADER_BYTES))
                 .filter(attributes -> attributes.text(1).equals(Optional.of(table)))
                 .toList();
@@ -85,7 +85,7 @@ public record TableContent(Map<String, List<String>> parts) {
                 .fixed16(0)
                 .text(1, table)
                 .text(2, set)
-                .accepting(KernelException.ENOENT);
+                .ignoreErrors(KernelException.ENOENT);
         Set<String> elements = new TreeSet<>();
         for (NetlinkReply reply : netlink.dump(message)) {
             for (ByteBuffer element : reply.attributes(HEADER_BYTES).list(3)) {
@@ -117,13 +117,13 @@ public record TableContent(Map<String, List<String>> parts) {
             } else if (other == null) {
                 differences.add(name + " added");
             } else if (!mine.equals(other)) {
-                differences.add(name + " changed: " + counted(mine, other));
+                differences.add(name + " changed: " + summarizeDifference(mine, other));
             }
         }
         return differences;
     }
 
-    private static String counted(List<String> mine, List<String> expected) {
+    private static String summarizeDifference(List<String> mine, List<String> expected) {
         Set<String> missing = new HashSet<>(expected);
         mine.forEach(missing::remove);
         Set<String> added = new HashSet<>(mine);

@@ -52,14 +52,14 @@ public final class ArpProbes implements Closeable {
             return mac.isEmpty()
                     ? Optional.empty()
                     : Optional.of(
-                            new ArpProbes(sendHere(holder.get().getIndex(), address, mac.get()), address, namespace));
+                            new ArpProbes(openSocketAndProbe(holder.get().getIndex(), address, mac.get()), address, namespace));
         });
     }
 
-    private static int sendHere(int link, Inet4Address address, byte[] mac) throws IOException {
+    private static int openSocketAndProbe(int link, Inet4Address address, byte[] mac) throws IOException {
         int descriptor = Sockets.frameSocket(ARP, link);
         try {
-            Sockets.send(descriptor, probe(address, mac));
+            Sockets.send(descriptor, buildProbeFrame(address, mac));
             return descriptor;
         } catch (KernelException refused) {
             SystemCalls.close(descriptor);
@@ -68,7 +68,7 @@ public final class ArpProbes implements Closeable {
     }
 
     /// The sender's IP address is zero, so that no receiver changes its ARP table.
-    private static byte[] probe(Inet4Address address, byte[] mac) {
+    private static byte[] buildProbeFrame(Inet4Address address, byte[] mac) {
         return ByteBuffer.allocate(FRAME_BYTES)
                 .put(EVERYBODY)
                 .put(mac)
@@ -93,7 +93,7 @@ public final class ArpProbes implements Closeable {
                     length >= 0;
                     length = Sockets.receiveNow(descriptor, frame)) {
                 byte[] bytes = frame.asSlice(0, length).toArray(ValueLayout.JAVA_BYTE);
-                if (length >= FRAME_BYTES && isClaim(bytes) && !isOwn(MAC.formatHex(bytes, SENDER, SENDER + 6))) {
+                if (length >= FRAME_BYTES && claimsProbedAddress(bytes) && !isLocalMac(MAC.formatHex(bytes, SENDER, SENDER + 6))) {
                     conflicting = Optional.of(MAC.formatHex(bytes, SENDER, SENDER + 6));
                 }
             }
@@ -101,12 +101,12 @@ public final class ArpProbes implements Closeable {
         return conflicting;
     }
 
-    private boolean isClaim(byte[] frame) {
+    private boolean claimsProbedAddress(byte[] frame) {
         return Arrays.equals(frame, SENDER_ADDRESS, SENDER_ADDRESS + 4, address.getAddress(), 0, 4);
     }
 
     /// Each interface of this host in the same segment replies for all of the host's addresses.
-    private boolean isOwn(String mac) throws IOException {
+    private boolean isLocalMac(String mac) throws IOException {
         try (Netlink route = Netlink.route(namespace)) {
             return Links.macs(route).stream().map(MAC::formatHex).anyMatch(mac::equals);
         }

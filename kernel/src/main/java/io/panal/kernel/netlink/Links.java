@@ -100,7 +100,7 @@ public final class Links {
             return new NamespaceLink(name, COLONS.formatHex(macOf(address)));
         }
 
-        private byte[] bytes() {
+        private byte[] macBytes() {
             return COLONS.parseHex(mac);
         }
     }
@@ -109,7 +109,7 @@ public final class Links {
     public static List<Link> list(Netlink netlink) throws IOException {
         NetlinkMessage request = new NetlinkMessage("list links", GET, 0);
         header(request, 0, 0, 0).number32(DETAILS, WITHOUT_COUNTERS);
-        return netlink.dump(request).stream().map(Links::read).toList();
+        return netlink.dump(request).stream().map(Links::parseLink).toList();
     }
 
     /// The MACs of all interfaces that have one.
@@ -123,15 +123,15 @@ public final class Links {
 
     /// The type of an interface, such as `bridge`; empty for hardware, `lo` and a missing interface.
     public static Optional<String> kind(Netlink netlink, String name) throws IOException {
-        return netlink.ask(named(name)).stream()
+        return netlink.query(findByNameRequest(name)).stream()
                 .findFirst()
-                .flatMap(reply -> reply.attributes(HEADER_BYTES).nested(LINK_INFO))
+                .flatMap(reply -> reply.attributes(HEADER_BYTES).children(LINK_INFO))
                 .flatMap(info -> info.text(INFO_KIND));
     }
 
     /// Finds an interface by name.
     public static Optional<Link> find(Netlink netlink, String name) throws IOException {
-        return netlink.ask(named(name)).stream().map(Links::read).findFirst();
+        return netlink.query(findByNameRequest(name)).stream().map(Links::parseLink).findFirst();
     }
 
     /// Finds an interface by index.
@@ -142,23 +142,23 @@ public final class Links {
             return Optional.empty();
         }
         NetlinkMessage request = new NetlinkMessage("find link " + index, GET, 0);
-        header(request, 0, index, 0).number32(DETAILS, WITHOUT_COUNTERS).accepting(KernelException.ENODEV);
-        return netlink.ask(request).stream().map(Links::read).findFirst();
+        header(request, 0, index, 0).number32(DETAILS, WITHOUT_COUNTERS).ignoreErrors(KernelException.ENODEV);
+        return netlink.query(request).stream().map(Links::parseLink).findFirst();
     }
 
-    private static NetlinkMessage named(String name) {
+    private static NetlinkMessage findByNameRequest(String name) {
         return header(new NetlinkMessage("find link " + name, GET, 0), 0, 0, 0)
                 .text(NAME, name)
                 .number32(DETAILS, WITHOUT_COUNTERS)
-                .accepting(KernelException.ENODEV);
+                .ignoreErrors(KernelException.ENODEV);
     }
 
     /// Finds an interface by name; fails with [KernelException#ENODEV] if it is missing.
-    public static Link required(Netlink netlink, String name) throws IOException {
+    public static Link require(Netlink netlink, String name) throws IOException {
         return find(netlink, name).orElseThrow(() -> new KernelException("find link " + name, KernelException.ENODEV));
     }
 
-    private static Link read(NetlinkReply reply) {
+    private static Link parseLink(NetlinkReply reply) {
         NetlinkReply.Attributes attributes = reply.attributes(HEADER_BYTES);
         return new Link(
                 reply.body().getInt(4),
@@ -173,10 +173,10 @@ public final class Links {
     public static NetlinkMessage bridge(String name, int mtu) {
         NetlinkMessage message = new NetlinkMessage("create bridge " + name, NEW, CREATE | EXCLUSIVE);
         header(message, 0, 0, FLAG_UP).text(NAME, name).number32(MTU, mtu);
-        return message.nested(
+        return message.nest(
                 LINK_INFO,
                 info -> info.text(INFO_KIND, "bridge")
-                        .nested(
+                        .nest(
                                 INFO_DATA,
                                 data -> data.number32(BRIDGE_STP, 0)
                                         .number32(BRIDGE_AGEING, 0)
@@ -188,9 +188,9 @@ public final class Links {
     public static NetlinkMessage learningBridge(String name, byte[] mac) {
         NetlinkMessage message = new NetlinkMessage("create bridge " + name, NEW, CREATE | EXCLUSIVE);
         header(message, 0, 0, FLAG_UP).text(NAME, name).bytes(ADDRESS, mac);
-        return message.nested(
+        return message.nest(
                 LINK_INFO,
-                info -> info.text(INFO_KIND, "bridge").nested(INFO_DATA, data -> data.number8(BRIDGE_SNOOPING, 0)));
+                info -> info.text(INFO_KIND, "bridge").nest(INFO_DATA, data -> data.number8(BRIDGE_SNOOPING, 0)));
     }
 
     /// Configuration of a new VXLAN interface.
@@ -210,20 +210,20 @@ public final class Links {
                 .number32(MTU, desired.mtu())
                 .number32(NAMESPACE, desired.into().number());
         int local = desired.local() instanceof Inet4Address ? VXLAN_LOCAL : VXLAN_LOCAL6;
-        return message.nested(
+        return message.nest(
                 LINK_INFO,
                 info -> info.text(INFO_KIND, "vxlan")
-                        .nested(
+                        .nest(
                                 INFO_DATA,
                                 data -> data.number32(VXLAN_ID, desired.vni())
                                         .bytes(local, desired.local().getAddress())
                                         .number8(VXLAN_LEARNING, 0)
                                         .number8(VXLAN_PROXY, 1)
-                                        .bytes(VXLAN_SOURCE_PORTS, sourcePorts())
+                                        .bytes(VXLAN_SOURCE_PORTS, encodeSourcePortRange())
                                         .big16(VXLAN_PORT, desired.port())));
     }
 
-    private static byte[] sourcePorts() {
+    private static byte[] encodeSourcePortRange() {
         return ByteBuffer.allocate(4)
                 .putShort((short) FIRST_SOURCE_PORT)
                 .putShort((short) (FIRST_SOURCE_PORT + SOURCE_PORTS))
@@ -238,10 +238,10 @@ public final class Links {
         NetlinkMessage message = new NetlinkMessage("create IPsec interface " + name, NEW, CREATE | EXCLUSIVE);
         return header(message, 0, 0, 0)
                 .text(NAME, name)
-                .nested(
+                .nest(
                         LINK_INFO,
                         info -> info.text(INFO_KIND, "xfrm")
-                                .nested(
+                                .nest(
                                         INFO_DATA,
                                         data -> data.number32(XFRM_LOWER, LOOPBACK)
                                                 .number32(XFRM_INTERFACE_ID, interfaceId)));
@@ -261,16 +261,16 @@ public final class Links {
     public static NetlinkMessage vethPair(String port, int master, int mtu, NamespaceLink other, OpenDescriptor into) {
         NetlinkMessage message = new NetlinkMessage("create veth pair " + port, NEW, CREATE | EXCLUSIVE);
         header(message, 0, 0, 0).text(NAME, port).number32(MTU, mtu).number32(MASTER, master);
-        return message.nested(
+        return message.nest(
                 LINK_INFO,
                 info -> info.text(INFO_KIND, "veth")
-                        .nested(
+                        .nest(
                                 INFO_DATA,
-                                data -> data.nested(
+                                data -> data.nest(
                                         VETH_PEER,
                                         peer -> header(peer, 0, 0, 0)
                                                 .text(NAME, other.name())
-                                                .bytes(ADDRESS, other.bytes())
+                                                .bytes(ADDRESS, other.macBytes())
                                                 .number32(MTU, mtu)
                                                 .number32(NAMESPACE, into.number()))));
     }
@@ -284,9 +284,9 @@ public final class Links {
         return header(message, 0, 0, 0)
                 .text(NAME, name)
                 .number32(LOWER, parent)
-                .nested(
+                .nest(
                         LINK_INFO,
-                        info -> info.text(INFO_KIND, "vlan").nested(INFO_DATA, data -> data.number16(VLAN_ID, number)));
+                        info -> info.text(INFO_KIND, "vlan").nest(INFO_DATA, data -> data.number16(VLAN_ID, number)));
     }
 
     /// The type and mode of a macvlan or ipvlan interface.
@@ -310,19 +310,19 @@ public final class Links {
                 .number32(LOWER, parent)
                 .number32(NAMESPACE, into.number());
         if (type.kind().equals(ChildType.IPVLAN)) {
-            return message.nested(
+            return message.nest(
                     LINK_INFO,
                     info -> info.text(INFO_KIND, type.kind())
-                            .nested(
+                            .nest(
                                     INFO_DATA,
                                     data -> data.number16(CHILD_MODE, type.mode())
                                             .number16(CHILD_FLAGS, type.flags())));
         }
-        return message.bytes(ADDRESS, child.bytes())
-                .nested(
+        return message.bytes(ADDRESS, child.macBytes())
+                .nest(
                         LINK_INFO,
                         info -> info.text(INFO_KIND, type.kind())
-                                .nested(INFO_DATA, data -> data.number32(CHILD_MODE, type.mode())));
+                                .nest(INFO_DATA, data -> data.number32(CHILD_MODE, type.mode())));
     }
 
     /// Creates a veth pair with both ends in this namespace, down.
@@ -330,12 +330,12 @@ public final class Links {
         NetlinkMessage message = new NetlinkMessage("create veth pair " + name, NEW, CREATE | EXCLUSIVE);
         return header(message, 0, 0, 0)
                 .text(NAME, name)
-                .nested(
+                .nest(
                         LINK_INFO,
                         info -> info.text(INFO_KIND, "veth")
-                                .nested(
+                                .nest(
                                         INFO_DATA,
-                                        data -> data.nested(
+                                        data -> data.nest(
                                                 VETH_PEER,
                                                 peer -> header(peer, 0, 0, 0).text(NAME, other))));
     }
@@ -355,10 +355,10 @@ public final class Links {
         // A kernel without IPv6 assigns none.
         return header(message, 0, 0, 0)
                 .text(NAME, name)
-                .nested(
+                .nest(
                         PER_FAMILY,
-                        families -> families.nested(AF_INET6, ipv6 -> ipv6.number8(ADDRESS_MODE, NO_ADDRESS)))
-                .accepting(KernelException.EAFNOSUPPORT);
+                        families -> families.nest(AF_INET6, ipv6 -> ipv6.number8(ADDRESS_MODE, NO_ADDRESS)))
+                .ignoreErrors(KernelException.EAFNOSUPPORT);
     }
 
     public static NetlinkMessage mtu(int index, int bytes) {
@@ -386,28 +386,28 @@ public final class Links {
     public static NetlinkMessage staticPort(int index) {
         NetlinkMessage message = new NetlinkMessage("set bridge port", SET, 0);
         return header(message, AF_BRIDGE, index, 0)
-                .nested(PROTINFO, port -> port.number8(PORT_LEARNING, 0).number8(PORT_FLOOD, 0));
+                .nest(PROTINFO, port -> port.number8(PORT_LEARNING, 0).number8(PORT_FLOOD, 0));
     }
 
     /// Isolates a bridge port: it exchanges frames with the bridge itself and with ports that are not isolated.
     public static NetlinkMessage isolatedPort(int index) {
-        return port("isolate bridge port", index, PORT_ISOLATED);
+        return enablePortOption("isolate bridge port", index, PORT_ISOLATED);
     }
 
     /// Lets a bridge port send a frame back to where it came from (hairpin), which address translation may require.
     public static NetlinkMessage hairpinPort(int index) {
-        return port("enable hairpin mode of bridge port", index, PORT_HAIRPIN);
+        return enablePortOption("enable hairpin mode of bridge port", index, PORT_HAIRPIN);
     }
 
-    private static NetlinkMessage port(String what, int index, int attribute) {
+    private static NetlinkMessage enablePortOption(String what, int index, int attribute) {
         return header(new NetlinkMessage(what, SET, 0), AF_BRIDGE, index, 0)
-                .nested(PROTINFO, port -> port.number8(attribute, 1));
+                .nest(PROTINFO, port -> port.number8(attribute, 1));
     }
 
     /// Removes an interface, if it exists.
     public static NetlinkMessage remove(String name) {
         NetlinkMessage message = new NetlinkMessage("remove link " + name, DELETE, 0);
-        return header(message, 0, 0, 0).text(NAME, name).accepting(KernelException.ENODEV);
+        return header(message, 0, 0, 0).text(NAME, name).ignoreErrors(KernelException.ENODEV);
     }
 
     /// Removes interfaces as one group: the kernel waits about 0.1 seconds for each removal request, not for each
@@ -417,12 +417,12 @@ public final class Links {
         for (int index : indexes) {
             messages.add(header(new NetlinkMessage("set link group", NEW, 0), 0, index, 0)
                     .number32(GROUP, REMOVAL_GROUP)
-                    .accepting(KernelException.ENODEV));
+                    .ignoreErrors(KernelException.ENODEV));
         }
         if (!indexes.isEmpty()) {
             messages.add(header(new NetlinkMessage("remove link group", DELETE, 0), 0, 0, 0)
                     .number32(GROUP, REMOVAL_GROUP)
-                    .accepting(KernelException.ENODEV));
+                    .ignoreErrors(KernelException.ENODEV));
         }
         return messages;
     }

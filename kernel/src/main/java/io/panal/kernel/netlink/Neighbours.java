@@ -48,7 +48,7 @@ public final class Neighbours {
                     NetlinkReply.Attributes attributes = reply.attributes(HEADER_BYTES);
                     return attributes
                             .bytes(DESTINATION)
-                            .map(to -> new Neighbour(Routes.address(to), hex(attributes)))
+                            .map(to -> new Neighbour(Routes.address(to), macAsHex(attributes)))
                             .stream();
                 })
                 .toList();
@@ -78,7 +78,7 @@ public final class Neighbours {
         Optional<InetAddress> host = attributes.bytes(DESTINATION).map(Routes::address);
         // The kernel adds a permanent entry for each port's own MAC; requested entries have the state NOARP.
         boolean isRequested = host.isPresent() || (reply.body().getShort(8) & STATE_NO_ARP) != 0;
-        return isRequested ? Stream.of(new FdbEntry(hex(attributes), host)) : Stream.empty();
+        return isRequested ? Stream.of(new FdbEntry(macAsHex(attributes), host)) : Stream.empty();
     }
 
     private static List<NetlinkReply> dump(Netlink netlink, int family) throws IOException {
@@ -103,7 +103,7 @@ public final class Neighbours {
     public static NetlinkMessage removeNeighbour(int link, InetAddress address) {
         return message("remove neighbour entry", DELETE, link, Routes.family(address), 0, 0)
                 .bytes(DESTINATION, address.getAddress())
-                .accepting(KernelException.ENOENT);
+                .ignoreErrors(KernelException.ENOENT);
     }
 
     /// Adds an FDB entry to a VXLAN interface: `host` has the MAC.
@@ -122,13 +122,13 @@ public final class Neighbours {
     public static NetlinkMessage removeVxlanEntry(int vxlan, byte[] mac) {
         return message("remove VXLAN FDB entry", DELETE, vxlan, Links.AF_BRIDGE, 0, FLAG_SELF)
                 .bytes(MAC, mac)
-                .accepting(KernelException.ENOENT);
+                .ignoreErrors(KernelException.ENOENT);
     }
 
     public static NetlinkMessage removePortEntry(int port, byte[] mac) {
         return message("remove bridge FDB entry", DELETE, port, Links.AF_BRIDGE, 0, FLAG_MASTER)
                 .bytes(MAC, mac)
-                .accepting(KernelException.ENOENT);
+                .ignoreErrors(KernelException.ENOENT);
     }
 
     private static NetlinkMessage message(String what, int type, int link, int family, int state, int flags) {
@@ -142,7 +142,7 @@ public final class Neighbours {
                 .fixed8(0);
     }
 
-    private static String hex(NetlinkReply.Attributes attributes) {
+    private static String macAsHex(NetlinkReply.Attributes attributes) {
         return attributes.bytes(MAC).map(HexFormat.of()::formatHex).orElse("");
     }
 }

@@ -136,7 +136,7 @@ public final class Netlink implements Closeable {
             interruptedDumps++;
         }
         throw new IOException("%s: other programs changed the kernel's tables during each of %d attempts"
-                .formatted(request.what(), MOST_ATTEMPTS));
+                .formatted(request.description(), MOST_ATTEMPTS));
     }
 
     /// The number of dumps that were repeated.
@@ -145,15 +145,15 @@ public final class Netlink implements Closeable {
     }
 
     /// Reads the one object that a request names; none if it is missing and the request accepts that.
-    public synchronized List<NetlinkReply> ask(NetlinkMessage request) throws IOException {
+    public synchronized List<NetlinkReply> query(NetlinkMessage request) throws IOException {
         return exchange(List.of(request), -1, 0).replies();
     }
 
     /// Reads a number from a netfilter subsystem.
-    public Optional<Integer> askNumber(String what, int type) throws IOException {
+    public Optional<Integer> queryNumber(String what, int type) throws IOException {
         NetlinkMessage request = new NetlinkMessage(what, type, 0);
         request.fixed8(0).fixed8(0).fixed16(0);
-        return ask(request).stream()
+        return query(request).stream()
                 .flatMap(reply -> reply.attributes(4).big32(1).stream())
                 .findFirst();
     }

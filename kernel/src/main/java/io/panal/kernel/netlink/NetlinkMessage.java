@@ -37,33 +37,33 @@ public final class NetlinkMessage {
     }
 
     /// Treats these error numbers as success.
-    public NetlinkMessage accepting(int... errors) {
+    public NetlinkMessage ignoreErrors(int... errors) {
         accepted = errors.clone();
         return this;
     }
 
     public NetlinkMessage fixed8(int value) {
-        room(1).put((byte) value);
+        ensureCapacity(1).put((byte) value);
         return this;
     }
 
     public NetlinkMessage fixed16(int value) {
-        room(2).putShort((short) value);
+        ensureCapacity(2).putShort((short) value);
         return this;
     }
 
     public NetlinkMessage fixed32(int value) {
-        room(4).putInt(value);
+        ensureCapacity(4).putInt(value);
         return this;
     }
 
-    public NetlinkMessage fixed(byte[] value) {
-        room(value.length).put(value);
+    public NetlinkMessage fixedBytes(byte[] value) {
+        ensureCapacity(value.length).put(value);
         return this;
     }
 
     public NetlinkMessage bytes(int attribute, byte[] value) {
-        room(4 + value.length + 3).putShort((short) (4 + value.length)).putShort((short) attribute);
+        ensureCapacity(4 + value.length + 3).putShort((short) (4 + value.length)).putShort((short) attribute);
         buffer.put(value);
         pad();
         return this;
@@ -88,7 +88,7 @@ public final class NetlinkMessage {
     }
 
     public NetlinkMessage number32(int attribute, int value) {
-        room(8).putShort((short) 8).putShort((short) attribute).putInt(value);
+        ensureCapacity(8).putShort((short) 8).putShort((short) attribute).putInt(value);
         return this;
     }
 
@@ -97,7 +97,7 @@ public final class NetlinkMessage {
     }
 
     public NetlinkMessage big32(int attribute, int value) {
-        room(8).putShort((short) 8).putShort((short) attribute);
+        ensureCapacity(8).putShort((short) 8).putShort((short) attribute);
         buffer.put((byte) (value >> 24))
                 .put((byte) (value >> 16))
                 .put((byte) (value >> 8))
@@ -105,8 +105,8 @@ public final class NetlinkMessage {
         return this;
     }
 
-    public NetlinkMessage nested(int attribute, Part part) {
-        int start = room(4).position();
+    public NetlinkMessage nest(int attribute, Part part) {
+        int start = ensureCapacity(4).position();
         buffer.putShort((short) 0).putShort((short) (attribute | NESTED));
         part.writeTo(this);
         buffer.putShort(start, (short) (buffer.position() - start));
@@ -117,11 +117,11 @@ public final class NetlinkMessage {
         return buffer.position();
     }
 
-    String what() {
+    String description() {
         return what;
     }
 
-    boolean accepts(int error) {
+    boolean ignoresError(int error) {
         return Arrays.stream(accepted).anyMatch(each -> each == error);
     }
 
@@ -141,7 +141,7 @@ public final class NetlinkMessage {
         }
     }
 
-    private ByteBuffer room(int bytes) {
+    private ByteBuffer ensureCapacity(int bytes) {
         if (buffer.remaining() < bytes) {
             ByteBuffer larger = ByteBuffer.allocate(Math.max(buffer.capacity() * 2, buffer.position() + bytes))
                     .order(ByteOrder.nativeOrder());

@@ -91,7 +91,7 @@ public record NetlinkReply(int type, ByteBuffer body) {
             return parts;
         }
 
-        public Optional<Attributes> nested(int type) {
+        public Optional<Attributes> children(int type) {
             return find(type).map(Attributes::of);
         }
     }

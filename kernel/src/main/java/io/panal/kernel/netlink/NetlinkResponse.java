@@ -82,7 +82,7 @@ final class NetlinkResponse {
     /// @param fixedBytes before the attributes, which may explain the error
     private void readError(ByteBuffer body, int fixedBytes, NetlinkMessage request) {
         int error = body.limit() < 4 ? 0 : -body.getInt(0);
-        if (error <= 0 || request.accepts(error) || failure.isPresent()) {
+        if (error <= 0 || request.ignoresError(error) || failure.isPresent()) {
             return;
         }
         String text = body.limit() <= fixedBytes
@@ -90,6 +90,6 @@ final class NetlinkResponse {
                 : NetlinkReply.Attributes.of(body.slice(fixedBytes, body.limit() - fixedBytes))
                         .text(ERROR_TEXT)
                         .orElse("");
-        failure = Optional.of(new KernelException(request.what(), error, text));
+        failure = Optional.of(new KernelException(request.description(), error, text));
     }
 }

@@ -89,7 +89,7 @@ public final class Routes {
     public static NetlinkMessage addAddress(int link, InetAddress address, int prefix) {
         NetlinkMessage message = new NetlinkMessage(
                 "add address " + address.getHostAddress(), NEW_ADDRESS, Links.CREATE | Links.REPLACE);
-        fixedAddress(message, link, address, prefix);
+        appendAddressHeader(message, link, address, prefix);
         if (address instanceof Inet4Address && prefix < 31) {
             byte[] broadcast = address.getAddress();
             for (int bit = prefix; bit < 32; bit++) {
@@ -104,11 +104,11 @@ public final class Routes {
     public static NetlinkMessage removeAddress(LinkAddress address) {
         NetlinkMessage message =
                 new NetlinkMessage("remove address " + address.address().getHostAddress(), DELETE_ADDRESS, 0);
-        fixedAddress(message, address.link(), address.address(), address.prefix());
-        return message.accepting(KernelException.EADDRNOTAVAIL);
+        appendAddressHeader(message, address.link(), address.address(), address.prefix());
+        return message.ignoreErrors(KernelException.EADDRNOTAVAIL);
     }
 
-    private static void fixedAddress(NetlinkMessage message, int link, InetAddress address, int prefix) {
+    private static void appendAddressHeader(NetlinkMessage message, int link, InetAddress address, int prefix) {
         message.fixed8(family(address)).fixed8(prefix).fixed8(0).fixed8(0).fixed32(link);
         message.bytes(ADDRESS_LOCAL, address.getAddress()).bytes(ADDRESS_ADDRESS, address.getAddress());
     }
@@ -134,7 +134,7 @@ public final class Routes {
 
     private static Stream<NetlinkReply> mainTable(Netlink netlink) throws IOException {
         NetlinkMessage request = new NetlinkMessage("list routes", GET_ROUTE, 0);
-        fixedRoute(request, AF_INET, 0, 0);
+        appendRouteHeader(request, AF_INET, 0, 0);
         return netlink.dump(request).stream()
                 .filter(reply -> Byte.toUnsignedInt(reply.body().get(4)) == TABLE_MAIN);
     }
@@ -192,7 +192,7 @@ public final class Routes {
     private static NetlinkMessage defaultRoute(InetAddress gateway, int link, int table, int flags) {
         NetlinkMessage message = new NetlinkMessage(
                 "add default route via " + gateway.getHostAddress(), NEW_ROUTE, Links.CREATE | Links.REPLACE);
-        fixedRoute(message, family(gateway), table, TYPE_UNICAST, flags);
+        appendRouteHeader(message, family(gateway), table, TYPE_UNICAST, flags);
         return message.bytes(ROUTE_GATEWAY, gateway.getAddress())
                 .number32(ROUTE_LINK, link)
                 .number32(ROUTE_TABLE, table);
@@ -201,8 +201,8 @@ public final class Routes {
     /// Removes the IPv4 default route of a table, if it exists.
     public static NetlinkMessage removeDefaultRoute(int table) {
         NetlinkMessage message = new NetlinkMessage("remove default route", DELETE_ROUTE, 0);
-        fixedRoute(message, AF_INET, table, 0);
-        return message.number32(ROUTE_TABLE, table).accepting(KernelException.ESRCH);
+        appendRouteHeader(message, AF_INET, table, 0);
+        return message.number32(ROUTE_TABLE, table).ignoreErrors(KernelException.ESRCH);
     }
 
     /// Adds a preferred source address to a route, for sockets without an own one.
@@ -211,17 +211,17 @@ public final class Routes {
     }
 
     /// A table number above 255 does not fit into the fixed part; the attribute then counts.
-    private static int shortTable(int table) {
+    private static int headerTableNumber(int table) {
         return table >= 0 && table <= 255 ? table : 0;
     }
 
-    private static void fixedRoute(NetlinkMessage message, int family, int table, int type) {
-        fixedRoute(message, family, table, type, 0);
+    private static void appendRouteHeader(NetlinkMessage message, int family, int table, int type) {
+        appendRouteHeader(message, family, table, type, 0);
     }
 
-    private static void fixedRoute(NetlinkMessage message, int family, int table, int type, int flags) {
+    private static void appendRouteHeader(NetlinkMessage message, int family, int table, int type, int flags) {
         message.fixed8(family).fixed8(0).fixed8(0).fixed8(0);
-        message.fixed8(shortTable(table)).fixed8(PROTOCOL_STATIC).fixed8(0).fixed8(type);
+        message.fixed8(headerTableNumber(table)).fixed8(PROTOCOL_STATIC).fixed8(0).fixed8(type);
         message.fixed32(flags);
     }
 
@@ -246,22 +246,22 @@ public final class Routes {
     /// Removes the rule of [#markRule], if it exists.
     public static NetlinkMessage removeMarkRule(boolean ipv6, int mark, int table) {
         NetlinkMessage message = new NetlinkMessage("remove routing rule for a mark", DELETE_RULE, 0);
-        fixedRule(message, ipv6, 0, table);
+        appendRuleHeader(message, ipv6, 0, table);
         return message.number32(RULE_MARK, mark)
                 .number32(RULE_MASK, -1)
                 .number32(RULE_TABLE, table)
-                .accepting(KernelException.ENOENT);
+                .ignoreErrors(KernelException.ENOENT);
     }
 
     private static NetlinkMessage rule(String what, boolean ipv6, int flags, int table) {
         NetlinkMessage message = new NetlinkMessage(what, NEW_RULE, Links.CREATE | Links.EXCLUSIVE);
         // The caller adds a priority; without one the kernel would add the same rule again.
-        return fixedRule(message, ipv6, flags, table).accepting(KernelException.EEXIST);
+        return appendRuleHeader(message, ipv6, flags, table).ignoreErrors(KernelException.EEXIST);
     }
 
-    private static NetlinkMessage fixedRule(NetlinkMessage message, boolean ipv6, int flags, int table) {
+    private static NetlinkMessage appendRuleHeader(NetlinkMessage message, boolean ipv6, int flags, int table) {
         message.fixed8(ipv6 ? AF_INET6 : AF_INET).fixed8(0).fixed8(0).fixed8(0);
-        message.fixed8(shortTable(table)).fixed8(0).fixed8(0).fixed8(ACTION_TO_TABLE);
+        message.fixed8(headerTableNumber(table)).fixed8(0).fixed8(0).fixed8(ACTION_TO_TABLE);
         return message.fixed32(flags);
     }
 

@@ -62,8 +62,8 @@ public final class TcpSockets implements Closeable {
     /// @throws KernelException with [KernelException#EOPNOTSUPP] if the kernel was built without this function
     public boolean abort(InetSocketAddress local, InetSocketAddress peer) throws IOException {
         NetlinkMessage question =
-                request("find TCP socket", FIND, local, peer, ANY_COOKIE).accepting(KernelException.ENOENT);
-        List<NetlinkReply> found = netlink.ask(question);
+                request("find TCP socket", FIND, local, peer, ANY_COOKIE).ignoreErrors(KernelException.ENOENT);
+        List<NetlinkReply> found = netlink.query(question);
         if (found.isEmpty() || !WAITING.contains((int) found.getFirst().body().get(1))) {
             // The kernel also returns a listening socket with the same port.
             return false;
@@ -71,7 +71,7 @@ public final class TcpSockets implements Closeable {
         byte[] cookie = new byte[8];
         found.getFirst().body().get(COOKIE_OFFSET, cookie);
         netlink.send(
-                request("abort TCP connection", DESTROY, local, peer, cookie).accepting(KernelException.ENOENT));
+                request("abort TCP connection", DESTROY, local, peer, cookie).ignoreErrors(KernelException.ENOENT));
         return true;
     }
 
@@ -85,8 +85,8 @@ public final class TcpSockets implements Closeable {
                     .fixed8(TCP)
                     .fixed16(0)
                     .fixed32(1 << LISTENING)
-                    .fixed(new byte[SOCKET_BYTES])
-                    .accepting(KernelException.ENOENT);
+                    .fixedBytes(new byte[SOCKET_BYTES])
+                    .ignoreErrors(KernelException.ENOENT);
             for (NetlinkReply reply : netlink.dump(question)) {
                 ByteBuffer body = reply.body().duplicate().order(ByteOrder.BIG_ENDIAN);
                 byte[] address = new byte[family == AF_INET ? 4 : ADDRESS_BYTES];
@@ -125,7 +125,7 @@ public final class TcpSockets implements Closeable {
                 .fixed8(TCP)
                 .fixed16(0)
                 .fixed32(1 << ESTABLISHED | 1 << CONNECTING)
-                .fixed(ByteBuffer.allocate(SOCKET_BYTES)
+                .fixedBytes(ByteBuffer.allocate(SOCKET_BYTES)
                         .putShort(2, (short) port)
                         .array());
         return (int) netlink.dump(question).stream()
@@ -143,7 +143,7 @@ public final class TcpSockets implements Closeable {
                     .fixed8(TCP)
                     .fixed16(0)
                     .fixed32(1 << ESTABLISHED)
-                    .fixed(new byte[SOCKET_BYTES]);
+                    .fixedBytes(new byte[SOCKET_BYTES]);
             for (var reply : netlink.dump(question)) {
                 if (ports.contains(
                         Short.toUnsignedInt(reply.body().slice(PORT_OFFSET, 2).getShort()))) {
@@ -163,8 +163,8 @@ public final class TcpSockets implements Closeable {
     /// @return empty if there is no such established connection
     public Optional<Duration> sinceLastSegment(InetSocketAddress local, InetSocketAddress peer) throws IOException {
         NetlinkMessage question =
-                request("read TCP socket", FIND, local, peer, ANY_COOKIE).accepting(KernelException.ENOENT);
-        return netlink.ask(question).stream()
+                request("read TCP socket", FIND, local, peer, ANY_COOKIE).ignoreErrors(KernelException.ENOENT);
+        return netlink.query(question).stream()
                 .filter(reply -> reply.body().get(1) == ESTABLISHED)
                 .flatMap(reply -> reply.attributes(FIXED_BYTES).bytes(INFO).stream())
                 .map(info -> sinceLastSegment(ByteBuffer.wrap(info).order(ByteOrder.nativeOrder())))
@@ -190,7 +190,7 @@ public final class TcpSockets implements Closeable {
         ends.putShort((short) local.getPort()).putShort((short) peer.getPort());
         ends.put(Arrays.copyOf(local.getAddress().getAddress(), ADDRESS_BYTES));
         ends.put(Arrays.copyOf(peer.getAddress().getAddress(), ADDRESS_BYTES));
-        return message.fixed(ends.array()).fixed32(0).fixed(cookie);
+        return message.fixedBytes(ends.array()).fixed32(0).fixedBytes(cookie);
     }
 
     @Override

@@ -61,13 +61,13 @@ public final class Xfrm {
                 "add IPsec association with " + association.to().getHostAddress(),
                 NEW_STATE,
                 Links.CREATE | Links.EXCLUSIVE);
-        zero(message, SELECTOR_BYTES);
-        identity(message, association);
-        address(message, association.from().getAddress());
-        withoutLifetime(message);
-        zero(message, 32 + 12 + 4 + 4);
+        appendZeros(message, SELECTOR_BYTES);
+        appendAssociationId(message, association);
+        appendAddress(message, association.from().getAddress());
+        appendUnlimitedLifetime(message);
+        appendZeros(message, 32 + 12 + 4 + 4);
         message.fixed16(Routes.AF_INET).fixed8(TUNNEL).fixed8(0).fixed8(EXTENDED_SEQUENCE_NUMBERS);
-        zero(message, 7);
+        appendZeros(message, 7);
         byte[] cipher = new byte[64 + 4 + 4 + key.length];
         nativeOrder(cipher).put("rfc4106(gcm(aes))".getBytes(StandardCharsets.US_ASCII));
         nativeOrder(cipher).putInt(64, key.length * 8).putInt(68, TAG_BITS).put(72, key);
@@ -78,19 +78,19 @@ public final class Xfrm {
 
     /// Removes an association, if it exists.
     public static NetlinkMessage remove(Association association) {
-        return named("remove IPsec association", DELETE_STATE, association);
+        return associationRequest("remove IPsec association", DELETE_STATE, association);
     }
 
-    private static NetlinkMessage named(String what, int type, Association association) {
+    private static NetlinkMessage associationRequest(String what, int type, Association association) {
         NetlinkMessage message = new NetlinkMessage(what, type, 0);
-        address(message, association.to().getAddress());
-        spi(message, association.spi());
-        return message.fixed16(Routes.AF_INET).fixed8(ESP).fixed8(0).accepting(KernelException.ESRCH);
+        appendAddress(message, association.to().getAddress());
+        appendSpi(message, association.spi());
+        return message.fixed16(Routes.AF_INET).fixed8(ESP).fixed8(0).ignoreErrors(KernelException.ESRCH);
     }
 
     /// Whether an association has encrypted or decrypted a packet.
     public static boolean isUsed(Netlink xfrm, Association association) throws IOException {
-        return xfrm.ask(named("read IPsec association", GET_STATE, association)).stream()
+        return xfrm.query(associationRequest("read IPsec association", GET_STATE, association)).stream()
                 .anyMatch(reply -> reply.body().getLong(PACKETS_OFFSET) > 0);
     }
 
@@ -99,22 +99,22 @@ public final class Xfrm {
     /// @param inner destination address of the unencrypted packets
     public static NetlinkMessage outboundPolicy(Inet4Address inner, Association by, int interfaceId) {
         NetlinkMessage message = new NetlinkMessage("set outbound IPsec policy", UPDATE_POLICY, 0);
-        selector(message, inner.getAddress(), 32);
-        return policy(message, OUT, template(by.from().getAddress(), by.to().getAddress(), by.spi()), interfaceId);
+        appendSelector(message, inner.getAddress(), 32);
+        return appendPolicy(message, OUT, template(by.from().getAddress(), by.to().getAddress(), by.spi()), interfaceId);
     }
 
     /// Accepts packets on the IPsec interface that any association with its id has decrypted.
     public static NetlinkMessage inboundPolicy(int interfaceId) {
         NetlinkMessage message = new NetlinkMessage("set inbound IPsec policy", UPDATE_POLICY, 0);
-        selector(message, ANY, 0);
-        return policy(message, IN, template(ANY, ANY, 0), interfaceId);
+        appendSelector(message, ANY, 0);
+        return appendPolicy(message, IN, template(ANY, ANY, 0), interfaceId);
     }
 
-    private static NetlinkMessage policy(NetlinkMessage message, int direction, byte[] template, int interfaceId) {
-        withoutLifetime(message);
-        zero(message, 32 + 4 + 4);
+    private static NetlinkMessage appendPolicy(NetlinkMessage message, int direction, byte[] template, int interfaceId) {
+        appendUnlimitedLifetime(message);
+        appendZeros(message, 32 + 4 + 4);
         message.fixed8(direction);
-        zero(message, 7);
+        appendZeros(message, 7);
         return message.bytes(TEMPLATE, template).number32(INTERFACE_ID, interfaceId);
     }
 
@@ -168,8 +168,8 @@ public final class Xfrm {
             message.fixed8(policy.get(at));
         }
         message.fixed32(0).fixed8(policy.get(DIRECTION_OFFSET));
-        zero(message, 3);
-        return message.number32(INTERFACE_ID, interfaceId).accepting(KernelException.ENOENT);
+        appendZeros(message, 3);
+        return message.number32(INTERFACE_ID, interfaceId).ignoreErrors(KernelException.ENOENT);
     }
 
     private static boolean hasInterfaceId(NetlinkReply reply, int fixedBytes, int interfaceId) {
@@ -185,39 +185,39 @@ public final class Xfrm {
         return (Inet4Address) Routes.address(bytes);
     }
 
-    private static void selector(NetlinkMessage message, byte[] to, int prefix) {
-        address(message, to);
-        zero(message, ADDRESS_BYTES + 8);
+    private static void appendSelector(NetlinkMessage message, byte[] to, int prefix) {
+        appendAddress(message, to);
+        appendZeros(message, ADDRESS_BYTES + 8);
         message.fixed16(Routes.AF_INET).fixed8(prefix);
-        zero(message, 13);
+        appendZeros(message, 13);
     }
 
-    private static void identity(NetlinkMessage message, Association association) {
-        address(message, association.to().getAddress());
-        spi(message, association.spi());
+    private static void appendAssociationId(NetlinkMessage message, Association association) {
+        appendAddress(message, association.to().getAddress());
+        appendSpi(message, association.spi());
         message.fixed8(ESP);
-        zero(message, 3);
+        appendZeros(message, 3);
     }
 
-    private static void spi(NetlinkMessage message, int spi) {
+    private static void appendSpi(NetlinkMessage message, int spi) {
         message.fixed8(spi >> 24).fixed8(spi >> 16).fixed8(spi >> 8).fixed8(spi);
     }
 
-    private static void address(NetlinkMessage message, byte[] address) {
+    private static void appendAddress(NetlinkMessage message, byte[] address) {
         for (byte each : Arrays.copyOf(address, ADDRESS_BYTES)) {
             message.fixed8(each);
         }
     }
 
     /// Sets no limit of bytes, packets or time; the program that adds an association also removes it.
-    private static void withoutLifetime(NetlinkMessage message) {
+    private static void appendUnlimitedLifetime(NetlinkMessage message) {
         for (int word = 0; word < 8; word++) {
             message.fixed32(-1);
         }
-        zero(message, 32);
+        appendZeros(message, 32);
     }
 
-    private static void zero(NetlinkMessage message, int bytes) {
+    private static void appendZeros(NetlinkMessage message, int bytes) {
         for (int i = 0; i < bytes; i++) {
             message.fixed8(0);
         }

@@ -55,7 +55,7 @@ public final class Bindings {
     /// @param asked describes the call in the exception's message
     /// @throws KernelException if the result is negative
     public static int call(String asked, Call call) throws KernelException {
-        return checked(asked, attempt(call));
+        return requireSuccess(asked, attempt(call));
     }
 
     /// Makes a call of which the caller expects some errors.
@@ -72,7 +72,7 @@ public final class Bindings {
     }
 
     /// @param result the result of [#attempt]
-    static int checked(String asked, int result) throws KernelException {
+    static int requireSuccess(String asked, int result) throws KernelException {
         if (result < 0) {
             throw new KernelException(asked, -result);
         }
@@ -92,7 +92,7 @@ public final class Bindings {
     ///
     /// @param asked describes the call in the exception's message
     /// @throws KernelException if the result is negative
-    public static int checked(String asked, int result, MemorySegment state) throws KernelException {
+    public static int requireSuccess(String asked, int result, MemorySegment state) throws KernelException {
         if (result < 0) {
             throw new KernelException(asked, errno(state));
         }

@@ -13,7 +13,7 @@ public final class BlockingCall {
         void run() throws IOException;
     }
 
-    private final Stopwatch age = Stopwatch.started();
+    private final Stopwatch age = Stopwatch.start();
     private final FutureTask<Boolean> task;
     private final Thread thread;
 
@@ -44,7 +44,7 @@ public final class BlockingCall {
         try {
             return await(timeout);
         } catch (InterruptedException _) {
-            boolean hasEnded = awaitUninterruptibly(deadline.left());
+            boolean hasEnded = awaitUninterruptibly(deadline.remaining());
             Thread.currentThread().interrupt();
             return hasEnded;
         }

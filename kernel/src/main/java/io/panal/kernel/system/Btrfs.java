@@ -23,13 +23,13 @@ public final class Btrfs {
         if (!file.facts().isDirectory() || file.inode().number() != TOP_INODE) {
             return false;
         }
-        try (OpenFile open = OpenFile.reading(file)) {
+        try (OpenFile open = OpenFile.openForReading(file)) {
             return open.fileSystem() == OpenFile.FileSystem.BTRFS;
         }
     }
 
     public static void createSubvolume(OpenFile directory, byte[] name) throws KernelException {
-        directory.control("create a subvolume", SUBVOLUME_CREATE, argument().put(8, name));
+        directory.ioctl("create a subvolume", SUBVOLUME_CREATE, newIoctlArgument().put(8, name));
     }
 
     /// Deletes a file if it is a subvolume, at once and even if it is read-only.
@@ -39,12 +39,12 @@ public final class Btrfs {
         if (!isSubvolume(file)) {
             return false;
         }
-        try (OpenFile open = OpenFile.reading(directory)) {
-            open.control("delete a subvolume", SUBVOLUME_DESTROY, argument().put(8, name));
+        try (OpenFile open = OpenFile.openForReading(directory)) {
+            open.ioctl("delete a subvolume", SUBVOLUME_DESTROY, newIoctlArgument().put(8, name));
             return true;
         } catch (KernelException refused) {
             if (refused.error() != KernelException.EPERM) {
-                refused.unless(ENOTEMPTY);
+                refused.rethrowUnless(ENOTEMPTY);
             }
             return false;
         }
@@ -52,32 +52,32 @@ public final class Btrfs {
 
     /// Takes a read-only snapshot.
     public static void snapshot(OpenFile subvolume, OpenFile directory, byte[] name) throws KernelException {
-        ByteBuffer argument = argument()
+        ByteBuffer argument = newIoctlArgument()
                 .putLong(0, subvolume.descriptor())
                 .putLong(16, READ_ONLY)
                 .put(56, name);
-        directory.control("take a snapshot", SNAPSHOT_CREATE_V2, argument);
+        directory.ioctl("take a snapshot", SNAPSHOT_CREATE_V2, argument);
     }
 
     /// Whether the file has the `C` attribute: btrfs overwrites its blocks in place.
     public static boolean isInPlace(OpenFile file) throws KernelException {
-        return (flags(file).getInt(0) & NO_COPY_ON_WRITE) != 0;
+        return (readInodeFlags(file).getInt(0) & NO_COPY_ON_WRITE) != 0;
     }
 
     /// Sets or clears the `C` attribute of a directory or of an empty file; other files keep what they have.
     public static void setInPlace(OpenFile file, boolean isInPlace) throws KernelException {
-        ByteBuffer flags = flags(file);
+        ByteBuffer flags = readInodeFlags(file);
         flags.putInt(0, (flags.getInt(0) & ~NO_COPY_ON_WRITE) | (isInPlace ? NO_COPY_ON_WRITE : 0));
-        file.control("set attributes", WRITE_FLAGS, flags);
+        file.ioctl("set attributes", WRITE_FLAGS, flags);
     }
 
-    private static ByteBuffer flags(OpenFile file) throws KernelException {
+    private static ByteBuffer readInodeFlags(OpenFile file) throws KernelException {
         ByteBuffer flags = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.nativeOrder());
-        file.control("read attributes", READ_FLAGS, flags);
+        file.ioctl("read attributes", READ_FLAGS, flags);
         return flags;
     }
 
-    private static ByteBuffer argument() {
+    private static ByteBuffer newIoctlArgument() {
         return ByteBuffer.allocate(ARGUMENT_BYTES).order(ByteOrder.nativeOrder());
     }
 }

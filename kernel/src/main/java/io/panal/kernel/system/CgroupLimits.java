@@ -23,12 +23,12 @@ public final class CgroupLimits {
     /// The processor time that this process may use, in billionths of a core.
     public static long nanoCpus() throws IOException {
         long all = Runtime.getRuntime().availableProcessors() * NANOS;
-        OptionalLong quota = number(QUOTA_V1);
-        OptionalLong period = number(PERIOD_V1);
+        OptionalLong quota = readNumber(QUOTA_V1);
+        OptionalLong period = readNumber(PERIOD_V1);
         if (quota.isPresent() && quota.getAsLong() > 0 && period.orElse(0) > 0) {
             return Math.min(all, quota.getAsLong() * NANOS / period.getAsLong());
         }
-        Optional<String> both = text(QUOTA_V2);
+        Optional<String> both = readIfPresent(QUOTA_V2);
         if (both.isPresent() && !both.get().startsWith("max")) {
             List<String> parts = List.of(both.get().split(" ", -1));
             return Math.min(all, Long.parseLong(parts.getFirst()) * NANOS / Long.parseLong(parts.getLast()));
@@ -45,18 +45,18 @@ public final class CgroupLimits {
             }
         }
         long limit = Math.min(
-                number(MEMORY_V1).orElse(Long.MAX_VALUE), number(MEMORY_V2).orElse(Long.MAX_VALUE));
+                readNumber(MEMORY_V1).orElse(Long.MAX_VALUE), readNumber(MEMORY_V2).orElse(Long.MAX_VALUE));
         return Math.min(total, limit);
     }
 
-    private static OptionalLong number(Path file) throws IOException {
-        return text(file)
+    private static OptionalLong readNumber(Path file) throws IOException {
+        return readIfPresent(file)
                 .filter(text -> text.matches("-?[0-9]{1,18}"))
                 .map(text -> OptionalLong.of(Long.parseLong(text)))
                 .orElse(OptionalLong.empty());
     }
 
-    private static Optional<String> text(Path file) throws IOException {
+    private static Optional<String> readIfPresent(Path file) throws IOException {
         return Files.isReadable(file) ? Optional.of(Files.readString(file).strip()) : Optional.empty();
     }
 }

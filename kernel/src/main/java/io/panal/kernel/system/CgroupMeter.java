@@ -35,42 +35,42 @@ public final class CgroupMeter {
     ///
     /// @param group absolute path below the root
     /// @throws IOException if the group does not exist
-    public Reading of(String group) throws IOException {
+    public Reading measure(String group) throws IOException {
         if (isUnified) {
             return new Reading(
                     cpuNanos(group),
                     Math.max(
                             0,
-                            number(mount + group + "/memory.current", "")
-                                    - number(mount + group + "/memory.stat", "inactive_file ")));
+                            readNumber(mount + group + "/memory.current", "")
+                                    - readNumber(mount + group + "/memory.stat", "inactive_file ")));
         }
         return new Reading(
                 cpuNanos(group),
                 Math.max(
                         0,
-                        number(mount + "/memory" + group + "/memory.usage_in_bytes", "")
-                                - number(mount + "/memory" + group + "/memory.stat", "total_inactive_file ")));
+                        readNumber(mount + "/memory" + group + "/memory.usage_in_bytes", "")
+                                - readNumber(mount + "/memory" + group + "/memory.stat", "total_inactive_file ")));
     }
 
-    /// Only the processor time of [#of].
+    /// Only the processor time of [#measure].
     public long cpuNanos(String group) throws IOException {
         return isUnified
-                ? 1000 * number(mount + group + "/cpu.stat", "usage_usec ")
-                : number(mount + "/cpuacct" + group + "/cpuacct.usage", "");
+                ? 1000 * readNumber(mount + group + "/cpu.stat", "usage_usec ")
+                : readNumber(mount + "/cpuacct" + group + "/cpuacct.usage", "");
     }
 
     /// What this host uses. If it is a container itself, `/proc` describes the host around it, and its root
     /// group counts.
-    public Reading ofHost() throws IOException {
+    public Reading measureHost() throws IOException {
         // Only the kernel's own root lacks the first file, and only it has the second.
         boolean isContainer = isUnified
                 ? new File(mount, "memory.current").exists()
                 : new File(mount, "memory/memory.stat").exists() && !new File(mount, "memory/release_agent").exists();
         if (isContainer) {
-            return of("");
+            return measure("");
         }
-        long kibibytes = number(proc + "/meminfo", "MemTotal:") - number(proc + "/meminfo", "MemAvailable:");
-        read(proc + "/stat");
+        long kibibytes = readNumber(proc + "/meminfo", "MemTotal:") - readNumber(proc + "/meminfo", "MemAvailable:");
+        readIntoBuffer(proc + "/stat");
         long ticks = 0;
         // proc_stat(5): user, nice, system, idle, iowait, irq, softirq.
         for (int column : new int[] {0, 1, 2, 5, 6}) {
@@ -79,14 +79,14 @@ public final class CgroupMeter {
         return new Reading(ticks * NANOS_PER_TICK, kibibytes << 10);
     }
 
-    long number(String file, String name) throws IOException {
-        read(file);
+    long readNumber(String file, String name) throws IOException {
+        readIntoBuffer(file);
         return numberAfter(name, 0);
     }
 
     /// The number at the end of a file's first line.
     long lastOfFirstLine(String file) throws IOException {
-        read(file);
+        readIntoBuffer(file);
         long number = 0;
         for (int at = 0; at < length && text[at] != '\n'; at++) {
             number = text[at] >= '0' && text[at] <= '9' ? number * 10 + text[at] - '0' : 0;
@@ -94,7 +94,7 @@ public final class CgroupMeter {
         return number;
     }
 
-    private void read(String file) throws IOException {
+    private void readIntoBuffer(String file) throws IOException {
         try (InputStream in = new FileInputStream(file)) {
             length = in.readNBytes(text, 0, text.length);
         }

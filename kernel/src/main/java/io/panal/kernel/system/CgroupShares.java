@@ -20,7 +20,7 @@ public final class CgroupShares {
 
     /// Bytes, or processes with their threads.
     public record Use(long used, long limit) {
-        public long left() {
+        public long remaining() {
             return limit - used;
         }
     }
@@ -40,8 +40,8 @@ public final class CgroupShares {
     ///
     /// @return false if the kernel lacks that controller
     public boolean prepare(String group, String controller) throws IOException {
-        String limit = controller.equals("pids") ? "pids.max" : memoryLimit();
-        if (new File(file(group, limit)).exists()) {
+        String limit = controller.equals("pids") ? "pids.max" : memoryLimitFileName();
+        if (new File(controlFilePath(group, limit)).exists()) {
             return true;
         }
         Path at = Path.of(isUnified ? mount : mount + "/" + controller);
@@ -61,20 +61,20 @@ public final class CgroupShares {
 
     /// Counts only the memory that the kernel cannot take back, so no cached files.
     public Use memory(String group) throws IOException {
-        long anonymous = files.number(file(group, "memory.stat"), isUnified ? "anon " : "total_rss ");
+        long anonymous = files.readNumber(controlFilePath(group, "memory.stat"), isUnified ? "anon " : "total_rss ");
         return new Use(
                 anonymous + files.numberAfter(isUnified ? "shmem " : "total_shmem ", 0),
-                limit(file(group, memoryLimit())));
+                readLimit(controlFilePath(group, memoryLimitFileName())));
     }
 
     public Use processes(String group) throws IOException {
-        return new Use(files.number(file(group, "pids.current"), ""), limit(file(group, "pids.max")));
+        return new Use(files.readNumber(controlFilePath(group, "pids.current"), ""), readLimit(controlFilePath(group, "pids.max")));
     }
 
     public Use memoryOfHost() throws IOException {
-        long total = files.number(proc + "/meminfo", "MemTotal:") << 10;
+        long total = files.readNumber(proc + "/meminfo", "MemTotal:") << 10;
         var whole = new Use(total - (files.numberAfter("MemAvailable:", 0) << 10), total);
-        return limit(file("", memoryLimit())) < total ? memory("") : whole;
+        return readLimit(controlFilePath("", memoryLimitFileName())) < total ? memory("") : whole;
     }
 
     /// The limit that is nearest: of the kernel's ids and threads, or of the root group.
@@ -82,42 +82,42 @@ public final class CgroupShares {
         String load = Files.readString(Path.of(proc, "loadavg"));
         var whole = new Use(
                 Long.parseLong(load.substring(load.indexOf('/') + 1, load.lastIndexOf(' '))),
-                Math.min(limit(proc + "/sys/kernel/pid_max"), limit(proc + "/sys/kernel/threads-max")));
-        Use ofGroup = new File(file("", "pids.max")).exists() ? processes("") : whole;
-        return ofGroup.left() < whole.left() ? ofGroup : whole;
+                Math.min(readLimit(proc + "/sys/kernel/pid_max"), readLimit(proc + "/sys/kernel/threads-max")));
+        Use ofGroup = new File(controlFilePath("", "pids.max")).exists() ? processes("") : whole;
+        return ofGroup.remaining() < whole.remaining() ? ofGroup : whole;
     }
 
     /// How many of its processes the kernel has killed because memory ran out, its own or that around it.
-    public long killed(String group) throws IOException {
-        return files.number(file(group, isUnified ? "memory.events" : "memory.oom_control"), "oom_kill ");
+    public long oomKills(String group) throws IOException {
+        return files.readNumber(controlFilePath(group, isUnified ? "memory.events" : "memory.oom_control"), "oom_kill ");
     }
 
     /// The number of such kills in the whole kernel: while it stays the same, no group needs a look.
-    public long killedOnHost() throws IOException {
-        return files.number(proc + "/vmstat", "oom_kill ");
+    public long oomKillsOnHost() throws IOException {
+        return files.readNumber(proc + "/vmstat", "oom_kill ");
     }
 
     public void limitMemory(String group, long bytes) throws IOException {
         Files.writeString(
-                Path.of(file(group, memoryLimit())),
+                Path.of(controlFilePath(group, memoryLimitFileName())),
                 bytes < UNLIMITED ? Long.toString(bytes) : isUnified ? "max" : "-1");
     }
 
     public void limitProcesses(String group, long count) throws IOException {
-        Files.writeString(Path.of(file(group, "pids.max")), Long.toString(count));
+        Files.writeString(Path.of(controlFilePath(group, "pids.max")), Long.toString(count));
     }
 
-    private String memoryLimit() {
+    private String memoryLimitFileName() {
         return isUnified ? "memory.max" : "memory.limit_in_bytes";
     }
 
-    private long limit(String file) throws IOException {
+    private long readLimit(String file) throws IOException {
         // The word max reads as 0.
-        long number = new File(file).exists() ? files.number(file, "") : 0;
+        long number = new File(file).exists() ? files.readNumber(file, "") : 0;
         return number == 0 ? UNLIMITED : Math.min(number, UNLIMITED);
     }
 
-    private String file(String group, String name) {
+    private String controlFilePath(String group, String name) {
         return mount + (isUnified ? "" : "/" + name.substring(0, name.indexOf('.'))) + group + "/" + name;
     }
 }

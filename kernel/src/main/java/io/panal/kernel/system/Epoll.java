@@ -86,7 +86,7 @@ public final class Epoll implements AutoCloseable {
             return (int) CONTROL.invokeExact(state, epoll, operation, descriptor, event);
         });
         if (operation != REMOVE || result != -KernelException.ENOENT) {
-            Bindings.checked("epoll_ctl", result);
+            Bindings.requireSuccess("epoll_ctl", result);
         }
     }
 

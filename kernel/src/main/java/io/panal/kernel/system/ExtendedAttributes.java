@@ -32,20 +32,20 @@ public final class ExtendedAttributes {
     public static SortedMap<String, byte[]> of(FileHandle file) throws KernelException {
         SortedMap<String, byte[]> found = new TreeMap<>();
         int needed = attempt(LIST, file, 0, 0, 0);
-        if (needed == -KernelException.EOPNOTSUPP || Bindings.checked("list attributes", needed) == 0) {
+        if (needed == -KernelException.EOPNOTSUPP || Bindings.requireSuccess("list attributes", needed) == 0) {
             return found;
         }
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment names = arena.allocate(LONGEST_BYTES);
             MemorySegment value = arena.allocate(LONGEST_BYTES);
-            int end = Bindings.checked("list attributes", attempt(LIST, file, names.address(), LONGEST_BYTES, 0));
+            int end = Bindings.requireSuccess("list attributes", attempt(LIST, file, names.address(), LONGEST_BYTES, 0));
             long total = 0;
             for (int at = 0; at < end; ) {
                 String name = names.getString(at, ISO_8859_1);
                 int length = attempt(READ, file, names.address() + at, value.address(), LONGEST_BYTES);
                 if (length != -ENODATA) {
-                    total += Bindings.checked("read attribute " + name, length);
-                    Bindings.checked("read more than 1 MiB of a file's attributes", total > MOST_BYTES ? -E2BIG : 0);
+                    total += Bindings.requireSuccess("read attribute " + name, length);
+                    Bindings.requireSuccess("read more than 1 MiB of a file's attributes", total > MOST_BYTES ? -E2BIG : 0);
                     found.put(name, value.asSlice(0, length).toArray(JAVA_BYTE));
                 }
                 at += name.length() + 1;
@@ -56,16 +56,16 @@ public final class ExtendedAttributes {
 
     public static void set(FileHandle file, String name, byte[] value) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
-            long text = FileHandle.text(arena, name.getBytes(ISO_8859_1));
-            Bindings.checked(
-                    "set attribute " + name, attempt(WRITE, file, text, FileHandle.text(arena, value), value.length));
+            long text = FileHandle.toCString(arena, name.getBytes(ISO_8859_1));
+            Bindings.requireSuccess(
+                    "set attribute " + name, attempt(WRITE, file, text, FileHandle.toCString(arena, value), value.length));
         }
     }
 
     public static void remove(FileHandle file, String name) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
-            long text = FileHandle.text(arena, name.getBytes(ISO_8859_1));
-            Bindings.checked("remove attribute " + name, attempt(REMOVE, file, text, 0, 0));
+            long text = FileHandle.toCString(arena, name.getBytes(ISO_8859_1));
+            Bindings.requireSuccess("remove attribute " + name, attempt(REMOVE, file, text, 0, 0));
         }
     }
 
@@ -78,6 +78,6 @@ public final class ExtendedAttributes {
     /// The handle's path leads to the file itself, even if that is a symbolic link.
     private static int attempt(MethodHandle function, FileHandle file, long a, long b, long c) {
         return Bindings.attempt((arena, state) ->
-                (int) function.invokeExact(state, FileHandle.text(arena, FileHandle.bytes(file.path())), a, b, c, 0L));
+                (int) function.invokeExact(state, FileHandle.toCString(arena, FileHandle.bytes(file.path())), a, b, c, 0L));
     }
 }

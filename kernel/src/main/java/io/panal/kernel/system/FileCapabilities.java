@@ -31,11 +31,11 @@ public final class FileCapabilities {
         try (var arena = Arena.ofConfined()) {
             MemorySegment value = arena.allocate(BYTES);
             int length = Bindings.attempt((_, state) ->
-                    (long) READ.invokeExact(state, text(arena, path), arena.allocateFrom(NAME), value, (long) BYTES));
+                    (long) READ.invokeExact(state, toCString(arena, path), arena.allocateFrom(NAME), value, (long) BYTES));
             if (length == -ENODATA || length == -KernelException.EOPNOTSUPP) {
                 return new byte[0];
             }
-            return value.asSlice(0, Bindings.checked("lgetxattr " + NAME, length))
+            return value.asSlice(0, Bindings.requireSuccess("lgetxattr " + NAME, length))
                     .toArray(JAVA_BYTE);
         }
     }
@@ -47,14 +47,14 @@ public final class FileCapabilities {
     public static void write(byte[] path, byte[] capabilities) throws KernelException {
         Bindings.call("lsetxattr " + NAME, (arena, state) -> (int) WRITE.invokeExact(
                 state,
-                text(arena, path),
+                toCString(arena, path),
                 arena.allocateFrom(NAME),
                 arena.allocateFrom(JAVA_BYTE, capabilities),
                 (long) capabilities.length,
                 0));
     }
 
-    private static MemorySegment text(Arena arena, byte[] path) {
+    private static MemorySegment toCString(Arena arena, byte[] path) {
         MemorySegment text = arena.allocate(path.length + 1L);
         MemorySegment.copy(path, 0, text, JAVA_BYTE, 0, path.length);
         return text;

@@ -62,7 +62,7 @@ public final class FileHandle implements Closeable {
     private static final MethodHandle SET_MODE = bind("fchmodat");
 
     /// Opened once, because a [PrivateRoot] has no `/proc`, or a stranger's.
-    private static final int DESCRIPTORS = descriptors();
+    private static final int DESCRIPTORS = openProcSelfFd();
 
     /// Java cannot load classes in a [PrivateRoot]. Naming them here loads them before.
     static final List<Class<?>> NEEDED_INSIDE =
@@ -112,7 +112,7 @@ public final class FileHandle implements Closeable {
                     "stat",
                     STATX,
                     descriptor,
-                    text(arena, new byte[0]),
+                    toCString(arena, new byte[0]),
                     AT_EMPTY_PATH,
                     STATX_BASIC_STATS,
                     statx.address());
@@ -146,7 +146,7 @@ public final class FileHandle implements Closeable {
     Optional<Inode> inodeOfFile(byte[] name) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment statx = arena.allocate(256, 8);
-            call("stat", STATX, descriptor, text(arena, name), AT_SYMLINK_NOFOLLOW, STATX_BASIC_STATS, statx.address());
+            call("stat", STATX, descriptor, toCString(arena, name), AT_SYMLINK_NOFOLLOW, STATX_BASIC_STATS, statx.address());
             return (statx.get(JAVA_SHORT, 28) & 0170000) == 0040000 ? Optional.empty() : Optional.of(inode(statx));
         }
     }
@@ -158,7 +158,7 @@ public final class FileHandle implements Closeable {
     }
 
     /// The file that a path leads to if `root` is the root directory: no link and no `..` leads out of it.
-    public static FileHandle inside(Path root, String path) throws IOException {
+    public static FileHandle resolveInRoot(Path root, String path) throws IOException {
         try (var top = new OpenDescriptor(open(AT_FDCWD, bytes(root), O_PATH_CLOEXEC, 0))) {
             return new FileHandle(
                     open(top.number(), bytes(path), O_PATH_CLOEXEC, RESOLVE_IN_ROOT | RESOLVE_NO_MAGICLINKS));
@@ -168,7 +168,7 @@ public final class FileHandle implements Closeable {
     /// The file that a relative path leads to in a directory.
     ///
     /// @throws KernelException with `EXDEV` if a link or `..` leads out of the directory
-    public static FileHandle beneath(Path directory, String path) throws IOException {
+    public static FileHandle resolveBeneath(Path directory, String path) throws IOException {
         try (var top = new OpenDescriptor(open(AT_FDCWD, bytes(directory), O_PATH_CLOEXEC, 0))) {
             return new FileHandle(
                     open(top.number(), bytes(path), O_PATH_CLOEXEC, RESOLVE_BENEATH | RESOLVE_NO_MAGICLINKS));
@@ -176,12 +176,12 @@ public final class FileHandle implements Closeable {
     }
 
     /// The file at a relative path without `..` in this directory. No link is followed.
-    public FileHandle below(byte[] path) throws KernelException {
+    public FileHandle resolveNoFollow(byte[] path) throws KernelException {
         return new FileHandle(open(descriptor, path, O_PATH_CLOEXEC | O_NOFOLLOW, RESOLVE_NO_SYMLINKS));
     }
 
-    /// As [#below], but fails for a mount point.
-    FileHandle belowInSameMount(byte[] name) throws KernelException {
+    /// As [#resolveNoFollow], but fails for a mount point.
+    FileHandle resolveInSameMount(byte[] name) throws KernelException {
         return new FileHandle(open(descriptor, name, O_PATH_CLOEXEC | O_NOFOLLOW, RESOLVE_NO_XDEV));
     }
 
@@ -217,11 +217,11 @@ public final class FileHandle implements Closeable {
     }
 
     /// The target of a symbolic link.
-    public byte[] link() throws KernelException {
+    public byte[] readLink() throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment target = arena.allocate(PAGE_BYTES);
             int length =
-                    call("read link", READ_LINK, descriptor, text(arena, new byte[0]), target.address(), PAGE_BYTES, 0);
+                    call("read link", READ_LINK, descriptor, toCString(arena, new byte[0]), target.address(), PAGE_BYTES, 0);
             return target.asSlice(0, length).toArray(JAVA_BYTE);
         }
     }
@@ -231,25 +231,25 @@ public final class FileHandle implements Closeable {
         try (Arena arena = Arena.ofConfined()) {
             long seconds = time.getEpochSecond();
             MemorySegment times = arena.allocateFrom(JAVA_LONG, seconds, time.getNano(), seconds, time.getNano());
-            call("set times", SET_TIMES, AT_FDCWD, text(arena, path), times.address(), AT_SYMLINK_NOFOLLOW, 0);
+            call("set times", SET_TIMES, AT_FDCWD, toCString(arena, path), times.address(), AT_SYMLINK_NOFOLLOW, 0);
         }
     }
 
     /// Another handle of this file, with its present facts.
-    public FileHandle again() throws KernelException {
+    public FileHandle duplicate() throws KernelException {
         return new FileHandle(open(DESCRIPTORS, bytes(descriptor), O_PATH_CLOEXEC, 0));
     }
 
     public void setOwner(long user, long group) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
-            call("set owner", SET_OWNER, descriptor, text(arena, new byte[0]), user, group, AT_EMPTY_PATH);
+            call("set owner", SET_OWNER, descriptor, toCString(arena, new byte[0]), user, group, AT_EMPTY_PATH);
         }
     }
 
     /// Not for a symbolic link, which has no permissions.
     public void setPermissions(int mode) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
-            call("set mode", SET_MODE, DESCRIPTORS, text(arena, bytes(descriptor)), mode & 07777, 0, 0);
+            call("set mode", SET_MODE, DESCRIPTORS, toCString(arena, bytes(descriptor)), mode & 07777, 0, 0);
         }
     }
 
@@ -258,21 +258,21 @@ public final class FileHandle implements Closeable {
         try (Arena arena = Arena.ofConfined()) {
             long seconds = Math.floorDiv(nanos, SECOND_NANOS);
             var times = arena.allocateFrom(JAVA_LONG, 0, UTIME_OMIT, seconds, Math.floorMod(nanos, SECOND_NANOS));
-            call("set times", SET_TIMES, DESCRIPTORS, text(arena, bytes(descriptor)), times.address(), 0, 0);
+            call("set times", SET_TIMES, DESCRIPTORS, toCString(arena, bytes(descriptor)), times.address(), 0, 0);
         }
     }
 
     /// Gives a file another name in this directory.
     public void createHardLink(byte[] name, FileHandle file) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
-            long from = text(arena, bytes(file.descriptor));
-            call("link", LINK, DESCRIPTORS, from, descriptor, text(arena, name), AT_SYMLINK_FOLLOW);
+            long from = toCString(arena, bytes(file.descriptor));
+            call("link", LINK, DESCRIPTORS, from, descriptor, toCString(arena, name), AT_SYMLINK_FOLLOW);
         }
     }
 
     public void createSymbolicLink(byte[] name, byte[] target) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
-            call("create link", MAKE_LINK, text(arena, target), descriptor, text(arena, name), 0, 0);
+            call("create link", MAKE_LINK, toCString(arena, target), descriptor, toCString(arena, name), 0, 0);
         }
     }
 
@@ -280,7 +280,7 @@ public final class FileHandle implements Closeable {
     public void createNode(byte[] name, int mode, int major, int minor) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
             long device = (minor & 0xffL) | ((major & 0xfffL) << 8) | ((minor & 0xfff00L) << 12);
-            call("create", MAKE_NODE, descriptor, text(arena, name), mode, device, 0);
+            call("create", MAKE_NODE, descriptor, toCString(arena, name), mode, device, 0);
         }
     }
 
@@ -289,7 +289,7 @@ public final class FileHandle implements Closeable {
         try (Arena arena = Arena.ofConfined();
                 var open = new OpenDescriptor(open(descriptor, bytes("."), O_RDONLY_CLOEXEC, 0))) {
             MemorySegment page = arena.allocate(PAGE_BYTES, 8);
-            for (int length = next(open, page); length > 0; length = next(open, page)) {
+            for (int length = readEntries(open, page); length > 0; length = readEntries(open, page)) {
                 // getdents(2): each record has its length at 16, and its name at 19.
                 for (int at = 0; at < length; at += page.get(JAVA_SHORT, at + 16L)) {
                     String name = page.getString(at + 19L, ISO_8859_1);
@@ -301,11 +301,11 @@ public final class FileHandle implements Closeable {
         }
     }
 
-    private static int next(OpenDescriptor directory, MemorySegment page) throws KernelException {
+    private static int readEntries(OpenDescriptor directory, MemorySegment page) throws KernelException {
         try {
             return call("list", READ_NAMES, directory.number(), page.address(), PAGE_BYTES, 0, 0);
         } catch (KernelException refused) {
-            refused.unless(KernelException.ENOENT);
+            refused.rethrowUnless(KernelException.ENOENT);
             return 0;
         }
     }
@@ -314,13 +314,13 @@ public final class FileHandle implements Closeable {
     void delete(byte[] name, boolean isDirectory) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
             String asked = "delete " + new String(name, UTF_8);
-            call(asked, UNLINK, descriptor, text(arena, name), isDirectory ? AT_REMOVEDIR : 0, 0, 0);
+            call(asked, UNLINK, descriptor, toCString(arena, name), isDirectory ? AT_REMOVEDIR : 0, 0, 0);
         }
     }
 
     void move(byte[] name, FileHandle directory, byte[] newName) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
-            call("move", RENAME, descriptor, text(arena, name), directory.descriptor, text(arena, newName), 0);
+            call("move", RENAME, descriptor, toCString(arena, name), directory.descriptor, toCString(arena, newName), 0);
         }
     }
 
@@ -363,7 +363,7 @@ public final class FileHandle implements Closeable {
         }
     }
 
-    private static int descriptors() {
+    private static int openProcSelfFd() {
         try {
             return open(AT_FDCWD, bytes("/proc/self/fd"), O_PATH_CLOEXEC, 0);
         } catch (KernelException refused) {
@@ -382,7 +382,7 @@ public final class FileHandle implements Closeable {
             MemorySegment how = arena.allocateFrom(JAVA_LONG, flags, 0, resolve);
             for (int attempt = 1; ; attempt++) {
                 try {
-                    return call(asked, SYSCALL, OPENAT2, directory, text(arena, path), how.address(), how.byteSize());
+                    return call(asked, SYSCALL, OPENAT2, directory, toCString(arena, path), how.address(), how.byteSize());
                 } catch (KernelException refused) {
                     // The kernel gives up on `..` if anything on the host is renamed or mounted at the same time.
                     if (refused.error() != KernelException.EAGAIN || attempt == ATTEMPTS) {
@@ -397,7 +397,7 @@ public final class FileHandle implements Closeable {
         return name.toString().getBytes(UTF_8);
     }
 
-    static long text(Arena arena, byte[] name) {
+    static long toCString(Arena arena, byte[] name) {
         return arena.allocateFrom(JAVA_BYTE, Arrays.copyOf(name, name.length + 1))
                 .address();
     }

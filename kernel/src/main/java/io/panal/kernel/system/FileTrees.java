@@ -93,38 +93,38 @@ public final class FileTrees {
                     freeBytes -= name.length + OBJECT_BYTES;
                     waiting.add(name);
                 } else {
-                    enter(file, path, name, depth);
+                    visitEntry(file, path, name, depth);
                 }
             });
             waiting.sort(Arrays::compareUnsigned);
             for (byte[] name : waiting) {
-                enter(file, path, name, depth);
+                visitEntry(file, path, name, depth);
             }
             for (byte[] name : waiting) {
                 freeBytes += name.length + OBJECT_BYTES;
             }
         }
 
-        private void enter(FileHandle directory, byte[] path, byte[] name, int depth) throws IOException {
+        private void visitEntry(FileHandle directory, byte[] path, byte[] name, int depth) throws IOException {
             FileHandle inner;
             try {
                 Optional<FileHandle.Inode> inode = files.isPresent() ? directory.inodeOfFile(name) : Optional.empty();
                 if (inode.isPresent()) {
-                    files.orElseThrow().accept(joined(path, name), inode.get());
+                    files.orElseThrow().accept(joinPath(path, name), inode.get());
                     return;
                 }
-                inner = directory.below(name);
+                inner = directory.resolveNoFollow(name);
             } catch (KernelException refused) {
-                refused.unless(KernelException.ENOENT);
+                refused.rethrowUnless(KernelException.ENOENT);
                 return;
             }
             try (inner) {
-                visit(inner, joined(path, name), depth + 1);
+                visit(inner, joinPath(path, name), depth + 1);
             }
         }
     }
 
-    private static byte[] joined(byte[] path, byte[] name) {
+    private static byte[] joinPath(byte[] path, byte[] name) {
         if (path.length == 0) {
             return name;
         }
@@ -141,12 +141,12 @@ public final class FileTrees {
             walkUnordered(
                     FileHandle.bytes(tree),
                     (path, file) -> {
-                        sum[0] = plus(sum[0], file);
+                        sum[0] = addFileSize(sum[0], file);
                         return depth(path) <= DEEPEST;
                     },
                     Optional.empty());
         } catch (KernelException refused) {
-            refused.unless(KernelException.ENOENT);
+            refused.rethrowUnless(KernelException.ENOENT);
         }
         return sum[0];
     }
@@ -175,7 +175,7 @@ public final class FileTrees {
     }
 
     /// A few sparse files would overflow the sum.
-    private static long plus(long sum, FileHandle file) {
+    private static long addFileSize(long sum, FileHandle file) {
         return file.facts().isRegular() ? sum + Math.min(file.facts().sizeBytes(), Long.MAX_VALUE - sum) : sum;
     }
 
@@ -196,21 +196,21 @@ public final class FileTrees {
     public static void deleteWithSubvolumes(Path tree) throws IOException {
         Path path = tree.toAbsolutePath();
         byte[] name = FileHandle.bytes(String.valueOf(path.getFileName()));
-        try (FileHandle parent = FileHandle.inside(path.resolveSibling(""), ".");
-                FileHandle top = parent.below(name)) {
+        try (FileHandle parent = FileHandle.resolveInRoot(path.resolveSibling(""), ".");
+                FileHandle top = parent.resolveNoFollow(name)) {
             Btrfs.deleteIfSubvolume(parent, name, top);
         } catch (KernelException refused) {
-            refused.unless(KernelException.ENOENT);
+            refused.rethrowUnless(KernelException.ENOENT);
         }
         delete(FileHandle.bytes(path), new Deletion(true));
     }
 
     private static long delete(byte[] tree, Deletion deletion) throws IOException {
         try (FileHandle top = FileHandle.of(tree)) {
-            deletion.bytes = plus(0, top);
+            deletion.bytes = addFileSize(0, top);
             for (boolean again = top.facts().isDirectory(); again; again = deletion.hasLifted) {
                 deletion.hasLifted = false;
-                deletion.empty(top, top, 0);
+                deletion.deleteEntries(top, top, 0);
             }
             top.delete(tree, top.facts().isDirectory());
         } catch (KernelException refused) {
@@ -232,9 +232,9 @@ public final class FileTrees {
             this.knowsSubvolumes = knowsSubvolumes;
         }
 
-        void empty(FileHandle top, FileHandle directory, int depth) throws IOException {
+        void deleteEntries(FileHandle top, FileHandle directory, int depth) throws IOException {
             directory.list(name -> {
-                try (FileHandle file = directory.belowInSameMount(name)) {
+                try (FileHandle file = directory.resolveInSameMount(name)) {
                     if (knowsSubvolumes && Btrfs.deleteIfSubvolume(directory, name, file)) {
                         return;
                     }
@@ -246,12 +246,12 @@ public final class FileTrees {
                         return;
                     }
                     if (isDirectory) {
-                        empty(top, file, depth + 1);
+                        deleteEntries(top, file, depth + 1);
                     }
                     directory.delete(name, isDirectory);
-                    bytes = plus(bytes, file);
+                    bytes = addFileSize(bytes, file);
                 } catch (KernelException refused) {
-                    refused.unless(KernelException.ENOENT);
+                    refused.rethrowUnless(KernelException.ENOENT);
                 }
             });
         }

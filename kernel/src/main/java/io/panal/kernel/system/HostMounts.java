@@ -116,7 +116,7 @@ public final class HostMounts {
         List<FileHandle> open = new ArrayList<>();
         try {
             for (Path directory : directories) {
-                open.add(FileHandle.inside(directory, "."));
+                open.add(FileHandle.resolveInRoot(directory, "."));
             }
             // The kernel accepts options of at most one page (4 KiB), and the paths of many layers are
             // longer.
@@ -134,7 +134,7 @@ public final class HostMounts {
     ///
     /// @param below relative path of the file or directory
     public static void bindBelow(Path directory, String below, Path target) throws IOException {
-        try (FileHandle found = FileHandle.beneath(directory, below)) {
+        try (FileHandle found = FileHandle.resolveBeneath(directory, below)) {
             if (found.facts().isDirectory()) {
                 Files.createDirectories(target);
             } else if (!Files.exists(target)) {
@@ -143,7 +143,7 @@ public final class HostMounts {
             }
             SystemCalls.mount(found.path().toString(), target, "none", BIND | RECURSIVE, "");
         } catch (KernelException refused) {
-            refused.unless(KernelException.EXDEV);
+            refused.rethrowUnless(KernelException.EXDEV);
             throw new IOException("path concatenation escapes the base directory: a symbolic link leads out", refused);
         }
     }

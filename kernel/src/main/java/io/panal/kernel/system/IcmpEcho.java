@@ -101,33 +101,33 @@ public final class IcmpEcho implements Closeable {
         for (int length = Sockets.receiveNow(descriptor, response, state);
                 length >= 0;
                 length = Sockets.receiveNow(descriptor, response, state)) {
-            int message = length == 0 ? 0 : (at(0) & 0xf) * 4;
-            if (length >= message + HEADER_BYTES && isOurs(message, REPLY)) {
-                answered.add(address(SENDER, 4));
+            int message = length == 0 ? 0 : (responseByteAt(0) & 0xf) * 4;
+            if (length >= message + HEADER_BYTES && isReplyToOwnRequest(message, REPLY)) {
+                answered.add(responseAddressAt(SENDER, 4));
             }
         }
         if (descriptor6.isPresent()) {
             for (int length = Sockets.receiveNow(descriptor6.get(), response, state);
                     length >= 0;
                     length = Sockets.receiveNow(descriptor6.get(), response, state)) {
-                if (length == HEADER_BYTES + IPV6_BYTES && isOurs(0, REPLY6)) {
-                    answered.add(address(HEADER_BYTES, IPV6_BYTES));
+                if (length == HEADER_BYTES + IPV6_BYTES && isReplyToOwnRequest(0, REPLY6)) {
+                    answered.add(responseAddressAt(HEADER_BYTES, IPV6_BYTES));
                 }
             }
         }
         return answered;
     }
 
-    private InetAddress address(int offset, int length) throws IOException {
+    private InetAddress responseAddressAt(int offset, int length) throws IOException {
         return InetAddress.getByAddress(response.asSlice(offset, length).toArray(ValueLayout.JAVA_BYTE));
     }
 
-    private byte at(int offset) {
+    private byte responseByteAt(int offset) {
         return response.get(ValueLayout.JAVA_BYTE, offset);
     }
 
-    private boolean isOurs(int message, byte kind) {
-        return at(message) == kind && at(message + 4) == identifier[0] && at(message + 5) == identifier[1];
+    private boolean isReplyToOwnRequest(int message, byte kind) {
+        return responseByteAt(message) == kind && responseByteAt(message + 4) == identifier[0] && responseByteAt(message + 5) == identifier[1];
     }
 
     @Override

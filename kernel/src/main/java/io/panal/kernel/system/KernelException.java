@@ -36,7 +36,7 @@ public final class KernelException extends IOException {
     }
 
     public KernelException(String asked, int error, String explanation) {
-        super(asked + ": " + name(error) + (explanation.isEmpty() ? "" : ": " + explanation));
+        super(asked + ": " + describeErrno(error) + (explanation.isEmpty() ? "" : ": " + explanation));
         this.error = error;
     }
 
@@ -46,13 +46,13 @@ public final class KernelException extends IOException {
     }
 
     /// Throws this exception unless it has the expected error number.
-    public void unless(int expected) throws KernelException {
+    public void rethrowUnless(int expected) throws KernelException {
         if (error != expected) {
             throw this;
         }
     }
 
-    private static String name(int error) {
+    private static String describeErrno(int error) {
         return switch (error) {
             case ENOENT -> "not found";
             case ESRCH -> "not found";

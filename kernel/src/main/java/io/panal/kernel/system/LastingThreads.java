@@ -21,40 +21,40 @@ public final class LastingThreads {
     /// Until this is called, a failure is only logged.
     ///
     /// @param end receives the reason; must not block
-    public static void endProcessBy(Consumer<String> end) {
+    public static void setFatalErrorHandler(Consumer<String> end) {
         broken = end;
     }
 
     public static Thread.Builder virtual(String name) {
-        return Thread.ofVirtual().name(name).uncaughtExceptionHandler(LastingThreads::failed);
+        return Thread.ofVirtual().name(name).uncaughtExceptionHandler(LastingThreads::onUncaughtException);
     }
 
     public static Thread.Builder platform(String name) {
-        return Thread.ofPlatform().name(name).daemon().uncaughtExceptionHandler(LastingThreads::failed);
+        return Thread.ofPlatform().name(name).daemon().uncaughtExceptionHandler(LastingThreads::onUncaughtException);
     }
 
     /// For the work of a scheduled executor, which would keep the failure in a future that nobody reads.
-    public static Runnable guarded(Runnable work) {
+    public static Runnable withFatalErrorHandling(Runnable work) {
         return () -> {
             try {
                 work.run();
             } catch (RuntimeException | Error thrown) {
-                failed(Thread.currentThread(), thrown);
+                onUncaughtException(Thread.currentThread(), thrown);
             }
         };
     }
 
-    private static void failed(Thread thread, Throwable thrown) {
+    private static void onUncaughtException(Thread thread, Throwable thrown) {
         LOG.log(ERROR, "thread ended name=" + thread.getName(), thrown);
         if (Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
                 .limit(10)
-                .noneMatch(LastingThreads::isOfClosing)) {
+                .noneMatch(LastingThreads::isCausedByShutdown)) {
             broken.accept("thread %s: %s".formatted(thread.getName(), thrown));
         }
     }
 
     /// Whether the thread's owner has ended it, as when the node leaves its swarm.
-    private static boolean isOfClosing(Throwable thrown) {
+    private static boolean isCausedByShutdown(Throwable thrown) {
         return thrown instanceof RejectedExecutionException
                 || thrown instanceof InterruptedException
                 || thrown instanceof ClosedChannelException

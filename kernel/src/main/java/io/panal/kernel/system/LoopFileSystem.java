@@ -31,7 +31,7 @@ public final class LoopFileSystem implements Closeable {
     /// @param devices the loop devices on which the directory may be, each as `MAJOR:MINOR`
     /// @throws IOException if the directory is on any other device
     public static LoopFileSystem open(FileHandle directory, Collection<String> devices) throws IOException {
-        OpenFile opened = OpenFile.reading(directory);
+        OpenFile opened = OpenFile.openForReading(directory);
         try {
             // makedev(3) describes the bits.
             long number = (long) Files.getAttribute(Path.of("/proc/self/fd/" + opened.descriptor()), "unix:dev");
@@ -50,7 +50,7 @@ public final class LoopFileSystem implements Closeable {
     /// Discards all data and metadata that were not flushed. Each access then fails until the next mount.
     public void shutDown() throws KernelException {
         var flags = ByteBuffer.allocate(Integer.BYTES).order(ByteOrder.nativeOrder());
-        directory.control("shut down the file system", FS_IOC_SHUTDOWN, flags.putInt(0, NOLOGFLUSH));
+        directory.ioctl("shut down the file system", FS_IOC_SHUTDOWN, flags.putInt(0, NOLOGFLUSH));
     }
 
     @Override

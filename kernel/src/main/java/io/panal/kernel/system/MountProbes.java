@@ -24,7 +24,7 @@ public final class MountProbes {
     /// Returns when the path's file system has answered, even with an error.
     ///
     /// @throws IOException once it has been silent for 20 seconds
-    public static void require(Path path) throws IOException {
+    public static void requireResponsive(Path path) throws IOException {
         // The kernel may answer stat(2) from its cache, but not statfs(2).
         runOrJoin(PROBES, path, () -> {
             long _ = path.toFile().getTotalSpace();
@@ -44,7 +44,7 @@ public final class MountProbes {
     }
 
     /// Returns the paths whose probe or mount began at least so long ago, and has not ended; sorted.
-    public static List<Path> silentFor(Duration time) {
+    public static List<Path> unresponsivePaths(Duration time) {
         return Stream.concat(PROBES.entrySet().stream(), MOUNTS.entrySet().stream())
                 .filter(pending -> pending.getValue().age().compareTo(time) >= 0)
                 .map(Map.Entry::getKey)

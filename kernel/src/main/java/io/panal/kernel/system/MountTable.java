@@ -18,10 +18,10 @@ public record MountTable(List<Mount> mounts) {
 
     /// @param type the type of the file system, such as `ext4` or `fuse.rclone`
     /// @param isShared whether new mounts there also appear elsewhere
-    /// @param isFed whether new mounts elsewhere also appear there
+    /// @param receivesPropagation whether new mounts elsewhere also appear there
     /// @param device the number of the file system, such as `98:0`
     /// @param root the directory of that file system which the mount shows
-    public record Mount(Path place, String type, boolean isShared, boolean isFed, String device, Path root) {
+    public record Mount(Path mountPoint, String type, boolean isShared, boolean receivesPropagation, String device, Path root) {
         /// Reads a line such as `36 35 98:0 /root /place options [shared:1] [master:2] - type source options`.
         static Mount parse(String line) {
             String[] fields = line.split(" ", -1);
@@ -30,15 +30,15 @@ public record MountTable(List<Mount> mounts) {
                     .takeWhile(field -> !field.equals("-"))
                     .toList();
             return new Mount(
-                    path(fields[4]),
+                    unescapePath(fields[4]),
                     fields[7 + marks.size()],
                     marks.stream().anyMatch(mark -> mark.startsWith("shared:")),
                     marks.stream().anyMatch(mark -> mark.startsWith("master:")),
                     fields[2],
-                    path(fields[3]));
+                    unescapePath(fields[3]));
         }
 
-        private static Path path(String field) {
+        private static Path unescapePath(String field) {
             return Path.of(field.replace("\\040", " ")
                     .replace("\\011", "\t")
                     .replace("\\012", "\n")
@@ -62,10 +62,10 @@ public record MountTable(List<Mount> mounts) {
     /// The mount on which a path lies. The last mount at a place hides the earlier ones.
     ///
     /// @param path absolute, and without links
-    public Optional<Mount> under(Path path) {
+    public Optional<Mount> findMountOf(Path path) {
         return mounts.stream()
-                .filter(mount -> path.startsWith(mount.place()))
+                .filter(mount -> path.startsWith(mount.mountPoint()))
                 .reduce((one, other) ->
-                        one.place().getNameCount() > other.place().getNameCount() ? one : other);
+                        one.mountPoint().getNameCount() > other.mountPoint().getNameCount() ? one : other);
     }
 }

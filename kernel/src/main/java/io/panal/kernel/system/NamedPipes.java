@@ -44,7 +44,7 @@ public final class NamedPipes {
         int result = Bindings.attempt(
                 (arena, state) -> (int) MKFIFO.invokeExact(state, arena.allocateFrom(path.toString()), 0600));
         if (result != -KernelException.EEXIST) {
-            Bindings.checked("mkfifo " + path, result);
+            Bindings.requireSuccess("mkfifo " + path, result);
         }
     }
 
@@ -89,7 +89,7 @@ public final class NamedPipes {
             moved = Bindings.attempt(
                     (_, state) -> (long) call.invokeExact(state, descriptor, buffer, buffer.byteSize()));
         } while (moved == -KernelException.EINTR);
-        return moved == -KernelException.EAGAIN ? WOULD_BLOCK : Bindings.checked(name, moved);
+        return moved == -KernelException.EAGAIN ? WOULD_BLOCK : Bindings.requireSuccess(name, moved);
     }
 
     /// Lets a pipe hold more than its usual 64 KiB.
@@ -103,13 +103,13 @@ public final class NamedPipes {
     public static int unread(int descriptor) throws KernelException {
         try (var arena = Arena.ofConfined()) {
             var count = arena.allocate(JAVA_INT);
-            control("ioctl FIONREAD", descriptor, FIONREAD, count);
+            ioctl("ioctl FIONREAD", descriptor, FIONREAD, count);
             return count.get(JAVA_INT, 0);
         }
     }
 
     /// ioctl(2) of any descriptor.
-    static void control(String asked, int descriptor, long request, MemorySegment argument) throws KernelException {
+    static void ioctl(String asked, int descriptor, long request, MemorySegment argument) throws KernelException {
         Bindings.call(asked, (_, state) -> (int) IOCTL.invokeExact(state, descriptor, request, argument));
     }
 

@@ -50,18 +50,18 @@ public final class OpenFile implements Closeable {
     }
 
     /// Reading leaves the time of the last access as it is.
-    public static OpenFile reading(FileHandle file) throws IOException {
+    public static OpenFile openForReading(FileHandle file) throws IOException {
         return new OpenFile(file.reopen(O_NOATIME));
     }
 
     /// Opens for reading and writing.
-    public static OpenFile writing(FileHandle file) throws IOException {
+    public static OpenFile openForWriting(FileHandle file) throws IOException {
         return new OpenFile(file.reopen(O_RDWR | O_NOATIME));
     }
 
     /// Opens a directory whose path no stranger controls.
     public static OpenFile directory(Path path) throws IOException {
-        try (FileHandle directory = FileHandle.inside(path, ".")) {
+        try (FileHandle directory = FileHandle.resolveInRoot(path, ".")) {
             return new OpenFile(directory.reopen(0));
         }
     }
@@ -94,7 +94,7 @@ public final class OpenFile implements Closeable {
         if (error == -ENXIO) {
             return Long.MAX_VALUE;
         }
-        Bindings.checked("seek", error);
+        Bindings.requireSuccess("seek", error);
         return found[0];
     }
 
@@ -125,7 +125,7 @@ public final class OpenFile implements Closeable {
     /// Creates an empty file or directory in this directory, for its owner only.
     public void create(byte[] name, boolean isDirectory) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
-            long text = FileHandle.text(arena, name);
+            long text = FileHandle.toCString(arena, name);
             call("create", isDirectory ? MAKE_DIRECTORY : MAKE_FILE, text, isDirectory ? 0700 : 0100600, 0);
         }
     }
@@ -147,7 +147,7 @@ public final class OpenFile implements Closeable {
     /// Calls ioctl(2).
     ///
     /// @param argument the kernel may change it
-    void control(String asked, long request, ByteBuffer argument) throws KernelException {
+    void ioctl(String asked, long request, ByteBuffer argument) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment memory =
                     arena.allocate(argument.capacity(), Long.BYTES).copyFrom(MemorySegment.ofBuffer(argument));

@@ -13,7 +13,7 @@ public final class OpenFileLimit {
     private OpenFileLimit() {}
 
     /// The current limit (`RLIMIT_NOFILE`). The JVM has raised it to the maximum at its start.
-    public static long most() throws IOException {
+    public static long read() throws IOException {
         try (Stream<String> rows = Files.lines(LIMITS)) {
             return rows.filter(row -> row.startsWith(ROW))
                     .map(row -> row.substring(ROW.length()).strip().split(" ", 2)[0])

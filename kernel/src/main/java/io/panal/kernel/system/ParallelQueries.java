@@ -14,7 +14,7 @@ public final class ParallelQueries {
     private ParallelQueries() {}
 
     /// @return the responses in the order of the parties; late ones are cancelled and not awaited
-    public static <P, R> List<Future<R>> askAll(List<P> parties, Function<P, Callable<R>> question, Duration timeout)
+    public static <P, R> List<Future<R>> queryAll(List<P> parties, Function<P, Callable<R>> question, Duration timeout)
             throws InterruptedException {
         ExecutorService askers = Executors.newVirtualThreadPerTaskExecutor();
         try {

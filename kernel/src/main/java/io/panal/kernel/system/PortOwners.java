@@ -29,7 +29,7 @@ public record PortOwners(Path processes, Path tables) {
     /// Who has a socket.
     public sealed interface Owner {
         /// For messages, after "in use by".
-        String shown();
+        String description();
 
         /// Whether it is this process.
         default boolean isSelf() {
@@ -39,7 +39,7 @@ public record PortOwners(Path processes, Path tables) {
 
         record Program(String name, long id) implements Owner {
             @Override
-            public String shown() {
+            public String description() {
                 return "%s (process %d)".formatted(name, id);
             }
         }
@@ -47,7 +47,7 @@ public record PortOwners(Path processes, Path tables) {
         /// No visible process has the socket. Tunnels have such sockets in the kernel.
         record Unseen(String protocol) implements Owner {
             @Override
-            public String shown() {
+            public String description() {
                 return protocol.equals("udp")
                         ? "a tunnel in the kernel (such as the VXLAN of a Docker swarm)"
                         : "the kernel or a program in a container";
@@ -59,28 +59,28 @@ public record PortOwners(Path processes, Path tables) {
     ///
     /// @param protocol `tcp` or `udp`
     public Optional<Owner> find(String protocol, int port) {
-        Map<Integer, String> sockets = sockets(protocol);
+        Map<Integer, String> sockets = socketsByPort(protocol);
         sockets.keySet().retainAll(Set.of(port));
         return Optional.ofNullable(owners(protocol, sockets).get(port));
     }
 
     /// Returns whether anybody listens on a port, without the search for its process.
     public boolean isUsed(String protocol, int port) {
-        return sockets(protocol).containsKey(port);
+        return socketsByPort(protocol).containsKey(port);
     }
 
     /// As [#find], for a port that could not be opened; "another program" if it has become free meanwhile.
-    public String shown(String protocol, int port) {
-        return find(protocol, port).map(Owner::shown).orElse("another program");
+    public String describeOwner(String protocol, int port) {
+        return find(protocol, port).map(Owner::description).orElse("another program");
     }
 
     /// The owners of all ports in use, by ascending port.
     public Map<Integer, Owner> all(String protocol) {
-        return owners(protocol, sockets(protocol));
+        return owners(protocol, socketsByPort(protocol));
     }
 
     /// One socket of each port, as a process's file links to it.
-    private Map<Integer, String> sockets(String protocol) {
+    private Map<Integer, String> socketsByPort(String protocol) {
         Map<Integer, String> sockets = new HashMap<>();
         for (String family : List.of("", "6")) {
             for (String[] fields : listeners(protocol, tables.resolve(protocol + family))) {
@@ -109,13 +109,13 @@ public record PortOwners(Path processes, Path tables) {
         Map<Integer, Owner> owners = new TreeMap<>();
         Map<String, Integer> open = new HashMap<>();
         sockets.forEach((port, socket) -> open.put(socket, port));
-        for (Path process : open.isEmpty() ? List.<Path>of() : entries(processes)) {
+        for (Path process : open.isEmpty() ? List.<Path>of() : listOrEmpty(processes)) {
             String id = process.getFileName().toString();
             for (Path file :
-                    open.isEmpty() || !id.matches("[0-9]+") ? List.<Path>of() : entries(process.resolve("fd"))) {
-                Integer port = open.remove(target(file));
+                    open.isEmpty() || !id.matches("[0-9]+") ? List.<Path>of() : listOrEmpty(process.resolve("fd"))) {
+                Integer port = open.remove(readLinkOrEmpty(file));
                 if (port != null) {
-                    owners.put(port, new Owner.Program(name(process), Long.parseLong(id)));
+                    owners.put(port, new Owner.Program(processName(process), Long.parseLong(id)));
                 }
             }
         }
@@ -124,7 +124,7 @@ public record PortOwners(Path processes, Path tables) {
     }
 
     /// Processes end and close files meanwhile, so this and the following methods return nothing after a failure.
-    private static List<Path> entries(Path directory) {
+    private static List<Path> listOrEmpty(Path directory) {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.toList();
         } catch (IOException | UncheckedIOException _) {
@@ -132,7 +132,7 @@ public record PortOwners(Path processes, Path tables) {
         }
     }
 
-    private static String target(Path link) {
+    private static String readLinkOrEmpty(Path link) {
         try {
             return Files.readSymbolicLink(link).toString();
         } catch (IOException _) {
@@ -141,7 +141,7 @@ public record PortOwners(Path processes, Path tables) {
     }
 
     /// A process chooses its name, so it may contain control characters.
-    private static String name(Path process) {
+    private static String processName(Path process) {
         try {
             return Files.readString(process.resolve("comm"), StandardCharsets.ISO_8859_1)
                     .strip()

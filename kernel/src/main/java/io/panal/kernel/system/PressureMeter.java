@@ -48,7 +48,7 @@ public final class PressureMeter {
         this.proc = proc;
         isUnified = new File(mount, "cgroup.controllers").exists();
         files = new CgroupMeter(mount, proc);
-        hasRootFigures = new File(file("", Resource.CPU)).exists();
+        hasRootFigures = new File(pressureFile("", Resource.CPU)).exists();
     }
 
     /// The nanoseconds in which some process of this host has waited; empty if the kernel does not count them.
@@ -66,7 +66,7 @@ public final class PressureMeter {
     public OptionalLong waitedNanos(String group, Resource resource) {
         try {
             String file =
-                    group.isEmpty() && !hasRootFigures ? proc + "/pressure/" + resource.word() : file(group, resource);
+                    group.isEmpty() && !hasRootFigures ? proc + "/pressure/" + resource.word() : pressureFile(group, resource);
             return OptionalLong.of(1000 * files.lastOfFirstLine(file));
         } catch (IOException uncounted) {
             return OptionalLong.empty();
@@ -88,7 +88,7 @@ public final class PressureMeter {
 
     private long queuedNanosOfThread(String id) {
         try {
-            long _ = files.number(proc + "/" + id + "/schedstat", "");
+            long _ = files.readNumber(proc + "/" + id + "/schedstat", "");
             return files.numberAfter("", 1);
         } catch (IOException justEnded) {
             return 0;
@@ -96,10 +96,10 @@ public final class PressureMeter {
     }
 
     /// The length of all periods in which a group has used up its limit of processor time; zero without a limit.
-    public long limitedNanos(String group) {
+    public long throttledNanos(String group) {
         String directory = mount + (isUnified ? "" : "/cpu") + group;
         try {
-            long periods = files.number(directory + "/cpu.stat", "nr_throttled ");
+            long periods = files.readNumber(directory + "/cpu.stat", "nr_throttled ");
             return periods == 0
                     ? 0
                     : 1000
@@ -110,8 +110,8 @@ public final class PressureMeter {
         }
     }
 
-    public CpuState processors() throws IOException {
-        long _ = files.number(proc + "/stat", "cpu ");
+    public CpuState readCpuState() throws IOException {
+        long _ = files.readNumber(proc + "/stat", "cpu ");
         // proc_stat(5): the columns idle and iowait.
         long ticks = files.numberAfter("cpu ", 3) + files.numberAfter("cpu ", 4);
         String load = Files.readString(Path.of(proc, "loadavg"));
@@ -121,7 +121,7 @@ public final class PressureMeter {
                 Long.parseLong(load.substring(load.lastIndexOf(' ', slash) + 1, slash)));
     }
 
-    private String file(String group, Resource resource) {
+    private String pressureFile(String group, Resource resource) {
         return mount + (isUnified ? "" : "/unified") + group + "/" + resource.word() + ".pressure";
     }
 }

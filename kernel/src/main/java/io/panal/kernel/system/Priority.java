@@ -34,12 +34,12 @@ public final class Priority {
     public static void raise() throws IOException {
         Set<String> raised = new HashSet<>();
         // A thread may have started a new one before its own priority was raised.
-        for (Set<String> threads = threads(); raised.addAll(threads); threads = threads()) {
+        for (Set<String> threads = listThreadIds(); raised.addAll(threads); threads = listThreadIds()) {
             for (String thread : threads) {
                 raise(Integer.parseInt(thread));
             }
         }
-        if (Files.exists(SESSION) && leadsSession()) {
+        if (Files.exists(SESSION) && isSessionLeader()) {
             Files.writeString(SESSION, Integer.toString(RAISED_NICE));
         }
     }
@@ -58,19 +58,19 @@ public final class Priority {
 
     /// A service leads its own session. A daemon started from a shell does not, and must not raise the shell's
     /// priority.
-    private static boolean leadsSession() throws IOException {
+    private static boolean isSessionLeader() throws IOException {
         String process = Long.toString(ProcessHandle.current().pid());
-        return statusOfThread()[SESSION_FIELD].equals(process);
+        return readThreadStatFields()[SESSION_FIELD].equals(process);
     }
 
     /// The fields of `/proc/thread-self/stat` after the thread's name, which is in parentheses and may contain
     /// blanks.
-    private static String[] statusOfThread() throws IOException {
+    private static String[] readThreadStatFields() throws IOException {
         String status = Files.readString(Path.of("/proc/thread-self/stat"));
         return status.substring(status.lastIndexOf(')') + 2).split(" ", -1);
     }
 
-    private static Set<String> threads() throws IOException {
+    private static Set<String> listThreadIds() throws IOException {
         try (Stream<Path> threads = Files.list(THREADS)) {
             return threads.map(thread -> thread.getFileName().toString()).collect(Collectors.toSet());
         }
@@ -89,7 +89,7 @@ public final class Priority {
 
     /// The beginning of a command line that gives the new process normal priority.
     public static List<String> normalPriorityCommand() throws IOException {
-        int nice = Integer.parseInt(statusOfThread()[NICE_FIELD]);
+        int nice = Integer.parseInt(readThreadStatFields()[NICE_FIELD]);
         return nice < 0 ? List.of("nice", "-n", Integer.toString(-nice)) : List.of();
     }
 }

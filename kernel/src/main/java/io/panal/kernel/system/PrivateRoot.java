@@ -51,13 +51,13 @@ public final class PrivateRoot {
 
     /// @param root   becomes the root
     /// @param mounts created before, in this order
-    public static <T> T in(Path root, List<Mount> mounts, NetworkNamespace.NamespaceAction<T> work) throws IOException {
-        return after(() -> mount(root, mounts), root, work);
+    public static <T> T run(Path root, List<Mount> mounts, NetworkNamespace.NamespaceAction<T> work) throws IOException {
+        return runAfterMounting(() -> mount(root, mounts), root, work);
     }
 
     /// @param mounting runs first, with the host's root; only the work sees what it mounts
     /// @param root     becomes the root
-    public static <T> T after(Mounting mounting, Path root, NetworkNamespace.NamespaceAction<T> work) throws IOException {
+    public static <T> T runAfterMounting(Mounting mounting, Path root, NetworkNamespace.NamespaceAction<T> work) throws IOException {
         return withPrivateMounts(() -> {
             mounting.run();
             SystemCalls.changeRoot(root);
@@ -79,12 +79,12 @@ public final class PrivateRoot {
     private static void mount(Path root, List<Mount> mounts) throws IOException {
         for (Mount mount : mounts) {
             long flags = (mount.readOnly() ? READ_ONLY : 0) | (mount.type().equals("bind") ? BIND_ALL : 0);
-            try (FileHandle target = FileHandle.inside(root, mount.target())) {
+            try (FileHandle target = FileHandle.resolveInRoot(root, mount.target())) {
                 SystemCalls.mount(mount.source(), target.path(), mount.type(), flags, mount.data());
             }
             if (mount.readOnly() && mount.type().equals("bind")) {
                 // A bind mount ignores the read-only flag until it is remounted.
-                try (FileHandle mounted = FileHandle.inside(root, mount.target())) {
+                try (FileHandle mounted = FileHandle.resolveInRoot(root, mount.target())) {
                     SystemCalls.mount("none", mounted.path(), "none", BIND_AGAIN | READ_ONLY, "");
                 }
             }

@@ -24,7 +24,7 @@ public record ProcessStatus(int pid, int parent, boolean isHeld, boolean hasEnde
     }
 
     /// Whether it is in a control group with this name, or below one. Its id may have passed to another process.
-    public boolean isInGroup(String name) {
+    public boolean isInCgroup(String name) {
         return read(pid, "cgroup").filter(groups -> groups.contains("/" + name)).isPresent();
     }
 

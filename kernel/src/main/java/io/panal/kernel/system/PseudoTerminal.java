@@ -36,8 +36,8 @@ public final class PseudoTerminal implements Closeable {
         var descriptor = new OpenDescriptor(NamedPipes.open(Path.of("/dev/ptmx"), O_RDWR_NOCTTY_CLOEXEC));
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment value = arena.allocate(JAVA_INT);
-            NamedPipes.control("unlock a terminal", descriptor.number(), TIOCSPTLCK, value);
-            NamedPipes.control("read a terminal's number", descriptor.number(), TIOCGPTN, value);
+            NamedPipes.ioctl("unlock a terminal", descriptor.number(), TIOCSPTLCK, value);
+            NamedPipes.ioctl("read a terminal's number", descriptor.number(), TIOCGPTN, value);
             return new PseudoTerminal(descriptor, Path.of("/dev/pts", Integer.toString(value.get(JAVA_INT, 0))));
         } catch (KernelException refused) {
             descriptor.close();
@@ -58,7 +58,7 @@ public final class PseudoTerminal implements Closeable {
             MemorySegment size = arena.allocate(8, 8);
             size.set(JAVA_SHORT, 0, (short) rows);
             size.set(JAVA_SHORT, 2, (short) columns);
-            NamedPipes.control("resize a terminal", descriptor.number(), TIOCSWINSZ, size);
+            NamedPipes.ioctl("resize a terminal", descriptor.number(), TIOCSWINSZ, size);
         }
     }
 
@@ -71,7 +71,7 @@ public final class PseudoTerminal implements Closeable {
                     count > 0;
                     count = NamedPipes.read(descriptor.number(), buffer)) {
                 MemorySegment.copy(buffer, JAVA_BYTE, 0, bytes, 0, count);
-                reader.take(bytes, count);
+                reader.onOutput(bytes, count);
             }
         } catch (KernelException failed) {
             // The kernel reports EIO when no program has the terminal open.
@@ -84,7 +84,7 @@ public final class PseudoTerminal implements Closeable {
     /// Receives output.
     public interface Reader {
         /// @param bytes is reused for later output
-        void take(byte[] bytes, int count);
+        void onOutput(byte[] bytes, int count);
     }
 
     /// Sends keyboard input. Blocks while the terminal's input buffer is full.

@@ -229,6 +229,6 @@ public final class Sockets {
         if (result < 0 && Bindings.errno(state) == KernelException.EAGAIN) {
             return -1;
         }
-        return Bindings.checked("receive from a socket", (int) result, state);
+        return Bindings.requireSuccess("receive from a socket", (int) result, state);
     }
 }

@@ -24,13 +24,13 @@ public final class SpareCarriers {
 
     /// Adds carriers while a new virtual thread does not start, and takes them back afterwards. Call it on a
     /// platform thread; it returns when that is interrupted.
-    public static void provide() {
+    public static void monitor() {
         try {
             while (true) {
                 Thread.sleep(POLL_INTERVAL);
-                if (isStuck()) {
+                if (areAllCarriersBlocked()) {
                     // This loads two hundred classes, so a healthy process does without.
-                    relieve(ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class));
+                    addCarriersWhileBlocked(ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class));
                 }
             }
         } catch (InterruptedException _) {
@@ -38,10 +38,10 @@ public final class SpareCarriers {
         }
     }
 
-    private static void relieve(VirtualThreadSchedulerMXBean scheduler) throws InterruptedException {
+    private static void addCarriersWhileBlocked(VirtualThreadSchedulerMXBean scheduler) throws InterruptedException {
         int usual = scheduler.getParallelism();
         do {
-            if (scheduler.getParallelism() == usual || isStuck()) {
+            if (scheduler.getParallelism() == usual || areAllCarriersBlocked()) {
                 addCarriers(scheduler, Math.min(usual + CARRIERS_MAX, 8 * scheduler.getParallelism()));
             } else {
                 Thread.sleep(START_TIMEOUT);
@@ -66,7 +66,7 @@ public final class SpareCarriers {
         }
     }
 
-    private static boolean isStuck() throws InterruptedException {
+    private static boolean areAllCarriersBlocked() throws InterruptedException {
         return !Thread.startVirtualThread(() -> {}).join(START_TIMEOUT);
     }
 }

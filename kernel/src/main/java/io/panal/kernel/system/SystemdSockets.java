@@ -36,14 +36,14 @@ public final class SystemdSockets {
         String count = environment.getOrDefault("LISTEN_FDS", "");
         if (pid.equals(environment.get("LISTEN_PID")) && count.matches("[0-9]{1,4}")) {
             for (int i = 0; i < Integer.parseInt(count); i++) {
-                sockets.add(inherited(FIRST + i));
+                sockets.add(adopt(FIRST + i));
             }
         }
         return sockets;
     }
 
     /// Reads the type of an inherited socket, and makes it non-blocking.
-    static InheritedSocket inherited(int descriptor) throws IOException {
+    static InheritedSocket adopt(int descriptor) throws IOException {
         Bindings.call("fcntl of socket " + descriptor, (_, state) ->
                 (int) CONTROL.invokeExact(state, descriptor, SET_FLAGS, READ_WRITE_NONBLOCK));
         String kind = Files.readSymbolicLink(Path.of("/proc/self/fd", Integer.toString(descriptor)))

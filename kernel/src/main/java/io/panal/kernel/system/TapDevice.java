@@ -41,7 +41,7 @@ public final class TapDevice implements Closeable {
             var request = scratch.allocate(REQUEST_BYTES);
             request.setString(0, name);
             request.set(JAVA_SHORT, FLAGS_OFFSET, IFF_TAP_NO_PI);
-            NamedPipes.control("create TAP interface " + name, descriptor, TUNSETIFF, request);
+            NamedPipes.ioctl("create TAP interface " + name, descriptor, TUNSETIFF, request);
             return new TapDevice(descriptor);
         } catch (KernelException refused) {
             NamedPipes.close(descriptor);
@@ -67,7 +67,7 @@ public final class TapDevice implements Closeable {
         }
         return read < 0 && Bindings.errno(state) == KernelException.EAGAIN
                 ? -1
-                : Bindings.checked("read from a TAP interface", (int) read, state);
+                : Bindings.requireSuccess("read from a TAP interface", (int) read, state);
     }
 
     /// Delivers a frame to the kernel as if it arrived by this interface. The kernel drops it while the interface

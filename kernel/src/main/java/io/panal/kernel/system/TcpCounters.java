@@ -13,19 +13,19 @@ public final class TcpCounters {
     /// The open connections, also those that wait for `accept`; 0 if the process has ended.
     ///
     /// @return empty if a listener's queue has ever been full, so that clients may wait uncounted
-    public static Optional<Integer> established(long pid) {
+    public static Optional<Integer> countEstablished(long pid) {
         Path directory = Path.of("/proc", Long.toString(pid), "net");
         try {
-            return counter(directory.resolve("netstat"), "ListenOverflows") > 0
+            return readCounter(directory.resolve("netstat"), "ListenOverflows") > 0
                     ? Optional.empty()
-                    : Optional.of((int) counter(directory.resolve("snmp"), "CurrEstab"));
+                    : Optional.of((int) readCounter(directory.resolve("snmp"), "CurrEstab"));
         } catch (IOException _) {
             return Optional.of(0);
         }
     }
 
     /// Lines of names and lines of values take turns.
-    private static long counter(Path file, String name) throws IOException {
+    private static long readCounter(Path file, String name) throws IOException {
         List<String> lines = Files.readAllLines(file);
         for (int at = 0; at + 1 < lines.size(); at += 2) {
             int column = List.of(lines.get(at).split(" ", -1)).indexOf(name);

@@ -41,14 +41,14 @@ public final class TcpProbes implements Closeable {
     public static TcpProbes open(NetworkNamespace namespace) throws IOException {
         int ipv4 = namespace.enter(() -> Sockets.packetSocket(Sockets.AF_INET));
         try {
-            return new TcpProbes(ipv4, namespace.enter(TcpProbes::ipv6Here));
+            return new TcpProbes(ipv4, namespace.enter(TcpProbes::openIpv6IfSupported));
         } catch (IOException refused) {
             SystemCalls.close(ipv4);
             throw refused;
         }
     }
 
-    private static int ipv6Here() throws KernelException {
+    private static int openIpv6IfSupported() throws KernelException {
         try {
             return Sockets.packetSocket(Sockets.AF_INET6);
         } catch (KernelException refused) {

@@ -85,7 +85,7 @@ public final class UdpSocket implements Closeable {
         int descriptor = Sockets.udpSocket();
         try (Arena scratch = Arena.ofConfined()) {
             MemorySegment name = scratch.allocate(NAME_BYTES, 8);
-            write(name, 0, address.getAddress(), port);
+            writeSocketAddress(name, 0, address.getAddress(), port);
             Sockets.bind("UDP port " + port, descriptor, name);
             Sockets.setOption(descriptor, SOL_SOCKET, SO_SNDBUFFORCE, BUFFER_BYTES);
             Sockets.setOption(descriptor, SOL_SOCKET, SO_RCVBUFFORCE, BUFFER_BYTES);
@@ -96,7 +96,7 @@ public final class UdpSocket implements Closeable {
         }
     }
 
-    private static void write(MemorySegment names, long offset, byte[] address, int port) {
+    private static void writeSocketAddress(MemorySegment names, long offset, byte[] address, int port) {
         names.set(JAVA_SHORT, offset, AF_INET);
         names.set(JAVA_SHORT.withOrder(ByteOrder.BIG_ENDIAN), offset + 2, (short) port);
         MemorySegment.copy(address, 0, names, JAVA_BYTE, offset + 4, address.length);
@@ -112,7 +112,7 @@ public final class UdpSocket implements Closeable {
     /// @param content its first `length` bytes are sent
     /// @param length the number of bytes, at most [#LARGEST]
     public void send(byte[] content, int length, byte[] address, int port) {
-        write(departing.names(), (long) waiting * NAME_BYTES, address, port);
+        writeSocketAddress(departing.names(), (long) waiting * NAME_BYTES, address, port);
         MemorySegment.copy(content, 0, departing.contents(), JAVA_BYTE, (long) waiting * LARGEST, length);
         departing.prepare(waiting, length);
         waiting++;
@@ -138,7 +138,7 @@ public final class UdpSocket implements Closeable {
 
     /// Receives the available datagrams, at most [#AT_ONCE], without blocking.
     ///
-    /// @return their number; [#take] reads them by index
+    /// @return their number; [#copyReceived] reads them by index
     public int receive() {
         for (int i = 0; i < AT_ONCE; i++) {
             arriving.prepare(i, LARGEST);
@@ -157,7 +157,7 @@ public final class UdpSocket implements Closeable {
     /// @param into has at least [#LARGEST] bytes
     /// @param sender receives the sender's IPv4 address, 4 bytes
     /// @return the datagram's length
-    public int take(int index, byte[] into, byte[] sender) {
+    public int copyReceived(int index, byte[] into, byte[] sender) {
         int length = arriving.headers().get(JAVA_INT, (long) index * HEADER_BYTES + LENGTH_OFFSET);
         MemorySegment.copy(arriving.contents(), JAVA_BYTE, (long) index * LARGEST, into, 0, length);
         MemorySegment.copy(arriving.names(), JAVA_BYTE, (long) index * NAME_BYTES + 4, sender, 0, sender.length);

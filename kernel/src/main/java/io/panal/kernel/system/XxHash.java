@@ -19,7 +19,7 @@ import java.util.Optional;
 public final class XxHash {
     public static final int BYTES = 16;
 
-    private static final Optional<MemorySegment> FUNCTION = find();
+    private static final Optional<MemorySegment> FUNCTION = lookUpFunction();
     private static final MethodHandle CALL = Linker.nativeLinker()
             .downcallHandle(FunctionDescriptor.of(
                     MemoryLayout.structLayout(JAVA_LONG, JAVA_LONG), JAVA_LONG, JAVA_LONG, JAVA_LONG));
@@ -45,7 +45,7 @@ public final class XxHash {
         }
     }
 
-    private static Optional<MemorySegment> find() {
+    private static Optional<MemorySegment> lookUpFunction() {
         try {
             SymbolLookup library = SymbolLookup.libraryLookup("libxxhash.so.0", Arena.global());
             // The first chooses the widest instructions of this processor; only builds for x86 have it.

@@ -18,12 +18,12 @@ public final class ActionTimes {
     /// Records that an action has finished.
     ///
     /// @param begin started when the action began
-    public void done(String action, Stopwatch begin) {
+    public void recordDuration(String action, Stopwatch begin) {
         Histogram times = byAction.get(action);
         if (times == null) {
             throw new IllegalStateException("unknown action: " + action);
         }
-        times.took(begin.elapsed());
+        times.observe(begin.elapsed());
     }
 
     public Map<String, Histogram> byAction() {

@@ -17,12 +17,12 @@ public final class BurstDetector {
     private long count;
 
     /// A piece has arrived.
-    public void tick() {
+    public void recordArrival() {
         times[(int) (count++ % times.length)] = System.nanoTime();
     }
 
     /// Whether four pieces have arrived within the last three milliseconds.
-    public boolean isQuick() {
+    public boolean isBurst() {
         return count >= times.length && System.nanoTime() - times[(int) (count % times.length)] < WINDOW_NANOS;
     }
 }

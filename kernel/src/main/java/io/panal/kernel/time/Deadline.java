@@ -19,7 +19,7 @@ public final class Deadline {
     }
 
     /// @return the remaining time; zero or negative if it is over
-    public Duration left() {
+    public Duration remaining() {
         return Duration.ofNanos(nanos - System.nanoTime());
     }
 
@@ -29,6 +29,6 @@ public final class Deadline {
 
     @Override
     public String toString() {
-        return "in " + left();
+        return "in " + remaining();
     }
 }

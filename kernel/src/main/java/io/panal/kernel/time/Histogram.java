@@ -26,7 +26,7 @@ public final class Histogram {
     }
 
     /// Adds a duration.
-    public void took(Duration time) {
+    public void observe(Duration time) {
         int at = 0;
         while (at < BOUNDS_SECONDS.length && time.toNanos() > BOUNDS_SECONDS[at] * NANOS) {
             at++;
@@ -55,7 +55,7 @@ public final class Histogram {
         return longestNanos.get() / NANOS;
     }
 
-    public double seconds() {
+    public double totalSeconds() {
         return nanos.sum() / NANOS;
     }
 }

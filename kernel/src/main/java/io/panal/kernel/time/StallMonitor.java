@@ -26,22 +26,22 @@ public final class StallMonitor {
     private StallMonitor() {}
 
     /// @param worker whose work it is, such as an actor's name
-    /// @param what the first piece that was late
+    /// @param operation the first piece that was late
     /// @param since when that began
     /// @param longest the time of the slowest piece so far
     public record Stall(
-            String worker, String what, Duration limit, Instant since, Duration longest, Deadline forgotten) {}
+            String worker, String operation, Duration limit, Instant since, Duration longest, Deadline expiry) {}
 
     /// Close the result when the work has ended.
     ///
     /// @param waited how long it has stood in a queue, which counts towards the limit
     public static TrackedOperation begin(String worker, String what, Duration limit, Duration waited) {
-        return new TrackedOperation(worker, what, limit, waited, Thread.currentThread()).begun();
+        return new TrackedOperation(worker, what, limit, waited, Thread.currentThread()).register();
     }
 
     /// Begins work that waits for another thread, which gives it its name.
     public static TrackedOperation beginFor(Thread worker, String what, Duration limit) {
-        return new TrackedOperation(worker.getName(), what, limit, Duration.ZERO, worker).begun();
+        return new TrackedOperation(worker.getName(), what, limit, Duration.ZERO, worker).register();
     }
 
     public static TrackedOperation begin(String worker, String what, Duration limit) {
@@ -49,12 +49,12 @@ public final class StallMonitor {
     }
 
     /// One for each worker that is late now, or was a moment ago, in the order of their names.
-    public static List<Stall> late() {
+    public static List<Stall> findStalls() {
         if (UNDER_WAY.isEmpty() && LATE.isEmpty()) {
             return List.of();
         }
-        UNDER_WAY.forEach(TrackedOperation::check);
-        LATE.values().removeIf(late -> late.forgotten().isOver());
+        UNDER_WAY.forEach(TrackedOperation::recordIfStalled);
+        LATE.values().removeIf(late -> late.expiry().isOver());
         return List.copyOf(new TreeMap<>(LATE).values());
     }
 
@@ -64,7 +64,7 @@ public final class StallMonitor {
         private final String what;
         private final Duration limit;
         private final Duration waited;
-        private final Stopwatch running = Stopwatch.started();
+        private final Stopwatch running = Stopwatch.start();
         private final Thread thread;
 
         private TrackedOperation(String worker, String what, Duration limit, Duration waited, Thread thread) {
@@ -75,12 +75,12 @@ public final class StallMonitor {
             this.waited = waited;
         }
 
-        private TrackedOperation begun() {
+        private TrackedOperation register() {
             UNDER_WAY.add(this);
             return this;
         }
 
-        private void check() {
+        private void recordIfStalled() {
             Duration took = running.elapsed();
             if (took.plus(waited).compareTo(limit) < 0) {
                 return;
@@ -92,11 +92,11 @@ public final class StallMonitor {
                     next,
                     (first, _) -> new Stall(
                             worker,
-                            first.what(),
+                            first.operation(),
                             limit,
                             first.since(),
                             Collections.max(List.of(first.longest(), took)),
-                            next.forgotten()));
+                            next.expiry()));
             if (kept.equals(next)) {
                 List<StackTraceElement> place = Stream.of(thread.getStackTrace())
                         .filter(frame -> frame.getClassName().startsWith("io.panal."))
@@ -112,7 +112,7 @@ public final class StallMonitor {
         @Override
         public void close() {
             if (UNDER_WAY.remove(this)) {
-                check();
+                recordIfStalled();
             }
         }
     }

@@ -8,7 +8,7 @@ public final class Stopwatch {
 
     private Stopwatch() {}
 
-    public static Stopwatch started() {
+    public static Stopwatch start() {
         return new Stopwatch();
     }
 

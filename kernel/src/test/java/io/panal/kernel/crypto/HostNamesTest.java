@@ -39,17 +39,17 @@ class HostNamesTest {
             a*.example.org|          | ab.example.org  | false
                           |          | node1           | false
             """)
-    void aCertificateIsForItsAlternativeNamesOnly(String names, String addresses, String host, boolean included) {
-        assertThat(names(names, addresses).include(host)).isEqualTo(included);
+    void aCertificateIsValidOnlyForItsAlternativeNames(String names, String addresses, String host, boolean included) {
+        assertThat(names(names, addresses).matches(host)).isEqualTo(included);
     }
 
     @Test
-    void aRefusalNamesWhatTheCertificateIsFor() {
+    void aMismatchMessageListsTheCertificatesNames() {
         HostNames names = names("node1 localhost", "10.0.0.1");
 
-        assertThat(names.refusal("10.0.0.2")).isEqualTo("certificate is valid for 10.0.0.1, not 10.0.0.2");
-        assertThat(names.refusal("node2")).isEqualTo("certificate is valid for node1, localhost, not node2");
-        assertThat(names("node1", "").refusal("10.0.0.2"))
+        assertThat(names.mismatchMessage("10.0.0.2")).isEqualTo("certificate is valid for 10.0.0.1, not 10.0.0.2");
+        assertThat(names.mismatchMessage("node2")).isEqualTo("certificate is valid for node1, localhost, not node2");
+        assertThat(names("node1", "").mismatchMessage("10.0.0.2"))
                 .isEqualTo("cannot validate certificate for 10.0.0.2 because it doesn't contain any IP SANs");
     }
 }

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Tests mutual TLS over a loopback connection.
 @Timeout(120)
 class MutualTlsTest {
-    private final CertifiedKey authority = Certificates.authority("swarm");
+    private final CertifiedKey authority = Certificates.createCa("swarm");
     private final CertifiedKey serverKey = Certificates.server(List.of("node"), authority, Certificates.NEVER);
     private final CertifiedKey clientKey = Certificates.client("client", Certificates.NEVER);
     private final Socket clientEnd;
@@ -75,7 +75,7 @@ client.socket().shutdownOutput();
 
     @ParameterizedTest
     @CsvSource({"a stranger's certificate", "a stranger's key"})
-    void aServerRefuses(String fault) throws IOException {
+    void aServerRejectsAnUntrustedCertificateOrAWrongKey(String fault) throws IOException {
         CertifiedKey stranger = Certificates.client("client", Certificates.NEVER);
         var _ = connect(fault.endsWith("key") ? new CertifiedKey(clientKey.chain(), stranger.key()) : stranger);
 
@@ -99,10 +99,10 @@ client.socket().shutdownOutput();
 
     @ParameterizedTest
     @CsvSource({"another authority", "an expired certificate", "a stranger's key"})
-    void aClientRefuses(String fault) throws IOException {
+    void aClientRejectsAnInvalidServerCertificateOrKey(String fault) throws IOException {
         CertifiedKey shown = switch (fault) {
             case "another authority" ->
-                Certificates.server(List.of("node"), Certificates.authority("swarm"), Certificates.NEVER);
+                Certificates.server(List.of("node"), Certificates.createCa("swarm"), Certificates.NEVER);
             case "an expired certificate" ->
                 Certificates.server(List.of("node"), authority, Instant.parse("2025-02-01T00:00:00Z"));
             default -> new CertifiedKey(serverKey.chain(), clientKey.key());
@@ -114,7 +114,7 @@ client.socket().shutdownOutput();
     }
 
     @Test
-    void aChangedRecordIsAnError() throws Exception {
+    void aTamperedRecordIsAnError() throws Exception {
         Future<Connection> accepted = accept(serverKey);
         Socket client = connect(clientKey).get().socket();
         Socket server = accepted.get().socket();

@@ -26,17 +26,17 @@ class OpenSslTest {
     private static final Random CHANCE = new Random(1);
 
     @BeforeAll
-    static void theJdkAsksOpenSslFirst() {
+    static void installProvider() {
         assertThat(OpenSsl.use()).isTrue();
         assertThat(Security.getProviders()[0]).isInstanceOf(OpenSsl.class);
     }
 
     @AfterAll
-    static void removesTheProvider() {
+    static void removeProvider() {
         Security.removeProvider(Security.getProviders()[0].getName());
     }
 
-    private static byte[] bytes(int count) {
+    private static byte[] randomBytes(int count) {
         byte[] bytes = new byte[count];
         CHANCE.nextBytes(bytes);
         return bytes;
@@ -51,10 +51,10 @@ class OpenSslTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 16, 1000, 16384, 1_000_000})
     void resultsEqualThoseOfTheJdk(int length) throws GeneralSecurityException {
-        byte[] plain = bytes(length);
+        byte[] plain = randomBytes(length);
         for (int keyBytes : new int[] {16, 24, 32}) {
-            byte[] key = bytes(keyBytes);
-            byte[] nonce = bytes(12);
+            byte[] key = randomBytes(keyBytes);
+            byte[] nonce = randomBytes(12);
             Cipher ours = cipher("", Cipher.ENCRYPT_MODE, key, nonce);
             Cipher theirs = cipher("SunJCE", Cipher.ENCRYPT_MODE, key, nonce);
             ours.updateAAD(nonce);
@@ -78,9 +78,9 @@ class OpenSslTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 5})
     void inputAndOutputMayOverlap(int shift) throws GeneralSecurityException {
-        byte[] key = bytes(16);
-        byte[] nonce = bytes(12);
-        byte[] plain = bytes(100);
+        byte[] key = randomBytes(16);
+        byte[] nonce = randomBytes(12);
+        byte[] plain = randomBytes(100);
         for (ByteBuffer memory : new ByteBuffer[] {ByteBuffer.allocate(200), ByteBuffer.allocateDirect(200)}) {
             memory.put(0, plain);
             Cipher encrypting = cipher("", Cipher.ENCRYPT_MODE, key, nonce);
@@ -97,9 +97,9 @@ class OpenSslTest {
 
     @Test
     void encryptsAMessageInParts() throws GeneralSecurityException {
-        byte[] key = bytes(32);
-        byte[] nonce = bytes(12);
-        byte[] plain = bytes(50);
+        byte[] key = randomBytes(32);
+        byte[] nonce = randomBytes(12);
+        byte[] plain = randomBytes(50);
         Cipher encrypting = cipher("", Cipher.ENCRYPT_MODE, key, nonce);
         assertThat(encrypting.update(plain, 0, 20)).isEmpty();
         byte[] encrypted = encrypting.doFinal(plain, 20, 30);
@@ -108,10 +108,10 @@ class OpenSslTest {
     }
 
     @Test
-    void returnsNothingOfAModifiedMessage() throws GeneralSecurityException {
-        byte[] key = bytes(16);
-        byte[] nonce = bytes(12);
-        byte[] encrypted = cipher("", Cipher.ENCRYPT_MODE, key, nonce).doFinal(bytes(100));
+    void releasesNoPlaintextOfATamperedMessage() throws GeneralSecurityException {
+        byte[] key = randomBytes(16);
+        byte[] nonce = randomBytes(12);
+        byte[] encrypted = cipher("", Cipher.ENCRYPT_MODE, key, nonce).doFinal(randomBytes(100));
         encrypted[50]++;
         byte[] into = new byte[100];
         Arrays.fill(into, (byte) 1);
@@ -125,11 +125,11 @@ class OpenSslTest {
 
     @Test
     void refusesToReuseANonce() throws GeneralSecurityException {
-        byte[] key = bytes(16);
-        byte[] nonce = bytes(12);
+        byte[] key = randomBytes(16);
+        byte[] nonce = randomBytes(12);
         Cipher encrypting = cipher("", Cipher.ENCRYPT_MODE, key, nonce);
-        byte[] _ = encrypting.doFinal(bytes(10));
-        assertThatThrownBy(() -> encrypting.doFinal(bytes(10))).isInstanceOf(IllegalStateException.class);
+        byte[] _ = encrypting.doFinal(randomBytes(10));
+        assertThatThrownBy(() -> encrypting.doFinal(randomBytes(10))).isInstanceOf(IllegalStateException.class);
         assertThatThrownBy(() -> encrypting.init(
                         Cipher.ENCRYPT_MODE, new SecretKeySpec(key, "AES"), new GCMParameterSpec(128, nonce)))
                 .isInstanceOf(InvalidAlgorithmParameterException.class);
@@ -138,15 +138,15 @@ class OpenSslTest {
     @Test
     void theJdkHandlesOtherParameters() throws GeneralSecurityException {
         Cipher cipher = Cipher.getInstance(AES);
-        cipher.init(Cipher.ENCRYPT_MODE, new SecretKeySpec(bytes(16), "AES"), new GCMParameterSpec(96, bytes(16)));
+        cipher.init(Cipher.ENCRYPT_MODE, new SecretKeySpec(randomBytes(16), "AES"), new GCMParameterSpec(96, randomBytes(16)));
         assertThat(cipher.getProvider().getName()).isEqualTo("SunJCE");
-        assertThat(cipher.doFinal(bytes(10))).hasSize(22);
+        assertThat(cipher.doFinal(randomBytes(10))).hasSize(22);
     }
 
     @Test
     void aClonedDigestIsIndependent() throws Exception {
         MessageDigest digest = MessageDigest.getInstance("SHA-256");
-        digest.update(bytes(70));
+        digest.update(randomBytes(70));
         MessageDigest copy = (MessageDigest) digest.clone();
         assertThat(copy.digest()).isEqualTo(((MessageDigest) digest.clone()).digest());
         copy.update((byte) 1);

@@ -44,7 +44,7 @@ class PemTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"PRIVATE KEY", "RSA PRIVATE KEY", "EC PRIVATE KEY", "ENCRYPTED PRIVATE KEY", "CERTIFICATE"})
-    void anythingElseIsRefused(String label) {
+    void malformedOrUnsupportedBlocksAreRejected(String label) {
         assertThatIOException().isThrownBy(() -> Pem.key(Pem.text(label, new byte[] {1, 2, 3})));
     }
 

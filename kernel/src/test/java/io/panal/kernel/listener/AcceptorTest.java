@@ -17,7 +17,7 @@ class AcceptorTest {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
     @Test
-    void theSourceWithTheMostLosesItsLargestShareAndThenItsIdlest() {
+    void theHeaviestSourceLosesItsLargestShareAndThenItsIdlest() {
         var budget = new Budget(10);
         List<String> lost = new ArrayList<>();
         budget.take("modest", 3, () -> lost.add("modest"));
@@ -35,7 +35,7 @@ class AcceptorTest {
 
     /// The first client has ended its output, so its relay only waits for the server.
     @Test
-    void aFullListenerClosesARelayOfTheAddressWithTheMost() throws IOException {
+    void aFullListenerClosesARelayOfTheBusiestAddress() throws IOException {
         try (var server = new ServerSocket(0, 50, LOOPBACK);
                 var acceptor = Acceptor.start(
                         Acceptor.bind(new InetSocketAddress(LOOPBACK, 0)),

@@ -20,7 +20,7 @@ class MemoryAccountTest {
 
     private final MemoryAccount account = new MemoryAccount(128 * MIB);
 
-    private Claim open(String volume) {
+    private Claim openClaim(String volume) {
         return account.open(MemoryOwner.ofVolume(volume), "a round");
     }
 
@@ -28,7 +28,7 @@ class MemoryAccountTest {
     private Future<Claim> enqueue(String volume, long bytes) {
         int before = account.queueLength();
         var admission = new FutureTask<>(() -> {
-            Claim claim = open(volume);
+            Claim claim = openClaim(volume);
             claim.awaitAdmission(bytes, FOREVER);
             return claim;
         });
@@ -42,10 +42,10 @@ class MemoryAccountTest {
     @Test
     void tenTenantsLeaveRoomForAnotherAndForAnAdministrator() throws Exception {
         for (int volume = 0; volume < 10_000; volume++) {
-            boolean _ = open("stack%d_data%d".formatted(volume % 10, volume)).tryTake(64 << 10);
+            boolean _ = openClaim("stack%d_data%d".formatted(volume % 10, volume)).tryTake(64 << 10);
         }
 
-        assertThatThrownBy(() -> open("stack1_more").take(MIB)).hasMessageContaining("PANAL_DAEMON_HEAP");
+        assertThatThrownBy(() -> openClaim("stack1_more").take(MIB)).hasMessageContaining("PANAL_DAEMON_HEAP");
         assertThat(account.findRecentRefusal(FOREVER).orElseThrow()).contains("volumes stack1_*");
         enqueue("shop_db", MIB).get().take(MIB);
         account.open(MemoryOwner.ADMINISTRATOR, "a build").take(8 * MIB);
@@ -53,7 +53,7 @@ class MemoryAccountTest {
     }
 
     @Test
-    void ownersTakeTurnsAndWorkThatFitsPasses() throws Exception {
+    void ownersAreAdmittedRoundRobinAndSmallClaimsSkipTheQueue() throws Exception {
         Claim running = enqueue("big_1", 60 * MIB).get();
         Future<Claim> second = enqueue("big_2", 60 * MIB);
         Future<Claim> third = enqueue("big_3", 60 * MIB);
@@ -71,8 +71,8 @@ class MemoryAccountTest {
     }
 
     @Test
-    void aRoundDoesNotWaitForMemoryWhoseHolderMayWaitForIt() throws Exception {
-        open("receiver_db").take(60 * MIB);
+    void aReplicationRoundFailsInsteadOfDeadlockingOnMemory() throws Exception {
+        openClaim("receiver_db").take(60 * MIB);
 
         Claim round = enqueue("shop_db", 60 * MIB).get();
 

@@ -30,7 +30,7 @@ class NetlinkTest {
 
     @Test
     @Timeout(60)
-    void repeatsADumpThatTheKernelInterrupted() throws Exception {
+    void retriesADumpThatTheKernelInterrupted() throws Exception {
         List<InetAddress> addresses =
                 IntStream.range(0, ADDRESSES).mapToObj(NetlinkTest::address).toList();
         InetAddress changing = InetAddress.ofLiteral("10.1.0.1");
@@ -61,13 +61,13 @@ class NetlinkTest {
     }
 
     @Test
-    void keepsInterfaceNamesBeyondAscii() throws Exception {
+    void preservesNonAsciiInterfaceNames() throws Exception {
         String name = "brücke-č0";
         boolean isMentioned = NetworkNamespace.inTemporary(() -> {
             try (Netlink route = Netlink.routeHere();
                     Netlink netfilter = Netlink.netfilterHere()) {
                 route.send(Links.bridge(name, 1500));
-                assertThat(Links.required(route, name).name()).isEqualTo(name);
+                assertThat(Links.require(route, name).name()).isEqualTo(name);
 
                 new Nftables(Nftables.Family.INET, "tëst")
                         .recreateTable()

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 class EpollTest {
     @Test
-    void aThreadThatWakesTooLateDoesNothing() throws KernelException {
+    void wakingAfterCloseDoesNothing() throws KernelException {
         var epoll = new Epoll();
         epoll.close();
 

@@ -29,14 +29,14 @@ class FileTreesTest {
     private Path marker;
 
     @BeforeEach
-    void make() throws IOException {
+    void createDirectories() throws IOException {
         tree = Files.createDirectory(directory.resolve("tree"));
         outside = Files.createDirectory(directory.resolve("outside"));
         marker = Files.writeString(outside.resolve("marker"), "of the host");
     }
 
     @Test
-    void namesAreVisitedInTheirOrder() throws IOException {
+    void entriesAreVisitedInSortedOrder() throws IOException {
         List<String> names = IntStream.range(100, 200).mapToObj(String::valueOf).toList();
         for (String name : names.reversed()) {
             Files.createFile(tree.resolve(name));
@@ -128,7 +128,7 @@ class FileTreesTest {
         Path point = Files.createDirectory(tree.resolve("point"));
         var mount = new PrivateRoot.Mount("bind", outside.toString(), point.toString(), false, "");
 
-        assertThatThrownBy(() -> PrivateRoot.in(Path.of("/"), List.of(mount), () -> FileTrees.delete(tree)))
+        assertThatThrownBy(() -> PrivateRoot.run(Path.of("/"), List.of(mount), () -> FileTrees.delete(tree)))
                 .hasMessageContaining("something is mounted there");
         assertThat(marker).exists();
     }
@@ -140,14 +140,14 @@ class FileTreesTest {
         Files.createSymbolicLink(tree.resolve("link"), outside);
         var mount = new PrivateRoot.Mount("bind", outside.toString(), "/link", true, "");
 
-        assertThat(PrivateRoot.in(tree, List.of(mount), () -> Files.exists(marker) && !Files.isWritable(marker)))
+        assertThat(PrivateRoot.run(tree, List.of(mount), () -> Files.exists(marker) && !Files.isWritable(marker)))
                 .isTrue();
     }
 
     @Test
-    void aHandleReadsItsOwnFileAndOnlyARegularOne() throws IOException {
+    void aHandleReadsTheOpenedFileAndOnlyARegularFile() throws IOException {
         Path file = Files.writeString(tree.resolve("file"), "own");
-        try (FileHandle handle = FileHandle.inside(tree, "/../file")) {
+        try (FileHandle handle = FileHandle.resolveInRoot(tree, "/../file")) {
             Files.delete(file);
             NamedPipes.make(file);
 
@@ -155,7 +155,7 @@ class FileTreesTest {
                 assertThat(content).hasContent("own");
             }
         }
-        try (FileHandle pipe = FileHandle.inside(tree, "file")) {
+        try (FileHandle pipe = FileHandle.resolveInRoot(tree, "file")) {
             assertThatThrownBy(pipe::content).hasMessage("not a regular file");
         }
     }

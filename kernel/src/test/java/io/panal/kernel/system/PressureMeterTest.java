@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// The files of version 2 of control groups, which not every host of these tests has.
 class PressureMeterTest {
     @Test
-    void readsWaitingAndLimits(@TempDir Path root) throws IOException {
+    void readsCpuPressureAndThrottling(@TempDir Path root) throws IOException {
         Files.writeString(root.resolve("cgroup.controllers"), "cpu\n");
         Files.writeString(
                 root.resolve("cpu.pressure"),
@@ -23,7 +23,7 @@ class PressureMeterTest {
         var meter = new PressureMeter(root.toString(), root.toString());
 
         assertThat(meter.ofHost()).isEqualTo(Map.of(Resource.CPU, 70_000L));
-        assertThat(meter.limitedNanos("")).isEqualTo(300_000_000);
+        assertThat(meter.throttledNanos("")).isEqualTo(300_000_000);
         assertThat(meter.waitedNanos("/gone", Resource.CPU)).isEmpty();
     }
 }

@@ -23,7 +23,7 @@ class PrivateRootTest {
 
     /// In a process of its own, which has many processors and has not started their carriers yet.
     @Test
-    void wakingVirtualThreadsLeavesNoCarrierInside() throws Exception {
+    void wakingVirtualThreadsStartsNoCarrierInThePrivateRoot() throws Exception {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "--enable-native-access=ALL-UNNAMED",
@@ -77,7 +77,7 @@ class PrivateRootTest {
                 });
                 began.acquire();
             }
-            PrivateRoot.in(root, List.of(), () -> {
+            PrivateRoot.run(root, List.of(), () -> {
                 endNanos = System.nanoTime() + 500_000_000;
                 signal.release();
                 return true;

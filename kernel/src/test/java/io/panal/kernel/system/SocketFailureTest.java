@@ -13,7 +13,7 @@ class SocketFailureTest {
     private static final InetAddress HERE = InetAddress.getLoopbackAddress();
 
     @Test
-    void theJdksFailuresAreToldApart() throws IOException {
+    void theJdksExceptionsAreClassifiedByCause() throws IOException {
         int port;
         try (var taken = new ServerSocket(0, 1, HERE)) {
             port = taken.getLocalPort();
@@ -28,7 +28,7 @@ class SocketFailureTest {
     }
 
     @Test
-    void aWrappersWordsDoNotCount() {
+    void theMessageOfAWrappingExceptionIsIgnored() {
         var failure = new IOException("the peer said: connection refused", new IOException("Broken pipe"));
 
         assertThat(SocketFailure.of(failure)).isEqualTo(SocketFailure.OTHER);

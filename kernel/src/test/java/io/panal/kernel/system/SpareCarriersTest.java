@@ -10,7 +10,7 @@ class SpareCarriersTest {
     @Timeout(60)
     void threadsThatWaitBehindBlockedCarriersGetToRun() throws InterruptedException {
         var isFrozen = new AtomicBoolean(true);
-        Thread provider = Thread.ofPlatform().daemon().unstarted(SpareCarriers::provide);
+        Thread provider = Thread.ofPlatform().daemon().unstarted(SpareCarriers::monitor);
         try {
             for (int carriers = Runtime.getRuntime().availableProcessors(); carriers > 0; carriers--) {
                 var hasStarted = new CountDownLatch(1);

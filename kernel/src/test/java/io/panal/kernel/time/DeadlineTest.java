@@ -9,7 +9,7 @@ class DeadlineTest {
     @Test
     void aDeadlineOfZeroIsOverAtOnce() {
         assertThat(Deadline.after(Duration.ZERO).isOver()).isTrue();
-        assertThat(Deadline.after(Duration.ofHours(-1)).left()).isNegative();
+        assertThat(Deadline.after(Duration.ofHours(-1)).remaining()).isNegative();
     }
 
     @Test
@@ -17,7 +17,7 @@ class DeadlineTest {
         Deadline hour = Deadline.after(Duration.ofHours(1));
 
         assertThat(hour.isOver()).isFalse();
-        assertThat(hour.left()).isBetween(Duration.ofMinutes(59), Duration.ofHours(1));
+        assertThat(hour.remaining()).isBetween(Duration.ofMinutes(59), Duration.ofHours(1));
     }
 
     @Test

@@ -11,48 +11,48 @@ class HostClockTest {
     private long nanos = Long.MAX_VALUE - 1_000;
     private final HostClock clock = new HostClock(() -> wall, () -> nanos);
 
-    private void pass(Duration time) {
+    private void advanceTime(Duration time) {
         wall = wall.plus(time);
         nanos += time.toNanos();
     }
 
-    private Duration jump() {
+    private Duration readJump() {
         return clock.read().jump();
     }
 
     @Test
     void elapsedTimeIsNoJump() {
-        pass(Duration.ofHours(1));
+        advanceTime(Duration.ofHours(1));
 
         assertThat(clock.read()).isEqualTo(new HostClock.Reading(wall, Duration.ZERO));
     }
 
     @Test
     void reportsAJumpOnce() {
-        pass(Duration.ofSeconds(3));
+        advanceTime(Duration.ofSeconds(3));
         wall = wall.plus(Duration.ofDays(20_000));
-        pass(Duration.ofSeconds(3));
+        advanceTime(Duration.ofSeconds(3));
 
-        assertThat(jump()).isEqualTo(Duration.ofDays(20_000));
-        assertThat(jump()).isZero();
+        assertThat(readJump()).isEqualTo(Duration.ofDays(20_000));
+        assertThat(readJump()).isZero();
 
         wall = wall.minus(Duration.ofHours(1));
-        assertThat(jump()).isEqualTo(Duration.ofHours(-1));
+        assertThat(readJump()).isEqualTo(Duration.ofHours(-1));
     }
 
     @Test
     void addsUpSmallJumps() {
         wall = wall.plusMillis(300);
-        assertThat(jump()).isZero();
+        assertThat(readJump()).isZero();
         wall = wall.plusMillis(300);
-        assertThat(jump()).isEqualTo(Duration.ofMillis(600));
+        assertThat(readJump()).isEqualTo(Duration.ofMillis(600));
     }
 
     @Test
     void settingTheClockDoesNotChangeAWait() {
         Instant due = clock.read().now().plusSeconds(5);
 
-        pass(Duration.ofSeconds(2));
+        advanceTime(Duration.ofSeconds(2));
         wall = wall.minus(Duration.ofHours(1));
 
         assertThat(clock.until(due)).isEqualTo(Duration.ofSeconds(3));

@@ -10,7 +10,7 @@ class StallDeadlineTest {
     private final AtomicLong done = new AtomicLong(10);
 
     @Test
-    void onlyWorkBeyondTheFarthestPointExtendsTheWait() {
+    void onlyProgressBeyondTheHighWaterMarkExtendsTheDeadline() {
         var deadline = new StallDeadline(Duration.ZERO, done::get);
 
         done.set(20);
@@ -25,7 +25,7 @@ class StallDeadlineTest {
     }
 
     @Test
-    void workThatPausesGetsItsTime() {
+    void aPauseShorterThanTheTimeoutDoesNotExpire() {
         assertThat(new StallDeadline(Duration.ofDays(1), done::get).isOver()).isFalse();
     }
 }

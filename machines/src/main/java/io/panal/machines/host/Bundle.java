@@ -58,14 +58,14 @@ final class Bundle {
     }
 
     /// The control group's path, relative to the root of each hierarchy.
-    static String group(MachineSite site, MachineName name) {
+    static String cgroupPath(MachineSite site, MachineName name) {
         return "/%s/%s".formatted(site.key(), name);
     }
 
     void write() throws IOException {
         Files.createDirectories(folder.bundle());
-        MachineStorage.writeWhole(folder.bundle().resolve("init"), InitScript.text());
-        MachineStorage.writeWhole(folder.bundle().resolve("config.json"), StoreJson.pretty(configuration()) + "\n");
+        MachineStorage.writeAtomically(folder.bundle().resolve("init"), InitScript.text());
+        MachineStorage.writeAtomically(folder.bundle().resolve("config.json"), StoreJson.pretty(configuration()) + "\n");
     }
 
     private Map<String, Object> configuration() throws IOException {
@@ -92,18 +92,18 @@ final class Bundle {
                 "mounts", mounts(),
                 "linux",
                         object(
-                                "cgroupsPath", group(site, machine.name()),
+                                "cgroupsPath", cgroupPath(site, machine.name()),
                                 "namespaces",
                                         Stream.of("pid", "network", "ipc", "uts", "mount", "cgroup")
                                                 .map(type -> object("type", type))
                                                 .toList(),
                                 "resources", resources(machine.plan().limits()),
-                                "readonlyPaths", readOnly(),
+                                "readonlyPaths", readOnlyPaths(),
                                 "devices", devices()));
     }
 
     /// The settings in `/proc/sys/net` belong to the machine's network namespace, and its daemon changes them.
-    private static List<String> readOnly() throws IOException {
+    private static List<String> readOnlyPaths() throws IOException {
         var ofHost = Directories.list(Path.of("/proc/sys")).stream()
                 .filter(group -> !group.endsWith("net"))
                 .map(Path::toString);
@@ -163,12 +163,12 @@ final class Bundle {
         mounts.add(bind(folder.log(), "/var/log/panal.log", "rw"));
         mounts.add(bind(folder.bundle().resolve("init"), INIT, "ro"));
         for (var file : EtcFiles.NAMES) {
-            mounts.add(bind(folder.given().resolve(file), "/etc/" + file, "rw"));
+            mounts.add(bind(folder.injectedFiles().resolve(file), "/etc/" + file, "rw"));
         }
         for (var file : List.of("ca.pem", "server.pem", "server-key.pem")) {
             mounts.add(bind(folder.path().resolve(file), CERTIFICATES + "/" + file, "ro"));
         }
-        for (var path : MachineMounts.current().toBind(site.visible(), site.storage())) {
+        for (var path : MachineMounts.current().pathsToBindMount(site.visible(), site.storage())) {
             mounts.add(bind(path, path.toString(), "ro"));
         }
         return mounts;

@@ -26,20 +26,20 @@ public final class CgroupPaths {
     private CgroupPaths() {}
 
     /// @throws MachineFailure if the host has no control groups, or not those needed for these limits
-    static void require(MachineLimits limits) throws IOException {
+    static void requireControllers(MachineLimits limits) throws IOException {
         if (!Files.exists(MOUNT.resolve("cgroup.controllers")) && !Files.isDirectory(MOUNT.resolve("freezer"))) {
             throw new MachineFailure("machines need cgroups, but there are none at /sys/fs/cgroup.  "
                     + "Mount them (Debian: apt-get install cgroupfs-mount) or run on a host with cgroup version 2");
         }
         if (limits.memoryBytes() > 0 && !hasController("memory")) {
-            throw lacking("memory", "memory");
+            throw missingControllerFailure("memory", "memory");
         }
         if (limits.nanoCpus() > 0 && !hasController("cpu")) {
-            throw lacking("cpu", "cpus");
+            throw missingControllerFailure("cpu", "cpus");
         }
     }
 
-    private static MachineFailure lacking(String controller, String flag) {
+    private static MachineFailure missingControllerFailure(String controller, String flag) {
         return new MachineFailure(("this host cannot limit --%s: its cgroups lack the %s controller. Enable it"
                         + " (kernel command line: cgroup_enable=%s) or leave --%s out")
                 .formatted(flag, controller, controller, flag));
@@ -53,7 +53,7 @@ public final class CgroupPaths {
     }
 
     /// Whether a living process belongs to this group or a group in it.
-    static boolean holds(String group, long pid) throws IOException {
+    static boolean containsProcess(String group, long pid) throws IOException {
         try {
             if (Files.readString(Path.of("/proc", Long.toString(pid), "stat")).matches("(?s)\\d+ \\(.*\\) [ZX] .*")) {
                 return false;
@@ -80,7 +80,7 @@ public final class CgroupPaths {
     static Set<Long> members(String group) throws IOException {
         var members = new TreeSet<Long>();
         for (var hierarchy : hierarchies()) {
-            for (var directory : tree(hierarchy.resolve(group.substring(1)))) {
+            for (var directory : listDirectoriesBottomUp(hierarchy.resolve(group.substring(1)))) {
                 members.addAll(processes(directory));
             }
         }
@@ -89,7 +89,7 @@ public final class CgroupPaths {
 
     /// Thaws the paused containers in a group: with version 1, a frozen process does not end even on SIGKILL.
     static void thaw(String group) throws IOException {
-        for (var directory : tree(MOUNT.resolve("freezer").resolve(group.substring(1)))) {
+        for (var directory : listDirectoriesBottomUp(MOUNT.resolve("freezer").resolve(group.substring(1)))) {
             try {
                 Files.writeString(directory.resolve("freezer.state"), "THAWED", StandardOpenOption.WRITE);
             } catch (IOException failed) {
@@ -114,32 +114,32 @@ public final class CgroupPaths {
     ///
     /// The kernel's cache of files does not count as held memory.
     static MachineUsage usage(String group) throws IOException {
-        CgroupMeter.Reading reading = new CgroupMeter().of(group);
+        CgroupMeter.Reading reading = new CgroupMeter().measure(group);
         return new MachineUsage(reading.cpuNanos(), reading.memoryBytes());
     }
 
-    private static boolean isUnified() {
+    private static boolean isCgroupV2() {
         return Files.exists(MOUNT.resolve("cgroup.controllers"));
     }
 
     /// Limits everything in a group that exists.
-    static void share(String group, SiteLimits limits) throws IOException {
+    static void applySharedLimits(String group, SiteLimits limits) throws IOException {
         var together = limits.together();
         if (together.memoryBytes() > 0) {
-            set(group, isUnified() ? "memory.max" : "memory.limit_in_bytes", Long.toString(together.memoryBytes()));
+            writeSetting(group, isCgroupV2() ? "memory.max" : "memory.limit_in_bytes", Long.toString(together.memoryBytes()));
         }
         if (together.nanoCpus() > 0) {
             var quota = Long.toString(Math.max(1000, together.nanoCpus() / 10_000));
             // The kernel's default period is 100,000 microseconds.
-            set(group, isUnified() ? "cpu.max" : "cpu.cfs_quota_us", quota);
+            writeSetting(group, isCgroupV2() ? "cpu.max" : "cpu.cfs_quota_us", quota);
         }
-        if (limits.processes() > 0 && hasController("pids")) {
-            set(group, "pids.max", Integer.toString(limits.processes()));
+        if (limits.totalProcesses() > 0 && hasController("pids")) {
+            writeSetting(group, "pids.max", Integer.toString(limits.totalProcesses()));
         }
     }
 
-    private static void set(String group, String setting, String value) throws IOException {
-        var hierarchy = isUnified() ? MOUNT : MOUNT.resolve(setting.substring(0, setting.indexOf('.')));
+    private static void writeSetting(String group, String setting, String value) throws IOException {
+        var hierarchy = isCgroupV2() ? MOUNT : MOUNT.resolve(setting.substring(0, setting.indexOf('.')));
         Files.writeString(hierarchy.resolve(group.substring(1)).resolve(setting), value);
     }
 
@@ -150,11 +150,11 @@ public final class CgroupPaths {
         var deadline = System.nanoTime() + timeout.toNanos();
         for (var hierarchy : hierarchies()) {
             var directory = hierarchy.resolve(group.substring(1));
-            while (!isRemoved(directory)) {
+            while (!tryRemoveTree(directory)) {
                 if (System.nanoTime() > deadline) {
                     throw new MachineFailure("cgroup %s is still in use".formatted(directory));
                 }
-                Polling.briefly();
+                Polling.sleepBriefly();
             }
         }
     }
@@ -166,16 +166,16 @@ public final class CgroupPaths {
         }
     }
 
-    private static boolean isRemoved(Path directory) throws IOException {
-        return tree(directory).stream().allMatch(CgroupPaths::removeIfEmpty);
+    private static boolean tryRemoveTree(Path directory) throws IOException {
+        return listDirectoriesBottomUp(directory).stream().allMatch(CgroupPaths::removeIfEmpty);
     }
 
     /// Directories, deepest first, without those that disappear meanwhile.
-    private static List<Path> tree(Path directory) throws IOException {
+    private static List<Path> listDirectoriesBottomUp(Path directory) throws IOException {
         var found = new ArrayList<Path>();
         try (var entries = Files.newDirectoryStream(directory, Files::isDirectory)) {
             for (var entry : entries) {
-                found.addAll(tree(entry));
+                found.addAll(listDirectoriesBottomUp(entry));
             }
             found.add(directory);
         } catch (NoSuchFileException | NotDirectoryException gone) {

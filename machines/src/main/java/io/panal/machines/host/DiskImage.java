@@ -23,7 +23,7 @@ record DiskImage(Path file) {
     /// @param root the root directory of the machine, which no link in `directory` can leave
     /// @throws IOException if the directory is on another disk
     LoopFileSystem openFileSystem(Path root, String directory) throws IOException {
-        try (FileHandle handle = FileHandle.inside(root, directory)) {
+        try (FileHandle handle = FileHandle.resolveInRoot(root, directory)) {
             return LoopFileSystem.open(handle, loopDevices());
         }
     }
@@ -31,7 +31,7 @@ record DiskImage(Path file) {
     /// Waits until the kernel has detached the image. An earlier mount would get the previous file system again,
     /// which refuses each access after a power cut.
     void awaitDetached() throws IOException {
-        if (exists() && !Polling.until(() -> loopDevices().isEmpty(), DETACH_TIMEOUT, POLL_INTERVAL)) {
+        if (exists() && !Polling.awaitCondition(() -> loopDevices().isEmpty(), DETACH_TIMEOUT, POLL_INTERVAL)) {
             throw new MachineFailure(
                     "the disk %s is still in use: unmount it, or end the programs that have its files open"
                             .formatted(file));

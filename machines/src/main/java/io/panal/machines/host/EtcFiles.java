@@ -20,17 +20,17 @@ public final class EtcFiles {
     private EtcFiles() {}
 
     static void write(Machine machine, MachineFolder folder) throws IOException {
-        var given = folder.given();
+        var given = folder.injectedFiles();
         Files.createDirectories(given);
-        MachineStorage.writeWhole(given.resolve("hostname"), machine.name() + "\n");
-        MachineStorage.writeWhole(given.resolve("hosts"), """
+        MachineStorage.writeAtomically(given.resolve("hostname"), machine.name() + "\n");
+        MachineStorage.writeAtomically(given.resolve("hosts"), """
                 127.0.0.1 localhost
                 ::1 localhost ip6-localhost ip6-loopback
                 %s %s
                 """.formatted(machine.address(), machine.name()));
-        MachineStorage.writeWhole(given.resolve("resolv.conf"), resolvers());
+        MachineStorage.writeAtomically(given.resolve("resolv.conf"), resolvers());
         if (!Files.exists(given.resolve("machine-id"))) {
-            MachineStorage.writeWhole(
+            MachineStorage.writeAtomically(
                     given.resolve("machine-id"), UUID.randomUUID().toString().replace("-", "") + "\n");
         }
         for (var name : NAMES) {
@@ -43,7 +43,7 @@ public final class EtcFiles {
     public static String resolvers() throws IOException {
         for (var file : List.of("/etc/resolv.conf", "/run/systemd/resolve/resolv.conf")) {
             if (Files.isReadable(Path.of(file))) {
-                var lines = reachable(Files.readAllLines(Path.of(file)));
+                var lines = withoutLoopbackResolvers(Files.readAllLines(Path.of(file)));
                 if (lines.stream().anyMatch(line -> line.startsWith("nameserver"))) {
                     return String.join("\n", lines) + "\n";
                 }
@@ -53,7 +53,7 @@ public final class EtcFiles {
     }
 
     /// Machines cannot reach a resolver on the host's loopback.
-    static List<String> reachable(List<String> lines) {
+    static List<String> withoutLoopbackResolvers(List<String> lines) {
         var kept = new LinkedHashSet<String>();
         for (var line : lines) {
             var words = line.strip().split("\\s+");

@@ -20,7 +20,7 @@ public final class FaultScript {
     }
 
     /// @throws MachineFailure if this machine, or this host's kernel, does not support the fault
-    public void bring(Fault fault) throws IOException {
+    public void inject(Fault fault) throws IOException {
         run(
                 switch (fault) {
                     case Fault.Paused _ -> "runc --root {RUNC} pause {NAME}\n";
@@ -51,7 +51,7 @@ public final class FaultScript {
                             throw new MachineFailure("machine \"%s\" has no disk of its own, so it cannot be filled"
                                     .formatted(machine.name()));
                         }
-                        yield inside("""
+                        yield wrapInRuncExec("""
                         at=0
                         step=$(($(stat -f -c "%f * %S" /var/tmp)))
                         : >/var/tmp/.panal-full
@@ -67,7 +67,7 @@ public final class FaultScript {
                 });
     }
 
-    public void takeBack(Fault fault) throws IOException {
+    public void clear(Fault fault) throws IOException {
         run(
                 switch (fault) {
                     case Fault.Paused _ -> "runc --root {RUNC} resume {NAME}\n";
@@ -82,24 +82,24 @@ public final class FaultScript {
                 delete table inet panal_fault
                 RULES
                 """;
-                    case Fault.Full _ -> inside("rm -f /var/tmp/.panal-full\n");
+                    case Fault.Full _ -> wrapInRuncExec("rm -f /var/tmp/.panal-full\n");
                 });
     }
 
-    private static String inside(String script) {
+    private static String wrapInRuncExec(String script) {
         return "runc --root {RUNC} exec {NAME} /bin/sh -e <<'INSIDE'\n" + script + "INSIDE\n";
     }
 
     private void run(String script) throws IOException {
         var host = new LocalHost(site, machine.name(), new MachineStorage(site.storage()).folder(machine.name()));
-        var process = host.process()
+        var process = host.initPid()
                 .orElseThrow(() -> new MachineFailure("machine \"%s\" does not run".formatted(machine.name())));
         HostCommand.script(
                 "machine \"%s\" cannot be changed".formatted(machine.name()),
                 List.of("/bin/sh", "-e"),
-                script.replace("{RUNC}", HostCommand.word(StartScript.runc(site, machine.name())))
-                        .replace("{NAME}", HostCommand.word(machine.name().text()))
-                        .replace("{CABLE}", MachineBridge.cable(machine.address()))
+                script.replace("{RUNC}", HostCommand.shellQuote(StartScript.runcStateDirectory(site, machine.name())))
+                        .replace("{NAME}", HostCommand.shellQuote(machine.name().text()))
+                        .replace("{CABLE}", MachineBridge.hostVethName(machine.address()))
                         .replace("{PID}", Long.toString(process)));
     }
 }

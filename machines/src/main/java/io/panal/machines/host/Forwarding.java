@@ -13,7 +13,7 @@ final class Forwarding {
 
     /// Shell lines for the start of a script. They hold a lock until the script ends, so that it notices networks
     /// that are created at the same time.
-    static String lock() {
+    static String lockScript() {
         return """
                 exec 8</run
                 flock -w 60 8
@@ -21,7 +21,7 @@ final class Forwarding {
     }
 
     /// Shell lines that turn forwarding on.
-    static String on() {
+    static String enableScript() {
         return """
                 if [ "$(cat SETTING)" != 1 ]; then
                     cat SETTING >FOUND
@@ -33,7 +33,7 @@ final class Forwarding {
     /// Shell lines that restore the previous value, unless there is another bridge, tunnel or veth interface, which
     /// also needs forwarding. The interface of a default route does not count: it connects this host itself if the
     /// host is a container.
-    static String back() {
+    static String restoreScript() {
         return """
                 if [ -e FOUND ]; then
                     out=$(ip -o route show default | sed -n 's/.* dev \\([^ ]*\\).*/ \\1[@:]/p' | tr '\\n' '|')

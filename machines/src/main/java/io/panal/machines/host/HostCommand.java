@@ -18,27 +18,27 @@ public final class HostCommand {
 
     /// Runs a program with the given input and collects its output.
     public static CommandResult run(List<String> arguments, String input) throws IOException {
-        return result(arguments, builder(arguments).start(), input);
+        return awaitResult(arguments, builder(arguments).start(), input);
     }
 
     /// Runs a program with a file as its input.
     public static CommandResult run(List<String> arguments, Path input) throws IOException {
-        return result(
+        return awaitResult(
                 arguments, builder(arguments).redirectInput(input.toFile()).start(), "");
     }
 
     private static ProcessBuilder builder(List<String> arguments) {
         var builder = new ProcessBuilder(new ArrayList<>(arguments));
-        builder.command().set(0, found(arguments.getFirst()));
+        builder.command().set(0, resolveProgram(arguments.getFirst()));
         builder.environment().put("PATH", Programs.searchPath());
         return builder;
     }
 
-    private static CommandResult result(List<String> arguments, Process process, String input) throws IOException {
+    private static CommandResult awaitResult(List<String> arguments, Process process, String input) throws IOException {
         try (var readers = Executors.newVirtualThreadPerTaskExecutor()) {
-            var output = readers.submit(() -> text(process.getInputStream()));
-            var errors = readers.submit(() -> text(process.getErrorStream()));
-            feed(process, input);
+            var output = readers.submit(() -> readUtf8(process.getInputStream()));
+            var errors = readers.submit(() -> readUtf8(process.getErrorStream()));
+            writeStdin(process, input);
             return new CommandResult(process.waitFor(), output.get(), errors.get());
         } catch (InterruptedException interrupted) {
             process.destroyForcibly();
@@ -52,7 +52,7 @@ public final class HostCommand {
     }
 
     /// The program's path, or its bare name if it is not found, so that the error message contains the name.
-    public static String found(String program) {
+    public static String resolveProgram(String program) {
         return program.startsWith("/")
                 ? program
                 : Programs.find(program).map(Path::toString).orElse(program);
@@ -70,11 +70,11 @@ public final class HostCommand {
     }
 
     /// Quotes a word for the shell.
-    public static String word(Object text) {
+    public static String shellQuote(Object text) {
         return "'" + text.toString().replace("'", "'\\''") + "'";
     }
 
-    private static void feed(Process process, String input) throws IOException {
+    private static void writeStdin(Process process, String input) throws IOException {
         try (var stream = process.getOutputStream()) {
             stream.write(input.getBytes(StandardCharsets.UTF_8));
         } catch (IOException unread) {
@@ -85,7 +85,7 @@ public final class HostCommand {
         }
     }
 
-    private static String text(InputStream stream) throws IOException {
+    private static String readUtf8(InputStream stream) throws IOException {
         return new String(stream.readAllBytes(), StandardCharsets.UTF_8);
     }
 }

@@ -1,6 +1,6 @@
 package io.panal.machines.host;
 
-import static io.panal.machines.host.HostCommand.word;
+import static io.panal.machines.host.HostCommand.shellQuote;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ final class HostSecrets {
     ///
     /// @param hidden directories that are covered already, relative to the root
     /// @param needed absolute paths without links; they and the directories above them stay
-    static String cover(Collection<String> hidden, List<Path> needed) {
+    static String whiteoutScript(Collection<String> hidden, List<Path> needed) {
         var skipped = Stream.of(
                         PUBLIC.stream(),
                         hidden.stream().map(path -> "/" + path),
@@ -44,14 +44,14 @@ final class HostSecrets {
                         mknod "$0$path" c 0 0
                         [ ! -d "$path" ] || printf ".%%s\\0" "$path"
                     done' "$upper" >"$upper.private"
-                """.formatted(anyOf(skipped), anyOf(above));
+                """.formatted(findPathTest(skipped), findPathTest(above));
     }
 
     /// Shell commands for the mounted overlay `$root`: private directories are empty, and no account has a
     /// password.
     ///
     /// `su`, `sudo` and the installation of packages need these files.
-    static String replace() {
+    static String placeholderScript() {
         return """
                 (
                     cd "$root"
@@ -65,8 +65,8 @@ final class HostSecrets {
                 """;
     }
 
-    private static String anyOf(List<String> paths) {
-        var tests = paths.stream().distinct().map(path -> "-path " + word(path)).toList();
+    private static String findPathTest(List<String> paths) {
+        var tests = paths.stream().distinct().map(path -> "-path " + shellQuote(path)).toList();
         return "\\( %s \\)".formatted(String.join(" -o ", tests));
     }
 }

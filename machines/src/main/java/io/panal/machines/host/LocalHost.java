@@ -49,10 +49,10 @@ public final class LocalHost {
     /// Another process may have the stored id by now, so the process must also be in the machine's control group.
     ///
     /// @return empty if the machine is not running
-    public OptionalLong process() throws IOException {
+    public OptionalLong initPid() throws IOException {
         try {
             var text = Files.readString(StartScript.pidFile(site, name)).strip();
-            if (!text.isEmpty() && CgroupPaths.holds(group(), Long.parseLong(text))) {
+            if (!text.isEmpty() && CgroupPaths.containsProcess(cgroupPath(), Long.parseLong(text))) {
                 return OptionalLong.of(Long.parseLong(text));
             }
             return OptionalLong.empty();
@@ -63,14 +63,14 @@ public final class LocalHost {
 
     /// Creates bundle and namespaces and starts the first process. Removes first what a crash left behind.
     public void start(Machine machine) throws IOException {
-        CgroupPaths.require(site.limits().together());
-        clear();
+        CgroupPaths.requireControllers(site.limits().together());
+        killAndCleanUp();
         unplug(machine);
         new DiskImage(folder.image()).awaitDetached();
         for (var directory : List.of(folder.root(), folder.disk())) {
             Files.createDirectories(directory);
         }
-        ExclusiveFileLock.during(groupLock(), _ -> Files.createDirectories(StartScript.runDirectory(site, name)));
+        ExclusiveFileLock.runLocked(cgroupLock(), _ -> Files.createDirectories(StartScript.runDirectory(site, name)));
         EtcFiles.write(machine, folder);
         if (!Files.exists(folder.log())) {
             Files.createFile(folder.log());
@@ -82,28 +82,29 @@ public final class LocalHost {
                     List.of("unshare", "--mount", "--propagation", "private", "/bin/sh", "-e"),
                     new StartScript(site, machine, folder).text());
             // Only now: the kernel forgets the limits of the storage's group whenever no machine is left in it.
-            CgroupPaths.share("/" + site.key(), site.limits());
+            CgroupPaths.applySharedLimits("/" + site.key(), site.limits());
         } catch (IOException failure) {
-            clear();
+            killAndCleanUp();
             throw failure;
         }
     }
 
     /// Asks the first process to shut down, and kills it if it has not ended after forty seconds.
     public void stop() throws IOException {
-        var process = process();
+        var process = initPid();
         if (process.isPresent()) {
             ProcessHandle.of(process.getAsLong()).ifPresent(ProcessHandle::destroy);
             awaitEnd(process.getAsLong(), SHUTDOWN_TIMEOUT);
         }
-        clear();
+        killAndCleanUp();
     }
 
     /// Stops all processes, and discards what they have not flushed to the machine's own disk. Does nothing to a
-    /// machine that shares the host's disk. The caller must [#clear] the machine afterwards, also after a failure.
+    /// machine that shares the host's disk. The caller must [#killAndCleanUp] the machine afterwards, also after a
+    /// failure.
     public void cutDiskPower() throws IOException {
         var image = new DiskImage(folder.image());
-        var process = process();
+        var process = initPid();
         if (!image.exists() || process.isEmpty()) {
             return;
         }
@@ -120,32 +121,32 @@ public final class LocalHost {
 
     /// Sends SIGSTOP to all processes, so that none reacts to the errors of its disk.
     private void suspendProcesses() throws IOException {
-        for (long member : CgroupPaths.members(group())) {
+        for (long member : CgroupPaths.members(cgroupPath())) {
             try {
                 SystemCalls.kill((int) member, SIGSTOP);
             } catch (KernelException refused) {
-                refused.unless(KernelException.ESRCH);
+                refused.rethrowUnless(KernelException.ESRCH);
             }
         }
     }
 
     /// Kills all processes of the machine at once and removes its kernel objects. Can be repeated.
-    public void clear() throws IOException {
-        awaitStarter();
-        var process = process();
+    public void killAndCleanUp() throws IOException {
+        awaitStartScript();
+        var process = initPid();
         if (process.isPresent()) {
             // All processes in a pid namespace end with its first process.
             ProcessHandle.of(process.getAsLong()).ifPresent(ProcessHandle::destroyForcibly);
-            CgroupPaths.thaw(group());
+            CgroupPaths.thaw(cgroupPath());
             awaitEnd(process.getAsLong(), KILL_TIMEOUT);
         }
         // These processes belong to a start that was interrupted before the first process's id was stored.
-        for (var member : CgroupPaths.members(group())) {
+        for (var member : CgroupPaths.members(cgroupPath())) {
             ProcessHandle.of(member).ifPresent(ProcessHandle::destroyForcibly);
         }
-        CgroupPaths.remove(group(), KILL_TIMEOUT);
+        CgroupPaths.remove(cgroupPath(), KILL_TIMEOUT);
         DirectoryTrees.delete(StartScript.runDirectory(site, name));
-        ExclusiveFileLock.during(groupLock(), _ -> {
+        ExclusiveFileLock.runLocked(cgroupLock(), _ -> {
             if (isEmpty(site.runDirectory().resolve("machines"))) {
                 CgroupPaths.removeUnused("/" + site.key());
             }
@@ -154,19 +155,19 @@ public final class LocalHost {
 
     /// runc makes the storage's control group before the machine's, and fails if it is removed in between. So it
     /// stays while any machine has a run directory; this lock covers that check and the making of such a directory.
-    private Path groupLock() {
+    private Path cgroupLock() {
         return site.runDirectory().resolve("group.lock");
     }
 
     /// Removes the machine's disk and everything else that belongs to it.
     public void delete() throws IOException {
-        clear();
+        killAndCleanUp();
         DirectoryTrees.delete(folder.path());
     }
 
     /// Removes the veth interface of a stopped machine from the bridge now; the kernel would do it later.
     public static void unplug(Machine machine) throws IOException {
-        var cable = MachineBridge.cable(machine.address());
+        var cable = MachineBridge.hostVethName(machine.address());
         if (MachineBridge.exists(cable)) {
             HostCommand.run(List.of("ip", "link", "delete", cable), "");
         }
@@ -174,7 +175,7 @@ public final class LocalHost {
 
     /// Runs a program in the machine as root and collects its output.
     public CommandResult execute(List<String> arguments) throws IOException {
-        var command = new ArrayList<>(entry(false, List.of()));
+        var command = new ArrayList<>(execPrefix(false, List.of()));
         command.addAll(arguments);
         return HostCommand.run(command, "");
     }
@@ -183,9 +184,9 @@ public final class LocalHost {
     ///
     /// @param terminal    whether the program gets its own terminal, connected to the caller's
     /// @param environment entries of the form `NAME=value`
-    public List<String> entry(boolean terminal, List<String> environment) {
-        var runc = StartScript.runc(site, name).toString();
-        var entry = new ArrayList<>(List.of(HostCommand.found("runc"), "--root", runc, "exec", "--cwd", "/root"));
+    public List<String> execPrefix(boolean terminal, List<String> environment) {
+        var runc = StartScript.runcStateDirectory(site, name).toString();
+        var entry = new ArrayList<>(List.of(HostCommand.resolveProgram("runc"), "--root", runc, "exec", "--cwd", "/root"));
         if (terminal) {
             entry.add("--tty");
         }
@@ -198,12 +199,12 @@ public final class LocalHost {
 
     /// Processor time and memory that the machine uses.
     public MachineUsage usage() throws IOException {
-        return CgroupPaths.usage(group());
+        return CgroupPaths.usage(cgroupPath());
     }
 
     /// The shell script of a killed command may still be starting the machine.
-    private void awaitStarter() throws IOException {
-        var lock = StartScript.lock(site, name);
+    private void awaitStartScript() throws IOException {
+        var lock = StartScript.lockFile(site, name);
         if (Files.exists(lock)) {
             HostCommand.script(
                     "machine \"%s\" is still being started".formatted(name),
@@ -214,13 +215,13 @@ public final class LocalHost {
 
     private void awaitEnd(long process, Duration timeout) throws IOException {
         var deadline = System.nanoTime() + timeout.toNanos();
-        while (CgroupPaths.holds(group(), process) && System.nanoTime() < deadline) {
-            Polling.briefly();
+        while (CgroupPaths.containsProcess(cgroupPath(), process) && System.nanoTime() < deadline) {
+            Polling.sleepBriefly();
         }
     }
 
-    private String group() {
-        return Bundle.group(site, name);
+    private String cgroupPath() {
+        return Bundle.cgroupPath(site, name);
     }
 
     /// Creates the network of the machines. The caller holds the storage's lock.
@@ -234,8 +235,8 @@ public final class LocalHost {
     }
 
     /// The name of the host's end of a machine's veth interface.
-    public static String cable(Machine machine) {
-        return MachineBridge.cable(machine.address());
+    public static String hostVethName(Machine machine) {
+        return MachineBridge.hostVethName(machine.address());
     }
 
     /// Removes the storage's networks except those in use. The caller holds the storage's lock.
@@ -259,11 +260,11 @@ public final class LocalHost {
     }
 
     /// Runs an empty script, and reads this host's mounts and capabilities.
-    public static void rehearse() throws IOException {
+    public static void warmUp() throws IOException {
         HostCommand.script("rehearsal", List.of("/bin/sh", "-e"), ":\n");
-        MachineMounts.current().toBind(List.of(Path.of("/")), Path.of("/"));
+        MachineMounts.current().pathsToBindMount(List.of(Path.of("/")), Path.of("/"));
         OwnCapabilities.ofProcess();
-        CgroupPaths.holds("/rehearsal", ProcessHandle.current().pid());
+        CgroupPaths.containsProcess("/rehearsal", ProcessHandle.current().pid());
     }
 
     private static boolean isEmpty(Path directory) throws IOException {

@@ -36,7 +36,7 @@ final class MachineBridge {
     }
 
     /// The host's end of a machine's veth interface.
-    static String cable(Address address) {
+    static String hostVethName(Address address) {
         return "panal" + address.hex();
     }
 
@@ -49,7 +49,7 @@ final class MachineBridge {
     ///
     /// The caller holds the storage's lock.
     void ensure() throws IOException {
-        var owner = owner(name());
+        var owner = readOwnerAlias(name());
         if (owner.isPresent()) {
             if (!owner.orElseThrow().equals(alias(site))) {
                 throw new MachineFailure(
@@ -58,7 +58,7 @@ final class MachineBridge {
                                 .formatted(subnet.cidr(), owner.orElseThrow()));
             }
         } else {
-            refuseOverlap();
+            requireNoOverlap();
         }
         HostCommand.script(
                 "the machines' network cannot be created",
@@ -75,7 +75,7 @@ final class MachineBridge {
         try (var links = Files.newDirectoryStream(INTERFACES, "panal-*")) {
             for (var link : links) {
                 var name = link.getFileName().toString();
-                if (!kept.contains(name) && owner(name).filter(alias::equals).isPresent()) {
+                if (!kept.contains(name) && readOwnerAlias(name).filter(alias::equals).isPresent()) {
                     HostCommand.script(
                             "the machines' network cannot be removed", List.of("/bin/sh"), removeScript(name));
                 }
@@ -87,7 +87,7 @@ final class MachineBridge {
         return "panal machines in " + site.storage();
     }
 
-    private static Optional<String> owner(String name) throws IOException {
+    private static Optional<String> readOwnerAlias(String name) throws IOException {
         try {
             return Optional.of(Files.readString(INTERFACES.resolve(name).resolve("ifalias"))
                     .strip());
@@ -96,7 +96,7 @@ final class MachineBridge {
         }
     }
 
-    private void refuseOverlap() throws IOException {
+    private void requireNoOverlap() throws IOException {
         for (var networkInterface : NetworkInterface.networkInterfaces().toList()) {
             for (var address : networkInterface.getInterfaceAddresses()) {
                 var prefix = address.getNetworkPrefixLength();
@@ -115,7 +115,7 @@ final class MachineBridge {
 
     /// Takes the lock, under which every table of machines has its bridge.
     String tableScript() {
-        return Forwarding.lock() + filled("""
+        return Forwarding.lockScript() + fillPlaceholders("""
                 for hex in $(nft list tables ip | sed -n 's/^table ip panal_\\([0-9a-f]\\{8\\}\\)$/\\1/p'); do
                     ip link show dev panal-$hex >/dev/null 2>&1 || nft delete table ip panal_$hex
                 done
@@ -137,7 +137,7 @@ final class MachineBridge {
     }
 
     private String bridgeScript() {
-        return Forwarding.on() + filled("""
+        return Forwarding.enableScript() + fillPlaceholders("""
                 # Another engine may have the host drop what is forwarded (Docker does): let the machines' packets through.
                 case "$(iptables -w 5 -S FORWARD 2>/dev/null)" in
                 "-P FORWARD DROP"*)
@@ -159,19 +159,19 @@ final class MachineBridge {
                 """);
     }
 
-    private String filled(String script) {
-        return script.replace("TABLE", table(name()))
+    private String fillPlaceholders(String script) {
+        return script.replace("TABLE", tableName(name()))
                 .replace("NETWORK", subnet.cidr())
                 .replace("GATEWAY", subnet.toString())
-                .replace("HARDWARE", subnet.network().hardwareAddress())
+                .replace("HARDWARE", subnet.network().macAddress())
                 .replace("DRAFT", "panald" + subnet.network().hex())
                 .replace("BRIDGE", name())
-                .replace("ALIAS", HostCommand.word(alias(site)));
+                .replace("ALIAS", HostCommand.shellQuote(alias(site)));
     }
 
     /// The bridge is removed last: while it exists, an interrupted removal is found and repeated.
     private static String removeScript(String name) {
-        return Forwarding.lock() + """
+        return Forwarding.lockScript() + """
                 case "$(iptables -w 5 -S FORWARD 2>/dev/null)" in
                 *BRIDGE*) for way in -i -o; do iptables -w 5 -D FORWARD $way BRIDGE -j ACCEPT 2>/dev/null; done ;;
                 esac
@@ -181,10 +181,10 @@ final class MachineBridge {
                     [ ! -e "$cable" ] || ip link delete "${cable##*/}" 2>/dev/null
                 done
                 ip link delete BRIDGE || exit 1
-                """.replace("TABLE", table(name)).replace("BRIDGE", name) + Forwarding.back();
+                """.replace("TABLE", tableName(name)).replace("BRIDGE", name) + Forwarding.restoreScript();
     }
 
-    private static String table(String name) {
+    private static String tableName(String name) {
         return name.replace('-', '_');
     }
 }

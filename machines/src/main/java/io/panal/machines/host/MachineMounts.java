@@ -61,7 +61,7 @@ final class MachineMounts {
     static MachineMounts parse(List<String> mountInfo) {
         return new MachineMounts(mountInfo.stream()
                 .map(line -> line.split(" ", 6)[4])
-                .map(MachineMounts::unescaped)
+                .map(MachineMounts::unescape)
                 .map(Path::of)
                 .distinct()
                 .sorted(Comparator.comparingInt(Path::getNameCount).reversed())
@@ -69,7 +69,7 @@ final class MachineMounts {
     }
 
     /// Directories that are empty in a new machine, relative to the root.
-    static Set<String> hidden(Path storage) throws IOException {
+    static Set<String> hiddenDirectories(Path storage) throws IOException {
         var hidden = new TreeSet<>(HIDDEN);
         var isHidden = HIDDEN.stream().map(ROOT::resolve).anyMatch(storage::startsWith)
                 || FRESH.stream().anyMatch(storage::startsWith);
@@ -93,12 +93,12 @@ final class MachineMounts {
 
     /// Host paths to mount read-only at the same place: wanted paths that the overlay does not show, and system
     /// directories that are separate mounts. Paths inside other returned paths are omitted.
-    List<Path> toBind(List<Path> desired, Path storage) throws IOException {
+    List<Path> pathsToBindMount(List<Path> desired, Path storage) throws IOException {
         var bind = new TreeSet<Path>();
         for (var path : desired) {
             if (Files.exists(path)) {
                 var real = path.toRealPath();
-                if (!isShown(real, storage)) {
+                if (!isVisibleThroughOverlay(real, storage)) {
                     bind.add(real);
                 }
             }
@@ -111,17 +111,17 @@ final class MachineMounts {
                 .toList();
     }
 
-    private boolean isShown(Path path, Path storage) throws IOException {
-        var hides = Stream.concat(hidden(storage).stream().map(ROOT::resolve), FRESH.stream());
-        return point(path).equals(ROOT) && hides.noneMatch(path::startsWith);
+    private boolean isVisibleThroughOverlay(Path path, Path storage) throws IOException {
+        var hides = Stream.concat(hiddenDirectories(storage).stream().map(ROOT::resolve), FRESH.stream());
+        return mountPointOf(path).equals(ROOT) && hides.noneMatch(path::startsWith);
     }
 
-    private Path point(Path path) {
+    private Path mountPointOf(Path path) {
         return points.stream().filter(path::startsWith).findFirst().orElse(ROOT);
     }
 
     /// The kernel writes space, tab, newline and backslash as three octal digits.
-    private static String unescaped(String text) {
+    private static String unescape(String text) {
         return text.replace("\\040", " ")
                 .replace("\\011", "\t")
                 .replace("\\012", "\n")

@@ -57,14 +57,14 @@ final class OwnCapabilities {
     static List<String> ofProcess() throws IOException {
         for (var line : Files.readAllLines(Path.of("/proc/self/status"))) {
             if (line.startsWith("CapEff:")) {
-                return named(Long.parseUnsignedLong(
+                return namesOf(Long.parseUnsignedLong(
                         line.substring("CapEff:".length()).strip(), 16));
             }
         }
         throw new IOException("/proc/self/status names no capabilities");
     }
 
-    static List<String> named(long mask) {
+    static List<String> namesOf(long mask) {
         return IntStream.range(0, NAMES.size())
                 .filter(number -> ((mask >> number) & 1) == 1)
                 .mapToObj(number -> "CAP_" + NAMES.get(number))

@@ -11,12 +11,12 @@ public final class Polling {
 
     private Polling() {}
 
-    static void briefly() throws InterruptedIOException {
-        pause(BRIEF);
+    static void sleepBriefly() throws InterruptedIOException {
+        sleep(BRIEF);
     }
 
     /// For checks over a network.
-    public static void pause(Duration duration) throws InterruptedIOException {
+    public static void sleep(Duration duration) throws InterruptedIOException {
         try {
             Thread.sleep(duration);
         } catch (InterruptedException interrupted) {
@@ -33,13 +33,13 @@ public final class Polling {
     }
 
     /// @return whether the condition held in time
-    public static boolean until(Condition condition, Duration timeout, Duration between) throws IOException {
+    public static boolean awaitCondition(Condition condition, Duration timeout, Duration between) throws IOException {
         Deadline deadline = Deadline.after(timeout);
         while (!condition.holds()) {
             if (deadline.isOver()) {
                 return false;
             }
-            pause(between);
+            sleep(between);
         }
         return true;
     }

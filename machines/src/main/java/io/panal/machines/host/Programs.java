@@ -14,7 +14,7 @@ final class Programs {
 
     /// The path of a program. The caller's own PATH comes first.
     static Optional<Path> find(String program) {
-        return directories().stream()
+        return searchDirectories().stream()
                 .map(directory -> Path.of(directory, program))
                 .filter(Files::isExecutable)
                 .findFirst();
@@ -22,10 +22,10 @@ final class Programs {
 
     /// A PATH for programs, and for the programs that they start.
     static String searchPath() {
-        return String.join(":", directories());
+        return String.join(":", searchDirectories());
     }
 
-    private static List<String> directories() {
+    private static List<String> searchDirectories() {
         var directories = new ArrayList<String>();
         for (var directory : System.getenv().getOrDefault("PATH", "").split(":", -1)) {
             if (directory.startsWith("/")) {

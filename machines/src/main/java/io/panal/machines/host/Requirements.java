@@ -46,20 +46,20 @@ public final class Requirements {
     public static void check(MachineStorage storage, MachinePlan plan) throws IOException {
         switch (plan.driver()) {
             case Driver.Local local -> checkLocal(storage, local.limits());
-            case Driver.Generic _ -> require(Map.of("ssh", "openssh-client"));
+            case Driver.Generic _ -> requirePrograms(Map.of("ssh", "openssh-client"));
             case Driver.Virtual virtual -> {
-                require(programs(virtual));
+                requirePrograms(requiredPrograms(virtual));
                 checkPath(storage);
             }
         }
     }
 
     /// Whether this host has a program.
-    public static boolean has(String program) {
+    public static boolean hasProgram(String program) {
         return Programs.find(program).isPresent();
     }
 
-    private static Map<String, String> programs(Driver.Virtual machine) {
+    private static Map<String, String> requiredPrograms(Driver.Virtual machine) {
         var programs = new TreeMap<>(Map.of("ssh", "openssh-client", "ip", "iproute2", "nft", "nftables"));
         if (machine.image().isEmpty()) {
             programs.putAll(Map.of("debootstrap", "debootstrap", "mke2fs", "e2fsprogs"));
@@ -71,7 +71,7 @@ public final class Requirements {
         return programs;
     }
 
-    private static void require(Map<String, String> programs) throws MachineFailure {
+    private static void requirePrograms(Map<String, String> programs) throws MachineFailure {
         var packages = missingPackages(programs);
         if (!packages.isEmpty()) {
             throw new MachineFailure(
@@ -81,8 +81,8 @@ public final class Requirements {
     }
 
     private static void checkLocal(MachineStorage storage, MachineLimits limits) throws IOException {
-        require(PROGRAMS);
-        CgroupPaths.require(limits);
+        requirePrograms(PROGRAMS);
+        CgroupPaths.requireControllers(limits);
         checkPath(storage);
         var existing = storage.path();
         while (!Files.exists(existing)) {

@@ -1,6 +1,6 @@
 package io.panal.machines.host;
 
-import static io.panal.machines.host.HostCommand.word;
+import static io.panal.machines.host.HostCommand.shellQuote;
 
 import io.panal.machines.model.Machine;
 import io.panal.machines.model.MachineName;
@@ -33,7 +33,7 @@ final class StartScript {
         return site.runDirectory().resolve("machines").resolve(name.text());
     }
 
-    static Path runc(MachineSite site, MachineName name) {
+    static Path runcStateDirectory(MachineSite site, MachineName name) {
         return runDirectory(site, name).resolve("runc");
     }
 
@@ -42,7 +42,7 @@ final class StartScript {
     }
 
     /// The script holds this lock until it ends, even if its caller was killed.
-    static Path lock(MachineSite site, MachineName name) {
+    static Path lockFile(MachineSite site, MachineName name) {
         return runDirectory(site, name).resolve("starting");
     }
 
@@ -51,10 +51,10 @@ final class StartScript {
                 # The lock outlives a caller that was killed: nobody clears a machine that is still being made.
                 exec 9>%s
                 flock -w 60 9 || { echo "another command is still starting it" >&2; exit 1; }
-                %s%s%s""".formatted(word(lock(site, machine.name())), disk(), root(), process());
+                %s%s%s""".formatted(shellQuote(lockFile(site, machine.name())), diskCommands(), rootFileSystemCommands(), initProcessCommands());
     }
 
-    private String disk() {
+    private String diskCommands() {
         var bytes = machine.plan().limits().diskBytes();
         var image = bytes == 0
                 ? ""
@@ -66,17 +66,17 @@ final class StartScript {
                 fi
                 mount -o loop {IMAGE} {DISK}
                 """.replace("{BYTES}", Long.toString(bytes))
-                        .replace("{IMAGE}", word(folder.image()))
-                        .replace("{DISK}", word(folder.disk()));
-        return image + "mkdir -p %s %s %s\n".formatted(word(folder.upper()), word(folder.work()), word(folder.data()));
+                        .replace("{IMAGE}", shellQuote(folder.image()))
+                        .replace("{DISK}", shellQuote(folder.disk()));
+        return image + "mkdir -p %s %s %s\n".formatted(shellQuote(folder.upper()), shellQuote(folder.work()), shellQuote(folder.data()));
     }
 
     /// A directory created over a whiteout in the overlay is opaque: files of the host never appear in it.
     ///
     /// Only the first start changes files in the machine, because later its user's links would lead to this host's.
-    private String root() throws IOException {
-        var directories = MachineMounts.hidden(site.storage());
-        var hidden = directories.stream().map(HostCommand::word).collect(Collectors.joining(" "));
+    private String rootFileSystemCommands() throws IOException {
+        var directories = MachineMounts.hiddenDirectories(site.storage());
+        var hidden = directories.stream().map(HostCommand::shellQuote).collect(Collectors.joining(" "));
         var needed = new ArrayList<Path>();
         for (var path : site.visible()) {
             needed.add(Files.exists(path) ? path.toRealPath() : path);
@@ -106,17 +106,17 @@ final class StartScript {
                     : >"$upper.made"
                 fi
                 """.formatted(
-                        word(folder.upper()),
-                        word(folder.root()),
+                        shellQuote(folder.upper()),
+                        shellQuote(folder.root()),
                         hidden,
                         folder.work(),
-                        docker(),
-                        HostSecrets.cover(directories, needed),
-                        HostSecrets.replace());
+                        dockerSymlinkCommand(),
+                        HostSecrets.whiteoutScript(directories, needed),
+                        HostSecrets.placeholderScript());
     }
 
     /// `docker` is the host's client, or the one that the launcher took from Debian's package, or `panal`.
-    private static String docker() {
+    private static String dockerSymlinkCommand() {
         if (Stream.of("/usr/local/bin/docker", "/usr/bin/docker", "/bin/docker")
                 .anyMatch(path -> Files.isExecutable(Path.of(path)))) {
             return ":";
@@ -125,7 +125,7 @@ final class StartScript {
         return "mkdir -p \"$root/usr/local/bin\" && ln -sfn %s \"$root/usr/local/bin/docker\"".formatted(client);
     }
 
-    private String process() {
+    private String initProcessCommands() {
         var address = machine.address();
         var subnet = machine.plan().subnet().orElseThrow();
         return """
@@ -146,16 +146,16 @@ final class StartScript {
                 route add default via {GATEWAY}
                 LINKS
                 runc --root {RUNC} start {NAME} 9>&-
-                """.replace("{RUNC}", word(runc(site, machine.name())))
-                .replace("{BUNDLE}", word(folder.bundle()))
-                .replace("{PID}", word(pidFile(site, machine.name())))
-                .replace("{LOG}", word(folder.log()))
-                .replace("{CABLE}", MachineBridge.cable(address))
-                .replace("{HARDWARE}", address.hardwareAddress())
+                """.replace("{RUNC}", shellQuote(runcStateDirectory(site, machine.name())))
+                .replace("{BUNDLE}", shellQuote(folder.bundle()))
+                .replace("{PID}", shellQuote(pidFile(site, machine.name())))
+                .replace("{LOG}", shellQuote(folder.log()))
+                .replace("{CABLE}", MachineBridge.hostVethName(address))
+                .replace("{HARDWARE}", address.macAddress())
                 .replace("{BRIDGE}", new MachineBridge(site, subnet).name())
                 .replace("{ADDRESS}", address.toString())
                 .replace("{PREFIX}", Integer.toString(subnet.prefix()))
                 .replace("{GATEWAY}", subnet.gateway().toString())
-                .replace("{NAME}", word(machine.name().text()));
+                .replace("{NAME}", shellQuote(machine.name().text()));
     }
 }

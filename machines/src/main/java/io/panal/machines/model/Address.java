@@ -14,7 +14,7 @@ public record Address(long bits) implements Comparable<Address> {
 
     /// Reads dotted decimal notation.
     public static Address parse(String text) throws MachineFailure {
-        long bits = Ipv4Addresses.number(text);
+        long bits = Ipv4Addresses.parse(text);
         if (bits == Ipv4Addresses.NOTHING || text.contains("/")) {
             throw new MachineFailure("invalid IP address: " + text);
         }
@@ -27,7 +27,7 @@ public record Address(long bits) implements Comparable<Address> {
     }
 
     /// A locally administered MAC address. It stays the same after restarts, so neighbours' caches stay correct.
-    public String hardwareAddress() {
+    public String macAddress() {
         return "02:70:%02x:%02x:%02x:%02x".formatted(octet(24), octet(16), octet(8), octet(0));
     }
 

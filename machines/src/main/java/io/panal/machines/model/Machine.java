@@ -20,7 +20,7 @@ public record Machine(MachinePlan plan, Address address, Instant createdAt, bool
     }
 
     /// The record after the daemon's first answer.
-    public Machine completed() {
+    public Machine withCreationComplete() {
         return new Machine(plan, address, createdAt, true);
     }
 }

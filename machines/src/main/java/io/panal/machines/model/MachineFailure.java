@@ -20,14 +20,14 @@ public final class MachineFailure extends IOException {
     }
 
     /// docker-machine's message for an unknown machine.
-    public static MachineFailure missing(String name) {
+    public static MachineFailure notFound(String name) {
         return new MachineFailure(("Docker machine \"%s\" does not exist. Use \"panal machine ls\" to list machines."
                         + " Use \"panal machine create\" to add a new one.")
                 .formatted(name));
     }
 
     /// docker-machine's message for a name that is in use.
-    public static MachineFailure exists(String name) {
+    public static MachineFailure alreadyExists(String name) {
         return new MachineFailure("Docker machine \"%s\" already exists".formatted(name));
     }
 }

@@ -24,7 +24,7 @@ public record MachineLimits(long nanoCpus, long memoryBytes, long diskBytes) {
     /// @param memory megabytes, or a number with a unit such as `512m` or `2g`
     /// @param disk   like memory
     public static MachineLimits parse(String cpus, String memory, String disk) throws MachineFailure {
-        var limits = new MachineLimits(nanoCpus(cpus), bytes("memory", memory), bytes("disk-size", disk));
+        var limits = new MachineLimits(parseNanoCpus(cpus), parseBytes("memory", memory), parseBytes("disk-size", disk));
         if (limits.memoryBytes > 0 && limits.memoryBytes < SMALLEST_MEMORY) {
             throw new MachineFailure(
                     "invalid value \"%s\" for memory: a machine needs at least 256m".formatted(memory));
@@ -39,7 +39,7 @@ public record MachineLimits(long nanoCpus, long memoryBytes, long diskBytes) {
     /// Checks the limits for a host with this number of cores.
     ///
     /// @throws MachineFailure with docker's message, if the host has fewer cores
-    public MachineLimits within(int cores) throws MachineFailure {
+    public MachineLimits validateCpus(int cores) throws MachineFailure {
         if (BigDecimal.valueOf(nanoCpus).compareTo(NANO.multiply(BigDecimal.valueOf(cores))) > 0) {
             throw new MachineFailure(
                     "range of CPUs is from 0.01 to %d.00, as there are only %d CPUs available".formatted(cores, cores));
@@ -47,7 +47,7 @@ public record MachineLimits(long nanoCpus, long memoryBytes, long diskBytes) {
         return this;
     }
 
-    private static long nanoCpus(String text) throws MachineFailure {
+    private static long parseNanoCpus(String text) throws MachineFailure {
         if (text.isEmpty() || text.equals("-1") || text.equals("0")) {
             return 0;
         }
@@ -57,17 +57,17 @@ public record MachineLimits(long nanoCpus, long memoryBytes, long diskBytes) {
                 return nano;
             }
         } catch (ArithmeticException | NumberFormatException notNumber) {
-            throw new MachineFailure(cpusRefused(text), notNumber);
+            throw new MachineFailure(invalidCpusMessage(text), notNumber);
         }
-        throw new MachineFailure(cpusRefused(text));
+        throw new MachineFailure(invalidCpusMessage(text));
     }
 
-    private static String cpusRefused(String text) {
+    private static String invalidCpusMessage(String text) {
         return "invalid value \"%s\" for cpus: a number of cores such as 2 or 0.5, at least 0.01, or -1 for all"
                 .formatted(text);
     }
 
-    private static long bytes(String what, String text) throws MachineFailure {
+    private static long parseBytes(String what, String text) throws MachineFailure {
         if (text.isEmpty()) {
             return 0;
         }

@@ -22,7 +22,7 @@ public record MachinePlan(MachineName name, Driver driver, EngineOptions engine,
     }
 
     /// A machine without limits and with the daemon's default settings.
-    public static MachinePlan plain(MachineName name, MachineSubnet subnet) {
+    public static MachinePlan ofDefaults(MachineName name, MachineSubnet subnet) {
         return new MachinePlan(name, subnet, MachineLimits.none(), EngineOptions.none(), List.of());
     }
 

@@ -37,14 +37,14 @@ public record MachineSite(
     /// Machines that run the daemon of this installation of Panal, with the Java of this process.
     ///
     /// @param home the installation's directory with the launcher `panal`, which the launcher passes as PANAL_HOME
-    public static MachineSite installed(Path storage, Path home) {
+    public static MachineSite forInstallation(Path storage, Path home) {
         var java = Path.of(System.getProperty("java.home"));
         List<String> daemon = List.of(home.resolve("panal").toString(), "daemon", "--ip-forward-no-drop");
         return new MachineSite(storage, daemon, List.of(home, java), Map.of("JAVA_HOME", java.toString()));
     }
 
     /// The same machines with limits, which apply from each machine's next start.
-    public MachineSite within(SiteLimits desired) {
+    public MachineSite withLimits(SiteLimits desired) {
         return new MachineSite(storage, daemon, visible, environment, desired);
     }
 

@@ -62,7 +62,7 @@ public record MachineSubnet(Address gateway, int prefix) {
     /// the gateway.
     ///
     /// @return empty if all are in use
-    public Optional<Address> free(Set<Address> taken) {
+    public Optional<Address> firstFreeAddress(Set<Address> taken) {
         var first = network().bits() + FIRST_HOST;
         var start = first < broadcast().bits() ? first : gateway.bits() + 1;
         return LongStream.concat(

@@ -10,7 +10,7 @@ public record SiteLimits(MachineLimits together, int machineProcesses) {
     }
 
     /// The processes of all machines together. One machine that reaches its limit leaves room for the others.
-    public int processes() {
+    public int totalProcesses() {
         return 2 * machineProcesses;
     }
 }

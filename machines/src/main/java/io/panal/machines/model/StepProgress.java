@@ -9,7 +9,7 @@ public interface StepProgress {
     void report(MachineName machine, String step);
 
     /// The steps of one machine, each beginning with its name.
-    default Consumer<String> of(MachineName machine) {
+    default Consumer<String> forMachine(MachineName machine) {
         return step -> report(machine, "(%s) %s".formatted(machine, step));
     }
 

@@ -28,11 +28,11 @@ public record DebianPackageFinder(Path home) {
     /// The package for an architecture in Debian's naming. An installed Panal creates it from its files; otherwise
     /// this is the newest package beside the program or in the working directory.
     public Path find(String architecture) throws IOException {
-        var made = made(architecture);
+        var made = buildFromInstallation(architecture);
         if (made.isPresent()) {
             return made.get();
         }
-        var places = places();
+        var places = searchDirectories();
         var found = Optional.<Path>empty();
         var newest = FileTime.fromMillis(0);
         for (var place : places) {
@@ -55,7 +55,7 @@ public record DebianPackageFinder(Path home) {
                                         places.stream().map(Path::toString).toList()))));
     }
 
-    private Optional<Path> made(String architecture) throws IOException {
+    private Optional<Path> buildFromInstallation(String architecture) throws IOException {
         var pack = home.resolve("pack");
         if (!Files.isExecutable(pack)) {
             return Optional.empty();
@@ -73,7 +73,7 @@ public record DebianPackageFinder(Path home) {
     }
 
     /// The installation, the source tree in which it was built, and the working directory.
-    private Set<Path> places() {
+    private Set<Path> searchDirectories() {
         var places = new LinkedHashSet<Path>();
         var candidates = new ArrayList<>(List.of(home));
         for (var above = home.getParent(); above != null; above = above.getParent()) {

@@ -1,6 +1,6 @@
 package io.panal.machines.ssh;
 
-import static io.panal.machines.host.HostCommand.word;
+import static io.panal.machines.host.HostCommand.shellQuote;
 
 import io.panal.machines.model.Machine;
 import io.panal.machines.store.MachineFolder;
@@ -20,12 +20,12 @@ record ProvisioningScripts(Machine machine, MachineFolder folder) {
     /// Prepares the server.
     ///
     /// @param file the package's path on the server; empty if Panal is already installed
-    String script(String file) throws IOException {
+    String installScript(String file) throws IOException {
         return """
                 set -eu
                 invocation() { systemctl show --property InvocationID panal.service 2>/dev/null || :; }
                 before=$(invocation)
-                """ + name() + certificates() + unit() + install(file) + """
+                """ + hostNameCommands() + certificateCommands() + systemdDropInCommands() + packageInstallCommands(file) + """
                 systemctl daemon-reload
                 systemctl enable --quiet panal.service
                 # Installing it has started it, unless it was there in this version already.
@@ -34,11 +34,11 @@ record ProvisioningScripts(Machine machine, MachineFolder folder) {
     }
 
     /// Gives a running daemon the certificates from the machine's folder.
-    String renewal() throws IOException {
-        return "set -eu\n" + certificates() + "systemctl restart panal.service\n";
+    String renewalScript() throws IOException {
+        return "set -eu\n" + certificateCommands() + "systemctl restart panal.service\n";
     }
 
-    private String name() {
+    private String hostNameCommands() {
         return """
                 if [ "$(uname -n)" != {NAME} ]; then
                     hostname {NAME}
@@ -49,7 +49,7 @@ record ProvisioningScripts(Machine machine, MachineFolder folder) {
                 """.replace("{NAME}", machine.name().text());
     }
 
-    private String certificates() throws IOException {
+    private String certificateCommands() throws IOException {
         var script = new StringBuilder("(\numask 077\nmkdir -p %s\n".formatted(DIRECTORY));
         for (var file : List.of("ca.pem", "server.pem", "server-key.pem")) {
             script.append("cat >%s/%s <<'PEM'\n".formatted(DIRECTORY, file))
@@ -59,7 +59,7 @@ record ProvisioningScripts(Machine machine, MachineFolder folder) {
         return script.append(")\n").toString();
     }
 
-    private String unit() {
+    private String systemdDropInCommands() {
         var engine = machine.plan().engine();
         var arguments = Stream.concat(
                         Stream.of(
@@ -75,10 +75,10 @@ record ProvisioningScripts(Machine machine, MachineFolder folder) {
                                 "--tlskey",
                                 DIRECTORY + "/server-key.pem"),
                         engine.arguments().stream())
-                .map(argument -> quoted(argument).replace("$", "$$"))
+                .map(argument -> quoteForSystemd(argument).replace("$", "$$"))
                 .collect(Collectors.joining(" "));
         var environment = engine.environment().stream()
-                .map(variable -> "Environment=" + quoted(variable) + "\n")
+                .map(variable -> "Environment=" + quoteForSystemd(variable) + "\n")
                 .collect(Collectors.joining());
         return """
                 mkdir -p {DIRECTORY}
@@ -95,12 +95,12 @@ record ProvisioningScripts(Machine machine, MachineFolder folder) {
     }
 
     /// Quotes a word according to systemd.syntax(7) and systemd.unit(5).
-    private static String quoted(String text) {
+    private static String quoteForSystemd(String text) {
         var escaped = text.replace("\\", "\\\\").replace("\"", "\\\"").replace("%", "%%");
         return escaped.matches("[A-Za-z0-9_./:=@,+-]+") ? escaped : "\"" + escaped + "\"";
     }
 
-    private static String install(String file) {
+    private static String packageInstallCommands(String file) {
         if (file.isEmpty()) {
             return "";
         }
@@ -110,6 +110,6 @@ record ProvisioningScripts(Machine machine, MachineFolder folder) {
                 # Where nothing was installed for long, apt does not know what there is.
                 apt-get -qq --simulate install {FILE} >/dev/null 2>&1 || apt-get -qq update
                 apt-get -qq -y -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confold install {FILE} </dev/null
-                """.replace("{FILE}", word(file));
+                """.replace("{FILE}", shellQuote(file));
     }
 }

@@ -8,10 +8,10 @@ import java.util.Map;
 ///
 /// @param system       for the user, such as `Debian GNU/Linux 12 (bookworm)`
 /// @param architecture Debian's name, such as `amd64`; empty on other systems
-/// @param isBooted     whether systemd is running
-/// @param isAllowed    whether the user is root, or can use sudo without a password
-/// @param panal        the installed version of Panal; empty without one
-record RemoteFacts(String system, String architecture, boolean isBooted, boolean isAllowed, String panal) {
+/// @param hasSystemd     whether systemd is running
+/// @param hasRootAccess    whether the user is root, or can use sudo without a password
+/// @param panalVersion        the installed version of Panal; empty without one
+record RemoteFacts(String system, String architecture, boolean hasSystemd, boolean hasRootAccess, String panalVersion) {
     /// Prints lines `panal:NAME=VALUE`, because the login itself may print other lines.
     static final String QUESTIONS = """
             system=$(. /etc/os-release 2>/dev/null && echo "$PRETTY_NAME") || system=$(uname -sr)
@@ -42,14 +42,14 @@ record RemoteFacts(String system, String architecture, boolean isBooted, boolean
     }
 
     /// @throws MachineFailure if Panal cannot be installed there; the message says what to do
-    void require(Ssh ssh) throws MachineFailure {
-        if (architecture.isEmpty() || !isBooted) {
+    void requireInstallable(Ssh ssh) throws MachineFailure {
+        if (architecture.isEmpty() || !hasSystemd) {
             throw new MachineFailure(
                     ("%s runs %s%s: Panal's package needs Debian, Ubuntu or a derivative, with systemd."
                                     + " On other systems unpack the archive from \"panal package\" and start \"panal daemon\"")
                             .formatted(ssh.address(), system, architecture.isEmpty() ? "" : " without systemd"));
         }
-        if (!isAllowed) {
+        if (!hasRootAccess) {
             throw new MachineFailure("""
                     the user "%1$s" at %2$s may not run sudo without a password. Allow it there, as root:
                       echo '%1$s ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/%1$s

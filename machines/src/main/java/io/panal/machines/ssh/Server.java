@@ -33,35 +33,35 @@ public record Server(Ssh ssh, Machine machine, MachineFolder folder) {
     public void install(String desired, DebianPackageFinder software, Consumer<String> steps) throws IOException {
         var facts = RemoteFacts.parse(
                 ssh.run(List.of("sh", "-s"), RemoteFacts.QUESTIONS).output());
-        facts.require(ssh);
+        facts.requireInstallable(ssh);
         var file = "";
-        if (desired.isEmpty() && !facts.panal().isEmpty()) {
-            steps.accept("Panal %s is already installed on %s.".formatted(facts.panal(), facts.system()));
+        if (desired.isEmpty() && !facts.panalVersion().isEmpty()) {
+            steps.accept("Panal %s is already installed on %s.".formatted(facts.panalVersion(), facts.system()));
         } else {
             var source = desired.isEmpty() ? software.find(facts.architecture()) : Path.of(desired);
             steps.accept("Copying %s (%d MB) to %s..."
                     .formatted(source, Math.ceilDiv(Files.size(source), 1_000_000), facts.system()));
-            file = sent(source);
+            file = uploadPackage(source);
             steps.accept("Installing Panal...");
         }
-        root("Panal cannot be installed at " + ssh.address(), new ProvisioningScripts(machine, folder).script(file));
+        runAsRoot("Panal cannot be installed at " + ssh.address(), new ProvisioningScripts(machine, folder).installScript(file));
     }
 
     /// Replaces the daemon's certificates.
-    public void renew() throws IOException {
-        root("the certificates cannot be renewed", new ProvisioningScripts(machine, folder).renewal());
+    public void renewCertificates() throws IOException {
+        runAsRoot("the certificates cannot be renewed", new ProvisioningScripts(machine, folder).renewalScript());
     }
 
     /// Reboots the server, and returns when it is ready again.
     ///
     /// The kernel's boot id does not show this: containers with systemd share it with their host.
     public void reboot() throws IOException {
-        var before = boot();
-        root("the host cannot be rebooted", "(sleep 1; exec shutdown -r now) </dev/null >/dev/null 2>&1 &");
+        var before = readBootIdentity();
+        runAsRoot("the host cannot be rebooted", "(sleep 1; exec shutdown -r now) </dev/null >/dev/null 2>&1 &");
         var deadline = System.nanoTime() + REBOOT_TIMEOUT.toNanos();
         while (true) {
             try {
-                if (!boot().equals(before)) {
+                if (!readBootIdentity().equals(before)) {
                     return;
                 }
             } catch (MachineFailure away) {
@@ -69,7 +69,7 @@ public record Server(Ssh ssh, Machine machine, MachineFolder folder) {
                     throw away;
                 }
             }
-            Polling.pause(POLL_INTERVAL);
+            Polling.sleep(POLL_INTERVAL);
         }
     }
 
@@ -77,15 +77,15 @@ public record Server(Ssh ssh, Machine machine, MachineFolder folder) {
     ///
     /// @param isThere whether the server still exists, so that waiting makes sense
     /// @return whether it accepted one
-    public boolean awaitEntry(Duration timeout, PresenceCheck isThere) throws IOException {
+    public boolean awaitLogin(Duration timeout, PresenceCheck isThere) throws IOException {
         var deadline = System.nanoTime() + timeout.toNanos();
-        while (isThere.ask() && System.nanoTime() < deadline) {
+        while (isThere.isPresent() && System.nanoTime() < deadline) {
             try {
                 if (ssh.run(List.of("true"), "").status() == 0) {
                     return true;
                 }
             } catch (MachineFailure notYet) {
-                Polling.pause(POLL_INTERVAL);
+                Polling.sleep(POLL_INTERVAL);
             }
         }
         return false;
@@ -94,10 +94,10 @@ public record Server(Ssh ssh, Machine machine, MachineFolder folder) {
     /// Tells whether the server exists.
     @FunctionalInterface
     public interface PresenceCheck {
-        boolean ask() throws IOException;
+        boolean isPresent() throws IOException;
     }
 
-    private String boot() throws IOException {
+    private String readBootIdentity() throws IOException {
         var question = "cat /proc/sys/kernel/random/boot_id; cut -d ' ' -f 22 /proc/1/stat";
         return ssh.run(List.of("sh", "-c", question), "").output();
     }
@@ -111,39 +111,39 @@ public record Server(Ssh ssh, Machine machine, MachineFolder folder) {
 
     /// A text that changes as long as systemd waits for the daemon's start, which the daemon extends while it makes
     /// progress; empty at all other times.
-    public String starting() throws IOException {
+    public String readStartupProgress() throws IOException {
         var question =
                 "[ \"$(systemctl show --property SubState --value panal.service)\" != start ] || cat /proc/uptime";
         return ssh.run(List.of("sh", "-c", question), "").output();
     }
 
     /// The last lines of the daemon's log.
-    public String log() throws IOException {
-        return root("no log", "journalctl --unit panal.service --lines 15 --no-pager --output cat");
+    public String readLogTail() throws IOException {
+        return runAsRoot("no log", "journalctl --unit panal.service --lines 15 --no-pager --output cat");
     }
 
     /// Runs a script as root.
     ///
     /// @param what describes the step to the user
-    public String root(String what, String script) throws IOException {
+    public String runAsRoot(String what, String script) throws IOException {
         var result = ssh.run(AS_ROOT, script);
         if (result.status() != 0) {
-            throw new MachineFailure(what + ": " + told(result));
+            throw new MachineFailure(what + ": " + describeFailure(result));
         }
         return result.output();
     }
 
-    private String sent(Path source) throws IOException {
+    private String uploadPackage(Path source) throws IOException {
         var result = ssh.run(List.of("sh", "-c", RECEIVE), source);
         for (var line : result.output().lines().toList()) {
             if (result.status() == 0 && line.startsWith("panal:/")) {
                 return line.substring("panal:".length()) + "/panal.deb";
             }
         }
-        throw new MachineFailure("%s cannot be copied to %s: %s".formatted(source, ssh.address(), told(result)));
+        throw new MachineFailure("%s cannot be copied to %s: %s".formatted(source, ssh.address(), describeFailure(result)));
     }
 
-    private static String told(CommandResult result) {
+    private static String describeFailure(CommandResult result) {
         var lines = (result.output() + result.errors()).strip().lines().toList();
         return lines.isEmpty()
                 ? "status " + result.status()

@@ -26,7 +26,7 @@ public record Ssh(Address address, SshLogin login, Path knownHosts) {
     /// @param terminal whether the program gets its own terminal, connected to the caller's
     public List<String> command(boolean terminal, List<String> words) {
         var command = new ArrayList<>(List.of(
-                HostCommand.found("ssh"),
+                HostCommand.resolveProgram("ssh"),
                 "-F",
                 "/dev/null",
                 "-o",
@@ -48,7 +48,7 @@ public record Ssh(Address address, SshLogin login, Path knownHosts) {
             command.addAll(List.of("-o", "IdentitiesOnly=yes", "-i", login.key()));
         }
         command.addAll(List.of("-l", login.user(), address.toString(), "--"));
-        command.add(words.stream().map(HostCommand::word).collect(Collectors.joining(" ")));
+        command.add(words.stream().map(HostCommand::shellQuote).collect(Collectors.joining(" ")));
         return command;
     }
 
@@ -56,15 +56,15 @@ public record Ssh(Address address, SshLogin login, Path knownHosts) {
     ///
     /// @throws MachineFailure if ssh cannot log in; the message says what to do
     public CommandResult run(List<String> words, String input) throws IOException {
-        return checked(HostCommand.run(command(false, words), input));
+        return requireLoginSuccess(HostCommand.run(command(false, words), input));
     }
 
     /// Runs a program there with a file of this host as its input.
     public CommandResult run(List<String> words, Path input) throws IOException {
-        return checked(HostCommand.run(command(false, words), input));
+        return requireLoginSuccess(HostCommand.run(command(false, words), input));
     }
 
-    private CommandResult checked(CommandResult result) throws MachineFailure {
+    private CommandResult requireLoginSuccess(CommandResult result) throws MachineFailure {
         if (result.status() == OWN_FAILURE) {
             throw new MachineFailure(
                     new SshLoginErrors(this).explain(result.errors().strip()));

@@ -11,23 +11,23 @@ record SshLoginErrors(Ssh ssh) {
 
     String explain(String said) {
         if (said.contains("HOST IDENTIFICATION HAS CHANGED") || said.contains("Host key verification failed")) {
-            return changedKey(said);
+            return changedHostKeyMessage(said);
         }
         if (said.contains("Permission denied") || said.contains("Too many authentication failures")) {
-            return noKey(said);
+            return rejectedKeyMessage(said);
         }
         if (said.contains("Connection refused")
                 || said.contains("timed out")
                 || said.contains("No route to host")
                 || said.contains("unreachable")) {
             return "no SSH server responds at %s, port %d: %s. Is the host on, is sshd running, is the port open?"
-                    .formatted(ssh.address(), port(), last(said));
+                    .formatted(ssh.address(), port(), lastLine(said));
         }
         return "ssh cannot log in to %s: %s"
                 .formatted(ssh.address(), said.isEmpty() ? "it closed the connection without a message" : said);
     }
 
-    private String changedKey(String said) {
+    private String changedHostKeyMessage(String said) {
         var offending = OFFENDING.matcher(said);
         var file = offending.find() ? offending.group(1) : ssh.knownHosts().toString();
         var host =
@@ -37,7 +37,7 @@ record SshLoginErrors(Ssh ssh) {
                 .formatted(ssh.address(), file, host);
     }
 
-    private String noKey(String said) {
+    private String rejectedKeyMessage(String said) {
         var key = ssh.login().key();
         return """
                 %s does not accept "%s" with any of %s (%s). Add a key there, with the user's password:
@@ -46,7 +46,7 @@ record SshLoginErrors(Ssh ssh) {
                         ssh.address(),
                         ssh.login().user(),
                         key.isEmpty() ? "your keys" : "the keys in " + key,
-                        last(said),
+                        lastLine(said),
                         key.isEmpty() ? "" : "-i %s ".formatted(key),
                         port(),
                         ssh.login().user(),
@@ -57,7 +57,7 @@ record SshLoginErrors(Ssh ssh) {
         return ssh.login().port();
     }
 
-    private static String last(String said) {
+    private static String lastLine(String said) {
         return said.substring(said.lastIndexOf('\n') + 1).strip();
     }
 }

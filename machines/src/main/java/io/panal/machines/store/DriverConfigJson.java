@@ -1,7 +1,7 @@
 package io.panal.machines.store;
 
-import static io.panal.machines.store.MachineConfigJson.number;
-import static io.panal.machines.store.MachineConfigJson.text;
+import static io.panal.machines.store.MachineConfigJson.numberField;
+import static io.panal.machines.store.MachineConfigJson.stringField;
 import static io.panal.machines.store.StoreJson.object;
 
 import io.panal.machines.model.Address;
@@ -29,7 +29,7 @@ final class DriverConfigJson {
             case Driver.Local local -> {
                 record.put("SSHUser", SshLogin.ROOT);
                 record.put("HostOnlyCIDR", local.subnet().toString());
-                record.putAll(limits(local.limits()));
+                record.putAll(writeLimits(local.limits()));
             }
             case Driver.Virtual virtual -> {
                 record.put("SSHUser", SshLogin.ROOT);
@@ -38,7 +38,7 @@ final class DriverConfigJson {
                         "SSHKeyPath",
                         storage.folder(machine.name()).path().resolve("id").toString());
                 record.put("HostOnlyCIDR", virtual.subnet().toString());
-                record.putAll(limits(virtual.limits()));
+                record.putAll(writeLimits(virtual.limits()));
                 record.put("Image", virtual.image());
                 record.put("Package", virtual.software());
             }
@@ -52,7 +52,7 @@ final class DriverConfigJson {
         return record;
     }
 
-    private static Map<String, Object> limits(MachineLimits limits) {
+    private static Map<String, Object> writeLimits(MachineLimits limits) {
         return object(
                 "NanoCPUs", limits.nanoCpus(),
                 "CPU", Math.ceilDiv(limits.nanoCpus(), 1_000_000_000L),
@@ -65,25 +65,25 @@ final class DriverConfigJson {
     static Driver read(String name, Map<String, Object> record) throws JsonUnreadable, MachineFailure {
         return switch (name) {
             case Driver.Local.NAME ->
-                new Driver.Local(MachineSubnet.parse(text(record, "HostOnlyCIDR")), limits(record));
+                new Driver.Local(MachineSubnet.parse(stringField(record, "HostOnlyCIDR")), readLimits(record));
             case Driver.Generic.NAME ->
                 new Driver.Generic(
-                        Address.parse(text(record, "IPAddress")),
+                        Address.parse(stringField(record, "IPAddress")),
                         new SshLogin(
-                                text(record, "SSHUser"), (int) number(record, "SSHPort"), text(record, "SSHKeyPath")),
-                        text(record, "Package"));
+                                stringField(record, "SSHUser"), (int) numberField(record, "SSHPort"), stringField(record, "SSHKeyPath")),
+                        stringField(record, "Package"));
             default ->
                 new Driver.Virtual(
                         Hypervisor.of(name).orElseThrow(() -> new JsonUnreadable("no driver " + name, null)),
-                        MachineSubnet.parse(text(record, "HostOnlyCIDR")),
-                        limits(record),
-                        text(record, "Image"),
-                        text(record, "Package"));
+                        MachineSubnet.parse(stringField(record, "HostOnlyCIDR")),
+                        readLimits(record),
+                        stringField(record, "Image"),
+                        stringField(record, "Package"));
         };
     }
 
-    private static MachineLimits limits(Map<String, Object> record) throws JsonUnreadable {
+    private static MachineLimits readLimits(Map<String, Object> record) throws JsonUnreadable {
         return new MachineLimits(
-                number(record, "NanoCPUs"), number(record, "MemoryBytes"), number(record, "DiskBytes"));
+                numberField(record, "NanoCPUs"), numberField(record, "MemoryBytes"), numberField(record, "DiskBytes"));
     }
 }

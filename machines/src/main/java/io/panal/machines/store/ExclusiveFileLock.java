@@ -39,7 +39,7 @@ public final class ExclusiveFileLock implements AutoCloseable {
     /// Work to do while holding the lock.
     @FunctionalInterface
     public interface LockedFunction<T> {
-        T result(ExclusiveFileLock held) throws IOException;
+        T apply(ExclusiveFileLock held) throws IOException;
     }
 
     /// Work without a result to do while holding the lock.
@@ -49,30 +49,30 @@ public final class ExclusiveFileLock implements AutoCloseable {
     }
 
     /// Waits up to two minutes for the lock, then does the work.
-    public static <T> T hold(Path file, LockedFunction<T> work) throws IOException {
-        try (var held = of(file)) {
-            return work.result(held);
+    public static <T> T callLocked(Path file, LockedFunction<T> work) throws IOException {
+        try (var held = acquire(file)) {
+            return work.apply(held);
         }
     }
 
     /// Waits up to two minutes for the lock, then does the work.
-    public static void during(Path file, LockedAction errand) throws IOException {
-        try (var held = of(file)) {
+    public static void runLocked(Path file, LockedAction errand) throws IOException {
+        try (var held = acquire(file)) {
             errand.run(held);
         }
     }
 
-    private static ExclusiveFileLock of(Path file) throws IOException {
+    private static ExclusiveFileLock acquire(Path file) throws IOException {
         var threads = THREADS.computeIfAbsent(file, _ -> new Semaphore(1));
         try {
             if (!threads.tryAcquire(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw busy(file);
+                throw timeoutFailure(file);
             }
         } catch (InterruptedException interrupted) {
-            throw interrupted(interrupted);
+            throw toInterruptedIoException(interrupted);
         }
         try {
-            return new ExclusiveFileLock(threads, file, locked(file));
+            return new ExclusiveFileLock(threads, file, openAndLock(file));
         } catch (IOException | RuntimeException failure) {
             threads.release();
             throw failure;
@@ -99,7 +99,7 @@ public final class ExclusiveFileLock implements AutoCloseable {
     }
 
     /// Deletes the file when the lock is released, because what it protected no longer exists.
-    public void lastUse() {
+    public void deleteOnClose() {
         fileGoes = true;
     }
 
@@ -114,26 +114,26 @@ public final class ExclusiveFileLock implements AutoCloseable {
         }
     }
 
-    private static FileChannel locked(Path file) throws IOException {
+    private static FileChannel openAndLock(Path file) throws IOException {
         var deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (System.nanoTime() < deadline) {
             var channel = open(file);
-            var before = identity(file);
+            var before = inodeNumber(file);
             if (lockBefore(deadline, channel).isEmpty()) {
                 channel.close();
-                throw busy(file);
+                throw timeoutFailure(file);
             }
-            if (before.isPresent() && before.equals(identity(file))) {
+            if (before.isPresent() && before.equals(inodeNumber(file))) {
                 return channel;
             }
             channel.close();
         }
-        throw busy(file);
+        throw timeoutFailure(file);
     }
 
     /// The previous holder may have deleted the file after we opened it; its inode number shows this. Do not open
     /// the file a second time to check: closing any descriptor of a file releases all of a process's locks on it.
-    private static Optional<Object> identity(Path file) throws IOException {
+    private static Optional<Object> inodeNumber(Path file) throws IOException {
         try {
             return Optional.of(Files.getAttribute(file, "unix:ino"));
         } catch (NoSuchFileException none) {
@@ -151,7 +151,7 @@ public final class ExclusiveFileLock implements AutoCloseable {
                 Thread.sleep(POLL_INTERVAL);
             } catch (InterruptedException interrupted) {
                 channel.close();
-                throw interrupted(interrupted);
+                throw toInterruptedIoException(interrupted);
             }
         }
         return Optional.empty();
@@ -168,7 +168,7 @@ public final class ExclusiveFileLock implements AutoCloseable {
                 Thread.onSpinWait();
             }
         }
-        throw busy(file);
+        throw timeoutFailure(file);
     }
 
     private static void release(Semaphore threads, @Nullable FileChannel channel) throws IOException {
@@ -181,12 +181,12 @@ public final class ExclusiveFileLock implements AutoCloseable {
         }
     }
 
-    private static MachineFailure busy(Path file) {
+    private static MachineFailure timeoutFailure(Path file) {
         return new MachineFailure(
                 "another command has been working on this for two minutes (lock %s); try again later".formatted(file));
     }
 
-    private static InterruptedIOException interrupted(InterruptedException cause) {
+    private static InterruptedIOException toInterruptedIoException(InterruptedException cause) {
         Thread.currentThread().interrupt();
         var failure = new InterruptedIOException("interrupted while waiting for another command");
         failure.initCause(cause);

@@ -38,17 +38,17 @@ public final class MachineConfigJson {
                         "Disk",
                         0,
                         "EngineOptions",
-                        engine(machine.plan().engine()),
+                        writeEngineOptions(machine.plan().engine()),
                         "SwarmOptions",
                         object("IsSwarm", false, "Address", "", "Discovery", "", "Master", false),
                         "AuthOptions",
-                        authentication(machine, storage)),
+                        writeAuthOptions(machine, storage)),
                 "Name",
                 machine.name().text());
     }
 
     /// The options under docker-machine's names.
-    public static Map<String, Object> engine(EngineOptions engine) {
+    public static Map<String, Object> writeEngineOptions(EngineOptions engine) {
         return object(
                 "ArbitraryFlags", engine.flags(),
                 "Env", engine.environment(),
@@ -59,7 +59,7 @@ public final class MachineConfigJson {
                 "TlsVerify", true);
     }
 
-    private static Map<String, Object> authentication(Machine machine, MachineStorage storage) {
+    private static Map<String, Object> writeAuthOptions(Machine machine, MachineStorage storage) {
         var shared = storage.certificates();
         var folder = storage.folder(machine.name()).path();
         return object(
@@ -77,52 +77,52 @@ public final class MachineConfigJson {
     static Machine read(String text) throws JsonUnreadable {
         try {
             var root = StoreJson.read(text);
-            var driver = child(root, "Driver");
-            var options = child(root, "HostOptions");
-            var engine = child(options, "EngineOptions");
+            var driver = objectField(root, "Driver");
+            var options = objectField(root, "HostOptions");
+            var engine = objectField(options, "EngineOptions");
             var plan = new MachinePlan(
-                    MachineName.of(text(root, "Name")),
-                    DriverConfigJson.read(text(root, "DriverName"), driver),
+                    MachineName.of(stringField(root, "Name")),
+                    DriverConfigJson.read(stringField(root, "DriverName"), driver),
                     new EngineOptions(
-                            texts(engine, "ArbitraryFlags"),
-                            texts(engine, "Env"),
-                            texts(engine, "InsecureRegistry"),
-                            texts(engine, "Labels"),
-                            texts(engine, "RegistryMirror"),
-                            text(engine, "StorageDriver")),
-                    texts(child(options, "AuthOptions"), "ServerCertSANs"));
+                            stringListField(engine, "ArbitraryFlags"),
+                            stringListField(engine, "Env"),
+                            stringListField(engine, "InsecureRegistry"),
+                            stringListField(engine, "Labels"),
+                            stringListField(engine, "RegistryMirror"),
+                            stringField(engine, "StorageDriver")),
+                    stringListField(objectField(options, "AuthOptions"), "ServerCertSANs"));
             return new Machine(
                     plan,
-                    Address.parse(text(driver, "IPAddress")),
-                    Instant.parse(text(driver, "Created")),
+                    Address.parse(stringField(driver, "IPAddress")),
+                    Instant.parse(stringField(driver, "Created")),
                     Boolean.TRUE.equals(driver.get("Complete")));
         } catch (DateTimeException | MachineFailure wrong) {
             throw new JsonUnreadable(String.valueOf(wrong.getMessage()), wrong);
         }
     }
 
-    private static Map<String, Object> child(Map<String, Object> parent, String name) throws JsonUnreadable {
+    private static Map<String, Object> objectField(Map<String, Object> parent, String name) throws JsonUnreadable {
         if (parent.get(name) instanceof Map<?, ?> map) {
-            return StoreJson.fields(map);
+            return StoreJson.nonNullFields(map);
         }
         throw new JsonUnreadable("no object " + name, null);
     }
 
-    static String text(Map<String, Object> parent, String name) throws JsonUnreadable {
+    static String stringField(Map<String, Object> parent, String name) throws JsonUnreadable {
         if (parent.get(name) instanceof String text) {
             return text;
         }
         throw new JsonUnreadable("no text " + name, null);
     }
 
-    static long number(Map<String, Object> parent, String name) throws JsonUnreadable {
+    static long numberField(Map<String, Object> parent, String name) throws JsonUnreadable {
         if (parent.get(name) instanceof Number number) {
             return number.longValue();
         }
         throw new JsonUnreadable("no number " + name, null);
     }
 
-    private static List<String> texts(Map<String, Object> parent, String name) throws JsonUnreadable {
+    private static List<String> stringListField(Map<String, Object> parent, String name) throws JsonUnreadable {
         if (parent.get(name) instanceof List<?> list) {
             return list.stream().filter(Objects::nonNull).map(Object::toString).toList();
         }

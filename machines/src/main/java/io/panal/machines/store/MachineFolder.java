@@ -6,7 +6,7 @@ import java.nio.file.Path;
 ///
 /// @param path `STORAGE/machines/NAME`; as in docker-machine, the docker client's certificates are directly in it
 public record MachineFolder(Path path) {
-    public Path record() {
+    public Path configFile() {
         return path.resolve("config.json");
     }
 
@@ -45,7 +45,7 @@ public record MachineFolder(Path path) {
     }
 
     /// Files that every machine sees at fixed places: certificates and host tables.
-    public Path given() {
+    public Path injectedFiles() {
         return path.resolve("given");
     }
 

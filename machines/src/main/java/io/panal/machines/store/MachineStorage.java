@@ -48,7 +48,7 @@ public final class MachineStorage {
     /// Creates the directories. Only root can read them, because they contain private keys and the machines' disks.
     ///
     /// Other files in the storage stay as they are, because others may use the same directory.
-    public void prepare() throws IOException {
+    public void createDirectories() throws IOException {
         var ownerOnly = PosixFilePermissions.fromString("rwx------");
         if (!Files.isDirectory(path)) {
             Files.createDirectories(path, PosixFilePermissions.asFileAttribute(ownerOnly));
@@ -83,13 +83,13 @@ public final class MachineStorage {
     /// @return empty if there is none, as after a creation that was interrupted early
     public Optional<Machine> load(MachineName name) throws IOException {
         try {
-            return Optional.of(MachineConfigJson.read(Files.readString(folder(name).record())));
+            return Optional.of(MachineConfigJson.read(Files.readString(folder(name).configFile())));
         } catch (NoSuchFileException none) {
             return Optional.empty();
         } catch (JsonUnreadable unreadable) {
             throw new MachineFailure(
                     "the record of machine \"%s\" cannot be read (%s): %s. Remove it with \"panal machine rm -f %s\""
-                            .formatted(name, folder(name).record(), unreadable.getMessage(), name),
+                            .formatted(name, folder(name).configFile(), unreadable.getMessage(), name),
                     unreadable);
         }
     }
@@ -98,11 +98,11 @@ public final class MachineStorage {
     public void save(Machine machine) throws IOException {
         var folder = folder(machine.name());
         Files.createDirectories(folder.path());
-        writeWhole(folder.record(), StoreJson.pretty(MachineConfigJson.write(machine, this)) + "\n");
+        writeAtomically(folder.configFile(), StoreJson.pretty(MachineConfigJson.write(machine, this)) + "\n");
     }
 
     /// Readers see either the old or the new text, even after a power loss.
-    public static void writeWhole(Path file, String text) throws IOException {
+    public static void writeAtomically(Path file, String text) throws IOException {
         var draft = file.resolveSibling(file.getFileName() + ".new");
         try (var channel = FileChannel.open(draft, WRITING, OWNER_ONLY)) {
             var bytes = ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8));

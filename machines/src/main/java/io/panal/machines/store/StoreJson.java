@@ -29,17 +29,17 @@ public final class StoreJson {
     public static Map<String, Object> read(String text) throws JsonUnreadable {
         try (var parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
             parser.nextToken();
-            if (!(JsonTrees.value(parser) instanceof Map<?, ?> fields)) {
+            if (!(JsonTrees.readValue(parser) instanceof Map<?, ?> fields)) {
                 throw new JsonUnreadable("not a JSON object", null);
             }
-            return fields(fields);
+            return nonNullFields(fields);
         } catch (JacksonException unreadable) {
             throw new JsonUnreadable(unreadable.getOriginalMessage(), unreadable);
         }
     }
 
     /// The fields of an object that was read, except those that are null.
-    static Map<String, Object> fields(Map<?, ?> read) {
+    static Map<String, Object> nonNullFields(Map<?, ?> read) {
         var object = new LinkedHashMap<String, Object>();
         for (var field : read.entrySet()) {
             if (field.getValue() != null) {

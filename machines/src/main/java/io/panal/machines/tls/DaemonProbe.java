@@ -23,31 +23,31 @@ public final class DaemonProbe {
     }
 
     /// @param certificates a directory with ca.pem, cert.pem and key.pem
-    public static DaemonProbe with(Path certificates) throws IOException {
+    public static DaemonProbe fromCertificates(Path certificates) throws IOException {
         ColdStartHandshake.prepare();
-        return new DaemonProbe(MachineCa.context(certificates, "cert.pem", "key.pem"));
+        return new DaemonProbe(MachineCa.tlsContext(certificates, "cert.pem", "key.pem"));
     }
 
     /// The body of `GET path`.
     ///
     /// @param timeout the time limit for connecting, and for each read
     /// @throws IOException if nobody answers, the certificates do not match, or the status is not 200
-    public String ask(InetSocketAddress engine, String path, Duration timeout) throws IOException {
+    public String fetch(InetSocketAddress engine, String path, Duration timeout) throws IOException {
         try (var plain = new Socket()) {
             plain.connect(engine, (int) timeout.toMillis());
             plain.setSoTimeout((int) timeout.toMillis());
             var host = engine.getAddress().getHostAddress();
-            try (var socket = ColdStartHandshake.with(context, plain, host)) {
+            try (var socket = ColdStartHandshake.connect(context, plain, host)) {
                 var request = "GET %s HTTP/1.0\r\nHost: %s\r\nConnection: close\r\n\r\n".formatted(path, host);
                 socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
                 socket.getOutputStream().flush();
                 var response = socket.getInputStream().readNBytes(LONGEST_RESPONSE);
-                return body(new String(response, StandardCharsets.UTF_8));
+                return parseBody(new String(response, StandardCharsets.UTF_8));
             }
         }
     }
 
-    private static String body(String response) throws IOException {
+    private static String parseBody(String response) throws IOException {
         var end = response.indexOf("\r\n\r\n");
         if (end < 0 || !response.startsWith("HTTP/1.")) {
             throw new IOException("the engine's response is not HTTP");

@@ -53,17 +53,17 @@ public final class MachineCa {
     /// Opens the authority in a directory. The first caller creates it and the client's certificate.
     ///
     /// The caller holds the storage's lock.
-    public static MachineCa in(Path directory) throws IOException {
+    public static MachineCa openOrCreate(Path directory) throws IOException {
         try {
             if (!Files.exists(directory.resolve("ca.pem"))) {
-                found(directory);
+                createCa(directory);
             }
             var authority = new MachineCa(
                     directory,
                     Pem.certificates(directory.resolve("ca.pem")).getFirst(),
                     Pem.key(Files.readString(directory.resolve("ca-key.pem"))));
             if (!Files.exists(directory.resolve("cert.pem"))) {
-                authority.give(
+                authority.issue(
                         new CertificateRequest("client", KeyPurposeId.id_kp_clientAuth, Optional.empty()),
                         directory.resolve("cert.pem"),
                         directory.resolve("key.pem"));
@@ -78,13 +78,13 @@ public final class MachineCa {
     /// Creates a machine's server certificate, and copies the docker client's files beside it.
     ///
     /// @param names host names and IPv4 addresses of the machine
-    public void certify(Path machine, String commonName, List<String> names) throws IOException {
+    public void issueServerCertificate(Path machine, String commonName, List<String> names) throws IOException {
         var alternatives = new GeneralNames(names.stream()
                 .map(name ->
                         new GeneralName(name.matches("[0-9.]+") ? GeneralName.iPAddress : GeneralName.dNSName, name))
                 .toArray(GeneralName[]::new));
         try {
-            give(
+            issue(
                     new CertificateRequest(commonName, KeyPurposeId.id_kp_serverAuth, Optional.of(alternatives)),
                     machine.resolve("server.pem"),
                     machine.resolve("server-key.pem"));
@@ -102,10 +102,10 @@ public final class MachineCa {
 
     private record CertificateRequest(String commonName, KeyPurposeId purpose, Optional<GeneralNames> alternatives) {}
 
-    private void give(CertificateRequest request, Path certificateFile, Path keyFile)
+    private void issue(CertificateRequest request, Path certificateFile, Path keyFile)
             throws IOException, GeneralSecurityException, OperatorCreationException {
         var pair = newKeys();
-        var builder = builder(
+        var builder = certificateBuilder(
                 X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded()), request.commonName(), pair);
         builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
         builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(request.purpose()));
@@ -115,21 +115,21 @@ public final class MachineCa {
                     false,
                     request.alternatives().orElseThrow());
         }
-        write(keyFile, "PRIVATE KEY", pair.getPrivate().getEncoded());
-        write(certificateFile, "CERTIFICATE", signed(builder, key));
+        writePem(keyFile, "PRIVATE KEY", pair.getPrivate().getEncoded());
+        writePem(certificateFile, "CERTIFICATE", sign(builder, key));
     }
 
-    private static void found(Path directory) throws IOException, GeneralSecurityException, OperatorCreationException {
+    private static void createCa(Path directory) throws IOException, GeneralSecurityException, OperatorCreationException {
         var pair = newKeys();
         var name = "Panal machines " + "%08x".formatted(RANDOM.nextInt());
-        var builder = builder(new X500Name("CN=" + name), name, pair);
+        var builder = certificateBuilder(new X500Name("CN=" + name), name, pair);
         builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
         builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
-        write(directory.resolve("ca-key.pem"), "PRIVATE KEY", pair.getPrivate().getEncoded());
-        write(directory.resolve("ca.pem"), "CERTIFICATE", signed(builder, pair.getPrivate()));
+        writePem(directory.resolve("ca-key.pem"), "PRIVATE KEY", pair.getPrivate().getEncoded());
+        writePem(directory.resolve("ca.pem"), "CERTIFICATE", sign(builder, pair.getPrivate()));
     }
 
-    private static X509v3CertificateBuilder builder(X500Name issuer, String commonName, KeyPair pair) {
+    private static X509v3CertificateBuilder certificateBuilder(X500Name issuer, String commonName, KeyPair pair) {
         var now = Instant.now();
         return new X509v3CertificateBuilder(
                 issuer,
@@ -140,7 +140,7 @@ public final class MachineCa {
                 SubjectPublicKeyInfo.getInstance(pair.getPublic().getEncoded()));
     }
 
-    private static byte[] signed(X509v3CertificateBuilder builder, PrivateKey key)
+    private static byte[] sign(X509v3CertificateBuilder builder, PrivateKey key)
             throws IOException, OperatorCreationException {
         return builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(key))
                 .getEncoded();
@@ -152,14 +152,14 @@ public final class MachineCa {
         return generator.generateKeyPair();
     }
 
-    private static void write(Path file, String label, byte[] content) throws IOException {
-        MachineStorage.writeWhole(file, Pem.text(label, content));
+    private static void writePem(Path file, String label, byte[] content) throws IOException {
+        MachineStorage.writeAtomically(file, Pem.text(label, content));
     }
 
     /// TLS that trusts one authority and presents one certificate.
     ///
     /// @param directory contains `ca.pem` and the two files
-    static SSLContext context(Path directory, String certificate, String key) throws IOException {
+    static SSLContext tlsContext(Path directory, String certificate, String key) throws IOException {
         return TlsContexts.of(
                 Optional.of(TlsContexts.keys(directory.resolve(certificate), directory.resolve(key))),
                 TlsContexts.trusting(Pem.certificates(directory.resolve("ca.pem"))));

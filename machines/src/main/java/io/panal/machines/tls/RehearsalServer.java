@@ -23,12 +23,12 @@ public final class RehearsalServer implements AutoCloseable {
     /// Handles a connection until it ends.
     @FunctionalInterface
     public interface ConnectionHandler {
-        void with(InputStream in, OutputStream out) throws IOException;
+        void handle(InputStream in, OutputStream out) throws IOException;
     }
 
     /// A server that answers one request and ends.
     ///
-    /// @param certificates a directory written by [MachineCa#certify]
+    /// @param certificates a directory written by [MachineCa#issueServerCertificate]
     public static RehearsalServer start(Path certificates) throws IOException {
         return start(certificates, (in, out) -> {
             in.readNBytes(16);
@@ -36,14 +36,14 @@ public final class RehearsalServer implements AutoCloseable {
         });
     }
 
-    /// @param certificates a directory written by [MachineCa#certify]
+    /// @param certificates a directory written by [MachineCa#issueServerCertificate]
     public static RehearsalServer start(Path certificates, ConnectionHandler conversation) throws IOException {
-        SSLServerSocketFactory factory = MachineCa.context(certificates, "server.pem", "server-key.pem")
+        SSLServerSocketFactory factory = MachineCa.tlsContext(certificates, "server.pem", "server-key.pem")
                 .getServerSocketFactory();
         var socket = (SSLServerSocket) factory.createServerSocket(0, 1, InetAddress.getLoopbackAddress());
         socket.setNeedClientAuth(true);
         var server = new RehearsalServer(socket, conversation);
-        Thread.ofPlatform().daemon().start(server::respond);
+        Thread.ofPlatform().daemon().start(server::serveOneConnection);
         return server;
     }
 
@@ -52,9 +52,9 @@ public final class RehearsalServer implements AutoCloseable {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), socket.getLocalPort());
     }
 
-    private void respond() {
+    private void serveOneConnection() {
         try (var client = socket.accept()) {
-            conversation.with(client.getInputStream(), client.getOutputStream());
+            conversation.handle(client.getInputStream(), client.getOutputStream());
         } catch (IOException refused) {
             // The client reports the error.
             return;

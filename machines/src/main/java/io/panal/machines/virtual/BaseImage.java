@@ -16,27 +16,27 @@ import java.util.function.Consumer;
 public record BaseImage(Path directory) {
     private static final Path USUAL = Path.of("/var/cache/panal/machines/debian-12");
 
-    static BaseImage usual() {
+    static BaseImage inDefaultDirectory() {
         return new BaseImage(USUAL);
     }
 
     /// Creates the disk unless it exists.
     ///
     /// @param steps gets a line before a step that takes minutes
-    public static BaseImage made(Consumer<String> steps) throws IOException {
+    public static BaseImage ensureCreated(Consumer<String> steps) throws IOException {
         var image = new BaseImage(USUAL);
         Files.createDirectories(USUAL);
-        ExclusiveFileLock.during(USUAL.resolve("lock"), _ -> {
+        ExclusiveFileLock.runLocked(USUAL.resolve("lock"), _ -> {
             if (!Files.exists(image.disk())) {
                 steps.accept("Creating a disk with Debian 12 in %s. This takes some minutes, but only once..."
                         .formatted(USUAL));
-                HostCommand.script("the disk cannot be created", List.of("/bin/sh", "-s", USUAL.toString()), script());
+                HostCommand.script("the disk cannot be created", List.of("/bin/sh", "-s", USUAL.toString()), loadBuildScript());
             }
         });
         return image;
     }
 
-    private static String script() throws IOException {
+    private static String loadBuildScript() throws IOException {
         try (var script = BaseImage.class.getResourceAsStream("image.sh")) {
             if (script == null) {
                 throw new IllegalStateException("image.sh is not among the program's files");
@@ -54,7 +54,7 @@ public record BaseImage(Path directory) {
         return directory.resolve("vmlinuz");
     }
 
-    public Path firstRoot() {
+    public Path initrd() {
         return directory.resolve("initrd");
     }
 }

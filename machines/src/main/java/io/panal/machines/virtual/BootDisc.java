@@ -31,7 +31,7 @@ final class BootDisc {
                     "the boot loader for the machine's CD image is missing. Install it (Debian, Ubuntu: apt-get install isolinux syslinux-common)");
         }
         var settings = disc.resolveSibling("isolinux.cfg");
-        MachineStorage.writeWhole(settings, """
+        MachineStorage.writeAtomically(settings, """
                 DEFAULT panal
                 LABEL panal
                 KERNEL /vmlinuz
@@ -41,10 +41,10 @@ final class BootDisc {
         HostCommand.script(
                 "the machine's CD image cannot be created",
                 List.of("/bin/sh", "-e"),
-                SCRIPT.replace("{KERNEL}", HostCommand.word(base.kernel()))
-                        .replace("{FIRST}", HostCommand.word(base.firstRoot()))
-                        .replace("{SETTINGS}", HostCommand.word(settings))
-                        .replace("{DISC}", HostCommand.word(disc)));
+                SCRIPT.replace("{KERNEL}", HostCommand.shellQuote(base.kernel()))
+                        .replace("{FIRST}", HostCommand.shellQuote(base.initrd()))
+                        .replace("{SETTINGS}", HostCommand.shellQuote(settings))
+                        .replace("{DISC}", HostCommand.shellQuote(disc)));
         Files.delete(settings);
     }
 }

@@ -21,25 +21,25 @@ import java.util.Optional;
 public record MachineIdentity(Machine machine, MachineFolder folder, MachineSubnet subnet) {
     /// The key with which this host logs in to the machine as root.
     public SshLogin login() {
-        return new SshLogin(SshLogin.ROOT, SshLogin.USUAL_PORT, key().toString());
+        return new SshLogin(SshLogin.ROOT, SshLogin.USUAL_PORT, privateKeyFile().toString());
     }
 
-    private Path key() {
+    private Path privateKeyFile() {
         return folder.path().resolve("id");
     }
 
     /// Creates the key unless it exists.
-    public void prepare() throws IOException {
-        if (!Files.exists(key())) {
+    public void ensureSshKey() throws IOException {
+        if (!Files.exists(privateKeyFile())) {
             HostCommand.script(
                     "the SSH key cannot be created",
                     List.of("/bin/sh", "-e"),
-                    "ssh-keygen -q -t ed25519 -N '' -C panal -f " + HostCommand.word(key()));
+                    "ssh-keygen -q -t ed25519 -N '' -C panal -f " + HostCommand.shellQuote(privateKeyFile()));
         }
     }
 
     private String publicKey() throws IOException {
-        return Files.readString(key().resolveSibling("id.pub")).strip();
+        return Files.readString(privateKeyFile().resolveSibling("id.pub")).strip();
     }
 
     /// The kernel's command line, with the settings for the base image's script `panal-machine`.
@@ -50,7 +50,7 @@ public record MachineIdentity(Machine machine, MachineFolder folder, MachineSubn
                 " ",
                 "root=LABEL=panal rw quiet console=tty0 console=ttyS0",
                 "panal.name=" + machine.name(),
-                "panal.hardware=" + machine.address().hardwareAddress(),
+                "panal.hardware=" + machine.address().macAddress(),
                 "panal.address=%s/%d".formatted(machine.address(), subnet.prefix()),
                 "panal.gateway=" + gateway.map(Address::toString).orElse(""),
                 "panal.resolvers=" + String.join(",", resolvers),
@@ -69,21 +69,21 @@ public record MachineIdentity(Machine machine, MachineFolder folder, MachineSubn
     /// Writes the files of cloud-init's data source NoCloud. The label of their disk must be `cidata`.
     ///
     /// @return their directory
-    Path seed(List<String> resolvers) throws IOException {
+    Path writeCloudInitSeed(List<String> resolvers) throws IOException {
         var seed = Files.createDirectories(folder.path().resolve("seed"));
-        MachineStorage.writeWhole(seed.resolve("meta-data"), """
+        MachineStorage.writeAtomically(seed.resolve("meta-data"), """
                 instance-id: panal-%s-%d
                 local-hostname: %s
                 """.formatted(
                         machine.name(), machine.createdAt().getEpochSecond(), machine.name()));
-        MachineStorage.writeWhole(seed.resolve("user-data"), """
+        MachineStorage.writeAtomically(seed.resolve("user-data"), """
                 #cloud-config
                 disable_root: false
                 users:
                   - name: root
                     ssh_authorized_keys: ["%s"]
                 """.formatted(publicKey()));
-        MachineStorage.writeWhole(seed.resolve("network-config"), """
+        MachineStorage.writeAtomically(seed.resolve("network-config"), """
                 version: 2
                 ethernets:
                   panal:
@@ -92,7 +92,7 @@ public record MachineIdentity(Machine machine, MachineFolder folder, MachineSubn
                     gateway4: %s
                     nameservers: {addresses: [%s]}
                 """.formatted(
-                        machine.address().hardwareAddress(),
+                        machine.address().macAddress(),
                         machine.address(),
                         subnet.prefix(),
                         subnet.gateway(),

@@ -20,12 +20,12 @@ import java.util.function.Consumer;
 
 /// A virtual machine in a QEMU process, on the bridge of this host's machines.
 ///
-/// @param networks the lock for creating networks
-public record Qemu(MachineSite site, Driver.Virtual driver, MachineIdentity identity, Path networks)
+/// @param networkLockFile the lock for creating networks
+public record Qemu(MachineSite site, Driver.Virtual driver, MachineIdentity identity, Path networkLockFile)
         implements VirtualHardware {
     /// Whether the processor supports virtualisation. Inside some clouds' machines /dev/kvm exists without it, and
     /// few kernels start.
-    public static boolean isHelped() throws IOException {
+    public static boolean isKvmAvailable() throws IOException {
         return Files.isWritable(Path.of("/dev/kvm"))
                 && Files.readString(Path.of("/proc/cpuinfo")).matches("(?s).*\\b(vmx|svm)\\b.*");
     }
@@ -38,15 +38,15 @@ public record Qemu(MachineSite site, Driver.Virtual driver, MachineIdentity iden
         return new QemuProcess(folder());
     }
 
-    private Path log() {
+    private Path consoleLogFile() {
         return folder().path().resolve("console.log");
     }
 
     /// The disk contains only the differences from the one on which it is based.
     @Override
-    public void make(Consumer<String> steps) throws IOException {
+    public void create(Consumer<String> steps) throws IOException {
         var isOwn = driver.image().isEmpty();
-        var base = isOwn ? BaseImage.made(steps).disk() : Path.of(driver.image());
+        var base = isOwn ? BaseImage.ensureCreated(steps).disk() : Path.of(driver.image());
         var made = HostCommand.run(
                 List.of(
                         "qemu-img",
@@ -65,7 +65,7 @@ public record Qemu(MachineSite site, Driver.Virtual driver, MachineIdentity iden
             throw new MachineFailure(
                     "the disk cannot be created: " + made.errors().strip());
         }
-        if (!isHelped()) {
+        if (!isKvmAvailable()) {
             steps.accept("This host has no KVM: the machine's CPU is emulated, so it takes minutes to start.");
         }
     }
@@ -89,14 +89,14 @@ public record Qemu(MachineSite site, Driver.Virtual driver, MachineIdentity iden
     /// Its network interface is on the bridge while it is running.
     @Override
     public void start() throws IOException {
-        ExclusiveFileLock.during(networks, _ -> LocalHost.ensureNetwork(site, driver.subnet()));
+        ExclusiveFileLock.runLocked(networkLockFile, _ -> LocalHost.ensureNetwork(site, driver.subnet()));
         var plug = folder().path().resolve("plug");
-        MachineStorage.writeWhole(
+        MachineStorage.writeAtomically(
                 plug,
                 "#!/bin/sh\nexec ip link set dev \"$1\" master %s up\n"
                         .formatted(LocalHost.bridge(site, driver.subnet())));
         Files.setPosixFilePermissions(plug, PosixFilePermissions.fromString("rwx------"));
-        var started = HostCommand.run(command(plug, isHelped()), "");
+        var started = HostCommand.run(command(plug, isKvmAvailable()), "");
         if (started.status() != 0) {
             throw new MachineFailure(
                     "the virtual machine cannot be started: " + started.errors().strip());
@@ -118,14 +118,14 @@ public record Qemu(MachineSite site, Driver.Virtual driver, MachineIdentity iden
                 "-drive", "file=%s,if=virtio,discard=unmap".formatted(process().disk())));
         command.addAll(List.of(
                 "-netdev",
-                "tap,id=net,ifname=%s,script=%s,downscript=no".formatted(LocalHost.cable(machine), plug),
+                "tap,id=net,ifname=%s,script=%s,downscript=no".formatted(LocalHost.hostVethName(machine), plug),
                 "-device",
-                "virtio-net-pci,netdev=net,mac=" + machine.address().hardwareAddress()));
-        command.addAll(List.of("-device", "virtio-rng-pci", "-serial", "file:" + log()));
+                "virtio-net-pci,netdev=net,mac=" + machine.address().macAddress()));
+        command.addAll(List.of("-device", "virtio-rng-pci", "-serial", "file:" + consoleLogFile()));
         if (driver.image().isEmpty()) {
-            var base = BaseImage.usual();
+            var base = BaseImage.inDefaultDirectory();
             command.addAll(List.of("-kernel", base.kernel().toString()));
-            command.addAll(List.of("-initrd", base.firstRoot().toString()));
+            command.addAll(List.of("-initrd", base.initrd().toString()));
             command.addAll(List.of(
                     "-append",
                     identity.commandLine(Optional.of(driver.subnet().gateway()), MachineIdentity.resolvers())));
@@ -134,15 +134,15 @@ public record Qemu(MachineSite site, Driver.Virtual driver, MachineIdentity iden
             command.addAll(List.of(
                     "-drive",
                     "file.driver=vvfat,file.dir=%s,file.label=cidata,format=raw,if=virtio,readonly=on"
-                            .formatted(identity.seed(MachineIdentity.resolvers()))));
+                            .formatted(identity.writeCloudInitSeed(MachineIdentity.resolvers()))));
         }
-        command.addAll(List.of("-daemonize", "-pidfile", process().number().toString()));
+        command.addAll(List.of("-daemonize", "-pidfile", process().pidFile().toString()));
         return command;
     }
 
     @Override
-    public boolean awaitEnd(Duration timeout) throws IOException {
-        return process().awaitEnd(timeout);
+    public boolean awaitShutdown(Duration timeout) throws IOException {
+        return process().awaitExit(timeout);
     }
 
     @Override
@@ -157,7 +157,7 @@ public record Qemu(MachineSite site, Driver.Virtual driver, MachineIdentity iden
     }
 
     @Override
-    public String console() throws IOException {
-        return Consoles.tail(log());
+    public String consoleTail() throws IOException {
+        return Consoles.tail(consoleLogFile());
     }
 }

@@ -14,7 +14,7 @@ public record QemuProcess(MachineFolder folder) {
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-    Path number() {
+    Path pidFile() {
         return folder.path().resolve("qemu.pid");
     }
 
@@ -25,7 +25,7 @@ public record QemuProcess(MachineFolder folder) {
     /// Another process may have the stored id by now, so its command line must contain the machine's disk.
     Optional<ProcessHandle> find() throws IOException {
         try {
-            var number = Files.readString(number()).strip();
+            var number = Files.readString(pidFile()).strip();
             var words = Files.readString(Path.of("/proc", number.isEmpty() ? "none" : number, "cmdline"));
             return words.contains(disk().toString()) ? ProcessHandle.of(Long.parseLong(number)) : Optional.empty();
         } catch (NoSuchFileException gone) {
@@ -33,13 +33,13 @@ public record QemuProcess(MachineFolder folder) {
         }
     }
 
-    boolean awaitEnd(Duration timeout) throws IOException {
-        return Polling.until(() -> find().isEmpty(), timeout, POLL_INTERVAL);
+    boolean awaitExit(Duration timeout) throws IOException {
+        return Polling.awaitCondition(() -> find().isEmpty(), timeout, POLL_INTERVAL);
     }
 
     /// Kills the process; does nothing if there is none.
     public void kill() throws IOException {
         find().ifPresent(ProcessHandle::destroyForcibly);
-        awaitEnd(EXIT_TIMEOUT);
+        awaitExit(EXIT_TIMEOUT);
     }
 }

@@ -41,17 +41,17 @@ public record VirtualBox(MachineSite site, Driver.Virtual driver, MachineIdentit
     }
 
     @Override
-    public void make(Consumer<String> steps) throws IOException {
+    public void create(Consumer<String> steps) throws IOException {
         steps.accept(
                 "VirtualBox %s creates the machine.".formatted(run("--version").strip()));
-        var base = BaseImage.made(steps);
+        var base = BaseImage.ensureCreated(steps);
         BootDisc.write(file("boot.iso"), base, identity.commandLine(Optional.empty(), RESOLVERS));
         register(base.disk());
     }
 
     /// Creates network, disk and machine, in this order, because each refers to the previous ones.
     void register(Path base) throws IOException {
-        var adapter = adapter(driver.subnet());
+        var adapter = ensureHostOnlyAdapter(driver.subnet());
         var disk = file("disk.vdi").toString();
         run("convertfromraw", base.toString(), disk, "--format", "VDI");
         run("modifymedium", "disk", disk, "--resize", Long.toString(driver.diskBytes() >> 20));
@@ -65,7 +65,7 @@ public record VirtualBox(MachineSite site, Driver.Virtual driver, MachineIdentit
         settings.addAll(List.of("--nic1", "nat", "--natdnsproxy1", "on"));
         settings.addAll(List.of("--nic2", "hostonly", "--hostonlyadapter2", adapter));
         settings.addAll(List.of(
-                "--macaddress2", identity.machine().address().hardwareAddress().replace(":", "")));
+                "--macaddress2", identity.machine().address().macAddress().replace(":", "")));
         settings.addAll(List.of(
                 "--uart1",
                 "0x3F8",
@@ -75,11 +75,11 @@ public record VirtualBox(MachineSite site, Driver.Virtual driver, MachineIdentit
                 file("console.log").toString()));
         run(settings.toArray(String[]::new));
         run("storagectl", name(), "--name", "SATA", "--add", "sata", "--hostiocache", "on");
-        attach("0", "dvddrive", file("boot.iso").toString());
-        attach("1", "hdd", disk);
+        attachMedium("0", "dvddrive", file("boot.iso").toString());
+        attachMedium("1", "hdd", disk);
     }
 
-    private void attach(String port, String type, String medium) throws IOException {
+    private void attachMedium(String port, String type, String medium) throws IOException {
         run(
                 "storageattach",
                 name(),
@@ -96,7 +96,7 @@ public record VirtualBox(MachineSite site, Driver.Virtual driver, MachineIdentit
     }
 
     /// The host's adapter with the network's address, created if necessary.
-    private String adapter(MachineSubnet subnet) throws IOException {
+    private String ensureHostOnlyAdapter(MachineSubnet subnet) throws IOException {
         if (Files.exists(Path.of("/sys/class/net", LocalHost.bridge(site, subnet)))) {
             throw new MachineFailure("machines of another driver use the network %s: choose another one with --cidr"
                     .formatted(subnet.cidr()));
@@ -140,20 +140,20 @@ public record VirtualBox(MachineSite site, Driver.Virtual driver, MachineIdentit
     }
 
     @Override
-    public boolean awaitEnd(Duration timeout) throws IOException {
-        return Polling.until(() -> !isRunning(), timeout, POLL_INTERVAL);
+    public boolean awaitShutdown(Duration timeout) throws IOException {
+        return Polling.awaitCondition(() -> !isRunning(), timeout, POLL_INTERVAL);
     }
 
     @Override
     public void kill() throws IOException {
         if (isRunning()) {
             run("controlvm", name(), "poweroff");
-            awaitEnd(EXIT_TIMEOUT);
+            awaitShutdown(EXIT_TIMEOUT);
         }
     }
 
     @Override
-    public String console() throws IOException {
+    public String consoleTail() throws IOException {
         return Consoles.tail(file("console.log"));
     }
 

@@ -9,7 +9,7 @@ public interface VirtualHardware {
     /// Creates the machine with its own disk.
     ///
     /// @param steps gets a line before a step that takes long
-    void make(Consumer<String> steps) throws IOException;
+    void create(Consumer<String> steps) throws IOException;
 
     boolean isRunning() throws IOException;
 
@@ -19,7 +19,7 @@ public interface VirtualHardware {
     /// Waits until the machine has shut itself down.
     ///
     /// @return whether it has
-    boolean awaitEnd(Duration timeout) throws IOException;
+    boolean awaitShutdown(Duration timeout) throws IOException;
 
     /// Cuts the machine's power; does nothing if it is not running.
     void kill() throws IOException;
@@ -28,5 +28,5 @@ public interface VirtualHardware {
     void delete() throws IOException;
 
     /// The last lines of its kernel's output.
-    String console() throws IOException;
+    String consoleTail() throws IOException;
 }

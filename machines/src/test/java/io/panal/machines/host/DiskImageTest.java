@@ -65,7 +65,7 @@ class DiskImageTest {
         String device = HostCommand.run(List.of("mountpoint", "-d", "/proc"), "")
                 .output()
                 .strip();
-        try (FileHandle directory = FileHandle.inside(Path.of("/"), "proc")) {
+        try (FileHandle directory = FileHandle.resolveInRoot(Path.of("/"), "proc")) {
             assertThatThrownBy(() -> LoopFileSystem.open(directory, List.of(device)))
                     .hasMessage("device %1$s is not the expected loop device [%1$s]".formatted(device));
         }

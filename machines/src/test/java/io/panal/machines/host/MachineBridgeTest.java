@@ -21,12 +21,12 @@ class MachineBridgeTest {
         var result = HostCommand.run(
                 List.of("unshare", "--net", "--mount", "/bin/sh", "-e"),
                 "mount -t tmpfs run /run\nnft add table ip own\n"
-                        + start("10.1.0.1/24", "0a010000")
-                        + start("10.2.0.1/24", "0a020000")
-                        + start("10.3.0.1/16", "0a030000")
+                        + startScript("10.1.0.1/24", "0a010000")
+                        + startScript("10.2.0.1/24", "0a020000")
+                        + startScript("10.3.0.1/16", "0a030000")
                         + "(echo flush ruleset; nft list ruleset) >/run/saved\n"
                         + "ip link delete panal-0a020000\nnft -f /run/saved\n"
-                        + start("10.3.0.1/24", "0a030000")
+                        + startScript("10.3.0.1/24", "0a030000")
                         + "nft list ruleset | grep -o -e '^table ip [^ ]*' -e 'saddr [^ ]*'");
         assertThat(result.errors()).isEmpty();
         assertThat(result.output().lines())
@@ -38,7 +38,7 @@ class MachineBridgeTest {
                         "saddr 10.3.0.0/24");
     }
 
-    private static String start(String cidr, String hex) throws IOException {
+    private static String startScript(String cidr, String hex) throws IOException {
         return new MachineBridge(SITE, MachineSubnet.parse(cidr)).tableScript()
                 + "ip link add panal-%s type bridge 2>/dev/null || :\n".formatted(hex);
     }

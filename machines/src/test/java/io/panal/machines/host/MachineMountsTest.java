@@ -13,7 +13,7 @@ class MachineMountsTest {
     @Test
     void aPathOnTheRootFileSystemNeedsNoBind() throws Exception {
         var mounts = MachineMounts.parse(List.of(ROOT));
-        assertThat(mounts.toBind(List.of(Path.of("/etc")), Path.of("/var/lib/panal-machines")))
+        assertThat(mounts.pathsToBindMount(List.of(Path.of("/etc")), Path.of("/var/lib/panal-machines")))
                 .isEmpty();
     }
 
@@ -21,7 +21,7 @@ class MachineMountsTest {
     void aPathThatIsHiddenOrFreshInAMachineIsBound() throws Exception {
         var file = Files.createTempFile("panal-mounts-", "");
         try {
-            var bound = MachineMounts.parse(List.of(ROOT)).toBind(List.of(file), Path.of("/var/lib/panal-machines"));
+            var bound = MachineMounts.parse(List.of(ROOT)).pathsToBindMount(List.of(file), Path.of("/var/lib/panal-machines"));
             assertThat(bound).containsExactly(file.toRealPath());
         } finally {
             Files.delete(file);
@@ -29,28 +29,28 @@ class MachineMountsTest {
     }
 
     @Test
-    void systemDirectoriesThatAreMountsAreBoundOnceWithWhatIsBelowThem() throws Exception {
+    void mountedSystemDirectoriesAreBoundOnceAndRecursively() throws Exception {
         var mounts = MachineMounts.parse(List.of(
                 ROOT,
                 "28 27 254:1 / /usr rw - ext4 /dev/vdb rw",
                 "29 28 254:2 / /usr/share rw - ext4 /dev/vdc rw",
                 "30 27 254:3 / /opt/my\\040jdk rw - ext4 /dev/vdd rw",
                 "31 27 254:4 / /home rw - ext4 /dev/vde rw"));
-        assertThat(mounts.toBind(List.of(), Path.of("/var/lib/panal-machines")))
+        assertThat(mounts.pathsToBindMount(List.of(), Path.of("/var/lib/panal-machines")))
                 .containsExactly(Path.of("/opt/my jdk"), Path.of("/usr"));
     }
 
     @Test
-    void theStorageIsHiddenWhereverItLies() throws Exception {
-        assertThat(MachineMounts.hidden(Path.of("/srv2/machines"))).contains("srv2/machines");
-        assertThat(MachineMounts.hidden(Path.of("/var/tmp/x")))
+    void theStorageDirectoryIsHiddenAtAnyLocation() throws Exception {
+        assertThat(MachineMounts.hiddenDirectories(Path.of("/srv2/machines"))).contains("srv2/machines");
+        assertThat(MachineMounts.hiddenDirectories(Path.of("/var/tmp/x")))
                 .contains("var/tmp")
                 .doesNotContain("var/tmp/x");
     }
 
     @Test
     void resolversOnTheLoopbackAreLeftOut() {
-        assertThat(EtcFiles.reachable(
+        assertThat(EtcFiles.withoutLoopbackResolvers(
                         List.of("# x", "search example.org", "nameserver 127.0.0.53", "nameserver 9.9.9.9")))
                 .containsExactly("search example.org", "nameserver 9.9.9.9");
     }

@@ -36,7 +36,7 @@ class MachineLimitsTest {
             '',   12,   ''
             '',   '',   1m
             """)
-    void whatIsNoSizeOrTooSmallIsRefused(String cpus, String memory, String disk) {
+    void anInvalidOrTooSmallLimitIsRejected(String cpus, String memory, String disk) {
         assertThatThrownBy(() -> MachineLimits.parse(cpus, memory, disk))
                 .isInstanceOf(MachineFailure.class)
                 .hasMessageStartingWith("invalid value");
@@ -44,9 +44,9 @@ class MachineLimitsTest {
 
     @Test
     void moreCoresThanTheHostHasAreRefused() throws Exception {
-        assertThat(MachineLimits.parse("2", "", "").within(2)).isEqualTo(new MachineLimits(2_000_000_000, 0, 0));
-        assertThat(MachineLimits.parse("-1", "", "").within(2)).isEqualTo(MachineLimits.none());
-        assertThatThrownBy(() -> MachineLimits.parse("99", "", "").within(2))
+        assertThat(MachineLimits.parse("2", "", "").validateCpus(2)).isEqualTo(new MachineLimits(2_000_000_000, 0, 0));
+        assertThat(MachineLimits.parse("-1", "", "").validateCpus(2)).isEqualTo(MachineLimits.none());
+        assertThatThrownBy(() -> MachineLimits.parse("99", "", "").validateCpus(2))
                 .isInstanceOf(MachineFailure.class)
                 .hasMessage("range of CPUs is from 0.01 to 2.00, as there are only 2 CPUs available");
     }

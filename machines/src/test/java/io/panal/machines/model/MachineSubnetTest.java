@@ -11,26 +11,26 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class MachineSubnetTest {
     @Test
-    void machinesCountFromHostOneHundredAndThenFillTheRest() throws Exception {
+    void addressesAreAllocatedFrom100AndThenFromTheRest() throws Exception {
         var subnet = MachineSubnet.parse("192.168.66.1/24");
         var taken = new HashSet<Address>();
         for (var host = 100; host < 255; host++) {
-            var next = subnet.free(taken).orElseThrow();
+            var next = subnet.firstFreeAddress(taken).orElseThrow();
             assertThat(next).hasToString("192.168.66." + host);
             taken.add(next);
         }
-        assertThat(subnet.free(taken)).contains(Address.parse("192.168.66.2"));
+        assertThat(subnet.firstFreeAddress(taken)).contains(Address.parse("192.168.66.2"));
     }
 
     @Test
-    void aFreedAddressIsGivenAgainAndAFullNetworkGivesNone() throws Exception {
+    void aFreedAddressIsReusedAndAFullSubnetHasNone() throws Exception {
         var small = MachineSubnet.parse("10.0.0.1/29");
-        assertThat(small.free(Set.of())).contains(Address.parse("10.0.0.2"));
+        assertThat(small.firstFreeAddress(Set.of())).contains(Address.parse("10.0.0.2"));
         var all = new HashSet<Address>();
         for (var host = 2; host <= 6; host++) {
             all.add(Address.parse("10.0.0." + host));
         }
-        assertThat(small.free(all)).isEmpty();
+        assertThat(small.firstFreeAddress(all)).isEmpty();
     }
 
     @ParameterizedTest(name = "{0}: {1}")
@@ -42,7 +42,7 @@ class MachineSubnetTest {
             192.168.666.1/24 | invalid CIDR address: 192.168.666.1/24
             nonsense | invalid CIDR address: nonsense
             """)
-    void aWrongNetworkIsRefusedInWords(String text, String message) {
+    void anInvalidSubnetIsRejectedWithAMessage(String text, String message) {
         assertThatThrownBy(() -> MachineSubnet.parse(text))
                 .isInstanceOf(MachineFailure.class)
                 .hasMessage(message);

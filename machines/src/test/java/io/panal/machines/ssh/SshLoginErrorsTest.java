@@ -25,12 +25,12 @@ class SshLoginErrorsTest {
             Host key verification failed.                                             | ssh-keygen -f /storage/known_hosts -R '10.0.0.5'
             Load key "/k": error in libcrypto                                         | ssh cannot log in to 10.0.0.5: Load key
             """)
-    void whatSshSaysIsAnsweredByWhatToDo(String said, String advice) throws Exception {
+    void anSshErrorIsExplainedWithARemedy(String said, String advice) throws Exception {
         assertThat(new SshLoginErrors(ssh(22)).explain(said)).contains(advice);
     }
 
     @Test
-    void aChangedHostKeyIsForgottenInTheFileThatHoldsIt() throws Exception {
+    void theRemedyForAChangedHostKeyNamesTheRightKnownHostsFile() throws Exception {
         var said = """
                 @    WARNING: REMOTE HOST IDENTIFICATION HAS CHANGED!     @
                 Offending ED25519 key in /root/.ssh/known_hosts:3
@@ -41,7 +41,7 @@ class SshLoginErrorsTest {
     }
 
     @Test
-    void aHostIsAskedBeforeAnythingIsChangedThere() throws Exception {
+    void aHostsFactsAreValidatedBeforeProvisioning() throws Exception {
         var facts = RemoteFacts.parse("""
                 Welcome to Ubuntu! a=b
                 panal:system=Ubuntu 24.04 LTS
@@ -49,10 +49,10 @@ class SshLoginErrorsTest {
                 panal:booted=yes
                 """);
         assertThat(facts).isEqualTo(new RemoteFacts("Ubuntu 24.04 LTS", "amd64", true, false, ""));
-        assertThatThrownBy(() -> facts.require(ssh(22)))
+        assertThatThrownBy(() -> facts.requireInstallable(ssh(22)))
                 .hasMessageContaining("echo 'ana ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ana");
         assertThatThrownBy(() -> RemoteFacts.parse("panal:system=Fedora 42\npanal:allowed=yes")
-                        .require(ssh(22)))
+                        .requireInstallable(ssh(22)))
                 .hasMessageStartingWith("10.0.0.5 runs Fedora 42: Panal's package needs Debian");
     }
 }

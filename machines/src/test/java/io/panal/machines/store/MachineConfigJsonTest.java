@@ -41,7 +41,7 @@ class MachineConfigJsonTest {
     }
 
     @Test
-    void whatIsSavedIsLoaded() throws Exception {
+    void aSavedMachineIsLoadedUnchanged() throws Exception {
         var storage = new MachineStorage(directory);
         storage.save(machine());
         assertThat(storage.load(new MachineName("node-1"))).contains(machine());
@@ -50,7 +50,7 @@ class MachineConfigJsonTest {
     }
 
     @Test
-    void aScriptFindsTheFieldsWhereDockerMachineHasThem() throws Exception {
+    void theJsonHasDockerMachinesFieldLayout() throws Exception {
         var text = StoreJson.pretty(MachineConfigJson.write(machine(), new MachineStorage(directory)));
         assertThat(text)
                 .contains("\"ConfigVersion\": 3")
@@ -64,36 +64,36 @@ class MachineConfigJsonTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "[]", "{", "{}", "{\"Name\": \"a_b\"}", "not json"})
-    void aBrokenRecordIsNamedWithItsFileAndTheWayOut(String text) throws Exception {
+    void aCorruptRecordIsReportedWithItsFileAndARemedy(String text) throws Exception {
         var storage = new MachineStorage(directory);
         var folder = storage.folder(new MachineName("node-1"));
         Files.createDirectories(folder.path());
-        Files.writeString(folder.record(), text);
+        Files.writeString(folder.configFile(), text);
         assertThatThrownBy(() -> storage.load(new MachineName("node-1")))
-                .hasMessageContaining(folder.record().toString())
+                .hasMessageContaining(folder.configFile().toString())
                 .hasMessageContaining("panal machine rm -f node-1");
     }
 
     @Test
-    void aLockIsHeldByOneThreadAtATimeAndItsFileMayGoWithIt() throws Exception {
+    void aLockIsExclusiveEvenIfItsFileIsDeleted() throws Exception {
         var file = directory.resolve("locks/a");
         assertThat(ExclusiveFileLock.isHeld(file)).isFalse();
         var order = new java.util.concurrent.ConcurrentLinkedQueue<String>();
         var second = Thread.ofPlatform().unstarted(() -> {
             try {
-                ExclusiveFileLock.during(file, _ -> order.add("second"));
+                ExclusiveFileLock.runLocked(file, _ -> order.add("second"));
             } catch (java.io.IOException failure) {
                 order.add(failure.toString());
             }
         });
-        ExclusiveFileLock.during(file, held -> {
+        ExclusiveFileLock.runLocked(file, held -> {
             second.start();
             while (second.getState() != Thread.State.TIMED_WAITING) {
                 Thread.onSpinWait();
             }
             assertThat(ExclusiveFileLock.isHeld(file)).isTrue();
             order.add("first");
-            held.lastUse();
+            held.deleteOnClose();
         });
         second.join();
         assertThat(order).containsExactly("first", "second");

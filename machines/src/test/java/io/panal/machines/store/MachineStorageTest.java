@@ -14,7 +14,7 @@ class MachineStorageTest {
     Path folder;
 
     @Test
-    void keysAndDisksAreClosedAlsoWhereTheDirectoriesWereOpen() throws IOException {
+    void keyAndDiskDirectoriesBecomePrivateEvenIfTheyWereWorldReadable() throws IOException {
         var storage = new MachineStorage(folder);
         var open = PosixFilePermissions.fromString("rwxr-xr-x");
         Files.setPosixFilePermissions(folder, open);
@@ -22,7 +22,7 @@ class MachineStorageTest {
             Files.setPosixFilePermissions(Files.createDirectory(directory), open);
         }
 
-        storage.prepare();
+        storage.createDirectories();
 
         assertThat(Files.getPosixFilePermissions(storage.certificates()))
                 .isEqualTo(Files.getPosixFilePermissions(folder.resolve("machines")))

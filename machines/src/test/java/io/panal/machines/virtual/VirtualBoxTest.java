@@ -40,23 +40,23 @@ class VirtualBoxTest {
     private VirtualBox box;
 
     @BeforeEach
-    void standIn() throws IOException {
+    void installFakeVboxManage() throws IOException {
         var program = Files.writeString(place.resolve("VBoxManage"), STAND_IN);
         Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwx------"));
-        var planned = VirtualMachineFixture.in(place, Hypervisor.VIRTUALBOX, "");
+        var planned = VirtualMachineFixture.create(place, Hypervisor.VIRTUALBOX, "");
         box = new VirtualBox(planned.site(), planned.driver(), planned.identity(), program.toString());
     }
 
-    private String calls() throws IOException {
+    private String drainCalls() throws IOException {
         var calls = Files.readString(place.resolve("calls"));
         Files.delete(place.resolve("calls"));
         return calls.replace(place.resolve("machines/vm-1").toString(), "VM");
     }
 
     @Test
-    void aMachineIsMadeOfNetworkDiskAndSettingsInThatOrder() throws Exception {
+    void registrationCreatesTheNetworkTheDiskAndTheSettingsInOrder() throws Exception {
         box.register(Path.of("/disk.img"));
-        assertThat(calls()).isEqualTo("""
+        assertThat(drainCalls()).isEqualTo("""
                 list hostonlyifs
                 hostonlyif create
                 hostonlyif ipconfig vboxnet1 --ip 10.231.30.1 --netmask 255.255.255.0
@@ -74,16 +74,16 @@ class VirtualBoxTest {
     }
 
     @Test
-    void itRunsUntilItsPlugIsPulledAndIsForgottenWithItsDisk() throws Exception {
+    void aMachineRunsUntilPoweredOffAndIsUnregisteredWithItsDisk() throws Exception {
         box.register(Path.of("/disk.img"));
         assertThat(box.isRunning()).isFalse();
         box.start();
         assertThat(box.isRunning()).isTrue();
-        assertThat(box.awaitEnd(Duration.ZERO)).isFalse();
+        assertThat(box.awaitShutdown(Duration.ZERO)).isFalse();
         Files.createDirectories(place.resolve("machines/vm-1/virtualbox"));
-        calls();
+        drainCalls();
         box.delete();
-        assertThat(calls()).isEqualTo("""
+        assertThat(drainCalls()).isEqualTo("""
                 showvminfo vm-1 --machinereadable
                 controlvm vm-1 poweroff
                 showvminfo vm-1 --machinereadable
@@ -93,11 +93,11 @@ class VirtualBoxTest {
     }
 
     @Test
-    void aNetworkThatVirtualBoxDoesNotAllowIsToldWithTheLineThatAllowsIt() throws Exception {
+    void aNetworkThatVirtualBoxDeniesIsReportedWithARemedy() throws Exception {
         Files.createFile(place.resolve("strict"));
         assertThatThrownBy(() -> box.register(Path.of("/disk.img")))
                 .hasMessageContaining("E_ACCESSDENIED")
                 .hasMessageEndingWith("echo '* 10.231.30.0/24' >>/etc/vbox/networks.conf");
-        assertThat(calls()).endsWith("hostonlyif remove vboxnet1\n");
+        assertThat(drainCalls()).endsWith("hostonlyif remove vboxnet1\n");
     }
 }

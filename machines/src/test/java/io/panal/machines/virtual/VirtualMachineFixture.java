@@ -20,15 +20,15 @@ import java.util.Set;
 
 /// The plan for a virtual machine `vm-1` at 10.231.30.100, with its key.
 record VirtualMachineFixture(MachineSite site, Driver.Virtual driver, MachineIdentity identity) {
-    static VirtualMachineFixture in(Path storage, Hypervisor hypervisor, String image) throws IOException {
+    static VirtualMachineFixture create(Path storage, Hypervisor hypervisor, String image) throws IOException {
         var subnet = MachineSubnet.parse("10.231.30.1/24");
         var driver = new Driver.Virtual(hypervisor, subnet, MachineLimits.parse("1.5", "1g", "8g"), image, "");
         var plan = new MachinePlan(new MachineName("vm-1"), driver, EngineOptions.none(), List.of());
-        var machine = new Machine(plan, subnet.free(Set.of()).orElseThrow(), Instant.EPOCH, true);
+        var machine = new Machine(plan, subnet.firstFreeAddress(Set.of()).orElseThrow(), Instant.EPOCH, true);
         var folder = new MachineStorage(storage).folder(plan.name());
         Files.createDirectories(folder.path());
         var identity = new MachineIdentity(machine, folder, subnet);
-        identity.prepare();
+        identity.ensureSshKey();
         return new VirtualMachineFixture(new MachineSite(storage, List.of("panal"), List.of(), Map.of()), driver, identity);
     }
 }

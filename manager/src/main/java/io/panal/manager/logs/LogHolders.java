@@ -44,7 +44,7 @@ public final class LogHolders {
     /// Requests share one survey.
     final ReentrantLock surveying = new ReentrantLock();
 
-    public synchronized void applied(View before, Batch batch) {
+    public synchronized void onBatchApplied(View before, Batch batch) {
         for (Change change : batch.changes()) {
             if (change instanceof Change.Delete(String kind, String id) && kind.equals(Kind.TASK.name())) {
                 before.tasks()
@@ -64,7 +64,7 @@ public final class LogHolders {
     }
 
     /// A snapshot does not say which tasks have gone before it.
-    public synchronized void restored(View view) {
+    public synchronized void onSnapshotRestored(View view) {
         surveyed.clear();
         older.clear();
         view.services().all().forEach(service -> older.add(service.id()));
@@ -75,11 +75,11 @@ public final class LogHolders {
         return holders.computeIfAbsent(service, _ -> new HashMap<>());
     }
 
-    synchronized Map<Id<Node>, Boolean> of(Id<Service> service) {
+    synchronized Map<Id<Node>, Boolean> holdersOf(Id<Service> service) {
         return Map.copyOf(holders.getOrDefault(service, Map.of()));
     }
 
-    synchronized boolean isOlder(Id<Service> service) {
+    synchronized boolean predatesSnapshot(Id<Service> service) {
         return older.contains(service);
     }
 
@@ -88,7 +88,7 @@ public final class LogHolders {
         return !surveyed.contains(node) && (retry == null || retry.isOver());
     }
 
-    synchronized void surveyed(Id<Node> node, List<KeptTask> examples) {
+    synchronized void recordSurvey(Id<Node> node, List<KeptTask> examples) {
         surveyed.add(node);
         examples.stream()
                 .map(KeptTask::service)
@@ -96,11 +96,11 @@ public final class LogHolders {
                 .forEach(service -> nodes(service).putIfAbsent(node, false));
     }
 
-    synchronized void wasSilent(Id<Node> node) {
+    synchronized void recordSurveyTimeout(Id<Node> node) {
         silent.put(node, Deadline.after(RETRY_DELAY));
     }
 
-    synchronized void show(ServedTask task) {
+    synchronized void recordServedTask(ServedTask task) {
         shown.putLast(task.task().id().value(), task);
         if (shown.size() > SHOWN_MAX) {
             shown.pollFirstEntry();
@@ -108,7 +108,7 @@ public final class LogHolders {
     }
 
     /// Docker's client inspects the task of each line, and fails if there is none.
-    public synchronized Optional<ServedTask> shown(String task, View view) {
+    public synchronized Optional<ServedTask> findServedTask(String task, View view) {
         return Optional.ofNullable(shown.get(task))
                 .filter(found -> view.tasks().find(found.task().id()).isEmpty());
     }

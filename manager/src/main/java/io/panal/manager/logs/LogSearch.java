@@ -47,7 +47,7 @@ public record LogSearch(LogHolders holders, Link link) {
 
     /// The way to a node's `KeptLogs`.
     public interface Link {
-        void ask(Id<Node> node, KeptQuery query, LogReceiver receiver) throws IOException, InterruptedException;
+        void query(Id<Node> node, KeptQuery query, LogReceiver receiver) throws IOException, InterruptedException;
     }
 
     /// A node to read from.
@@ -57,28 +57,28 @@ public record LogSearch(LogHolders holders, Link link) {
     public record Holder(Id<Node> node, List<String> ids, boolean isExpected) {}
 
     /// A node that was drained before it went down is off on purpose.
-    public List<Holder> of(Id<Service> service, View view) throws InterruptedException {
-        if (holders.isOlder(service)) {
+    public List<Holder> findHolders(Id<Service> service, View view) throws InterruptedException {
+        if (holders.predatesSnapshot(service)) {
             try (var _ = HeldLock.lockInterruptibly(holders.surveying)) {
-                survey(living(view).filter(holders::needsSurvey).toList(), List.of(), holders::surveyed);
+                survey(liveNodes(view).filter(holders::needsSurvey).toList(), List.of(), holders::recordSurvey);
             }
         }
         List<Holder> found = new ArrayList<>();
-        holders.of(service)
+        holders.holdersOf(service)
                 .forEach((id, isSeen) -> view.nodes()
                         .find(id)
                         .filter(node -> !node.isDown()
                                 || (isSeen
                                         && node.spec().availability() != Node.Availability.DRAIN
-                                        && !node.status().is(Node.Reason.LEFT)))
+                                        && !node.status().hasReason(Node.Reason.LEFT)))
                         .ifPresent(_ -> found.add(new Holder(id, List.of(service.value()), isSeen))));
         return found;
     }
 
     /// Asks all nodes for removed services of this name or id.
-    public List<Holder> ofRemoved(String name, View view, Optional<User> user) throws InterruptedException {
+    public List<Holder> findHoldersOfRemoved(String name, View view, Optional<User> user) throws InterruptedException {
         List<Holder> found = new ArrayList<>();
-        survey(living(view).toList(), List.of(name), (node, examples) -> {
+        survey(liveNodes(view).toList(), List.of(name), (node, examples) -> {
             List<String> ids = examples.stream()
                     .filter(task -> task.isVisible(user, view)
                             && view.services().find(task.service()).isEmpty())
@@ -91,7 +91,7 @@ public record LogSearch(LogHolders holders, Link link) {
         return found;
     }
 
-    private static Stream<Id<Node>> living(View view) {
+    private static Stream<Id<Node>> liveNodes(View view) {
         return view.nodes().all().stream().filter(node -> !node.isDown()).map(Node::id);
     }
 
@@ -103,7 +103,7 @@ public record LogSearch(LogHolders holders, Link link) {
             try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
                 List<Future<List<KeptTask>>> responses = scope.invokeAll(
                         group.stream()
-                                .<Callable<List<KeptTask>>>map(node -> () -> examples(node, query))
+                                .<Callable<List<KeptTask>>>map(node -> () -> fetchSampleTasks(node, query))
                                 .toList(),
                         SURVEY_TIMEOUT.toMillis(),
                         TimeUnit.MILLISECONDS);
@@ -111,16 +111,16 @@ public record LogSearch(LogHolders holders, Link link) {
                     if (responses.get(i).state() == Future.State.SUCCESS) {
                         answered.accept(group.get(i), responses.get(i).resultNow());
                     } else if (responses.get(i).isCancelled()) {
-                        holders.wasSilent(group.get(i));
+                        holders.recordSurveyTimeout(group.get(i));
                     }
                 }
             }
         }
     }
 
-    private List<KeptTask> examples(Id<Node> node, KeptQuery query) throws IOException, InterruptedException {
+    private List<KeptTask> fetchSampleTasks(Id<Node> node, KeptQuery query) throws IOException, InterruptedException {
         List<KeptTask> tasks = new ArrayList<>();
-        link.ask(node, query, new TaskDemultiplexer(task -> {
+        link.query(node, query, new TaskDemultiplexer(task -> {
             tasks.add(task);
             return NOBODY;
         }));
@@ -159,13 +159,13 @@ public record LogSearch(LogHolders holders, Link link) {
             if (!query.selects(task) || isListed(task.id(), view) || !task.isVisible(output.user(), view)) {
                 return NOBODY;
             }
-            holders.show(new LogHolders.ServedTask(task, holder.node()));
+            holders.recordServedTask(new LogHolders.ServedTask(task, holder.node()));
             return output.receivers().apply(LogPlan.origin(holder.node(), task.service(), task.id()));
         });
         var reading = new FutureTask<>(() -> {
-            link.ask(holder.node(), query, receiver);
+            link.query(holder.node(), query, receiver);
             receiver.isPassing = true;
-            output.receivers().apply(Map.of()).pause();
+            output.receivers().apply(Map.of()).flushLines();
             return true;
         });
         Thread thread = Thread.ofVirtual().name("kept-log").start(reading);
@@ -208,7 +208,7 @@ public record LogSearch(LogHolders holders, Link link) {
         }
 
         @Override
-        public void task(KeptTask task) throws IOException {
+        public void onTask(KeptTask task) throws IOException {
             if (++tasks > 2 * LogRetention.LOGS_MAX) {
                 throw new IOException("the node names more tasks than it may keep");
             }
@@ -217,14 +217,14 @@ public record LogSearch(LogHolders holders, Link link) {
         }
 
         @Override
-        public void attributes(String details) throws IOException {
-            current.attributes(details);
+        public void onAttributes(String details) throws IOException {
+            current.onAttributes(details);
         }
 
         @Override
-        public void line(LogStream stream, Instant time, ByteBuffer text) throws IOException {
+        public void onLine(LogStream stream, Instant time, ByteBuffer text) throws IOException {
             isPassing = true;
-            current.line(stream, time, text);
+            current.onLine(stream, time, text);
             wasHeard.set(true);
             isPassing = false;
         }

@@ -57,12 +57,12 @@ final class Admissions implements Enrollment {
 
     /// Every manager can check tokens, so callers without one are neither sent to the leader nor told its address.
     @Override
-    public Optional<Verdict> refusal(String token) {
+    public Optional<Verdict> validateToken(String token) {
         Optional<Cluster> cluster = state.view().cluster();
         if (cluster.isEmpty()) {
             return Optional.of(new Verdict.RetryLater("this manager has not received the swarm's tokens yet"));
         }
-        if (role(token, cluster.get().authority().joinTokens()).isPresent()) {
+        if (roleOfToken(token, cluster.get().authority().joinTokens()).isPresent()) {
             return Optional.empty();
         }
         // Without a leader the state, and its tokens, may be old.
@@ -75,14 +75,14 @@ final class Admissions implements Enrollment {
     @Override
     public Verdict enroll(Applicant applicant) {
         if (!runtime.isLeading()) {
-            return elsewhere();
+            return redirectToLeader();
         }
         Optional<Cluster> cluster = state.view().cluster();
         if (cluster.isEmpty()) {
             return new Verdict.RetryLater("the swarm is being created");
         }
         Optional<NodeRole> role =
-                role(applicant.token(), cluster.get().authority().joinTokens());
+                roleOfToken(applicant.token(), cluster.get().authority().joinTokens());
         if (role.isEmpty()) {
             return new Verdict.Refused(WRONG_TOKEN);
         }
@@ -91,11 +91,11 @@ final class Admissions implements Enrollment {
         }
         Optional<Node.JoinInfo> arrival;
         try {
-            arrival = arrival(applicant);
+            arrival = parseArrival(applicant);
         } catch (Codec.Malformed malformed) {
             return new Verdict.Refused("cannot read the node's description: " + malformed.getMessage());
         }
-        if (arrival.filter(said -> !ManagerRuntime.isAddress(said.address())).isPresent()) {
+        if (arrival.filter(said -> !ManagerRuntime.isValidNodeAddress(said.address())).isPresent()) {
             return new Verdict.Refused("the node's address is not an IP address");
         }
         int dataPathPort = cluster.get().addressing().dataPathPort();
@@ -110,8 +110,8 @@ final class Admissions implements Enrollment {
         }
         // The id comes from the key, so a node that repeats its request gets the same id.
         Id<Node> id = new Id<>(Ids.of(applicant.key()));
-        return admitted(
-                () -> ask(new Command.AdmitNode(id, model(role.get()), applicant.remoteAddress(), arrival)),
+        return admitAndCertify(
+                () -> submit(new Command.AdmitNode(id, toModelRole(role.get()), applicant.remoteAddress(), arrival)),
                 cluster.get(),
                 new NodeName(id.value(), role.get(), cluster.get().id().value()));
     }
@@ -128,16 +128,16 @@ final class Admissions implements Enrollment {
         }
         return node.get().actsAsManager() && ofToken != NodeRole.MANAGER
                 ? new Verdict.Refused("this node is a manager: use the token of \"docker swarm join-token manager\"")
-                : certified(node.get(), cluster);
+                : certifyExistingNode(node.get(), cluster);
     }
 
-    private static Optional<Node.JoinInfo> arrival(Applicant applicant) {
+    private static Optional<Node.JoinInfo> parseArrival(Applicant applicant) {
         return Optional.of(applicant.arrival())
                 .filter(said -> !said.isEmpty())
                 .map(said -> Codec.JSON.read(said.getBytes(StandardCharsets.UTF_8), Node.JoinInfo.class));
     }
 
-    private static Optional<NodeRole> role(String token, Cluster.JoinTokens tokens) {
+    private static Optional<NodeRole> roleOfToken(String token, Cluster.JoinTokens tokens) {
         Optional<JoinToken> shown = JoinToken.parse(token);
         if (shown.isEmpty()) {
             return Optional.empty();
@@ -149,7 +149,7 @@ final class Admissions implements Enrollment {
         return isManager ? Optional.of(NodeRole.MANAGER) : isWorker ? Optional.of(NodeRole.WORKER) : Optional.empty();
     }
 
-    private static Node.Role model(NodeRole role) {
+    private static Node.Role toModelRole(NodeRole role) {
         return switch (role) {
             case MANAGER -> Node.Role.MANAGER;
             case WORKER -> Node.Role.WORKER;
@@ -159,7 +159,7 @@ final class Admissions implements Enrollment {
     @Override
     public Verdict renew(NodeName peer) {
         if (!runtime.isLeading()) {
-            return elsewhere();
+            return redirectToLeader();
         }
         Optional<Cluster> cluster = state.view().cluster();
         Optional<Node> node = state.view().nodes().find(new Id<>(peer.nodeId()));
@@ -169,25 +169,25 @@ final class Admissions implements Enrollment {
         if (node.isEmpty()) {
             return new Verdict.Refused("node %s no longer belongs to this swarm".formatted(peer.nodeId()));
         }
-        return certified(node.get(), cluster.get());
+        return certifyExistingNode(node.get(), cluster.get());
     }
 
-    private Verdict certified(Node node, Cluster cluster) {
+    private Verdict certifyExistingNode(Node node, Cluster cluster) {
         String id = node.id().value();
         NodeRole role = node.actsAsManager() ? NodeRole.MANAGER : NodeRole.WORKER;
-        return admitted(
+        return admitAndCertify(
                 () -> new Response.Done(id, 0, List.of()),
                 cluster,
                 new NodeName(id, role, cluster.id().value()));
     }
 
     /// An external CA signs before the admission, so that its failure leaves no node in the swarm's state.
-    private Verdict admitted(Supplier<Response> admission, Cluster cluster, NodeName name) {
-        Optional<ExternalCaSigner> external = SwarmKeys.external(
+    private Verdict admitAndCertify(Supplier<Response> admission, Cluster cluster, NodeName name) {
+        Optional<ExternalCaSigner> external = SwarmKeys.externalCa(
                 cluster.authority(), cluster.spec().caConfig().externalCas(), identity);
         if (external.isEmpty()) {
             Duration validity = cluster.spec().caConfig().nodeCertExpiry().orElse(CertificateAuthority.NODE_VALIDITY);
-            return verdict(
+            return toVerdict(
                     admission.get(),
                     new Verdict.Admitted(SwarmKeys.signer(cluster.authority()), name, validity, roots()));
         }
@@ -198,7 +198,7 @@ final class Admissions implements Enrollment {
             try {
                 var signed = new Verdict.Signed(external.get().issue(request, key, name), roots());
                 return state.view().cluster().map(Cluster::authority).equals(Optional.of(cluster.authority()))
-                        ? verdict(admission.get(), signed)
+                        ? toVerdict(admission.get(), signed)
                         : new Verdict.RetryLater("the swarm's root or tokens have just changed");
             } catch (IOException failed) {
                 return new Verdict.Refused(String.valueOf(failed.getMessage()));
@@ -208,7 +208,7 @@ final class Admissions implements Enrollment {
         });
     }
 
-    private static Verdict verdict(Response response, Verdict granted) {
+    private static Verdict toVerdict(Response response, Verdict granted) {
         return switch (response) {
             case Response.Done _ -> granted;
             case Response.Refused(String reason) -> new Verdict.Refused(reason);
@@ -222,13 +222,13 @@ final class Admissions implements Enrollment {
         };
     }
 
-    private Verdict elsewhere() {
+    private Verdict redirectToLeader() {
         return leaderAddress.get().<Verdict>map(Verdict.Redirect::new).orElseGet(() -> new Verdict.RetryLater(NO_LEADER));
     }
 
-    private Response ask(Command command) {
+    private Response submit(Command command) {
         try {
-            return runtime.ask(command, TIMEOUT);
+            return runtime.execute(command, TIMEOUT);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return new Response.Unavailable("interrupted");

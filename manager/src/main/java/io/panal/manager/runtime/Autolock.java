@@ -38,14 +38,14 @@ public final class Autolock implements AutoCloseable {
         this.identity = identity;
         this.renew = renew;
         unwatch = manager.state().watch((before, _, after) -> {
-            if (!key(before).equals(key(after))) {
+            if (!unlockKey(before).equals(unlockKey(after))) {
                 changes.release();
             }
         });
         thread.start();
     }
 
-    private static Optional<String> key(View view) {
+    private static Optional<String> unlockKey(View view) {
         return view.cluster().flatMap(Cluster::unlockKey);
     }
 
@@ -58,7 +58,7 @@ public final class Autolock implements AutoCloseable {
                 while (!manager.catchUp(TIMEOUT)) {
                     Thread.sleep(PAUSE);
                 }
-                if (!lock()) {
+                if (!applyUnlockKey()) {
                     Thread.sleep(PAUSE);
                     changes.release();
                 }
@@ -69,23 +69,23 @@ public final class Autolock implements AutoCloseable {
     }
 
     /// @return false if it must be tried again
-    private synchronized boolean lock() {
+    private synchronized boolean applyUnlockKey() {
         if (Thread.currentThread().isInterrupted() || manager.view().cluster().isEmpty()) {
             return true;
         }
         try {
-            Optional<EncryptionKey> key = key(manager.view()).flatMap(EncryptionKey::ofUnlockKey);
+            Optional<EncryptionKey> key = unlockKey(manager.view()).flatMap(EncryptionKey::ofUnlockKey);
             if (!files.isLockedWith(key)) {
                 boolean isFirst = files.isLockedWith(Optional.empty());
-                EncryptionKey next = EncryptionKey.fresh();
-                manager.consensus().moveTo(next, () -> files.lockWith(key, next, identity.credentials()));
+                EncryptionKey next = EncryptionKey.generate();
+                manager.consensus().rotateDiskKey(next, () -> files.lockWith(key, next, identity.credentials()));
                 LOG.log(INFO, () -> "keys on disk " + (key.isPresent() ? "locked" : "open"));
                 if (isFirst) {
                     // The certificate's key was on disk in plain text too.
                     renew.run();
                 }
             }
-            manager.consensus().sealFor(key.map(Autolock::purpose).orElse(0L));
+            manager.consensus().requestKeyRotation(key.map(Autolock::fingerprint).orElse(0L));
             return true;
         } catch (IOException failed) {
             LOG.log(WARNING, "could not encrypt the keys on disk with the new unlock key; trying again", failed);
@@ -94,8 +94,8 @@ public final class Autolock implements AutoCloseable {
     }
 
     /// Distinguishes unlock keys without revealing them.
-    private static long purpose(EncryptionKey key) {
-        byte[] digest = Hashes.sha256().digest(key.encoded());
+    private static long fingerprint(EncryptionKey key) {
+        byte[] digest = Hashes.sha256().digest(key.toBytes());
         return ByteBuffer.wrap(digest).getLong();
     }
 

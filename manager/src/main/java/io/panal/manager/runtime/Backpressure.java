@@ -52,7 +52,7 @@ final class Backpressure {
         Duration timeout = holdsLeases
                 ? deadlines
                         .computeIfAbsent(session, _ -> Deadline.after(LEASE_HOLDER_TIMEOUT))
-                        .left()
+                        .remaining()
                 : ManagerRuntime.ROOM_TIMEOUT;
         liveness.onBlocked(nodeOf(session));
         try {

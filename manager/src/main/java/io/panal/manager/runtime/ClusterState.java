@@ -51,7 +51,7 @@ public final class ClusterState implements ReplicatedState {
     /// Receives each change after it is applied, on the log's thread; must not block.
     @FunctionalInterface
     public interface Watcher {
-        void applied(View before, Batch batch, View after);
+        void onApplied(View before, Batch batch, View after);
     }
 
     public View view() {
@@ -79,7 +79,7 @@ public final class ClusterState implements ReplicatedState {
     boolean await(Predicate<View> condition, Duration timeout) throws InterruptedException {
         Deadline deadline = Deadline.after(timeout);
         long seen = advanced.count();
-        while (!condition.test(view) && advanced.await(seen, deadline.left())) {
+        while (!condition.test(view) && advanced.await(seen, deadline.remaining())) {
             seen = advanced.count();
         }
         return condition.test(view);
@@ -88,7 +88,7 @@ public final class ClusterState implements ReplicatedState {
     /// Encodes a batch that this manager proposes, and keeps one of only tasks, so that it need not decode it.
     ///
     /// Other objects may contain a client's text, which the encoding changes if it is not valid Unicode.
-    byte[] entryOf(Batch batch) {
+    byte[] encodeProposal(Batch batch) {
         byte[] entry = Codec.BINARY.write(batch);
         boolean isOfTasks = batch.changes().stream()
                 .allMatch(change -> !(change instanceof Change.Put put) || put.object() instanceof Task);
@@ -125,18 +125,18 @@ public final class ClusterState implements ReplicatedState {
         Batch batch = proposed.filter(proposal -> Arrays.equals(proposal.entry(), entry))
                 .map(Proposed::batch)
                 .orElseGet(() -> Codec.BINARY.read(entry, Batch.class));
-        Release.mustRead(batch.needs());
+        Release.requireAtLeast(batch.needs());
         View before = view;
         View after = before.after(batch);
-        logHolders.applied(before, batch);
-        advance(after);
+        logHolders.onBatchApplied(before, batch);
+        publishView(after);
         for (Watcher watcher : watchers) {
-            watcher.applied(before, batch, after);
+            watcher.onApplied(before, batch, after);
         }
     }
 
     @Override
-    public Frozen frozen() {
+    public Frozen freeze() {
         View now = view;
         return to -> {
             try (JsonGenerator generator = Codec.BINARY.writer().createGenerator(to)) {
@@ -160,14 +160,14 @@ public final class ClusterState implements ReplicatedState {
         View before = view;
         View restored = read(from);
         parts.clear();
-        logHolders.restored(restored);
-        advance(restored);
+        logHolders.onSnapshotRestored(restored);
+        publishView(restored);
         for (Watcher watcher : watchers) {
-            watcher.applied(before, new Batch(Instant.EPOCH, List.of()), restored);
+            watcher.onApplied(before, new Batch(Instant.EPOCH, List.of()), restored);
         }
     }
 
-    private void advance(View next) {
+    private void publishView(View next) {
         view = next;
         advanced.signal();
     }

@@ -22,12 +22,12 @@ public record Halt(Cause cause, String reason, boolean alone) {
         String what = String.valueOf(failed.getMessage());
         return switch (failed) {
             case DiskFullException _ -> new Halt(Cause.FULL_DISK, what, false);
-            case DamagedLogException _ -> new Halt(Cause.DAMAGE, repair(what), false);
+            case DamagedLogException _ -> new Halt(Cause.DAMAGE, repairInstructions(what), false);
             default -> new Halt(Cause.OTHER, "This manager cannot start, and keeps trying: " + what, false);
         };
     }
 
-    private static String repair(String damage) {
+    private static String repairInstructions(String damage) {
         return """
             This manager's copy of the swarm is unusable: %s. Containers keep running. If the other managers have a \
             quorum, this one fetches the state from them by itself. If they have none, run "docker swarm init \

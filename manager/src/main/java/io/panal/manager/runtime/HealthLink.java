@@ -15,9 +15,9 @@ public interface HealthLink {
     }
 
     /// The leader does not know this node.
-    default void removed() {}
+    default void onNodeRemoved() {}
 
-    default void surroundingsChanged(Surroundings around) {}
+    default void onSurroundingsChanged(Surroundings around) {}
 
-    default void managerStarted(ManagerRole role) {}
+    default void onManagerStarted(ManagerRole role) {}
 }

@@ -34,7 +34,7 @@ final class HostLiveness implements AutoCloseable {
     private final Id<Node> self;
     private final NodeConnections connections;
     private final Consumer<Map<Id<Node>, Duration>> listener;
-    private final Thread thread = LastingThreads.platform("kernels").unstarted(this::work);
+    private final Thread thread = LastingThreads.platform("kernels").unstarted(this::monitor);
     private volatile boolean leads;
     private volatile boolean closed;
 
@@ -45,7 +45,7 @@ final class HostLiveness implements AutoCloseable {
         this.listener = listener;
     }
 
-    void led() {
+    void onLeadershipGained() {
         leads = true;
         if (thread.getState() == Thread.State.NEW) {
             thread.start();
@@ -53,11 +53,11 @@ final class HostLiveness implements AutoCloseable {
         LockSupport.unpark(thread);
     }
 
-    void deposed() {
+    void onLeadershipLost() {
         leads = false;
     }
 
-    private void work() {
+    private void monitor() {
         try (TcpSockets sockets = TcpSockets.open(NetworkNamespace.ofProcess())) {
             while (!closed) {
                 if (!leads) {
@@ -86,7 +86,7 @@ final class HostLiveness implements AutoCloseable {
     }
 
     private static boolean isSilent(NodeConnections.Peer peer) {
-        return peer.heard().compareTo(SILENCE_LIMIT) >= 0;
+        return peer.sinceLastSegment().compareTo(SILENCE_LIMIT) >= 0;
     }
 
     /// Repeats until all hosts have answered on their connections, or the connections are closed.
@@ -103,29 +103,29 @@ final class HostLiveness implements AutoCloseable {
                     }
                 }
                 LockSupport.parkNanos(this, ECHO_WAIT.toNanos());
-                asking.replies().forEach(address -> echoes.put(address, Stopwatch.started()));
-                Map<Id<Node>, Duration> answered = answered(peers, echoes);
+                asking.replies().forEach(address -> echoes.put(address, Stopwatch.start()));
+                Map<Id<Node>, Duration> answered = timeSinceResponse(peers, echoes);
                 listener.accept(answered);
-                answered.forEach((node, ago) -> longest.merge(node, ago, HostLiveness::later));
+                answered.forEach((node, ago) -> longest.merge(node, ago, HostLiveness::max));
             }
         }
-        listener.accept(answered(peers(sockets), echoes));
+        listener.accept(timeSinceResponse(peers(sockets), echoes));
         longest.values().removeIf(ago -> ago.compareTo(SILENCE_LIMIT) < 0);
         longest.forEach((node, ago) ->
                 LOG.log(Level.INFO, () -> "host does not respond node=%s for=%d ms".formatted(node, ago.toMillis())));
     }
 
-    private static Duration later(Duration one, Duration other) {
+    private static Duration max(Duration one, Duration other) {
         return one.compareTo(other) > 0 ? one : other;
     }
 
     /// Returns the latest answer of each node's host.
-    private static Map<Id<Node>, Duration> answered(
+    private static Map<Id<Node>, Duration> timeSinceResponse(
             List<NodeConnections.Peer> peers, Map<InetAddress, Stopwatch> echoes) {
         Map<Id<Node>, Duration> answered = new TreeMap<>();
         for (NodeConnections.Peer peer : peers) {
             Stopwatch echo = echoes.get(peer.address());
-            Duration heard = echo != null && echo.elapsed().compareTo(peer.heard()) < 0 ? echo.elapsed() : peer.heard();
+            Duration heard = echo != null && echo.elapsed().compareTo(peer.sinceLastSegment()) < 0 ? echo.elapsed() : peer.sinceLastSegment();
             answered.merge(new Id<>(peer.nodeId()), heard, (one, other) -> one.compareTo(other) < 0 ? one : other);
         }
         return answered;

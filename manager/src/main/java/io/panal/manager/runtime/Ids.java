@@ -14,17 +14,17 @@ public final class Ids {
 
     private Ids() {}
 
-    public static String fresh() {
-        return written(new BigInteger(BITS, RANDOM));
+    public static String generate() {
+        return format(new BigInteger(BITS, RANDOM));
     }
 
     /// Returns the id that belongs to a key: the first 128 bits of the key's SHA-256.
     public static String of(PublicKey key) {
         byte[] digest = Hashes.sha256().digest(key.getEncoded());
-        return written(new BigInteger(1, digest, 0, BITS / Byte.SIZE));
+        return format(new BigInteger(1, digest, 0, BITS / Byte.SIZE));
     }
 
-    private static String written(BigInteger number) {
+    private static String format(BigInteger number) {
         String digits = number.toString(BASE);
         return "0".repeat(Math.max(0, LENGTH - digits.length())) + digits;
     }

@@ -38,40 +38,40 @@ final class LeaderRequests {
     ///
     /// @return false if no leader answers: this manager's state may then be old
     boolean catchUp(Deadline deadline) throws InterruptedException {
-        return carriedOut(LeaderRequest.toCatchUp(end(deadline)), deadline) instanceof Response.Done;
+        return execute(LeaderRequest.forCatchUp(virtualDeadline(deadline)), deadline) instanceof Response.Done;
     }
 
     /// Has the leader carry out a command, and waits until this node's view contains the result.
     Response submit(Command command, Deadline deadline) throws InterruptedException {
-        Optional<Response> refusal = MixedReleases.refusal(command, manager.view());
-        Command sent = MixedReleases.compatible(command, manager.view());
-        return refusal.isPresent() ? refusal.get() : carriedOut(LeaderRequest.toDo(sent, end(deadline)), deadline);
+        Optional<Response> refusal = MixedReleases.checkSupported(command, manager.view());
+        Command sent = MixedReleases.toBackwardCompatible(command, manager.view());
+        return refusal.isPresent() ? refusal.get() : execute(LeaderRequest.forCommand(sent, virtualDeadline(deadline)), deadline);
     }
 
     /// Computes the deadline once, from the time left; the clock may be changed later.
-    private static Instant end(Deadline deadline) {
-        return Instant.EPOCH.plus(deadline.left());
+    private static Instant virtualDeadline(Deadline deadline) {
+        return Instant.EPOCH.plus(deadline.remaining());
     }
 
-    private Response carriedOut(LeaderRequest request, Deadline deadline) throws InterruptedException {
-        Instant end = end(deadline);
+    private Response execute(LeaderRequest request, Deadline deadline) throws InterruptedException {
+        Instant end = virtualDeadline(deadline);
         long seen = leadership.count();
         LeaderRequest.Event event = new LeaderRequest.Begun();
         while (true) {
             LeaderRequest.Effect desired =
-                    request.on(event, end.minus(deadline.left())).getFirst();
+                    request.on(event, end.minus(deadline.remaining())).getFirst();
             switch (desired) {
                 case LeaderRequest.SendToLeader(Optional<Command> command) -> {
                     seen = leadership.count();
-                    event = asked(command, deadline);
+                    event = attempt(command, deadline);
                 }
                 case LeaderRequest.AwaitView(long version, Instant _) -> {
-                    boolean _ = manager.state().await(version, deadline.left());
+                    boolean _ = manager.state().await(version, deadline.remaining());
                     event = new LeaderRequest.ViewWaitEnded(manager.view());
                 }
                 case LeaderRequest.AwaitLeader(Instant until) -> {
                     boolean _ =
-                            leadership.await(seen, Duration.between(end, until).plus(deadline.left()));
+                            leadership.await(seen, Duration.between(end, until).plus(deadline.remaining()));
                     event = new LeaderRequest.LeaderWaitEnded();
                 }
                 case LeaderRequest.End(Response response) -> {
@@ -81,15 +81,15 @@ final class LeaderRequests {
         }
     }
 
-    private LeaderRequest.Event asked(Optional<Command> command, Deadline deadline) throws InterruptedException {
+    private LeaderRequest.Event attempt(Optional<Command> command, Deadline deadline) throws InterruptedException {
         Optional<Halt> halt = manager.halt();
         if (halt.isPresent()) {
             return new LeaderRequest.Halted(halt.get().reason(), halt.get().alone());
         }
         try {
             Optional<LeaderRequest.Event> response = runtime.isLeading()
-                    ? Optional.of(askedSelf(command, deadline))
-                    : forwarded(request(command), deadline).map(bytes -> response(command, bytes));
+                    ? Optional.of(attemptLocally(command, deadline))
+                    : forward(encodeRequest(command), deadline).map(bytes -> decodeResponse(command, bytes));
             return response.orElseGet(
                     () -> new LeaderRequest.LeaderNotReached(manager.leader().isPresent()));
         } catch (IOException failed) {
@@ -98,25 +98,25 @@ final class LeaderRequests {
         }
     }
 
-    private LeaderRequest.Event askedSelf(Optional<Command> command, Deadline deadline) throws InterruptedException {
+    private LeaderRequest.Event attemptLocally(Optional<Command> command, Deadline deadline) throws InterruptedException {
         if (command.isPresent()) {
-            return new LeaderRequest.Responded(runtime.ask(command.get(), deadline.left()));
+            return new LeaderRequest.Responded(runtime.execute(command.get(), deadline.remaining()));
         }
-        return manager.confirmLeadership(deadline.left())
+        return manager.confirmLeadership(deadline.remaining())
                 ? new LeaderRequest.Confirmed(manager.view().version())
                 : new LeaderRequest.LeaderNotReached(manager.leader().isPresent());
     }
 
-    private static byte[] request(Optional<Command> command) {
-        return command.map(given -> request(ManagerCalls.COMMAND, Codec.BINARY.write(given)))
+    private static byte[] encodeRequest(Optional<Command> command) {
+        return command.map(given -> encodeRequest(ManagerCalls.COMMAND, Codec.BINARY.write(given)))
                 .orElse(new byte[] {ManagerCalls.VERSION});
     }
 
-    private static byte[] request(byte kind, byte[] content) {
+    private static byte[] encodeRequest(byte kind, byte[] content) {
         return ByteBuffer.allocate(1 + content.length).put(kind).put(content).array();
     }
 
-    private static LeaderRequest.Event response(Optional<Command> command, byte[] response) {
+    private static LeaderRequest.Event decodeResponse(Optional<Command> command, byte[] response) {
         return command.isPresent()
                 ? new LeaderRequest.Responded(Codec.BINARY.read(response, Response.class))
                 : new LeaderRequest.Confirmed(ByteBuffer.wrap(response).getLong());
@@ -126,21 +126,21 @@ final class LeaderRequests {
     ///
     /// @return the reason if it refuses; empty if it relays the stream
     Optional<String> relay(StreamRelays.RelayRequest order, Deadline deadline) throws IOException, InterruptedException {
-        byte[] request = request(ManagerCalls.RELAY, Codec.BINARY.write(order));
-        Optional<byte[]> response = forwarded(request, deadline);
+        byte[] request = encodeRequest(ManagerCalls.RELAY, Codec.BINARY.write(order));
+        Optional<byte[]> response = forward(request, deadline);
         String reason = response.map(bytes -> new String(bytes, 1, bytes.length - 1, StandardCharsets.UTF_8))
                 .orElse(Responses.NO_LEADER.why());
         return reason.isEmpty() ? Optional.empty() : Optional.of(reason);
     }
 
     /// Waits for a leader, but never repeats a question that one may have received.
-    Optional<byte[]> ask(byte[] question, UnaryOperator<byte[]> locally, Deadline deadline)
+    Optional<byte[]> queryHealth(byte[] question, UnaryOperator<byte[]> locally, Deadline deadline)
             throws IOException, InterruptedException {
-        byte[] request = request(ManagerCalls.HEALTH, question);
+        byte[] request = encodeRequest(ManagerCalls.HEALTH, question);
         while (!deadline.isOver() && manager.halt().isEmpty()) {
             long seen = leadership.count();
             Optional<byte[]> response =
-                    runtime.isLeading() ? Optional.of(locally.apply(question)) : forwarded(request, deadline);
+                    runtime.isLeading() ? Optional.of(locally.apply(question)) : forward(request, deadline);
             if (response.isPresent()) {
                 return response;
             }
@@ -151,8 +151,8 @@ final class LeaderRequests {
 
     /// @return empty if no other leader is known, or if the manager asked does not lead: it has not processed
     ///   the request
-    private Optional<byte[]> forwarded(byte[] request, Deadline deadline) throws IOException, InterruptedException {
+    private Optional<byte[]> forward(byte[] request, Deadline deadline) throws IOException, InterruptedException {
         Optional<String> leader = manager.leaderAddress();
-        return leader.isEmpty() ? Optional.empty() : links.forward(leader.get(), request, deadline.left());
+        return leader.isEmpty() ? Optional.empty() : links.forward(leader.get(), request, deadline.remaining());
     }
 }

@@ -34,13 +34,13 @@ final class ManagerCalls implements ManagerServices {
     /// What this manager does as the log's leader.
     interface LeaderOperations {
         /// Confirms with the other managers that this one leads now.
-        boolean isConfirmed(Duration timeout) throws InterruptedException;
+        boolean verifyLeadership(Duration timeout) throws InterruptedException;
 
         /// Tells the other managers at once what is committed: the one that asked waits until its state has it.
         void announceCommits();
 
-        /// See [ManagerRole#askLeader].
-        default byte[] respond(byte[] question) {
+        /// See [ManagerRole#queryLeaderHealth].
+        default byte[] respondToHealthRequest(byte[] question) {
             return new byte[1];
         }
     }
@@ -53,7 +53,7 @@ final class ManagerCalls implements ManagerServices {
     }
 
     @Override
-    public ManagerServices.SessionDecision sessionOpened(NodeSession session) {
+    public ManagerServices.SessionDecision onSessionOpened(NodeSession session) {
         if (!runtime.isLeading()) {
             return leaderAddress
                     .get()
@@ -64,29 +64,29 @@ final class ManagerCalls implements ManagerServices {
     }
 
     @Override
-    public void sessionMessage(NodeSession session, byte[] message) {
-        runtime.received(session, message);
+    public void onSessionMessage(NodeSession session, byte[] message) {
+        runtime.onNodeMessage(session, message);
     }
 
     @Override
-    public void sessionClosed(NodeSession session, String reason) {
-        runtime.sessionClosed(session);
+    public void onSessionClosed(NodeSession session, String reason) {
+        runtime.onSessionClosed(session);
     }
 
     @Override
-    public Optional<byte[]> forwarded(NodeName peer, byte[] request, Duration left) {
+    public Optional<byte[]> onForwardedRequest(NodeName peer, byte[] request, Duration left) {
         if (!runtime.isLeading()) {
             return Optional.empty();
         }
         if (request[0] == VERSION) {
-            return version(left);
+            return confirmedVersion(left);
         }
         byte[] content = new byte[request.length - 1];
         System.arraycopy(request, 1, content, 0, content.length);
         return Optional.of(
                 switch (request[0]) {
-                    case COMMAND -> Codec.BINARY.write(ask(Codec.BINARY.read(content, Command.class), left));
-                    case HEALTH -> lead.respond(content);
+                    case COMMAND -> Codec.BINARY.write(execute(Codec.BINARY.read(content, Command.class), left));
+                    case HEALTH -> lead.respondToHealthRequest(content);
                     case RELAY -> relay(Codec.BINARY.read(content, StreamRelays.RelayRequest.class));
                     default ->
                         Codec.BINARY.write(new Response.Unsupported(
@@ -96,9 +96,9 @@ final class ManagerCalls implements ManagerServices {
     }
 
     /// @return empty if this manager is no longer the leader: its state may be old
-    private Optional<byte[]> version(Duration left) {
+    private Optional<byte[]> confirmedVersion(Duration left) {
         try {
-            if (!lead.isConfirmed(left)) {
+            if (!lead.verifyLeadership(left)) {
                 return Optional.empty();
             }
             long version = state.view().version();
@@ -123,9 +123,9 @@ final class ManagerCalls implements ManagerServices {
         return new byte[1];
     }
 
-    private Response ask(Command command, Duration left) {
+    private Response execute(Command command, Duration left) {
         try {
-            Response response = runtime.ask(command, left);
+            Response response = runtime.execute(command, left);
             lead.announceCommits();
             return response;
         } catch (InterruptedException _) {
@@ -143,8 +143,8 @@ final class ManagerCalls implements ManagerServices {
     }
 
     @Override
-    public ChangeResult voteRequested(Member joiner, int newestKey) throws InterruptedException {
-        return runtime.voteRequested(joiner, newestKey);
+    public ChangeResult onVoteRequested(Member joiner, int newestKey) throws InterruptedException {
+        return runtime.onVoteRequested(joiner, newestKey);
     }
 
     @Override

@@ -107,36 +107,36 @@ public final class ManagerRole implements AutoCloseable {
         runtime = new ManagerRuntime(self, state, new LocalLog(), endings.broken());
         requests = new LeaderRequests(this, runtime, links, leadership);
         generations = new Generations(
-                identity, root::now, () -> root.standIn(identity.credentials().roots()), endings.leftOut());
+                identity, root::currentCa, () -> root.generationSigner(identity.credentials().roots()), endings.leftOut());
         server = new LinkServer(
                 new Admissions(state, Optional.of(identity), runtime, this::leaderAddress),
                 new ManagerCalls(state, runtime, this::leaderAddress, new LocalLeaderOperations()),
                 generations,
                 links);
-        liveness = new HostLiveness(self, server.connections(), runtime::kernelsAnswered);
+        liveness = new HostLiveness(self, server.connections(), runtime::onHostLiveness);
         state.watch((before, _, after) -> applyRetention(before, after));
         issuer = new CertificateIssuer(new IssuersLog());
-        state.watch((before, _, after) -> issuer.changed(before, after));
+        state.watch((before, _, after) -> issuer.onStateChanged(before, after));
         leaderListeners.add(issuer::wake);
         StateAndListener hosted = new StateAndListener(state, new RaftListener(endings));
         SecurePort port = new SecurePort(identity, server);
         switch (beginning) {
-            case StartMode.Bootstrap(long generation) -> begin(Consensus.bootstrap(settings, hosted, port, generation));
+            case StartMode.Bootstrap(long generation) -> onLogOpened(Consensus.bootstrap(settings, hosted, port, generation));
             case StartMode.Restart _ -> restart(settings, hosted, port);
             case StartMode.Join(JoiningInformation introduction) ->
-                begin(Consensus.join(settings, introduction, hosted, port));
+                onLogOpened(Consensus.join(settings, introduction, hosted, port));
         }
     }
 
     private void restart(ConsensusSettings settings, StateAndListener hosted, SecurePort port) throws IOException {
         try {
-            begin(Consensus.restart(settings, hosted, port));
+            onLogOpened(Consensus.restart(settings, hosted, port));
         } catch (IOException failed) {
             halt = Optional.of(Halt.atStart(failed));
         }
     }
 
-    private synchronized void begin(Consensus made) {
+    private synchronized void onLogOpened(Consensus made) {
         server.serve(made);
         member.set(Optional.of(made));
         earlyEvents.forEach(Runnable::run);
@@ -144,7 +144,7 @@ public final class ManagerRole implements AutoCloseable {
         leadership.signal();
     }
 
-    private synchronized void whenStarted(Runnable seen) {
+    private synchronized void runWhenLogOpen(Runnable seen) {
         if (member.get().isPresent()) {
             seen.run();
         } else {
@@ -157,7 +157,7 @@ public final class ManagerRole implements AutoCloseable {
                 after.cluster().map(cluster -> cluster.spec().raft());
         if (!desired.equals(before.cluster().map(cluster -> cluster.spec().raft()))) {
             desired.map(ManagerRole::retention)
-                    .ifPresent(rules -> whenStarted(() -> consensus().retain(rules)));
+                    .ifPresent(rules -> runWhenLogOpen(() -> consensus().setRetention(rules)));
         }
     }
 
@@ -199,12 +199,12 @@ public final class ManagerRole implements AutoCloseable {
     }
 
     /// Why this manager has halted; empty if it has not.
-    public Optional<String> halted() {
+    public Optional<String> haltReason() {
         return halt.map(Halt::reason);
     }
 
     /// What the log's member does at this moment.
-    public NodeFacts.Member condition() {
+    public NodeFacts.Member memberStatus() {
         Optional<Halt> stopped = halt;
         if (stopped.isPresent()) {
             return switch (stopped.get().cause()) {
@@ -245,8 +245,8 @@ public final class ManagerRole implements AutoCloseable {
     }
 
     /// How long it took to commit changes while this manager led.
-    public Histogram transactions() {
-        return runtime.transactions();
+    public Histogram commitLatencies() {
+        return runtime.commitLatencies();
     }
 
     /// The open session of a node with this manager; nodes have sessions only with the leader.
@@ -256,7 +256,7 @@ public final class ManagerRole implements AutoCloseable {
 
     /// Tells the other managers this manager's address, in the background. When all managers start together, votes
     /// go first: a connection costs more than a vote.
-    public void announce() {
+    public void announceAddress() {
         Thread _ = Thread.ofVirtual().name("announce-soon").start(() -> {
             try {
                 boolean _ = await(() -> leader().isPresent(), ELECTION_WAIT);
@@ -281,11 +281,11 @@ public final class ManagerRole implements AutoCloseable {
     /// Has the leader carry out a command, and waits until this node's view contains the result.
     public Response submit(Command command, Duration timeout) throws InterruptedException {
         Optional<Response> refusal =
-                UserCertificates.refusal(command, state.view()).or(() -> ProviderCredentials.refusal(command, state.view()));
+                UserCertificates.validateService(command, state.view()).or(() -> ProviderCredentials.validateSettings(command, state.view()));
         Optional<Id<Node>> demoted = ManagerRuntime.demotedBy(command, state.view());
         Deadline end = Deadline.after(timeout);
         Response response = refusal.isPresent() ? refusal.get() : requests.submit(command, end);
-        if (response instanceof Response.Done && demoted.isPresent() && !hasLeft(demoted.get(), end)) {
+        if (response instanceof Response.Done && demoted.isPresent() && !awaitDemotion(demoted.get(), end)) {
             return new Response.Unavailable(
                     "node %s is being demoted, but may still have a vote among the managers: keep it running until its `docker info` says \"Is Manager: false\". `docker node inspect` says what it waits for"
                             .formatted(demoted.get()));
@@ -295,7 +295,7 @@ public final class ManagerRole implements AutoCloseable {
 
     /// Whoever has demoted a node may switch it off next. If it still had a vote, the other one of two managers
     /// would be left without a majority. A removed member gets no more entries, so its node tells it.
-    private boolean hasLeft(Id<Node> node, Deadline end) throws InterruptedException {
+    private boolean awaitDemotion(Id<Node> node, Deadline end) throws InterruptedException {
         while (!state.await(
                 view -> !ManagerRuntime.isLeaving(node, view) || (node.equals(self) && isDismissed), DEMOTION_WAIT)) {
             if (end.isOver()) {
@@ -305,16 +305,16 @@ public final class ManagerRole implements AutoCloseable {
         return true;
     }
 
-    /// Sets who answers [#askLeader] while this manager leads.
-    public void respondBy(UnaryOperator<byte[]> health) {
+    /// Sets who answers [#queryLeaderHealth] while this manager leads.
+    public void setHealthResponder(UnaryOperator<byte[]> health) {
         responder = health;
     }
 
     /// Asks the leader about the swarm's health, past its actor.
     ///
     /// @return empty if no leader was found in time
-    public Optional<byte[]> askLeader(byte[] question, Duration timeout) throws IOException, InterruptedException {
-        return requests.ask(question, responder, Deadline.after(timeout));
+    public Optional<byte[]> queryLeaderHealth(byte[] question, Duration timeout) throws IOException, InterruptedException {
+        return requests.queryHealth(question, responder, Deadline.after(timeout));
     }
 
     /// Only the leader has measured anything.
@@ -367,7 +367,7 @@ public final class ManagerRole implements AutoCloseable {
     }
 
     /// Writes a whole state into a new log. Close this role afterwards: its leader knows only the empty state.
-    public void append(View saved, Duration timeout) throws IOException, InterruptedException {
+    public void writeRestoredState(View saved, Duration timeout) throws IOException, InterruptedException {
         if (!awaitLeadership(timeout)) {
             throw new IOException("this manager did not become the leader of a new log; see the daemon's log");
         }
@@ -385,7 +385,7 @@ public final class ManagerRole implements AutoCloseable {
         boolean mayStillCome = true;
         while (!condition.getAsBoolean() && mayStillCome) {
             long seen = leadership.count();
-            mayStillCome = condition.getAsBoolean() || leadership.await(seen, deadline.left());
+            mayStillCome = condition.getAsBoolean() || leadership.await(seen, deadline.remaining());
         }
         return condition.getAsBoolean();
     }
@@ -420,12 +420,12 @@ public final class ManagerRole implements AutoCloseable {
 
     private final class LocalLeaderOperations implements ManagerCalls.LeaderOperations {
         @Override
-        public byte[] respond(byte[] question) {
+        public byte[] respondToHealthRequest(byte[] question) {
             return responder.apply(question);
         }
 
         @Override
-        public boolean isConfirmed(Duration timeout) throws InterruptedException {
+        public boolean verifyLeadership(Duration timeout) throws InterruptedException {
             return confirmLeadership(timeout);
         }
 
@@ -442,8 +442,8 @@ public final class ManagerRole implements AutoCloseable {
         }
 
         @Override
-        public Optional<String> shortage() {
-            return consensus().shortage();
+        public Optional<String> storageProblem() {
+            return consensus().findDiskShortage();
         }
 
         @Override
@@ -460,19 +460,19 @@ public final class ManagerRole implements AutoCloseable {
         }
 
         @Override
-        public void leadershipGained(long term) {
-            whenStarted(() -> {
-                runtime.led(term, consensus().idleTimeBefore(term));
-                liveness.led();
+        public void onLeadershipGained(long term) {
+            runWhenLogOpen(() -> {
+                runtime.onLeadershipGained(term, consensus().idleTimeBefore(term));
+                liveness.onLeadershipGained();
                 notifyLeaderListeners();
             });
         }
 
         @Override
-        public void leadershipLost() {
-            whenStarted(() -> {
-                liveness.deposed();
-                runtime.deposed();
+        public void onLeadershipLost() {
+            runWhenLogOpen(() -> {
+                liveness.onLeadershipLost();
+                runtime.onLeadershipLost();
                 issuer.wake();
                 leadership.signal();
             });
@@ -480,39 +480,39 @@ public final class ManagerRole implements AutoCloseable {
 
         /// Reported in addition to gained and lost, which alone decide whether this manager leads.
         @Override
-        public void leaderChanged(Optional<String> nodeId) {
+        public void onLeaderChanged(Optional<String> nodeId) {
             LOG.log(INFO, () -> "new leader node=" + nodeId.orElse("none"));
             // Requests that wait for a former leader's answer end now.
-            whenStarted(() -> {
-                consensus().leaderAddress().ifPresent(links::leaderIs);
+            runWhenLogOpen(() -> {
+                consensus().leaderAddress().ifPresent(links::onLeaderChanged);
                 notifyLeaderListeners();
             });
         }
 
         @Override
-        public void membersChanged(List<Member> members) {
+        public void onMembersChanged(List<Member> members) {
             Voters _ = runtime.observeMembers();
         }
 
         @Override
-        public void stillLeading() {
+        public void onLeaderTick() {
             Voters _ = runtime.observeMembers();
         }
 
         @Override
-        public void removed() {
+        public void onRemoved() {
             endings.removed().run();
         }
 
         @Override
-        public void unknownManagerCalled() {
-            whenStarted(() -> links.inquire(consensus(), generations));
+        public void onUnknownManagerCall() {
+            runWhenLogOpen(() -> links.refreshMembership(consensus(), generations));
         }
 
         @Override
-        public void halted(String reason) {
+        public void onHalted(String reason) {
             LOG.log(ERROR, () -> "manager halted reason=" + reason);
-            whenStarted(() -> {
+            runWhenLogOpen(() -> {
                 halt = Optional.of(new Halt(
                         Halt.Cause.FULL_DISK, reason, consensus().members().size() <= 1));
                 leadership.signal();
@@ -521,7 +521,7 @@ public final class ManagerRole implements AutoCloseable {
         }
 
         @Override
-        public void failed(String reason) {
+        public void onFailed(String reason) {
             LOG.log(ERROR, () -> "log failed reason=" + reason);
             endings.broken().accept(reason);
         }

@@ -135,7 +135,7 @@ public final class ManagerRuntime implements AutoCloseable {
     private final Backpressure backpressure;
     private final TurnWatchdog watchdog;
     private final SessionAdmission admission;
-    private final Stopwatch uptime = Stopwatch.started();
+    private final Stopwatch uptime = Stopwatch.start();
     private final SecureRandom random = new SecureRandom();
     private final AtomicLong requests = new AtomicLong();
     private final Map<Long, ArrayBlockingQueue<Response>> waiting = new ConcurrentHashMap<>();
@@ -179,12 +179,12 @@ public final class ManagerRuntime implements AutoCloseable {
         Optional<Consensus> member();
 
         /// Why nothing can be stored now, in a sentence for a user; empty if storing works.
-        Optional<String> shortage();
+        Optional<String> storageProblem();
     }
 
-    /// @param told only the thread of the session's present message uses it, and the clock
+    /// @param lastSurroundings only the thread of the session's present message uses it, and the clock
     private record OpenSession(
-            Id<Node> node, String session, ClockSkew clock, AtomicReference<Downward.Surroundings> told) {}
+            Id<Node> node, String session, ClockSkew clock, AtomicReference<Downward.Surroundings> lastSurroundings) {}
 
     ManagerRuntime(Id<Node> self, ClusterState state, Log log, Consumer<String> broken) {
         this.self = self;
@@ -203,7 +203,7 @@ public final class ManagerRuntime implements AutoCloseable {
                         broken)
                 .recordCpuTimesIn(turnCpuTimes)
                 .start();
-        this.members = new RaftMembership(log::member, loop::tell);
+        this.members = new RaftMembership(log::member, loop::post);
         this.admission = new SessionAdmission(self);
         this.sharing = new SharingRuntime(state, this::findSession, broken);
         this.watchdog = new TurnWatchdog(this, loop, log, liveness);
@@ -228,7 +228,7 @@ public final class ManagerRuntime implements AutoCloseable {
         return leadingTerm;
     }
 
-    void led(long term, Duration idleTime) {
+    void onLeadershipGained(long term, Duration idleTime) {
         loads = Map.of();
         traffic = Map.of();
         quarantined = Map.of();
@@ -237,7 +237,7 @@ public final class ManagerRuntime implements AutoCloseable {
                 () -> "leading term=%d version=%d idle=%dms"
                         .formatted(term, state.view().version(), idleTime.toMillis()));
         Voters _ = members.observe();
-        loop.tell(new ManagerEvent.Led(term, state.view(), self, randomNumbers(), idleTime));
+        loop.post(new ManagerEvent.Led(term, state.view(), self, randomNumbers(), idleTime));
         // This comes last, because the actor refuses a command that overtakes this event.
         leadingTerm = term;
     }
@@ -248,12 +248,12 @@ public final class ManagerRuntime implements AutoCloseable {
         return new ManagerEvent.RandomSeeds(random.nextLong(), Base64.getEncoder().encodeToString(bits));
     }
 
-    void deposed() {
+    void onLeadershipLost() {
         if (isLeading()) {
             leadingTerm = 0;
             commit.ifPresent(StallMonitor.TrackedOperation::close);
             LOG.log(INFO, "no longer leading");
-            loop.tell(new ManagerEvent.Deposed());
+            loop.post(new ManagerEvent.Deposed());
             for (SessionOrders recipient : List.copyOf(sessions.values())) {
                 recipient.node().close(NOT_LEADER);
             }
@@ -265,13 +265,13 @@ public final class ManagerRuntime implements AutoCloseable {
     }
 
     /// Passes a node's request for a vote to the actor, and waits a moment for the result.
-    ChangeResult voteRequested(Member joiner, int newestKey) throws InterruptedException {
+    ChangeResult onVoteRequested(Member joiner, int newestKey) throws InterruptedException {
         Id<Node> node = new Id<>(joiner.nodeId());
         if (!isLeading()) {
             return new ChangeResult.NotLeader(Optional.empty());
         }
         if (!state.view().nodes().find(node).flatMap(Node::managerAddress).equals(Optional.of(joiner.address()))
-                && !(ask(new Command.EnlistMember(node, joiner.address()), TIMEOUT) instanceof Response.Done)) {
+                && !(execute(new Command.EnlistMember(node, joiner.address()), TIMEOUT) instanceof Response.Done)) {
             return new ChangeResult.Failed("the leader could not store its address");
         }
         Predicate<View> votes = view -> view.nodes()
@@ -286,13 +286,13 @@ public final class ManagerRuntime implements AutoCloseable {
     }
 
     /// @param ago how long ago the kernels of other nodes' hosts answered
-    void kernelsAnswered(Map<Id<Node>, Duration> ago) {
-        loop.tell(new ManagerEvent.KernelsAnswered(ago));
+    void onHostLiveness(Map<Id<Node>, Duration> ago) {
+        loop.post(new ManagerEvent.KernelsAnswered(ago));
     }
 
     /// @return `Unavailable` if there was no answer in time: the command may or may not have been carried out
-    Response ask(Command command, Duration timeout) throws InterruptedException {
-        Optional<String> full = log.shortage();
+    Response execute(Command command, Duration timeout) throws InterruptedException {
+        Optional<String> full = log.storageProblem();
         if (full.isPresent()) {
             return new Response.Unavailable(full.get());
         }
@@ -305,14 +305,14 @@ public final class ManagerRuntime implements AutoCloseable {
             }
             Deadline end = Deadline.after(timeout);
             Optional<Id<Node>> demoted = demotedBy(command, state.view());
-            if (demoted.isPresent() && members.isNeeded(demoted.get())) {
+            if (demoted.isPresent() && members.isNeededForQuorum(demoted.get())) {
                 return isLeading() ? Responses.LOSS_OF_QUORUM : Responses.NO_LEADER;
             }
             if (!loop.offer(new ManagerEvent.Asked(request, command), 0, timeout)) {
                 return new Response.Unavailable(OVERLOADED);
             }
             Optional<Response> given =
-                    Optional.ofNullable(response.poll(end.left().toNanos(), TimeUnit.NANOSECONDS));
+                    Optional.ofNullable(response.poll(end.remaining().toNanos(), TimeUnit.NANOSECONDS));
             return given.orElseGet(
                     () -> watchdog.isStuck() ? Responses.STUCK : new Response.Unavailable("context deadline exceeded"));
         } finally {
@@ -335,7 +335,7 @@ public final class ManagerRuntime implements AutoCloseable {
 
     /// Handles a node's message; messages of one session come in order. Waits while the leader is behind, which
     /// slows the node down.
-    void received(NodeSession from, byte[] message) {
+    void onNodeMessage(NodeSession from, byte[] message) {
         Id<Node> node = new Id<>(from.peer().nodeId());
         if (backpressure.isDegraded(from) && !loop.isCongested() && !watchdog.isStuck()) {
             from.close("the leader has dropped messages while it was behind");
@@ -365,14 +365,14 @@ public final class ManagerRuntime implements AutoCloseable {
     }
 
     /// @return false if the event is dropped, and the session ends now or later
-    private boolean pass(NodeSession from, ManagerEvent event, int bytes) throws InterruptedException {
+    private boolean enqueue(NodeSession from, ManagerEvent event, int bytes) throws InterruptedException {
         return backpressure.enqueue(from, timeout -> loop.offer(event, bytes, timeout));
     }
 
     /// @param bytes what the message takes in memory
     private void handle(NodeSession from, Id<Node> node, Upward content, int bytes) throws InterruptedException {
         if (content instanceof Upward.Hello hello) {
-            if (bytes > HELLO_BYTES_MAX || opened.containsKey(from) || !isAddress(hello.address())) {
+            if (bytes > HELLO_BYTES_MAX || opened.containsKey(from) || !isValidNodeAddress(hello.address())) {
                 from.close("a session has one greeting, of at most %d KiB, with an IP address"
                         .formatted(HELLO_BYTES_MAX >> 10));
                 return;
@@ -389,35 +389,35 @@ public final class ManagerRuntime implements AutoCloseable {
             case Upward.Hello _ -> throw new IllegalStateException("greeted above");
             case Upward.Heartbeat(Optional<Instant> clock) -> {
                 liveness.onHeartbeat(node);
-                clock.ifPresent(time -> tellSurroundings(from, session, time));
+                clock.ifPresent(time -> sendSurroundingsIfChanged(from, session, time));
                 synchronized (admission) {
-                    admission.heartbeatReceived(node, session.session(), Instant.EPOCH.plus(uptime.elapsed()));
+                    admission.onHeartbeat(node, session.session(), Instant.EPOCH.plus(uptime.elapsed()));
                 }
-                pass(from, new ManagerEvent.HeartbeatReceived(node, session.session()), bytes);
+                enqueue(from, new ManagerEvent.HeartbeatReceived(node, session.session()), bytes);
             }
             case Upward.OfMembership(Membership.Report report) -> {
-                follow(node, report);
-                pass(from, new ManagerEvent.MembershipReported(node, session.session(), report), bytes);
+                updateRaftAddress(node, report);
+                enqueue(from, new ManagerEvent.MembershipReported(node, session.session(), report), bytes);
             }
             case Upward.Reports(List<Report> reports) ->
-                pass(from, new ManagerEvent.Reported(node, session.session(), reports), bytes);
+                enqueue(from, new ManagerEvent.Reported(node, session.session(), reports), bytes);
             case Upward.OfVolumes _
             when bytes > VOLUMES_BYTES_MAX ->
                 from.close("a node's reports about volumes may have at most %d KiB".formatted(VOLUMES_BYTES_MAX >> 10));
             case Upward.OfVolumes(VolumeReports reports) ->
-                pass(from, new ManagerEvent.VolumesReported(node, session.session(), reports), bytes);
+                enqueue(from, new ManagerEvent.VolumesReported(node, session.session(), reports), bytes);
             case Upward.OfLoad _
             when bytes > LOAD_BYTES_MAX ->
                 nodeLog.log(WARNING, "message about load refused, too long node=" + node, () -> "bytes=" + bytes);
             case Upward.OfLoad(LoadReport report) ->
-                pass(from, new ManagerEvent.LoadReported(node, session.session(), report), bytes);
+                enqueue(from, new ManagerEvent.LoadReported(node, session.session(), report), bytes);
             case Upward.OfLeases(var request) -> {
                 var event = new ManagerEvent.LeasesRequested(node, session.session(), request);
                 liveness.onRequest(event);
-                pass(from, event, bytes);
+                enqueue(from, event, bytes);
             }
             case Upward.Connected(long generation) ->
-                pass(from, new ManagerEvent.Connected(node, session.session(), generation), bytes);
+                enqueue(from, new ManagerEvent.Connected(node, session.session(), generation), bytes);
             case Upward.Hosts hosts
             when bytes > ATTACHMENT_BYTES_MAX ->
                 from.send(Codec.BINARY.write(new Downward.Hosted(
@@ -437,31 +437,31 @@ public final class ManagerRuntime implements AutoCloseable {
             when bytes > IMAGES_BYTES_MAX ->
                 nodeLog.log(WARNING, "message about images refused, too long node=" + node, () -> "bytes=" + bytes);
             case Upward.OfImages(NodeImageMessage word) -> {
-                if (!sharing.received(node, session.session(), word, bytes)) {
+                if (!sharing.offerMessage(node, session.session(), word, bytes)) {
                     from.close(OVERLOADED);
                 }
             }
             case Upward.Farewell _ ->
-                runRequest(from, node, () -> carryOutAndRelease(from, new Command.FarewellNode(node)));
+                runRequest(from, node, () -> executeAndRelease(from, new Command.FarewellNode(node)));
             case Upward.Pausing(boolean isFailure) -> {
-                boolean isPassed = pass(from, new ManagerEvent.Paused(node, session.session()), bytes);
+                boolean isPassed = enqueue(from, new ManagerEvent.Paused(node, session.session()), bytes);
                 if (isPassed && isFailure) {
                     from.send(Codec.BINARY.write(new Downward.Released()));
                 } else if (isPassed) {
-                    runRequest(from, node, () -> carryOutAndRelease(from, new Command.AnnounceStop(node)));
+                    runRequest(from, node, () -> executeAndRelease(from, new Command.AnnounceStop(node)));
                 }
             }
-            case Upward.Parting _ -> runRequest(from, node, () -> carryOutAndRelease(from, new Command.PartNode(node)));
+            case Upward.Parting _ -> runRequest(from, node, () -> executeAndRelease(from, new Command.PartNode(node)));
         }
     }
 
-    private void tellSurroundings(NodeSession to, OpenSession session, Instant clock) {
+    private void sendSurroundingsIfChanged(NodeSession to, OpenSession session, Instant clock) {
         View view = state.view();
         Duration ahead = session.clock().measure(clock, Instant.now());
         view.nodes()
                 .find(session.node())
-                .map(node -> neighbours.updateAndGet(known -> known.of(view)).around(node, to.remoteAddress(), ahead))
-                .filter(next -> !next.equals(session.told().getAndSet(next)))
+                .map(node -> neighbours.updateAndGet(known -> known.withView(view)).surroundingsOf(node, to.remoteAddress(), ahead))
+                .filter(next -> !next.equals(session.lastSurroundings().getAndSet(next)))
                 .ifPresent(next -> to.send(Codec.BINARY.write(next)));
     }
 
@@ -487,7 +487,7 @@ public final class ManagerRuntime implements AutoCloseable {
     /// others are still served.
     private void runRequest(NodeSession from, Id<Node> node, Runnable work) {
         if (openRequests.merge(node, 1, Integer::sum) > REQUESTS_PER_NODE) {
-            requestEnded(node);
+            onRequestEnded(node);
             from.close("%d requests of this node are waiting already: try again later".formatted(REQUESTS_PER_NODE));
             return;
         }
@@ -495,17 +495,17 @@ public final class ManagerRuntime implements AutoCloseable {
             try {
                 work.run();
             } finally {
-                requestEnded(node);
+                onRequestEnded(node);
             }
         });
     }
 
-    private void requestEnded(Id<Node> node) {
+    private void onRequestEnded(Id<Node> node) {
         openRequests.computeIfPresent(node, (_, waiting) -> waiting == 1 ? null : waiting - 1);
     }
 
     /// Checks that a node's address is an IP address, because all nodes receive it.
-    static boolean isAddress(String text) {
+    static boolean isValidNodeAddress(String text) {
         try {
             // The zone of an IPv6 address may have any number of digits.
             return text.isEmpty()
@@ -518,13 +518,13 @@ public final class ManagerRuntime implements AutoCloseable {
 
     private void openSession(NodeSession from, Id<Node> node, Upward.Hello hello, int bytes)
             throws InterruptedException {
-        String session = Ids.fresh();
+        String session = Ids.generate();
         Optional<Downward.Taken> taken;
         synchronized (admission) {
             taken = state.view()
                     .nodes()
                     .find(node)
-                    .flatMap(known -> admission.opened(known, session, hello, Instant.EPOCH.plus(uptime.elapsed())));
+                    .flatMap(known -> admission.onSessionOpened(known, session, hello, Instant.EPOCH.plus(uptime.elapsed())));
         }
         if (taken.isPresent()) {
             if (taken.get().isAlive()) {
@@ -552,17 +552,17 @@ public final class ManagerRuntime implements AutoCloseable {
         liveness.onHeartbeat(node);
         from.send(Codec.BINARY.write(new Downward.Welcome(session)));
         String address = hello.address().isEmpty() ? from.remoteAddress() : hello.address();
-        pass(from, new ManagerEvent.SessionOpened(node, session, hello.description(), address, hello.report()), bytes);
-        hello.report().ifPresent(report -> follow(node, report));
+        enqueue(from, new ManagerEvent.SessionOpened(node, session, hello.description(), address, hello.report()), bytes);
+        hello.report().ifPresent(report -> updateRaftAddress(node, report));
     }
 
     /// The node's record cannot tell the log a manager's new address, because writing it may need that manager.
-    private void follow(Id<Node> node, Membership.Report report) {
+    private void updateRaftAddress(Id<Node> node, Membership.Report report) {
         if (!report.managerAddress().isEmpty()
                 && !node.equals(self)
                 && state.view().nodes().find(node).filter(Node::actsAsManager).isPresent()
-                && log.shortage().isEmpty()) {
-            log.member().ifPresent(consensus -> consensus.follow(node.value(), report.managerAddress()));
+                && log.storageProblem().isEmpty()) {
+            log.member().ifPresent(consensus -> consensus.updateSelfReportedAddress(node.value(), report.managerAddress()));
         }
     }
 
@@ -576,8 +576,8 @@ public final class ManagerRuntime implements AutoCloseable {
                 request.address(),
                 request.disablesIpv6());
         try {
-            Response response = ask(command, TIMEOUT);
-            from.send(Codec.BINARY.write(response(request.guest(), response)));
+            Response response = execute(command, TIMEOUT);
+            from.send(Codec.BINARY.write(toAttachResponse(request.guest(), response)));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
@@ -586,14 +586,14 @@ public final class ManagerRuntime implements AutoCloseable {
     /// The request is repeated while the orders contain the attachments, so the answer is not needed.
     private void detachContainers(Id<Node> node, List<Id<Guest>> guests) {
         try {
-            Response response = ask(new Command.DropGuests(node, guests), TIMEOUT);
+            Response response = execute(new Command.DropGuests(node, guests), TIMEOUT);
             LOG.log(DEBUG, () -> "containers detached from networks node=%s response=%s".formatted(node, response));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private static Downward.Hosted response(Id<Guest> guest, Response response) {
+    private static Downward.Hosted toAttachResponse(Id<Guest> guest, Response response) {
         return switch (response) {
             case Response.Done _ -> new Downward.Hosted(guest, 200, "");
             case Response.Missing(String reason) -> new Downward.Hosted(guest, 404, reason);
@@ -607,9 +607,9 @@ public final class ManagerRuntime implements AutoCloseable {
         };
     }
 
-    private void carryOutAndRelease(NodeSession from, Command command) {
+    private void executeAndRelease(NodeSession from, Command command) {
         try {
-            Response response = ask(command, TIMEOUT);
+            Response response = execute(command, TIMEOUT);
             nodeLog.log(INFO, "node is leaving or shutting down command=" + command, () -> "response=" + response);
             if (!(response instanceof Response.Done)) {
                 // The node repeats its announcement to the next leader.
@@ -617,7 +617,7 @@ public final class ManagerRuntime implements AutoCloseable {
             }
             // A manager's removal may need its vote. If the leader changes meanwhile, it asks the next one.
             if (command instanceof Command.FarewellNode(Id<Node> gone)
-                    && !(state.await(view -> !isLeaving(gone, view), TIMEOUT) && isDownAfter(command, gone))) {
+                    && !(state.await(view -> !isLeaving(gone, view), TIMEOUT) && ensureMarkedDown(command, gone))) {
                 return;
             }
             from.send(Codec.BINARY.write(new Downward.Released()));
@@ -627,9 +627,9 @@ public final class ManagerRuntime implements AutoCloseable {
     }
 
     /// A greeting or report in the same turn makes the node ready again.
-    private boolean isDownAfter(Command farewell, Id<Node> node) throws InterruptedException {
+    private boolean ensureMarkedDown(Command farewell, Id<Node> node) throws InterruptedException {
         return state.view().nodes().find(node).stream().allMatch(Node::isDown)
-                || ask(farewell, TIMEOUT) instanceof Response.Done;
+                || execute(farewell, TIMEOUT) instanceof Response.Done;
     }
 
     static boolean isLeaving(Id<Node> node, View view) {
@@ -639,17 +639,17 @@ public final class ManagerRuntime implements AutoCloseable {
                 .isPresent();
     }
 
-    void sessionClosed(NodeSession from) {
+    void onSessionClosed(NodeSession from) {
         backpressure.onClosed(from);
         OpenSession session = opened.remove(from);
         if (session != null) {
             synchronized (admission) {
-                admission.closed(session.node(), session.session());
+                admission.onSessionClosed(session.node(), session.session());
             }
             sessions.remove(session.session());
             newest.remove(session.node(), from);
-            loop.tell(new ManagerEvent.SessionClosed(session.node(), session.session()));
-            sharing.sessionClosed(session.node(), session.session());
+            loop.post(new ManagerEvent.SessionClosed(session.node(), session.session()));
+            sharing.onSessionClosed(session.node(), session.session());
         }
     }
 
@@ -666,24 +666,24 @@ public final class ManagerRuntime implements AutoCloseable {
         return turnCpuTimes;
     }
 
-    Histogram transactions() {
+    Histogram commitLatencies() {
         return transactions;
     }
 
     private void perform(ManagerEffect effect) {
         switch (effect) {
             case ManagerEffect.Propose(long term, long batch, Batch changes) -> {
-                Stopwatch begin = Stopwatch.started();
+                Stopwatch begin = Stopwatch.start();
                 Duration ahead = Duration.between(Instant.now(), changes.at());
                 stamp = new BatchTime(changes.at(), ahead.isPositive() ? ahead : Duration.ZERO);
                 StallMonitor.TrackedOperation committing = StallMonitor.begin(COMMITS, "a commit", COMMIT_LIMIT);
                 commit = Optional.of(committing);
-                log.submit(term, state.entryOf(changes), outcome -> {
+                log.submit(term, state.encodeProposal(changes), outcome -> {
                     committing.close();
-                    transactions.took(begin.elapsed());
+                    transactions.observe(begin.elapsed());
                     busy = Deadline.after(
                             outcome instanceof Submission.Committed ? BUSY.minus(begin.elapsed()) : Duration.ZERO);
-                    loop.tell(proposed(batch, outcome));
+                    loop.post(toProposalEvent(batch, outcome));
                 });
             }
             case ManagerEffect.Reply(long request, Response response) -> {
@@ -697,7 +697,7 @@ public final class ManagerRuntime implements AutoCloseable {
             case ManagerEffect.Assign(Id<Node> _, String session, Assignments assignments) -> {
                 SessionOrders recipient = sessions.get(session);
                 if (recipient != null) {
-                    recipient.node().send(Codec.BINARY.write(recipient.last().told(session, assignments)));
+                    recipient.node().send(Codec.BINARY.write(recipient.last().encode(session, assignments)));
                 }
             }
             case ManagerEffect.Grant grant -> liveness.send(grant);
@@ -724,7 +724,7 @@ public final class ManagerRuntime implements AutoCloseable {
         }
     }
 
-    private ManagerEvent proposed(long batch, Submission outcome) {
+    private ManagerEvent toProposalEvent(long batch, Submission outcome) {
         return switch (outcome) {
             case Submission.Committed _ -> new ManagerEvent.Committed(batch, state.view());
             case Submission.NotLeader _ -> new ManagerEvent.Abandoned(batch, NOT_LEADER);

@@ -25,20 +25,20 @@ public record NewSwarm(Cluster cluster, Credentials credentials) {
     /// @param fresh the swarm's authority, unless the request gives one or names an external one
     public static NewSwarm of(InitSettings settings, Cluster.Addressing addressing, NodeName first, CertificateAuthority fresh)
             throws IOException {
-        Cluster.ClusterSpec asked = settings.appliedTo(Cluster.ClusterSpec.DEFAULT);
+        Cluster.ClusterSpec asked = settings.applyTo(Cluster.ClusterSpec.DEFAULT);
         try {
             SigningCa given = settings.signingCa();
             Optional<X509Certificate> external =
-                    ExternalCas.firstRoot(asked, given).map(UserRootCas::certificate);
+                    ExternalCas.initialRootCertificate(asked, given).map(UserRootCas::parseCertificate);
             CertificateAuthority authority =
-                    UserRootCas.authority(given.certificate(), given.key()).orElse(fresh);
+                    UserRootCas.parseCa(given.certificate(), given.key()).orElse(fresh);
             X509Certificate root = external.orElse(authority.certificate());
             String text = Pem.text(List.of(root));
             var cluster = new Cluster(
                     new Id<>(first.clusterId()),
                     Meta.UNSTAMPED,
-                    asked.signedBy(asked.caConfig().externalCas().stream()
-                            .map(each -> each.signingFor(text))
+                    asked.withExternalCas(asked.caConfig().externalCas().stream()
+                            .map(each -> each.withRoot(text))
                             .toList()),
                     new Cluster.RootCa(
                             text,
@@ -49,7 +49,7 @@ public record NewSwarm(Cluster cluster, Credentials credentials) {
                             external.isPresent() ? SwarmKeys.generationKey() : ""),
                     addressing,
                     asked.encryptionConfig().autoLockManagers()
-                            ? Optional.of(EncryptionKey.fresh().unlockKey())
+                            ? Optional.of(EncryptionKey.generate().unlockKey())
                             : Optional.empty());
             return new NewSwarm(cluster, SwarmKeys.managerCredentials(cluster, first.nodeId(), Optional.empty()));
         } catch (ApiRefusal refusal) {

@@ -50,14 +50,14 @@ final class RaftMembership {
     }
 
     /// Whether the node has a vote, and most of the others do not answer at this moment. Blocks.
-    boolean isNeeded(Id<Node> node) throws InterruptedException {
+    boolean isNeededForQuorum(Id<Node> node) throws InterruptedException {
         Voters voters = observe();
-        List<Id<Node>> others = voters.without(node);
-        return voters.members().containsKey(node) && !others.isEmpty() && !Voters.isMajority(callRoll(others), others);
+        List<Id<Node>> others = voters.nodesExcept(node);
+        return voters.members().containsKey(node) && !others.isEmpty() && !Voters.isMajority(probeMembers(others), others);
     }
 
-    private Set<Id<Node>> callRoll(List<Id<Node>> members) throws InterruptedException {
-        Set<Id<Node>> present = log.get().orElseThrow().callRoll(members, ROLL_CALL_TIMEOUT);
+    private Set<Id<Node>> probeMembers(List<Id<Node>> members) throws InterruptedException {
+        Set<Id<Node>> present = log.get().orElseThrow().probeQuorum(members, ROLL_CALL_TIMEOUT);
         Voters _ = observe();
         return present;
     }
@@ -73,11 +73,11 @@ final class RaftMembership {
         try {
             Consensus consensus = log.get().orElseThrow();
             response = switch (order) {
-                case ManagerEffect.CallRoll(List<Id<Node>> members) -> new ManagerEvent.RollCalled(callRoll(members));
+                case ManagerEffect.CallRoll(List<Id<Node>> members) -> new ManagerEvent.RollCalled(probeMembers(members));
                 case ManagerEffect.AddMember(String member, String address, int key) ->
-                    ended(order, add(consensus, new Member(member, address), key));
-                case ManagerEffect.RemoveMember(Id<Node> node) -> ended(order, consensus.removeMember(node.value()));
-                case ManagerEffect.HandOver(Id<Node> to) -> ended(order, consensus.transfer(to.value()));
+                    toChangeEndedEvent(order, add(consensus, new Member(member, address), key));
+                case ManagerEffect.RemoveMember(Id<Node> node) -> toChangeEndedEvent(order, consensus.removeMember(node.value()));
+                case ManagerEffect.HandOver(Id<Node> to) -> toChangeEndedEvent(order, consensus.transferLeadership(to.value()));
             };
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -104,7 +104,7 @@ final class RaftMembership {
         return result;
     }
 
-    private static ManagerEvent ended(ManagerEffect order, ChangeResult result) {
+    private static ManagerEvent toChangeEndedEvent(ManagerEffect order, ChangeResult result) {
         LOG.log(INFO, () -> "change of members ended change=%s outcome=%s".formatted(order, result));
         return new ManagerEvent.ChangeEnded(result instanceof ChangeResult.Done);
     }

@@ -23,32 +23,32 @@ final class RootCaCache {
 
     /// @return empty before the state has a root
     Optional<X509Certificate> certificate() {
-        return known().map(ParsedCa::certificate);
+        return current().map(ParsedCa::certificate);
     }
 
     /// @return the same object while the swarm's authority stays the same; empty if the state lacks the root's key
-    Optional<CertificateAuthority> now() {
-        return known().flatMap(ParsedCa::root);
+    Optional<CertificateAuthority> currentCa() {
+        return current().flatMap(ParsedCa::root);
     }
 
     /// The key that signs generations for an external root.
     ///
     /// @param trusted this node's roots: a state that lags behind them may contain a key that was replaced
-    Optional<CertificateAuthority> standIn(List<X509Certificate> trusted) {
-        return known().filter(known -> trusted.contains(known.certificate())).flatMap(ParsedCa::standIn);
+    Optional<CertificateAuthority> generationSigner(List<X509Certificate> trusted) {
+        return current().filter(known -> trusted.contains(known.certificate())).flatMap(ParsedCa::standIn);
     }
 
-    private Optional<ParsedCa> known() {
-        return state.view().cluster().map(Cluster::authority).map(this::of);
+    private Optional<ParsedCa> current() {
+        return state.view().cluster().map(Cluster::authority).map(this::parseCached);
     }
 
-    private ParsedCa of(Cluster.RootCa authority) {
+    private ParsedCa parseCached(Cluster.RootCa authority) {
         ParsedCa known = read.filter(last -> last.source().equals(authority))
                 .orElseGet(() -> new ParsedCa(
                         authority,
                         SwarmKeys.certificates(authority.caCertificate()).getFirst(),
                         SwarmKeys.root(authority),
-                        SwarmKeys.standIn(authority)));
+                        SwarmKeys.generationSigner(authority)));
         read = Optional.of(known);
         return known;
     }

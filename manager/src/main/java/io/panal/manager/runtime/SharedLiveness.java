@@ -20,7 +20,7 @@ import java.util.function.Function;
 
 /// Shares one [LivenessLedger] between the manager's actor, the sessions' threads and the [TurnWatchdog].
 final class SharedLiveness implements Liveness {
-    private final LivenessLedger ledger = new LivenessLedger(Stopwatch.started()::elapsed);
+    private final LivenessLedger ledger = new LivenessLedger(Stopwatch.start()::elapsed);
     private final ClusterState state;
     private final Function<String, Optional<NodeSession>> sessions;
     /// These nodes count as heard, because the leader does not read their heartbeats at the moment.

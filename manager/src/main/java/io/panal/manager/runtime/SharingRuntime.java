@@ -33,8 +33,8 @@ final class SharingRuntime implements AutoCloseable {
                         "sharing", new GuardedSharing(), () -> new SharingEvent.Woken(state.view()), this::perform, broken)
                 .start();
         this.unwatch = state.watch((before, _, after) -> {
-            if (!keeper(before).equals(keeper(after))) {
-                loop.tell(new SharingEvent.Woken(after));
+            if (!registryNode(before).equals(registryNode(after))) {
+                loop.post(new SharingEvent.Woken(after));
             }
         });
     }
@@ -62,23 +62,23 @@ final class SharingRuntime implements AutoCloseable {
         }
     }
 
-    private static Optional<Id<Node>> keeper(View view) {
-        return view.cluster().flatMap(cluster -> cluster.spec().registryKeeper());
+    private static Optional<Id<Node>> registryNode(View view) {
+        return view.cluster().flatMap(cluster -> cluster.spec().registryNode());
     }
 
     /// @param bytes what the message takes in memory
     /// @return false if the actor is so far behind that the message was not passed on
-    boolean received(Id<Node> node, String session, NodeImageMessage word, int bytes) throws InterruptedException {
+    boolean offerMessage(Id<Node> node, String session, NodeImageMessage word, int bytes) throws InterruptedException {
         return loop.offer(new SharingEvent.MessageReceived(node, session, word, state.view()), bytes, ManagerRuntime.ROOM_TIMEOUT);
     }
 
-    void sessionClosed(Id<Node> node, String session) {
-        loop.tell(new SharingEvent.SessionClosed(node, session, state.view()));
+    void onSessionClosed(Id<Node> node, String session) {
+        loop.post(new SharingEvent.SessionClosed(node, session, state.view()));
     }
 
     private void perform(SharingEffect effect) {
         sessions.apply(effect.session())
-                .ifPresent(node -> node.send(Codec.BINARY.write(new Downward.OfImages(effect.word()))));
+                .ifPresent(node -> node.send(Codec.BINARY.write(new Downward.OfImages(effect.message()))));
     }
 
     @Override

@@ -44,7 +44,7 @@ public final class StreamRelays {
     /// Opens a stream to a node through the leader.
     public ByteStream open(ManagerRole manager, Id<Node> self, Id<Node> node, String kind, byte[] request)
             throws IOException, InterruptedException {
-        String number = Ids.fresh();
+        String number = Ids.generate();
         PendingRelay awaited = new PendingRelay(new LinkedBlockingQueue<>(), new CountDownLatch(1));
         waiting.put(number, awaited);
         boolean isTaken = false;
@@ -70,7 +70,7 @@ public final class StreamRelays {
     }
 
     /// Handles a stream that the leader opened on request; returns when the stream has been read to its end.
-    public void arrived(byte[] number, ByteStream stream) throws InterruptedException {
+    public void onStreamOpened(byte[] number, ByteStream stream) throws InterruptedException {
         PendingRelay awaited = waiting.get(new String(number, StandardCharsets.UTF_8));
         if (awaited == null) {
             stream.abort("the stream's requester has left");
@@ -99,7 +99,7 @@ public final class StreamRelays {
             throws IOException, InterruptedException {
         try (ByteStream source = from.open(kind, request)) {
             Thread back = Thread.ofVirtual().name("relay-back").start(() -> relayBack(sink, source));
-            pass(source, sink, MESSAGE_BYTES_MAX);
+            copyMessages(source, sink, MESSAGE_BYTES_MAX);
             back.join();
         } catch (IOException | InterruptedException | RuntimeException broken) {
             sink.abort(String.valueOf(broken.getMessage()));
@@ -107,7 +107,7 @@ public final class StreamRelays {
         }
     }
 
-    static void pass(ByteStream from, ByteStream to, int mostBytes) throws IOException, InterruptedException {
+    static void copyMessages(ByteStream from, ByteStream to, int mostBytes) throws IOException, InterruptedException {
         for (Optional<byte[]> message = from.receive(); message.isPresent(); message = from.receive()) {
             if (message.get().length > mostBytes) {
                 throw new IOException("the node sent a message of more than %d KiB".formatted(mostBytes >> 10));
@@ -119,7 +119,7 @@ public final class StreamRelays {
 
     private static void relayBack(ByteStream sink, ByteStream source) {
         try {
-            pass(sink, source, Integer.MAX_VALUE);
+            copyMessages(sink, source, Integer.MAX_VALUE);
         } catch (IOException broken) {
             source.abort(String.valueOf(broken.getMessage()));
         } catch (InterruptedException _) {

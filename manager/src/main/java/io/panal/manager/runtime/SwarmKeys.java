@@ -38,29 +38,29 @@ public final class SwarmKeys implements KeyMaker {
     }
 
     @Override
-    public Cluster.Rotation rotation(
+    public Cluster.Rotation prepareRotation(
             Cluster.RootCa present, String certificate, String key, List<ExternalCa> externals) {
         Optional<CertificateAuthority> signer = certificate.isEmpty()
                 ? Optional.of(CertificateAuthority.create(Instant.now()))
-                : UserRootCas.authority(certificate, key);
-        X509Certificate next = signer.map(CertificateAuthority::certificate).orElseGet(() -> UserRootCas.certificate(certificate));
+                : UserRootCas.parseCa(certificate, key);
+        X509Certificate next = signer.map(CertificateAuthority::certificate).orElseGet(() -> UserRootCas.parseCertificate(certificate));
         String text = Pem.text(List.of(next));
         return new Cluster.Rotation(
                 text,
                 signer.map(CertificateAuthority::keyText).orElse(""),
                 text.equals(present.caCertificate())
                         ? ""
-                        : Pem.text(List.of(crossSigned(present, next, signer, externals))),
+                        : Pem.text(List.of(crossSign(present, next, signer, externals))),
                 tokens(next),
                 TlsInfos.of(next),
                 signer.isPresent() ? "" : generationKey());
     }
 
-    private X509Certificate crossSigned(
+    private X509Certificate crossSign(
             Cluster.RootCa present, X509Certificate next, Optional<CertificateAuthority> signer, List<ExternalCa> externals) {
         Optional<CertificateAuthority> root = root(present);
         if (root.isPresent()) {
-            return root.get().endorse(next, Instant.now());
+            return root.get().crossSign(next, Instant.now());
         }
         // cfssl signs only requests, and a request needs the next root's key.
         if (signer.isEmpty()) {
@@ -75,7 +75,7 @@ public final class SwarmKeys implements KeyMaker {
         try {
             return new ExternalCaSigner(
                             certificates(present.caCertificate()).getFirst(), List.of(), urls, identity.get())
-                    .endorse(signer.get());
+                    .crossSign(signer.get());
         } catch (IOException failed) {
             throw ApiRefusal.invalid("the external CA must sign the next root, with a signing profile named CA, but "
                     + failed.getMessage());
@@ -84,11 +84,11 @@ public final class SwarmKeys implements KeyMaker {
 
     /// The trial certificate names no swarm, and its key is discarded.
     @Override
-    public void tryOut(Cluster.RootCa authority, List<ExternalCa> externals) {
+    public void testExternalCas(Cluster.RootCa authority, List<ExternalCa> externals) {
         try {
-            Credentials _ = external(authority, externals, identity.get())
+            Credentials _ = externalCa(authority, externals, identity.get())
                     .orElseThrow()
-                    .credentials(
+                    .issueCredentials(
                             new NodeName("trial", NodeRole.WORKER, "trial"), certificates(authority.caCertificate()));
         } catch (IOException failed) {
             throw ApiRefusal.invalid("the swarm is unchanged, because " + failed.getMessage());
@@ -103,7 +103,7 @@ public final class SwarmKeys implements KeyMaker {
 
     @Override
     public String unlockKey() {
-        return EncryptionKey.fresh().unlockKey();
+        return EncryptionKey.generate().unlockKey();
     }
 
     /// Creates the join tokens for workers and managers; both contain the root's digest.
@@ -117,18 +117,18 @@ public final class SwarmKeys implements KeyMaker {
     static Optional<CertificateAuthority> root(Cluster.RootCa authority) {
         return Optional.of(authority.caKey())
                 .filter(key -> !key.isEmpty())
-                .map(key -> readable(authority.caCertificate(), key));
+                .map(key -> parseCa(authority.caCertificate(), key));
     }
 
     /// Reads the result of [#generationKey]; empty if the swarm has the root's key.
-    static Optional<CertificateAuthority> standIn(Cluster.RootCa authority) {
+    static Optional<CertificateAuthority> generationSigner(Cluster.RootCa authority) {
         return Optional.of(authority.generationKey())
                 .filter(text -> !text.isEmpty())
-                .map(text -> readable(text, text));
+                .map(text -> parseCa(text, text));
     }
 
     /// Returns the servers that sign certificates now; empty if the swarm signs them itself.
-    public static Optional<ExternalCaSigner> external(
+    public static Optional<ExternalCaSigner> externalCa(
             Cluster.RootCa authority, List<ExternalCa> externals, Optional<Identity> caller) {
         List<String> urls = ExternalCa.urls(externals, authority.signingRoot());
         if (urls.isEmpty()) {
@@ -146,7 +146,7 @@ public final class SwarmKeys implements KeyMaker {
     public static CertificateAuthority signer(Cluster.RootCa authority) {
         return authority
                 .rotation()
-                .map(next -> readable(next.caCertificate(), next.caKey()).endorsedBy(certificates(next.crossSigned())))
+                .map(next -> parseCa(next.caCertificate(), next.caKey()).withIntermediates(certificates(next.crossSigned())))
                 .orElseGet(() -> root(authority).orElseThrow());
     }
 
@@ -158,9 +158,9 @@ public final class SwarmKeys implements KeyMaker {
         var name = new NodeName(node, NodeRole.MANAGER, cluster.id().value());
         List<X509Certificate> roots = certificates(cluster.authority().caCertificate());
         if (!cluster.authority().hasSigningKey()) {
-            return external(cluster.authority(), cluster.spec().caConfig().externalCas(), caller)
+            return externalCa(cluster.authority(), cluster.spec().caConfig().externalCas(), caller)
                     .orElseThrow()
-                    .credentials(name, roots);
+                    .issueCredentials(name, roots);
         }
         CertificateAuthority signer = signer(cluster.authority());
         KeyPair key = SigningRequest.newKey();
@@ -180,7 +180,7 @@ public final class SwarmKeys implements KeyMaker {
         }
     }
 
-    private static CertificateAuthority readable(String certificate, String key) {
+    private static CertificateAuthority parseCa(String certificate, String key) {
         try {
             return CertificateAuthority.read(certificate, key);
         } catch (IOException unreadable) {

@@ -126,7 +126,7 @@ final class TurnWatchdog implements AutoCloseable {
 
     private void transferTo(String successor) throws InterruptedException {
         Consensus consensus = log.member().orElseThrow();
-        ChangeResult result = consensus.transfer(successor);
+        ChangeResult result = consensus.transferLeadership(successor);
         LOG.log(
                 WARNING,
                 () -> "giving up the leadership of a stuck turn to=%s outcome=%s".formatted(successor, result));

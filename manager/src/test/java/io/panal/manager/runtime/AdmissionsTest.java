@@ -44,7 +44,7 @@ class AdmissionsTest {
 
     private final class SilentLog implements ManagerRuntime.Log {
         @Override
-        public Optional<String> shortage() {
+        public Optional<String> storageProblem() {
             return Optional.empty();
         }
 
@@ -58,20 +58,20 @@ class AdmissionsTest {
     }
 
     @BeforeEach
-    void lead() throws IOException {
+    void becomeLeader() throws IOException {
         var details = new Managers.Details("cluster", "self", new InetSocketAddress(0), "");
         put(Managers.founding(InitSettings.NONE, details, authority).cluster());
-        enter(Membership.Phase.WORKER);
-        runtime.led(1, Duration.ZERO);
+        setMembershipPhase(Membership.Phase.WORKER);
+        runtime.onLeadershipGained(1, Duration.ZERO);
     }
 
     private void put(Stored<?> object) {
         state.apply(1, 1, Codec.BINARY.write(new Batch(Instant.EPOCH, List.of(new Change.Put(object)))));
     }
 
-    private void enter(Membership.Phase phase) {
-        put(Node.admitted(new Id<>(DEMOTED.nodeId()), Node.Role.WORKER, "10.0.0.2")
-                .observedAs(new Membership(phase, Optional.empty(), false, Optional.empty(), Optional.empty())));
+    private void setMembershipPhase(Membership.Phase phase) {
+        put(Node.create(new Id<>(DEMOTED.nodeId()), Node.Role.WORKER, "10.0.0.2")
+                .withMembership(new Membership(phase, Optional.empty(), false, Optional.empty(), Optional.empty())));
     }
 
     @AfterEach
@@ -85,13 +85,13 @@ class AdmissionsTest {
 
     /// A worker's certificate silences its log; if it were one of two managers, the other could do nothing more.
     @Test
-    void aDemotedNodeGetsAWorkersCertificateOnceItHasLeftTheLog() {
+    void aDemotedNodeGetsAWorkerCertificateOnlyAfterLeavingRaft() {
         assertThat(name(admissions.renew(DEMOTED)).role()).isEqualTo(NodeRole.WORKER);
-        enter(Membership.Phase.LEAVING);
+        setMembershipPhase(Membership.Phase.LEAVING);
         assertThat(name(admissions.renew(DEMOTED)).role()).isEqualTo(NodeRole.MANAGER);
     }
 
-    private X509Certificate expired(CertificateAuthority by, NodeName name) {
+    private X509Certificate issueExpiredCertificate(CertificateAuthority by, NodeName name) {
         return by.issue(
                 new SigningRequest(key.getPublic()),
                 name,
@@ -108,15 +108,15 @@ class AdmissionsTest {
     }
 
     @Test
-    void aNodeReturnsAsItselfInTheRoleThatTheStateHas() {
-        assertThat(name(rejoin(key, tokens().manager(), expired(authority, DEMOTED))))
+    void aRejoiningNodeKeepsItsIdAndGetsTheStoredRole() {
+        assertThat(name(rejoin(key, tokens().manager(), issueExpiredCertificate(authority, DEMOTED))))
                 .isEqualTo(new NodeName("demoted", NodeRole.WORKER, "cluster"));
     }
 
     @Test
-    void nobodyReturnsWithoutTheNodesKeyItsCertificateAndATokenOfItsRole() {
-        X509Certificate certificate = expired(authority, DEMOTED);
-        X509Certificate foreign = expired(CertificateAuthority.create(Instant.now()), DEMOTED);
+    void rejoiningRequiresTheNodesKeyCertificateAndATokenOfItsRole() {
+        X509Certificate certificate = issueExpiredCertificate(authority, DEMOTED);
+        X509Certificate foreign = issueExpiredCertificate(CertificateAuthority.create(Instant.now()), DEMOTED);
         String token = tokens().worker();
 
         assertThat(List.of(
@@ -125,9 +125,9 @@ class AdmissionsTest {
                         rejoin(key, token, foreign),
                         rejoin(key, token, foreign, certificate),
                         rejoin(key, token, foreign, authority.certificate()),
-                        rejoin(key, token, expired(authority, new NodeName("removed", NodeRole.WORKER, "cluster")))))
+                        rejoin(key, token, issueExpiredCertificate(authority, new NodeName("removed", NodeRole.WORKER, "cluster")))))
                 .hasOnlyElementsOfType(Verdict.Refused.class);
-        enter(Membership.Phase.LEAVING);
+        setMembershipPhase(Membership.Phase.LEAVING);
         assertThat(rejoin(key, token, certificate)).isInstanceOf(Verdict.Refused.class);
     }
 }

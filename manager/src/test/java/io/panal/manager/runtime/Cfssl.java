@@ -79,7 +79,7 @@ final class Cfssl implements AutoCloseable {
         }
     }
 
-    ExternalCa entry() {
+    ExternalCa toExternalCa() {
         return new ExternalCa(
                 "cfssl", "https://localhost:%d/api/v1/cfssl/sign".formatted(port), Map.of(), root.certificateText());
     }

@@ -25,7 +25,7 @@ class ClusterStateTest {
     }
 
     private static Task task(String id) {
-        return Task.created(new Id<>(id), new Task.Origin(new Id<>("s"), 1, new Id<>("r"), 0), TaskState.RUNNING, NOW);
+        return Task.create(new Id<>(id), new Task.Origin(new Id<>("s"), 1, new Id<>("r"), 0), TaskState.RUNNING, NOW);
     }
 
     private void commit(byte[] entry) {
@@ -35,7 +35,7 @@ class ClusterStateTest {
 
     @Test
     void tasksAreTheSameOnAllManagers() {
-        commit(leader.entryOf(batch(task("one").allocated(List.of(), NOW).assignedTo(new Id<>("n"), NOW))));
+        commit(leader.encodeProposal(batch(task("one").withAllocation(List.of(), NOW).assignedTo(new Id<>("n"), NOW))));
 
         assertThat(leader.view().tasks().all())
                 .hasSize(1)
@@ -44,7 +44,7 @@ class ClusterStateTest {
 
     @Test
     void aTextThatTheEncodingChangesIsTheSameOnAllManagers() {
-        commit(leader.entryOf(batch(Node.admitted(new Id<>("n"), Node.Role.WORKER, "half of a pair: \uD83D"))));
+        commit(leader.encodeProposal(batch(Node.create(new Id<>("n"), Node.Role.WORKER, "half of a pair: \uD83D"))));
 
         assertThat(leader.view().nodes().all())
                 .containsExactlyElementsOf(follower.view().nodes().all());
@@ -52,9 +52,9 @@ class ClusterStateTest {
 
     @Test
     void anotherLeadersEntryIsAppliedInsteadOfTheProposedOne() {
-        byte[] _ = leader.entryOf(batch(task("lost")));
+        byte[] _ = leader.encodeProposal(batch(task("lost")));
 
-        commit(follower.entryOf(batch(task("kept"))));
+        commit(follower.encodeProposal(batch(task("kept"))));
 
         assertThat(leader.view().tasks().all()).extracting(Task::id).containsExactly(new Id<>("kept"));
     }

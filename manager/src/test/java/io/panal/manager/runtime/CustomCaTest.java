@@ -46,7 +46,7 @@ class CustomCaTest {
                     "the second manager's copy",
                     () -> second.manager().view().cluster().isPresent());
 
-            for (Identity node : List.of(first.identity, second.identity, managers.enrolled(second, NodeRole.WORKER))) {
+            for (Identity node : List.of(first.identity, second.identity, managers.enroll(second, NodeRole.WORKER))) {
                 assertThat(node.credentials().roots()).isEqualTo(Pem.certificates(root));
                 node.credentials()
                         .certificate()

@@ -57,13 +57,13 @@ class ExternalCaTest {
         managers.close();
     }
 
-    private ExternalCa serve(CertificateAuthority root, String profiles, String clients) throws Exception {
+    private ExternalCa startCfssl(CertificateAuthority root, String profiles, String clients) throws Exception {
         servers.add(new Cfssl(directory, root, profiles, clients));
-        return servers.getLast().entry();
+        return servers.getLast().toExternalCa();
     }
 
-    private ExternalCa serve(CertificateAuthority root, String profiles) throws Exception {
-        return serve(root, profiles, managers.authority.certificateText());
+    private ExternalCa startCfssl(CertificateAuthority root, String profiles) throws Exception {
+        return startCfssl(root, profiles, managers.authority.certificateText());
     }
 
     private Cluster cluster() {
@@ -71,28 +71,28 @@ class ExternalCaTest {
     }
 
     /// @return the refusal; empty if the swarm has changed
-    private String update(Map<String, Object> settings) throws InterruptedException {
+    private String updateCaConfig(Map<String, Object> settings) throws InterruptedException {
         var request = new ApiRequest(
                 "POST",
                 "/swarm/update",
                 Query.parse("version=" + cluster().meta().version().index()),
                 Codec.JSON.tree(Map.of("CAConfig", settings)).toString(),
                 "");
-        ApiResult result = new ClusterApi(Ids::fresh, new SwarmKeys(() -> Optional.of(first.identity)))
+        ApiResult result = new ClusterApi(Ids::generate, new SwarmKeys(() -> Optional.of(first.identity)))
                 .handle(request, first.manager().view(), new SwarmStanding.Manager(first.id(), Optional.of(first.id())));
         if (result instanceof ApiResult.Submit submit) {
-            Managers.done(first, submit.command());
+            Managers.submitSuccessfully(first, submit.command());
             return "";
         }
         return result.toString();
     }
 
     private String rotate(CertificateAuthority root, ExternalCa... externals) throws InterruptedException {
-        return update(Map.of("SigningCACert", root.certificateText(), "ExternalCAs", List.of(externals)));
+        return updateCaConfig(Map.of("SigningCACert", root.certificateText(), "ExternalCAs", List.of(externals)));
     }
 
-    private void giveKeyAway() throws Exception {
-        assertThat(rotate(managers.authority, serve(managers.authority, Cfssl.PROFILES)))
+    private void moveRootKeyToExternalCa() throws Exception {
+        assertThat(rotate(managers.authority, startCfssl(managers.authority, Cfssl.PROFILES)))
                 .isEmpty();
         assertThat(cluster().authority().caKey()).isEmpty();
     }
@@ -100,20 +100,20 @@ class ExternalCaTest {
     @Test
     void nodesJoinAndRenewThroughTheFirstServerThatWorks() throws Exception {
         var down = new ExternalCa("cfssl", "https://localhost:1/", Map.of(), "");
-        assertThat(rotate(outside, down, serve(outside, Cfssl.PROFILES))).isEmpty();
+        assertThat(rotate(outside, down, startCfssl(outside, Cfssl.PROFILES))).isEmpty();
 
-        Identity worker = managers.enrolled(first, NodeRole.WORKER);
+        Identity worker = managers.enroll(first, NodeRole.WORKER);
         var renewed = (CertificateResult.Admitted) CertificateRequests.renew(first.address(), worker, Managers.LIMIT);
 
         renewed.credentials().certificate().verify(outside.certificate().getPublicKey());
         assertThat(renewed.credentials().name()).isEqualTo(worker.name());
         assertThat(TlsInfos.of(renewed.credentials()))
-                .isEqualTo(cluster().authority().desired());
+                .isEqualTo(cluster().authority().desiredTlsInfo());
     }
 
     @Test
     void whileTheCaIsDownNoNodeJoinsUntilTheSwarmGetsTheKey() throws Exception {
-        giveKeyAway();
+        moveRootKeyToExternalCa();
         servers.getFirst().close();
 
         JoinToken token =
@@ -123,33 +123,33 @@ class ExternalCaTest {
                         CertificateResult.Refused.class,
                         refused -> assertThat(refused.reason()).contains("/sign: cannot connect"));
         assertThat(first.manager().view().nodes().all()).hasSize(1);
-        assertThat(update(Map.of())).as("other settings can change").isEmpty();
+        assertThat(updateCaConfig(Map.of())).as("other settings can change").isEmpty();
 
-        assertThat(update(Map.of(
+        assertThat(updateCaConfig(Map.of(
                         "SigningCACert",
                         managers.authority.certificateText(),
                         "SigningCAKey",
                         managers.authority.keyText())))
                 .isEmpty();
-        assertThat(update(Map.of("ForceRotate", 1))).isEmpty();
-        assertThat(managers.enrolled(first, NodeRole.WORKER).credentials().chain())
+        assertThat(updateCaConfig(Map.of("ForceRotate", 1))).isEmpty();
+        assertThat(managers.enroll(first, NodeRole.WORKER).credentials().chain())
                 .hasSize(2);
     }
 
     @Test
-    void theCaSignsTheNextRootWhenTheSwarmLeavesIt() throws Exception {
-        giveKeyAway();
+    void theExternalCaSignsTheNextRootWhenTheSwarmRotatesAway() throws Exception {
+        moveRootKeyToExternalCa();
 
-        assertThat(update(Map.of("ForceRotate", 1))).isEmpty();
+        assertThat(updateCaConfig(Map.of("ForceRotate", 1))).isEmpty();
 
-        assertThat(TlsInfos.of(managers.enrolled(first, NodeRole.WORKER).credentials()))
-                .isEqualTo(cluster().authority().desired());
-        assertThat(cluster().rotated().spec().caConfig().externalCas()).isEmpty();
+        assertThat(TlsInfos.of(managers.enroll(first, NodeRole.WORKER).credentials()))
+                .isEqualTo(cluster().authority().desiredTlsInfo());
+        assertThat(cluster().completeCaRotation().spec().caConfig().externalCas()).isEmpty();
     }
 
     @Test
     void aForcedNewSwarmIsProvenWithoutTheRootsKey() throws Exception {
-        giveKeyAway();
+        moveRootKeyToExternalCa();
         Managers.Member second = managers.join(first);
         Managers.await(
                 "the state",
@@ -157,25 +157,25 @@ class ExternalCaTest {
 
         first.manager().consensus().removeOthers();
         first.manager().close();
-        first.sit(new ManagerRole.StartMode.Restart());
-        Managers.await("its lead", () -> Managers.leads(first.manager()));
-        first.manager().announce();
+        first.start(new ManagerRole.StartMode.Restart());
+        Managers.await("its lead", () -> Managers.isLeader(first.manager()));
+        first.manager().announceAddress();
 
         Managers.await("the other's end", () -> second.leftOut.contains(2L));
     }
 
     @Test
-    void settingsThatWouldNotWorkChangeNothing() throws Exception {
+    void unusableCaSettingsAreRejected() throws Exception {
         assertThat(rotate(outside)).contains("needs its key or an external CA");
-        assertThat(rotate(outside, serve(outside, Cfssl.PROFILES, outside.certificateText())))
+        assertThat(rotate(outside, startCfssl(outside, Cfssl.PROFILES, outside.certificateText())))
                 .contains("accepts this manager's certificate");
-        assertThat(rotate(outside, serve(outside, Cfssl.PROFILES.replace("100h", "1h"))))
+        assertThat(rotate(outside, startCfssl(outside, Cfssl.PROFILES.replace("100h", "1h"))))
                 .contains("at least 2h");
-        assertThat(rotate(outside, serve(outside, Cfssl.PROFILES.replace("\"server auth\",", ""))))
+        assertThat(rotate(outside, startCfssl(outside, Cfssl.PROFILES.replace("\"server auth\",", ""))))
                 .contains("needs the usages");
-        ExternalCa other = servers.getLast().entry();
-        assertThat(update(Map.of("ExternalCAs", List.of(other)))).contains("is not the swarm's root");
-        assertThat(update(Map.of("ExternalCAs", List.of(other.signingFor(""))))).contains("its TLS certificate");
+        ExternalCa other = servers.getLast().toExternalCa();
+        assertThat(updateCaConfig(Map.of("ExternalCAs", List.of(other)))).contains("is not the swarm's root");
+        assertThat(updateCaConfig(Map.of("ExternalCAs", List.of(other.withRoot(""))))).contains("its TLS certificate");
         assertThat(rotate(outside, new ExternalCa("acme", other.url(), Map.of(), "")))
                 .contains("must be cfssl");
         assertThat(rotate(outside, new ExternalCa("cfssl", "http://ca/", Map.of(), "")))
@@ -183,28 +183,28 @@ class ExternalCaTest {
         assertThat(rotate(outside, new ExternalCa("cfssl", other.url(), Map.of("label", "a"), "")))
                 .contains("remove label");
 
-        giveKeyAway();
+        moveRootKeyToExternalCa();
         assertThat(rotate(outside, other)).contains("from one external root to another");
-        assertThat(update(Map.of("ExternalCAs", List.of()))).contains("needs its key or an external CA");
-        assertThat(update(Map.of("NodeCertExpiry", Duration.ofDays(1)))).contains("decides when certificates expire");
+        assertThat(updateCaConfig(Map.of("ExternalCAs", List.of()))).contains("needs its key or an external CA");
+        assertThat(updateCaConfig(Map.of("NodeCertExpiry", Duration.ofDays(1)))).contains("decides when certificates expire");
     }
 
     @Test
     void aNewSwarmBeginsWithTheExternalRoot() throws Exception {
-        ExternalCa open = serve(outside, Cfssl.PROFILES, "");
+        ExternalCa open = startCfssl(outside, Cfssl.PROFILES, "");
 
         var founding = founding(open);
 
         founding.credentials().certificate().verify(outside.certificate().getPublicKey());
         assertThat(founding.cluster().authority().hasSigningKey()).isFalse();
-        assertThatThrownBy(() -> founding(open.signingFor(""))).hasMessageContaining("cacert=FILE");
-        assertThatThrownBy(() -> founding(serve(outside, Cfssl.PROFILES)))
+        assertThatThrownBy(() -> founding(open.withRoot(""))).hasMessageContaining("cacert=FILE");
+        assertThatThrownBy(() -> founding(startCfssl(outside, Cfssl.PROFILES)))
                 .hasMessageContaining("has no certificate yet");
     }
 
     @Test
     void theSigningCertificateOfANewSwarmMayNameTheExternalRoot() throws Exception {
-        ExternalCa open = serve(outside, Cfssl.PROFILES, "").signingFor("");
+        ExternalCa open = startCfssl(outside, Cfssl.PROFILES, "").withRoot("");
         var given = Map.of("SigningCACert", outside.certificateText(), "ExternalCAs", List.of(open));
         var settings =
                 new InitSettings(Codec.JSON.tree(Map.of("CAConfig", given)).toString(), Optional.empty());
@@ -216,7 +216,7 @@ class ExternalCaTest {
 
     private NewSwarm founding(ExternalCa external) throws IOException {
         String spec = Codec.JSON
-                .tree(Cluster.ClusterSpec.DEFAULT.signedBy(List.of(external)))
+                .tree(Cluster.ClusterSpec.DEFAULT.withExternalCas(List.of(external)))
                 .toString();
         return Managers.founding(
                 new InitSettings(spec, Optional.empty()), first.details, CertificateAuthority.create(Instant.now()));

@@ -17,6 +17,6 @@ class IdsTest {
 
     @Test
     void newIdsDiffer() {
-        assertThat(Ids.fresh()).matches("[0-9a-z]{25}").isNotEqualTo(Ids.fresh());
+        assertThat(Ids.generate()).matches("[0-9a-z]{25}").isNotEqualTo(Ids.generate());
     }
 }

@@ -22,7 +22,7 @@ class Ipv6Test {
 
             assertThat(first.address()).startsWith("[::1]:");
             assertThat(second.manager().catchUp(Managers.LIMIT)).isTrue();
-            assertThat(managers.enrolled(second, NodeRole.WORKER).name().role()).isEqualTo(NodeRole.WORKER);
+            assertThat(managers.enroll(second, NodeRole.WORKER).name().role()).isEqualTo(NodeRole.WORKER);
         }
     }
 }

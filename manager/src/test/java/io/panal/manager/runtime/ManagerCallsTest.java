@@ -33,7 +33,7 @@ class ManagerCallsTest {
 
     private final class FakeLeadership implements ManagerCalls.LeaderOperations {
         @Override
-        public boolean isConfirmed(Duration timeout) {
+        public boolean verifyLeadership(Duration timeout) {
             return isLeader;
         }
 
@@ -45,7 +45,7 @@ class ManagerCallsTest {
 
     private static final class NoLog implements ManagerRuntime.Log {
         @Override
-        public Optional<String> shortage() {
+        public Optional<String> storageProblem() {
             return Optional.empty();
         }
 
@@ -61,9 +61,9 @@ class ManagerCallsTest {
     }
 
     @BeforeEach
-    void lead() {
-        runtime.led(1, Duration.ZERO);
-        apply(new Change.Put(Node.admitted(new Id<>("other"), Node.Role.MANAGER, "10.0.0.2")));
+    void becomeLeader() {
+        runtime.onLeadershipGained(1, Duration.ZERO);
+        apply(new Change.Put(Node.create(new Id<>("other"), Node.Role.MANAGER, "10.0.0.2")));
     }
 
     @AfterEach
@@ -76,8 +76,8 @@ class ManagerCallsTest {
     }
 
     @Test
-    void aManagersRequestIsAnswered() {
-        assertThat(reception.forwarded(
+    void aRequestForwardedByAManagerGetsAResponse() {
+        assertThat(reception.onForwardedRequest(
                         new NodeName("other", NodeRole.MANAGER, "cluster"), QUESTION, Duration.ofSeconds(5)))
                 .isPresent();
         assertThat(announcements).as("the asker waits for the commits").isOne();
@@ -87,7 +87,7 @@ class ManagerCallsTest {
     void aManagerWithoutProofOfItsLeadershipDoesNotReturnItsVersion() {
         isLeader = false;
 
-        assertThat(reception.forwarded(
+        assertThat(reception.onForwardedRequest(
                         new NodeName("other", NodeRole.MANAGER, "cluster"), QUESTION, Duration.ofSeconds(5)))
                 .isEmpty();
     }
@@ -96,7 +96,7 @@ class ManagerCallsTest {
     void aNodesRoleComesFromTheState() {
         assertThat(reception.roleOf("other")).contains(NodeRole.MANAGER);
 
-        apply(new Change.Put(Node.admitted(new Id<>("other"), Node.Role.WORKER, "10.0.0.2")));
+        apply(new Change.Put(Node.create(new Id<>("other"), Node.Role.WORKER, "10.0.0.2")));
         assertThat(reception.roleOf("other")).contains(NodeRole.WORKER);
 
         apply(new Change.Delete("node", "other"));

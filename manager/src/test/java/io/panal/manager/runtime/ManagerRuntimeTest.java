@@ -60,7 +60,7 @@ class ManagerRuntimeTest {
         private volatile Runnable whenAsked = () -> {};
 
         @Override
-        public Optional<String> shortage() {
+        public Optional<String> storageProblem() {
             return Optional.empty();
         }
 
@@ -116,11 +116,11 @@ class ManagerRuntimeTest {
     }
 
     @BeforeEach
-    void greet() throws Exception {
-        Change admitted = new Change.Put(Node.admitted(LOUD, Node.Role.WORKER, "192.168.0.2"));
+    void openSession() throws Exception {
+        Change admitted = new Change.Put(Node.create(LOUD, Node.Role.WORKER, "192.168.0.2"));
         state.apply(1, 1, Codec.BINARY.write(new Batch(Instant.EPOCH, List.of(admitted))));
-        runtime.led(1, Duration.ZERO);
-        say(new Upward.Hello(Managers.description(), "", ""));
+        runtime.onLeadershipGained(1, Duration.ZERO);
+        sendToLeader(new Upward.Hello(Managers.description(), "", ""));
         assertThat(session.closed).isEmpty();
     }
 
@@ -129,14 +129,14 @@ class ManagerRuntimeTest {
         runtime.close();
     }
 
-    private void say(Upward word) {
-        runtime.received(session, Codec.BINARY.write(word));
+    private void sendToLeader(Upward word) {
+        runtime.onNodeMessage(session, Codec.BINARY.write(word));
     }
 
     /// `swarm init` sends its command as soon as the manager leads, and only once.
     @Test
-    void aManagerLeadsOnlyOnceItsActorHasBeenTold() {
-        runtime.deposed();
+    void aManagerReportsLeadershipOnlyAfterItsActorWasNotified() {
+        runtime.onLeadershipLost();
         Thread elected = Thread.currentThread();
         List<Boolean> meanwhile = new ArrayList<>();
         log.whenAsked = () -> {
@@ -145,7 +145,7 @@ class ManagerRuntimeTest {
             }
         };
 
-        runtime.led(2, Duration.ZERO);
+        runtime.onLeadershipGained(2, Duration.ZERO);
 
         assertThat(meanwhile).containsOnly(false);
         assertThat(runtime.isLeading()).isTrue();
@@ -153,17 +153,17 @@ class ManagerRuntimeTest {
 
     @Test
     @Timeout(120)
-    void aNodeThatSendsMoreThanTheLeaderHandlesWaitsAndLosesNothing() throws InterruptedException {
+    void aFloodingNodeGetsBackpressureAndLosesNoMessage() throws InterruptedException {
         int beats = 50_000;
         Thread flood = Thread.ofPlatform().unstarted(() -> {
             for (int i = 0; i < beats; i++) {
-                say(new Upward.Heartbeat());
+                sendToLeader(new Upward.Heartbeat());
             }
         });
         session.closing.lock();
         try {
             // The next term does not know the session, and answers each heartbeat by ending it.
-            runtime.led(2, Duration.ZERO);
+            runtime.onLeadershipGained(2, Duration.ZERO);
             flood.start();
             while (flood.isAlive() && flood.getState() != Thread.State.TIMED_WAITING) {
                 Thread.yield();
@@ -184,23 +184,23 @@ class ManagerRuntimeTest {
     @Timeout(120)
     void aFullMailboxDelaysNoLeaseAndOnlyACommitRenewsIt() throws InterruptedException {
         var origin = new Task.Origin(new Id<>("db"), 1, new Id<>("revision"), 0);
-        Task task = Task.created(new Id<>("task"), origin, TaskState.RUNNING, Instant.EPOCH)
+        Task task = Task.create(new Id<>("task"), origin, TaskState.RUNNING, Instant.EPOCH)
                 .assignedTo(LOUD, Instant.EPOCH)
                 .withFence(Optional.of(new Task.Fence("db", 1, true)));
         var request = new Upward.OfLeases(
                 new LeaseRequest(Duration.ZERO, List.of(new LeaseRequest.Holder(task.id(), 1)), false));
         session.closing.lock();
         try {
-            runtime.led(2, Duration.ZERO);
+            runtime.onLeadershipGained(2, Duration.ZERO);
             state.apply(2, 2, Codec.BINARY.write(new Batch(Instant.EPOCH, List.of(new Change.Put(task)))));
             for (int i = 0; i < 50_000; i++) {
-                say(new Upward.Heartbeat());
+                sendToLeader(new Upward.Heartbeat());
             }
 
-            say(request);
+            sendToLeader(request);
             log.interimProposals.take().accept(new Submission.NotLeader(Optional.empty()));
             assertThat(session.grants).isEmpty();
-            say(request);
+            sendToLeader(request);
             log.interimProposals.take().accept(new Submission.Committed(3));
 
             assertThat(session.grants).flatExtracting(LeaseGrant::renewed).containsExactly(task.id());
@@ -209,7 +209,7 @@ class ManagerRuntimeTest {
             session.closing.unlock();
         }
         while (!session.closed.contains("the leader has dropped messages while it was behind")) {
-            say(new Upward.Heartbeat());
+            sendToLeader(new Upward.Heartbeat());
             Thread.sleep(10);
         }
     }
@@ -217,7 +217,7 @@ class ManagerRuntimeTest {
     /// As objects, a message of 8 MB with such values would not fit into a small leader.
     @Test
     void aMessageOfVeryManyTinyValuesIsNotRead() {
-        say(new Upward.Drops(Collections.nCopies(400_000, new Id<>("a"))));
+        sendToLeader(new Upward.Drops(Collections.nCopies(400_000, new Id<>("a"))));
 
         assertThat(session.closed).singleElement().asString().contains("cannot be read");
     }
@@ -233,10 +233,10 @@ class ManagerRuntimeTest {
         List<Thread> senders = new ArrayList<>();
         session.closing.lock();
         try {
-            runtime.led(2, Duration.ZERO);
-            say(new Upward.Heartbeat());
+            runtime.onLeadershipGained(2, Duration.ZERO);
+            sendToLeader(new Upward.Heartbeat());
             for (int i = 0; i < 6; i++) {
-                senders.add(Thread.ofPlatform().start(() -> say(large)));
+                senders.add(Thread.ofPlatform().start(() -> sendToLeader(large)));
             }
             while (senders.stream().anyMatch(sender -> sender.getState() != Thread.State.TIMED_WAITING)) {
                 Thread.yield();
@@ -256,14 +256,14 @@ class ManagerRuntimeTest {
 
     @Test
     void aMessageAboutImagesWithoutContentIsNotRead() {
-        runtime.received(session, Codec.BINARY.write(Map.of("OfImages", Map.of())));
+        runtime.onNodeMessage(session, Codec.BINARY.write(Map.of("OfImages", Map.of())));
 
         assertThat(session.closed).singleElement().asString().contains("cannot be read");
     }
 
     /// The leader copies them for each event and each task.
     @Test
-    void aNodesNamesAndItsAddressAreShortAndPlain() {
+    void aNodesNamesAndAddressAreLimitedAndSanitized() {
         String name = "\u001b" + "a".repeat(10_000);
         Map<String, Object> said = Map.of(
                 "Hostname", name,
@@ -278,53 +278,53 @@ class ManagerRuntimeTest {
                         read.platform().os(),
                         read.engine().engineVersion()))
                 .containsOnly(" " + "a".repeat(254) + "...");
-        assertThat(ManagerRuntime.isAddress("fe80::1%1")).isTrue();
-        assertThat(ManagerRuntime.isAddress("fe80::1%" + "0".repeat(10_000))).isFalse();
+        assertThat(ManagerRuntime.isValidNodeAddress("fe80::1%1")).isTrue();
+        assertThat(ManagerRuntime.isValidNodeAddress("fe80::1%" + "0".repeat(10_000))).isFalse();
     }
 
     /// The leader's first batch is never committed, so its queue would keep each request.
     @Test
-    void aWorkersGreetingsWithAManagersAddressDoNotFillTheLeadersQueue() throws Exception {
+    void aWorkersHellosWithAManagerAddressDoNotFillTheLeadersQueue() throws Exception {
         byte[] hello = Codec.BINARY.write(new Upward.Hello(
                 Managers.description(), "", "192.168.0.2:2377"));
         for (int i = 0; i <= Limits.DEFAULT.waitingRequests(); i++) {
             var next = new RecordingSession();
-            runtime.received(next, hello);
-            runtime.sessionClosed(next);
+            runtime.onNodeMessage(next, hello);
+            runtime.onSessionClosed(next);
         }
 
-        assertThat(runtime.ask(new Command.PartNode(LOUD), Duration.ofSeconds(1)))
+        assertThat(runtime.execute(new Command.PartNode(LOUD), Duration.ofSeconds(1)))
                 .isEqualTo(new Response.Unavailable("context deadline exceeded"));
     }
 
     @Test
     void aMessageWithAVeryLongTextIsNotRead() {
-        say(new Upward.Drops(List.of(new Id<>("a".repeat(2 << 20)))));
+        sendToLeader(new Upward.Drops(List.of(new Id<>("a".repeat(2 << 20)))));
 
         assertThat(session.closed).singleElement().asString().contains("cannot be read");
     }
 
     /// Such a request is short, but takes 300 KB while it waits.
     @Test
-    void requestsWithThousandsOfShortNamesDoNotWait() {
+    void requestsWithThousandsOfShortNamesAreNotQueued() {
         for (int i = 0; i <= 200; i++) {
-            say(new Upward.Hosts(new Id<>("guest"), "container", "open", Collections.nCopies(5000, "a"), "", false));
+            sendToLeader(new Upward.Hosts(new Id<>("guest"), "container", "open", Collections.nCopies(5000, "a"), "", false));
         }
         for (int i = 0; i < 200; i++) {
-            say(new Upward.Drops(List.of()));
+            sendToLeader(new Upward.Drops(List.of()));
         }
 
         assertThat(session.closed).isEmpty();
     }
 
     @Test
-    void aNodeNeitherFillsNorForgesTheLog() {
+    void aNodeCanNeitherFloodNorForgeLogLines() {
         List<String> lines = new ArrayList<>();
         Logger logger = Logger.getLogger(ManagerRuntime.class.getName());
         logger.setFilter(line -> !lines.add(line.getMessage()));
         try {
             for (int i = 0; i < 3; i++) {
-                runtime.received(session, Codec.BINARY.write(Map.of("marker\n".repeat(5000) + i, Map.of())));
+                runtime.onNodeMessage(session, Codec.BINARY.write(Map.of("marker\n".repeat(5000) + i, Map.of())));
             }
         } finally {
             logger.setFilter(null);
@@ -336,11 +336,11 @@ class ManagerRuntimeTest {
     @Test
     void oneNodesRequestsCannotBlockThoseOfOthers() {
         for (int i = 0; i < 200; i++) {
-            say(new Upward.Drops(List.of()));
+            sendToLeader(new Upward.Drops(List.of()));
         }
         assertThat(session.closed).isEmpty();
 
-        say(new Upward.Drops(List.of()));
+        sendToLeader(new Upward.Drops(List.of()));
 
         assertThat(session.closed).containsExactly("200 requests of this node are waiting already: try again later");
     }

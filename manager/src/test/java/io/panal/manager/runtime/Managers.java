@@ -40,7 +40,7 @@ final class Managers implements AutoCloseable {
     private final Path directory;
     private final String host;
     final CertificateAuthority authority = CertificateAuthority.create(Instant.now());
-    final String cluster = Ids.fresh();
+    final String cluster = Ids.generate();
     private final List<Member> members = new ArrayList<>();
 
     /// The IDs and addresses of one manager.
@@ -50,7 +50,7 @@ final class Managers implements AutoCloseable {
     final class Member {
         final Details details;
         final Identity identity;
-        final EncryptionKey diskKey = EncryptionKey.fresh();
+        final EncryptionKey diskKey = EncryptionKey.generate();
         final ManagerLinks links;
         /// Generations that were created without it.
         final List<Long> leftOut = new CopyOnWriteArrayList<>();
@@ -64,7 +64,7 @@ final class Managers implements AutoCloseable {
             members.add(this);
         }
 
-        Path log() {
+        Path logDirectory() {
             return directory.resolve(details.nodeId());
         }
 
@@ -74,7 +74,7 @@ final class Managers implements AutoCloseable {
                     cluster,
                     details.listenAddress(),
                     details.advertiseAddress(),
-                    log(),
+                    logDirectory(),
                     diskKey,
                     Retention.DEFAULT);
         }
@@ -83,7 +83,7 @@ final class Managers implements AutoCloseable {
             return manager;
         }
 
-        ManagerRole sit(ManagerRole.StartMode beginning) throws IOException {
+        ManagerRole start(ManagerRole.StartMode beginning) throws IOException {
             manager = new ManagerRole(
                     settings(),
                     identity,
@@ -130,15 +130,15 @@ final class Managers implements AutoCloseable {
     }
 
     Member initialize(InitSettings settings) throws Exception {
-        Details details = details(cluster, Ids.fresh());
+        Details details = details(cluster, Ids.generate());
         var founding = founding(settings, details, authority);
         Member first = new Member(details, new Identity(founding.credentials()));
-        ManagerRole manager = first.sit(new ManagerRole.StartMode.Bootstrap());
-        await("the first leader", () -> leads(manager));
+        ManagerRole manager = first.start(new ManagerRole.StartMode.Bootstrap());
+        await("the first leader", () -> isLeader(manager));
         var create = new Command.CreateCluster(
-                founding.cluster(), Node.admitted(new Id<>(details.nodeId()), Node.Role.MANAGER, host).managingAt(details.advertiseAddress()).arrived(new Node.JoinInfo(description(), Node.Availability.ACTIVE, host)));
+                founding.cluster(), Node.create(new Id<>(details.nodeId()), Node.Role.MANAGER, host).withManagerAddress(details.advertiseAddress()).withJoinInfo(new Node.JoinInfo(description(), Node.Availability.ACTIVE, host)));
         // On a busy host the first leadership may be lost and regained at once.
-        await("the swarm", () -> isDone(first, create));
+        await("the swarm", () -> tryCreateCluster(first, create));
         return first;
     }
 
@@ -151,7 +151,7 @@ final class Managers implements AutoCloseable {
                 authority);
     }
 
-    static boolean leads(ManagerRole manager) {
+    static boolean isLeader(ManagerRole manager) {
         try {
             return manager.awaitLeadership(Duration.ZERO);
         } catch (InterruptedException e) {
@@ -159,7 +159,7 @@ final class Managers implements AutoCloseable {
         }
     }
 
-    private static boolean isDone(Member at, Command command) {
+    private static boolean tryCreateCluster(Member at, Command command) {
         try {
             return at.manager().submit(command, LIMIT) instanceof Response.Done
                     || at.manager().view().cluster().isPresent();
@@ -168,7 +168,7 @@ final class Managers implements AutoCloseable {
         }
     }
 
-    static void done(Member at, Command command) throws InterruptedException {
+    static void submitSuccessfully(Member at, Command command) throws InterruptedException {
         Response response = at.manager().submit(command, LIMIT);
         if (!(response instanceof Response.Done)) {
             throw new AssertionError(command + ": " + response);
@@ -182,7 +182,7 @@ final class Managers implements AutoCloseable {
     }
 
     /// Creates a node with a certificate that does nothing.
-    Identity enrolled(Member at, NodeRole role) throws InterruptedException {
+    Identity enroll(Member at, NodeRole role) throws InterruptedException {
         var joined = CertificateRequests.join(
                 at.address(),
                 SigningRequest.newKey(),
@@ -196,10 +196,10 @@ final class Managers implements AutoCloseable {
     }
 
     Member join(Member at) throws Exception {
-        Identity identity = enrolled(at, NodeRole.MANAGER);
+        Identity identity = enroll(at, NodeRole.MANAGER);
         Member joined = new Member(details(cluster, identity.name().nodeId()), identity);
-        var introduction = joined.links.introduce(at.address(), LIMIT);
-        ManagerRole manager = joined.sit(new ManagerRole.StartMode.Join(introduction));
+        var introduction = joined.links.fetchJoiningInformation(at.address(), LIMIT);
+        ManagerRole manager = joined.start(new ManagerRole.StartMode.Join(introduction));
         joined.links.join(at.address(), manager.consensus(), LIMIT);
 
         return joined;

@@ -56,7 +56,7 @@ class ManagersPortTest {
     private void demote(Identity node) throws InterruptedException {
         Node known = first.manager().view().nodes().require(id(node));
         Node.NodeSpec spec = known.spec();
-        Managers.done(
+        Managers.submitSuccessfully(
                 first,
                 new Command.UpdateNode(
                         known.id(),
@@ -65,7 +65,7 @@ class ManagersPortTest {
     }
 
     private void remove(Identity node) throws InterruptedException {
-        Managers.done(first, new Command.RemoveNode(id(node), true));
+        Managers.submitSuccessfully(first, new Command.RemoveNode(id(node), true));
     }
 
     private static Id<Node> id(Identity node) {
@@ -73,22 +73,22 @@ class ManagersPortTest {
     }
 
     /// The token was used once, and the node was removed before it became a manager.
-    private Identity previousManager() throws Exception {
-        Identity previous = managers.enrolled(first, NodeRole.MANAGER);
+    private Identity enrollAndRemoveManager() throws Exception {
+        Identity previous = managers.enroll(first, NodeRole.MANAGER);
         demote(previous);
         remove(previous);
         return previous;
     }
 
-    private String statement(long generation) {
+    private String generationStatement(long generation) {
         return "panal swarm generation %d of %s".formatted(generation, managers.cluster);
     }
 
     @Test
     void aGenerationWithoutProofIsIgnored() throws Exception {
-        for (Identity claimant : List.of(previousManager(), managers.enrolled(first, NodeRole.MANAGER))) {
+        for (Identity claimant : List.of(enrollAndRemoveManager(), managers.enroll(first, NodeRole.MANAGER))) {
             try (var calls = new RawCalls(first.address(), Optional.of(claimant))) {
-                for (byte[] proof : List.of(new byte[0], new byte[70], managers.authority.sign(statement(1)))) {
+                for (byte[] proof : List.of(new byte[0], new byte[70], managers.authority.sign(generationStatement(1)))) {
                     CallResponse said = calls.call("Announce", RawCalls.announcement(LATER_GENERATION, proof));
                     assertThat(said.code()).isEqualTo(Status.Code.OK);
                 }
@@ -96,15 +96,15 @@ class ManagersPortTest {
         }
 
         assertThat(first.leftOut).isEmpty();
-        assertThat(Managers.leads(first.manager())).isTrue();
+        assertThat(Managers.isLeader(first.manager())).isTrue();
     }
 
     @Test
     void aGenerationSignedByTheRootIsAcceptedFromAnyNode() throws Exception {
-        try (var calls = new RawCalls(first.address(), Optional.of(previousManager()))) {
+        try (var calls = new RawCalls(first.address(), Optional.of(enrollAndRemoveManager()))) {
             CallResponse _ = calls.call(
                     "Announce",
-                    RawCalls.announcement(LATER_GENERATION, managers.authority.sign(statement(LATER_GENERATION))));
+                    RawCalls.announcement(LATER_GENERATION, managers.authority.sign(generationStatement(LATER_GENERATION))));
         }
 
         assertThat(first.leftOut).containsExactly(LATER_GENERATION);
@@ -112,7 +112,7 @@ class ManagersPortTest {
 
     @Test
     void aNodeThatIsNoManagerLearnsNoAddressesAndIsNotStored() throws Exception {
-        Identity previous = previousManager();
+        Identity previous = enrollAndRemoveManager();
         try (var calls = new RawCalls(first.address(), Optional.of(previous))) {
             CallResponse said = calls.call("Announce", RawCalls.announcement(1, new byte[0]));
 
@@ -127,10 +127,10 @@ class ManagersPortTest {
 
     @Test
     void everyCallChecksTheCallersRoleInTheState() throws Exception {
-        Identity worker = managers.enrolled(first, NodeRole.WORKER);
-        Identity removedWorker = managers.enrolled(first, NodeRole.WORKER);
+        Identity worker = managers.enroll(first, NodeRole.WORKER);
+        Identity removedWorker = managers.enroll(first, NodeRole.WORKER);
         remove(removedWorker);
-        Identity demoted = managers.enrolled(first, NodeRole.MANAGER);
+        Identity demoted = managers.enroll(first, NodeRole.MANAGER);
         demote(demoted);
 
         for (String call : List.of("Renew", "Session", "Stream", "Relay", "Forward", "Introduce", "Join", "Announce")) {
@@ -141,7 +141,7 @@ class ManagersPortTest {
         }
         for (String call : List.of("Relay", "Forward", "Introduce", "Join")) {
             assertRefused(Optional.of(demoted), call, "node %s is not a manager of this swarm");
-            assertRefused(Optional.of(previousManager()), call, "node %s is not part of this swarm");
+            assertRefused(Optional.of(enrollAndRemoveManager()), call, "node %s is not part of this swarm");
         }
         for (String call : List.of("Renew", "Session", "Stream")) {
             assertRefused(Optional.of(removedWorker), call, "node %s is not part of this swarm");
@@ -160,7 +160,7 @@ class ManagersPortTest {
 
     @Test
     void aCallThatWasOpenedBeforeItsNodeWasRemovedIsNotCarriedOut() throws Exception {
-        Identity patient = managers.enrolled(first, NodeRole.MANAGER);
+        Identity patient = managers.enroll(first, NodeRole.MANAGER);
         try (var calls = new RawCalls(first.address(), Optional.of(patient))) {
             assertThat(calls.call("Forward", new byte[] {ManagerCalls.VERSION}).code())
                     .isEqualTo(Status.Code.OK);
@@ -174,10 +174,10 @@ class ManagersPortTest {
     @Test
     void theTokenIsCheckedBeforeTheRestOfARequestToJoin() throws Exception {
         var root = managers.authority.certificate();
-        byte[] request = RawCalls.bytes(out -> {
-            RawCalls.text(out, JoinToken.create(root, new SecureRandom()).toString());
-            RawCalls.text(out, "no request for a certificate");
-            RawCalls.text(out, "");
+        byte[] request = RawCalls.serialize(out -> {
+            RawCalls.writeString(out, JoinToken.create(root, new SecureRandom()).toString());
+            RawCalls.writeString(out, "no request for a certificate");
+            RawCalls.writeString(out, "");
         });
         try (var calls = new RawCalls(first.address(), Optional.empty())) {
             CallResponse said = calls.call("Enroll", request);
@@ -197,17 +197,17 @@ class ManagersPortTest {
     }
 
     @Test
-    void aStrangerThatOpensManyCallsLosesItsConnection() throws Exception {
+    void anUntrustedClientThatOpensManyCallsIsDisconnected() throws Exception {
         try (var calls = new RawCalls(first.address(), Optional.empty())) {
             RawCalls.OpenCall oldest = calls.new OpenCall("panal.Link", "Enroll");
             for (int i = 0; i < 20; i++) {
-                calls.new OpenCall("panal.Link", "Enroll").hold(new byte[1]);
+                calls.new OpenCall("panal.Link", "Enroll").sendWithoutClosing(new byte[1]);
             }
 
             // gRPC sends what waits only when a request ends.
             var _ = calls.call("Enroll", new byte[0]);
-            Managers.await("the end of the call", () -> oldest.said().isPresent());
-            assertThat(oldest.said().orElseThrow().reason()).contains("too many calls");
+            Managers.await("the end of the call", () -> oldest.response().isPresent());
+            assertThat(oldest.response().orElseThrow().reason()).contains("too many calls");
         }
     }
 
@@ -222,8 +222,8 @@ class ManagersPortTest {
 
     @Test
     void eachNodesOpenCallsHaveAMemoryLimit() throws Exception {
-        Identity removed = managers.enrolled(first, NodeRole.WORKER);
-        Identity worker = managers.enrolled(first, NodeRole.WORKER);
+        Identity removed = managers.enroll(first, NodeRole.WORKER);
+        Identity worker = managers.enroll(first, NodeRole.WORKER);
         remove(removed);
         byte[] large = new byte[4 << 20];
         try (var calls = new RawCalls(first.address(), Optional.of(removed));
@@ -231,22 +231,22 @@ class ManagersPortTest {
             List<RawCalls.OpenCall> open = new ArrayList<>();
             for (int i = 0; i < 8; i++) {
                 RawCalls.OpenCall call = calls.new OpenCall("panal.Link", "Enroll");
-                call.hold(large);
+                call.sendWithoutClosing(large);
                 open.add(call);
             }
 
             Managers.await(
                     "the end of some",
-                    () -> open.stream().anyMatch(call -> call.said().isPresent()));
+                    () -> open.stream().anyMatch(call -> call.response().isPresent()));
             assertThat(others.call("Enroll", large).reason()).isEqualTo("a request to join may have at most 16 KiB");
         }
     }
 
     @Test
-    void theSwarmCanBeRecreatedFromALogThatWasLeftOut() throws Exception {
+    void theSwarmCanBeRecreatedFromTheLogOfAnExcludedManager() throws Exception {
         Managers.Member second = managers.join(first);
         Managers.Member third = managers.join(first);
-        Identity worker = managers.enrolled(first, NodeRole.WORKER);
+        Identity worker = managers.enroll(first, NodeRole.WORKER);
         Managers.await(
                 "the worker",
                 () -> second.manager().view().nodes().find(id(worker)).isPresent());
@@ -256,47 +256,47 @@ class ManagersPortTest {
         // there instead.
         first.manager().consensus().removeOthers();
         first.manager().close();
-        first.sit(new ManagerRole.StartMode.Restart());
-        first.manager().announce();
+        first.start(new ManagerRole.StartMode.Restart());
+        first.manager().announceAddress();
         Managers.await("the word of it", () -> second.leftOut.contains(2L) && third.leftOut.contains(2L));
         second.manager().close();
-        Consensus.putAside(second.log(), aside, 2);
+        Consensus.archiveSupersededLog(second.logDirectory(), aside, 2);
 
-        assertThat(Consensus.bringBack(second.settings(), aside)).isTrue();
+        assertThat(Consensus.restoreSupersededLog(second.settings(), aside)).isTrue();
         second.leftOut.clear();
-        second.sit(new ManagerRole.StartMode.Restart());
+        second.start(new ManagerRole.StartMode.Restart());
         second.manager().consensus().removeOthers();
         second.manager().close();
-        second.sit(new ManagerRole.StartMode.Restart());
-        Managers.await("its lead", () -> Managers.leads(second.manager()));
-        Managers.done(second, new Command.ForceNewCluster(second.id(), second.address()));
-        second.manager().announce();
+        second.start(new ManagerRole.StartMode.Restart());
+        Managers.await("its lead", () -> Managers.isLeader(second.manager()));
+        Managers.submitSuccessfully(second, new Command.ForceNewCluster(second.id(), second.address()));
+        second.manager().announceAddress();
 
         Managers.await("the other's end", () -> !first.leftOut.isEmpty());
         assertThat(second.leftOut).isEmpty();
         assertThat(second.manager().view().nodes().find(id(worker))).isPresent();
-        assertThat(Managers.leads(second.manager())).isTrue();
+        assertThat(Managers.isLeader(second.manager())).isTrue();
     }
 
     @Test
     void onlyALogThatWasPutAsideIsReopened() throws Exception {
-        assertThat(Consensus.bringBack(first.settings(), directory.resolve("aside")))
+        assertThat(Consensus.restoreSupersededLog(first.settings(), directory.resolve("aside")))
                 .isFalse();
     }
 
     /// Its user may switch it off next.
     @Test
-    void aDemotionIsAnsweredWhenTheNodeHasLostItsVoteAlsoIfItLed() throws Exception {
+    void aDemotionReturnsOnlyAfterTheNodeLostItsVoteEvenIfItWasLeader() throws Exception {
         Managers.Member second = managers.join(first);
         assertThat(second.manager().catchUp(Managers.LIMIT)).isTrue();
         Node node = first.manager().view().nodes().require(first.id());
 
-        Managers.done(
+        Managers.submitSuccessfully(
                 second,
                 new Command.UpdateNode(
                         node.id(),
                         node.meta().version().index(),
-                        node.inRole(Node.Role.WORKER).spec()));
+                        node.withRole(Node.Role.WORKER).spec()));
         first.manager().close();
 
         assertThat(second.manager().consensus().members()).hasSize(1);
@@ -304,7 +304,7 @@ class ManagersPortTest {
     }
 
     @Test
-    void aJoinerThatHasGoneHoldsUpADemotionOnlyForAWhile() throws Exception {
+    void anUnreachableJoiningManagerDelaysADemotionOnlyTemporarily() throws Exception {
         Managers.Member second = managers.join(first);
         Consensus log = first.manager().consensus();
         Thread.ofVirtual()
@@ -314,7 +314,7 @@ class ManagersPortTest {
         var demotion = new Command.UpdateNode(
                 node.id(),
                 node.meta().version().index(),
-                node.inRole(Node.Role.WORKER).spec());
+                node.withRole(Node.Role.WORKER).spec());
 
         assertThat(first.manager().submit(demotion, Duration.ofSeconds(5)).toString())
                 .contains("keep it running");

@@ -50,8 +50,8 @@ final class RawCalls implements AutoCloseable {
 
     /// @param identity the certificate to send; empty sends none
     RawCalls(String address, Optional<Identity> identity) throws IOException {
-        SslContextBuilder context = GrpcSslContexts.forClient().trustManager(PinnedTrust.anyone());
-        identity.ifPresent(shown -> context.keyManager(shown.keys()));
+        SslContextBuilder context = GrpcSslContexts.forClient().trustManager(PinnedTrust.trustAnyServer());
+        identity.ifPresent(shown -> context.keyManager(shown.keyManager()));
         channel = NettyChannelBuilder.forTarget("dns:///" + address)
                 .sslContext(GrpcSslContexts.configure(context, SslProvider.JDK)
                         .protocols("TLSv1.3")
@@ -99,11 +99,11 @@ final class RawCalls implements AutoCloseable {
         }
 
         /// Sends a request without ending it, so that the server waits for more.
-        void hold(byte[] request) {
+        void sendWithoutClosing(byte[] request) {
             call.sendMessage(request);
         }
 
-        Optional<CallResponse> said() {
+        Optional<CallResponse> response() {
             return Optional.ofNullable(said.getNow(null));
         }
 
@@ -124,26 +124,26 @@ final class RawCalls implements AutoCloseable {
 
     /// Writes a request in the protocol's format.
     interface RequestWriter {
-        void to(DataOutputStream out) throws IOException;
+        void writeTo(DataOutputStream out) throws IOException;
     }
 
-    static byte[] bytes(RequestWriter writing) throws IOException {
+    static byte[] serialize(RequestWriter writing) throws IOException {
         var bytes = new ByteArrayOutputStream();
         try (var out = new DataOutputStream(bytes)) {
-            writing.to(out);
+            writing.writeTo(out);
         }
         return bytes.toByteArray();
     }
 
-    static void text(DataOutputStream out, String text) throws IOException {
+    static void writeString(DataOutputStream out, String text) throws IOException {
         byte[] encoded = text.getBytes(StandardCharsets.UTF_8);
         out.writeInt(encoded.length);
         out.write(encoded);
     }
 
     static byte[] announcement(long generation, byte[] proof) throws IOException {
-        return bytes(out -> {
-            text(out, "127.0.0.1:1");
+        return serialize(out -> {
+            writeString(out, "127.0.0.1:1");
             out.writeLong(generation);
             out.writeInt(proof.length);
             out.write(proof);

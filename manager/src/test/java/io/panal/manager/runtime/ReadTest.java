@@ -19,7 +19,7 @@ class ReadTest {
     private Managers managers;
 
     @BeforeEach
-    void make() {
+    void setUp() {
         managers = new Managers(directory);
     }
 
@@ -29,7 +29,7 @@ class ReadTest {
     }
 
     @Test
-    void aLeaderWithoutFollowersAnswersNoReads() throws Exception {
+    void aLeaderWithoutQuorumServesNoReads() throws Exception {
         Managers.Member leader = managers.initialize();
         Managers.Member second = managers.join(leader);
         Managers.Member third = managers.join(leader);
@@ -41,7 +41,7 @@ class ReadTest {
         second.manager().close();
         third.manager().close();
 
-        assertThat(Managers.leads(leader.manager())).isTrue();
+        assertThat(Managers.isLeader(leader.manager())).isTrue();
         assertThat(leader.manager().catchUp(Duration.ofMillis(500))).isFalse();
     }
 }

@@ -38,7 +38,7 @@ class StreamRelaysTest {
         node.send(new byte[300_000]);
         node.send(new byte[7_900_000]);
 
-        assertThatThrownBy(() -> StreamRelays.pass(node, asker, StreamRelays.MESSAGE_BYTES_MAX))
+        assertThatThrownBy(() -> StreamRelays.copyMessages(node, asker, StreamRelays.MESSAGE_BYTES_MAX))
                 .hasMessageContaining("more than 1024 KiB");
         assertThat(asker.messages()).hasSize(1);
     }

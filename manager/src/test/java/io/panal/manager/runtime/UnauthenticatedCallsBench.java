@@ -29,15 +29,15 @@ final class UnauthenticatedCallsBench {
 
     public static void main(String[] arguments) throws Exception {
         if (arguments.length == 3) {
-            ask(arguments[0], Integer.parseInt(arguments[1]), Integer.parseInt(arguments[2]));
+            sendJoinRequests(arguments[0], Integer.parseInt(arguments[1]), Integer.parseInt(arguments[2]));
             return;
         }
         int seconds = Integer.parseInt(arguments[0]);
         Path directory = Files.createTempDirectory("panal-strangers-");
         try (var managers = new Managers(directory)) {
             Managers.Member first = managers.initialize();
-            pass(WARM_UP);
-            double idle = share(seconds);
+            sleep(WARM_UP);
+            double idle = measureCpuShare(seconds);
             Process strangers = new ProcessBuilder(
                             ProcessHandle.current().info().command().orElseThrow(),
                             "-cp",
@@ -48,8 +48,8 @@ final class UnauthenticatedCallsBench {
                             arguments[1])
                     .inheritIO()
                     .start();
-            pass(WARM_UP);
-            double busy = share(seconds);
+            sleep(WARM_UP);
+            double busy = measureCpuShare(seconds);
             strangers.waitFor();
             System.out.printf(
                     "idle %.2f %% of a core, with the requests %.2f %%: they cost %.2f %%%n",
@@ -58,28 +58,28 @@ final class UnauthenticatedCallsBench {
         System.exit(0);
     }
 
-    private static void pass(Duration time) {
+    private static void sleep(Duration time) {
         Deadline end = Deadline.after(time);
         while (!end.isOver()) {
-            LockSupport.parkNanos(end.left().toNanos());
+            LockSupport.parkNanos(end.remaining().toNanos());
         }
     }
 
     /// This process's share of one core.
-    private static double share(int seconds) {
+    private static double measureCpuShare(int seconds) {
         var process = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
         long begun = System.nanoTime();
         long used = process.getProcessCpuTime();
-        pass(Duration.ofSeconds(seconds));
+        sleep(Duration.ofSeconds(seconds));
         return (double) (process.getProcessCpuTime() - used) / (System.nanoTime() - begun);
     }
 
-    private static void ask(String address, int seconds, int eachSecond) throws Exception {
+    private static void sendJoinRequests(String address, int seconds, int eachSecond) throws Exception {
         var token = JoinToken.create(CertificateAuthority.create(Instant.now()).certificate(), new SecureRandom());
-        byte[] request = RawCalls.bytes(out -> {
-            RawCalls.text(out, token.toString());
-            RawCalls.text(out, SigningRequest.text(SigningRequest.newKey()));
-            RawCalls.text(out, "");
+        byte[] request = RawCalls.serialize(out -> {
+            RawCalls.writeString(out, token.toString());
+            RawCalls.writeString(out, SigningRequest.createPem(SigningRequest.newKey()));
+            RawCalls.writeString(out, "");
         });
         var answered = new AtomicInteger();
         var turnedAway = new AtomicInteger();
@@ -97,7 +97,7 @@ final class UnauthenticatedCallsBench {
                     0,
                     1_000_000_000L / eachSecond,
                     TimeUnit.NANOSECONDS);
-            pass(Duration.ofSeconds(seconds));
+            sleep(Duration.ofSeconds(seconds));
             clock.shutdownNow();
         }
         System.out.printf("requests answered %d, turned away %d%n", answered.get(), turnedAway.get());

@@ -3,12 +3,12 @@ package io.panal.network.dataplane;
 import static io.panal.kernel.netfilter.Expression.FIRST;
 import static io.panal.kernel.netfilter.Expression.accept;
 import static io.panal.kernel.netfilter.Expression.all;
-import static io.panal.kernel.netfilter.Expression.contained;
+import static io.panal.kernel.netfilter.Expression.isInSet;
 import static io.panal.kernel.netfilter.Expression.drop;
 import static io.panal.kernel.netfilter.Expression.equal;
 import static io.panal.kernel.netfilter.Expression.goTo;
 import static io.panal.kernel.netfilter.Expression.load;
-import static io.panal.kernel.netfilter.Expression.one;
+import static io.panal.kernel.netfilter.Expression.group;
 
 import io.panal.kernel.netfilter.Expression;
 import io.panal.kernel.netfilter.Expression.Base;
@@ -55,24 +55,24 @@ final class AntiSpoofingRules {
         addChains(table, accept(), true);
         table.interfaceSet("admins");
         addOverlayHooks(table);
-        table.rule("sent", all(comesFrom("admins"), one(accept())));
+        table.rule("sent", all(comesFrom("admins"), group(accept())));
         table.rule("sent", drop());
-        table.rule("forwarded", all(Expression.incomingByAny(TaskPlan.PORT_PREFIX), one(goTo("sent"))));
+        table.rule("forwarded", all(Expression.incomingByAny(TaskPlan.PORT_PREFIX), group(goTo("sent"))));
     }
 
     /// All stacks share the ingress network, so `NET_ADMIN` gives no right there.
     static void addIngress(Nftables table) {
         table.interfaceSet("routed").chain("stamped");
-        table.rule("stamped", stamp(TASK));
-        table.rule("stamped", all(comesFrom("routed"), stamp(ROUTED_TASK)));
+        table.rule("stamped", rewriteSourceMac(TASK));
+        table.rule("stamped", all(comesFrom("routed"), rewriteSourceMac(ROUTED_TASK)));
         addChains(table, goTo("stamped"), false);
         table.rule("sent", drop());
         table.chain("to_task");
-        table.rule("to_task", all(Expression.incomingByAny(TaskPlan.PORT_PREFIX), one(drop())));
+        table.rule("to_task", all(Expression.incomingByAny(TaskPlan.PORT_PREFIX), group(drop())));
         table.rule("to_task", load(Base.LINK, 6, 2, FIRST), equal(FIRST, new byte[] {TASK[0], TASK[1]}), drop());
         addOverlayHooks(table);
-        table.rule("forwarded", all(Expression.outgoingByAny(TaskPlan.PORT_PREFIX), one(goTo("to_task"))));
-        table.rule("forwarded", all(Expression.incomingByAny(TaskPlan.PORT_PREFIX), one(goTo("sent"))));
+        table.rule("forwarded", all(Expression.outgoingByAny(TaskPlan.PORT_PREFIX), group(goTo("to_task"))));
+        table.rule("forwarded", all(Expression.incomingByAny(TaskPlan.PORT_PREFIX), group(goTo("sent"))));
     }
 
     private static void addOverlayHooks(Nftables table) {
@@ -88,12 +88,12 @@ final class AntiSpoofingRules {
         addChains(table, goTo("to_node"), false);
         table.rule("sent", drop());
         table.chain("arriving", "filter", Nftables.Hook.PREROUTING, PRIORITY);
-        table.rule("arriving", all(comesFrom("tasks"), one(goTo("sent"))));
+        table.rule("arriving", all(comesFrom("tasks"), group(goTo("sent"))));
         // Frames to the group addresses of IEEE 802.1D pass only this hook.
         Expression[] toGroup =
-                one(load(Base.LINK, 0, 3, FIRST), equal(FIRST, HexFormat.of().parseHex("0180c2")));
+                group(load(Base.LINK, 0, 3, FIRST), equal(FIRST, HexFormat.of().parseHex("0180c2")));
         table.chain("local", "filter", Nftables.Hook.INPUT, PRIORITY);
-        table.rule("local", all(toGroup, comesFrom("tasks"), one(drop())));
+        table.rule("local", all(toGroup, comesFrom("tasks"), group(drop())));
     }
 
     /// Begins the chain `sent`; the caller decides about the frames that reach its end.
@@ -105,41 +105,41 @@ final class AntiSpoofingRules {
         table.set("own6", Nftables.Type.INTERFACE, Nftables.Type.MAC, Nftables.Type.ADDRESS6);
         table.chain("sent6");
         if (hasDiscovery) {
-            Expression[] isOwnTarget = isOwn(Base.TRANSPORT, 8, 16);
-            table.rule("sent6", all(isIcmp6(NEIGHBOUR_ADVERTISEMENT), isOwnTarget, one(passed)));
+            Expression[] isOwnTarget = isSendersAddress(Base.TRANSPORT, 8, 16);
+            table.rule("sent6", all(isIcmp6(NEIGHBOUR_ADVERTISEMENT), isOwnTarget, group(passed)));
         }
         for (int type : List.of(ROUTER_ADVERTISEMENT, NEIGHBOUR_ADVERTISEMENT, REDIRECT)) {
-            table.rule("sent6", all(isIcmp6(type), one(drop())));
+            table.rule("sent6", all(isIcmp6(type), group(drop())));
         }
         // A packet whose headers the kernel could not follow has no protocol.
         table.rule("sent6", load(Meta.PROTOCOL, FIRST), Expression.notEqual(FIRST, new byte[1]), passed);
         table.rule("sent6", drop());
         table.chain("sent");
-        table.rule("sent", all(isType(IPV4), isOwn(Base.NETWORK, 12, 4), one(passed)));
-        table.rule("sent", all(isType(IPV6), isOwn(Base.NETWORK, 8, 16), one(goTo("sent6"))));
-        Expression[] namesOwnMac = one(
+        table.rule("sent", all(isEtherType(IPV4), isSendersAddress(Base.NETWORK, 12, 4), group(passed)));
+        table.rule("sent", all(isEtherType(IPV6), isSendersAddress(Base.NETWORK, 8, 16), group(goTo("sent6"))));
+        Expression[] namesOwnMac = group(
                 load(Meta.INCOMING, FIRST),
                 load(Base.NETWORK, 8, 6, FIRST + 4),
                 load(Base.NETWORK, 14, 4, FIRST + 6),
-                contained("own4", FIRST));
-        table.rule("sent", all(isType(ARP), isOwn(Base.NETWORK, 14, 4), namesOwnMac, one(accept())));
+                isInSet("own4", FIRST));
+        table.rule("sent", all(isEtherType(ARP), isSendersAddress(Base.NETWORK, 14, 4), namesOwnMac, group(accept())));
     }
 
     /// The frame's port, its source MAC and an address in it belong together.
-    private static Expression[] isOwn(Base base, int offset, int bytes) {
-        return one(
+    private static Expression[] isSendersAddress(Base base, int offset, int bytes) {
+        return group(
                 load(Meta.INCOMING, FIRST),
                 load(Base.LINK, 6, 6, FIRST + 4),
                 load(base, offset, bytes, FIRST + 6),
-                contained(bytes == 4 ? "own4" : "own6", FIRST));
+                isInSet(bytes == 4 ? "own4" : "own6", FIRST));
     }
 
-    private static Expression[] isType(int type) {
-        return one(load(Base.LINK, 12, 2, FIRST), equal(FIRST, Expression.port(type)));
+    private static Expression[] isEtherType(int type) {
+        return group(load(Base.LINK, 12, 2, FIRST), equal(FIRST, Expression.port(type)));
     }
 
     private static Expression[] isIcmp6(int type) {
-        return one(
+        return group(
                 load(Meta.PROTOCOL, FIRST),
                 equal(FIRST, new byte[] {ICMPV6}),
                 load(Base.TRANSPORT, 0, 1, FIRST),
@@ -147,20 +147,20 @@ final class AntiSpoofingRules {
     }
 
     private static Expression[] comesFrom(String set) {
-        return one(load(Meta.INCOMING, FIRST), contained(set, FIRST));
+        return group(load(Meta.INCOMING, FIRST), isInSet(set, FIRST));
     }
 
-    private static Expression[] stamp(byte[] mac) {
-        return one(load(mac, FIRST), Expression.store(Base.LINK, 6, 6, FIRST));
+    private static Expression[] rewriteSourceMac(byte[] mac) {
+        return group(load(mac, FIRST), Expression.store(Base.LINK, 6, 6, FIRST));
     }
 
     /// The packet is from a task that is in the ingress network [only for routes][TaskEndpoint#isForRoutes].
     static Expression[] isFromRoutedTask() {
-        return one(load(Base.LINK, 6, 6, FIRST), equal(FIRST, ROUTED_TASK));
+        return group(load(Base.LINK, 6, 6, FIRST), equal(FIRST, ROUTED_TASK));
     }
 
     /// A program may bind to the task's address in another overlay, which nobody else has in the swarm.
-    static List<Member> onOverlay(TaskPlan plan, TaskEndpoint endpoint, boolean isAdmin) {
+    static List<Member> overlayMembers(TaskPlan plan, TaskEndpoint endpoint, boolean isAdmin) {
         if (isAdmin) {
             return List.of(Member.of("admins", Expression.interfaceName(plan.port(endpoint))));
         }
@@ -178,7 +178,7 @@ final class AntiSpoofingRules {
                 .toList();
     }
 
-    static List<Member> onIngress(TaskPlan plan, TaskEndpoint endpoint) {
+    static List<Member> ingressMembers(TaskPlan plan, TaskEndpoint endpoint) {
         String port = plan.port(endpoint);
         InetAddress sender = endpoint.address().address();
         return List.of(
@@ -189,7 +189,7 @@ final class AntiSpoofingRules {
     }
 
     /// A container without an overlay is left out, because it may start again before there are orders.
-    static List<Member> onGateway(TaskPlan plan, boolean isAdmin) {
+    static List<Member> gatewayMembers(TaskPlan plan, boolean isAdmin) {
         boolean isOfSwarm = !plan.task().isStandalone()
                 || plan.endpoints().stream().anyMatch(each -> each.local().isEmpty());
         if (isAdmin || !isOfSwarm || plan.gatewayAddress().isEmpty()) {

@@ -32,7 +32,7 @@ final class BridgeDevice {
     /// @param device name of at most 15 bytes
     /// @param mark the bridge's alias; a bridge without it belongs to another program
     record Name(String where, String device, String mark) {
-        private String what() {
+        private String description() {
             return "interface " + device;
         }
     }
@@ -52,7 +52,7 @@ final class BridgeDevice {
     }
 
     /// The bridge's IPv4 address in the kernel.
-    Optional<Cidr> ownAddress() throws IOException {
+    Optional<Cidr> readIpv4Address() throws IOException {
         Optional<Links.Link> there = find();
         if (there.isEmpty()) {
             return Optional.empty();
@@ -72,17 +72,17 @@ final class BridgeDevice {
     ///
     /// @param addresses the bridge's own addresses; the first determines its MAC
     /// @param mtu in bytes; 0 for the kernel's default
-    void match(List<Cidr> addresses, int mtu, Deviations findings) throws IOException {
-        if (findings.mendsUnless(
-                find().isPresent(), name.where(), name.what(), HostDevice.MISSING, Deviations.PRESENT)) {
+    void reconcile(List<Cidr> addresses, int mtu, Deviations findings) throws IOException {
+        if (findings.reportUnless(
+                find().isPresent(), name.where(), name.description(), HostDevice.MISSING, Deviations.PRESENT)) {
             create(addresses);
         }
         HostDevice device = new HostDevice(name.where(), name.device(), addresses);
-        Optional<Links.Link> link = device.match(host, HostDevice.KernelState.of(host), findings);
+        Optional<Links.Link> link = device.reconcile(host, HostDevice.KernelState.of(host), findings);
         if (link.isPresent() && mtu > 0) {
-            matchMtu(link.get(), mtu, findings);
+            reconcileMtu(link.get(), mtu, findings);
         }
-        settings.match(desired, false, findings);
+        settings.reconcile(desired, false, findings);
     }
 
     private void create(List<Cidr> addresses) throws IOException {
@@ -91,7 +91,7 @@ final class BridgeDevice {
                 Links.learningBridge(
                         name.device(), Links.macOf(addresses.getFirst().address())),
                 Links.alias(name.device(), name.mark()));
-        int index = Links.required(host, name.device()).index();
+        int index = Links.require(host, name.device()).index();
         List<NetlinkMessage> messages = new ArrayList<>();
         addresses.forEach(address -> messages.add(Routes.addAddress(index, address.address(), address.prefix())));
         messages.add(Links.up(index));
@@ -99,24 +99,24 @@ final class BridgeDevice {
         settings.write(desired);
     }
 
-    private void matchMtu(Links.Link link, int mtu, Deviations findings) throws IOException {
-        if (findings.mendsUnless(link.mtu() == mtu, name.where(), name.what(), "mtu " + link.mtu(), "mtu " + mtu)) {
+    private void reconcileMtu(Links.Link link, int mtu, Deviations findings) throws IOException {
+        if (findings.reportUnless(link.mtu() == mtu, name.where(), name.description(), "mtu " + link.mtu(), "mtu " + mtu)) {
             host.send(Links.mtu(link.index(), mtu));
         }
     }
 
     /// Stops checking the bridge's settings, because it is no longer wanted.
-    void forget() {
-        settings.forget(desired);
+    void stopWatchingSysctls() {
+        settings.stopWatching(desired);
     }
 
     /// Creates or repairs a veth pair to this bridge.
     ///
     /// @param links the interfaces of the host, by name
-    void matchVethPair(VethPair pair, Map<String, Links.Link> links, Deviations findings) throws IOException {
+    void reconcileVethPair(VethPair pair, Map<String, Links.Link> links, Deviations findings) throws IOException {
         Links.Link port = links.get(pair.port());
         if (port == null) {
-            if (findings.mends(pair.owner(), "interface " + pair.device(), HostDevice.MISSING, Deviations.PRESENT)) {
+            if (findings.report(pair.owner(), "interface " + pair.device(), HostDevice.MISSING, Deviations.PRESENT)) {
                 try (OpenDescriptor into = pair.namespace().open()) {
                     connect(pair.port(), pair.taskEnd(), into);
                 }
@@ -130,11 +130,11 @@ final class BridgeDevice {
         String what = "interface " + port.name();
         boolean isPort = port.master() == bridge.index();
         String joined = "a port of " + name.device();
-        if (findings.mendsUnless(isPort, pair.owner(), what, "not " + joined, joined)) {
+        if (findings.reportUnless(isPort, pair.owner(), what, "not " + joined, joined)) {
             host.send(Links.master(port.index(), bridge.index()));
             configurePort(port.index());
         }
-        if (findings.mendsUnless(port.up(), pair.owner(), what, "down", Deviations.UP)) {
+        if (findings.reportUnless(port.up(), pair.owner(), what, "down", Deviations.UP)) {
             host.send(Links.up(port.index()));
         }
     }
@@ -143,13 +143,13 @@ final class BridgeDevice {
     ///
     /// @param port name of the bridge's end, at most 15 bytes
     void connect(String port, Links.NamespaceLink taskEnd, OpenDescriptor into) throws IOException {
-        Links.Link bridge = Links.required(host, name.device());
+        Links.Link bridge = Links.require(host, name.device());
         host.send(
                 Links.remove(port),
                 Links.vethPair(port, bridge.index(), bridge.mtu(), taskEnd, into),
                 Links.withoutLinkLocalAddress(port),
                 Links.up(port));
-        configurePort(Links.required(host, port).index());
+        configurePort(Links.require(host, port).index());
     }
 
     /// With the kernel module br_netfilter, nf_tables also sees packets between two ports of a bridge. The rules of
@@ -182,7 +182,7 @@ final class BridgeDevice {
 
     /// Removes the bridge, if Panal has created it.
     void remove() throws IOException {
-        forget();
+        stopWatchingSysctls();
         if (find().filter(link -> link.alias().equals(name.mark())).isPresent()) {
             host.send(Links.remove(name.device()));
         }

@@ -4,7 +4,7 @@ import static io.panal.kernel.netfilter.Expression.FIRST;
 import static io.panal.kernel.netfilter.Expression.all;
 import static io.panal.kernel.netfilter.Expression.incoming;
 import static io.panal.kernel.netfilter.Expression.isFamily;
-import static io.panal.kernel.netfilter.Expression.one;
+import static io.panal.kernel.netfilter.Expression.group;
 import static io.panal.kernel.netfilter.Expression.outgoing;
 
 import io.panal.kernel.netfilter.Expression;
@@ -25,7 +25,7 @@ final class BridgeRules {
 
     static void add(Nftables table, HostTable.ContainerNetworks networks) {
         boolean guardsHost = !networks.routed().closed().isEmpty()
-                || networks.bridges().stream().anyMatch(bridge -> bridge.has(BridgeNetwork.Mode.ISOLATED));
+                || networks.bridges().stream().anyMatch(bridge -> bridge.hasMode(BridgeNetwork.Mode.ISOLATED));
         if (guardsHost) {
             table.chain("received", "filter", Nftables.Hook.INPUT, 0);
             table.chain("sent", "filter", Nftables.Hook.OUTPUT, 0);
@@ -36,25 +36,25 @@ final class BridgeRules {
                 .forEach(bridge -> addInternal(table, bridge));
         for (BridgeNetwork bridge : networks.bridges()) {
             for (boolean ipv6 : List.of(false, true)) {
-                addMode(table, bridge, ipv6, networks);
-                addSource(table, bridge, ipv6);
+                addGatewayModeRules(table, bridge, ipv6, networks);
+                addSourceNat(table, bridge, ipv6);
             }
             // With br_netfilter, this hook also sees packets between two ports of the bridge.
             Expression[] filtered =
                     bridge.traffic().betweenContainers() ? entering(bridge) : outgoing(true, bridge.device());
             table.rule("forwarded", all(filtered, HostRules.dropUnpublished()));
         }
-        networks.routed().closed().forEach(closed -> addClosed(table, closed));
+        networks.routed().closed().forEach(closed -> addPortRejection(table, closed));
     }
 
     private static void addInternal(Nftables table, BridgeNetwork bridge) {
-        table.rule("forwarded", all(entering(bridge), one(Expression.drop())));
-        table.rule("forwarded", all(leaving(bridge), one(Expression.drop())));
+        table.rule("forwarded", all(entering(bridge), group(Expression.drop())));
+        table.rule("forwarded", all(leaving(bridge), group(Expression.drop())));
     }
 
-    private static void addMode(
+    private static void addGatewayModeRules(
             Nftables table, BridgeNetwork bridge, boolean ipv6, HostTable.ContainerNetworks networks) {
-        Expression[] in = all(isIn(ipv6), entering(bridge));
+        Expression[] in = all(isIpVersion(ipv6), entering(bridge));
         switch (bridge.mode(ipv6)) {
             case NAT -> {}
             case NAT_UNPROTECTED -> {
@@ -64,62 +64,62 @@ final class BridgeRules {
                         .toList()) {
                     table.rule("forwarded", all(in, incoming(true, other), HostRules.dropUnpublished()));
                 }
-                table.rule("forwarded", all(in, one(Expression.accept())));
+                table.rule("forwarded", all(in, group(Expression.accept())));
             }
             case ROUTED -> {
                 Expression isIcmp = Expression.equal(FIRST, new byte[] {ipv6 ? ICMP6 : ICMP});
                 table.rule(
                         "forwarded",
-                        all(in, one(Expression.load(Expression.Meta.PROTOCOL, FIRST), isIcmp, Expression.accept())));
+                        all(in, group(Expression.load(Expression.Meta.PROTOCOL, FIRST), isIcmp, Expression.accept())));
                 for (HostPortKey port : networks.routed().open()) {
                     InetAddress address = InetAddress.ofLiteral(port.address());
                     if (bridge.gateways().stream()
                             .anyMatch(gateway -> gateway.isIpv6() == ipv6 && gateway.contains(address))) {
-                        table.rule("forwarded", all(in, to(address), to(port), one(Expression.accept())));
+                        table.rule("forwarded", all(in, toAddress(address), toPort(port), group(Expression.accept())));
                     }
                 }
             }
             case ISOLATED -> {
-                table.rule("received", all(isIn(ipv6), incoming(true, bridge.device()), one(Expression.drop())));
-                table.rule("sent", all(isIn(ipv6), outgoing(true, bridge.device()), one(Expression.drop())));
+                table.rule("received", all(isIpVersion(ipv6), incoming(true, bridge.device()), group(Expression.drop())));
+                table.rule("sent", all(isIpVersion(ipv6), outgoing(true, bridge.device()), group(Expression.drop())));
             }
         }
     }
 
     /// Chooses the source address of packets to the outside.
-    private static void addSource(Nftables table, BridgeNetwork bridge, boolean ipv6) {
+    private static void addSourceNat(Nftables table, BridgeNetwork bridge, boolean ipv6) {
         BridgeNetwork.Traffic traffic = bridge.traffic();
         BridgeNetwork.Gateway gateway = traffic.gateway(ipv6);
         if (traffic.masquerade() && !traffic.internal() && gateway.mode() != BridgeNetwork.Mode.ROUTED) {
             Expression[] translation = gateway.source()
-                    .map(address -> one(
+                    .map(address -> group(
                             Expression.load(address.getAddress(), FIRST), Expression.newSource(family(ipv6), FIRST)))
-                    .orElseGet(() -> one(Expression.masquerade()));
-            table.rule("leaving", all(isIn(ipv6), leaving(bridge), translation));
+                    .orElseGet(() -> group(Expression.masquerade()));
+            table.rule("leaving", all(isIpVersion(ipv6), leaving(bridge), translation));
         }
     }
 
     /// The kernel does not redirect these clients, so they would reach the socket of [PortReservations].
-    private static void addClosed(Nftables table, RoutedPorts.RejectedPort closed) {
+    private static void addPortRejection(Nftables table, RoutedPorts.RejectedPort closed) {
         HostPortKey port = closed.port();
-        Expression[] toAddress = port.hasAddress() ? to(InetAddress.ofLiteral(port.address())) : one();
+        Expression[] toAddress = port.hasAddress() ? toAddress(InetAddress.ofLiteral(port.address())) : group();
         Expression refusal =
                 port.protocol() == Protocol.TCP ? Expression.resetConnection() : Expression.portUnreachable();
         Expression[] isNew = Expression.hasBits(Expression.Connection.STATE, Expression.STATE_NEW, true);
-        table.rule("received", all(isIn(closed.ipv6()), toAddress, to(port), isNew, one(refusal)));
+        table.rule("received", all(isIpVersion(closed.ipv6()), toAddress, toPort(port), isNew, group(refusal)));
     }
 
-    private static Expression[] to(InetAddress address) {
+    private static Expression[] toAddress(InetAddress address) {
         byte[] bytes = address.getAddress();
         int offset = bytes.length == 4 ? HostRules.DESTINATION4 : HostRules.DESTINATION6;
-        return one(
+        return group(
                 Expression.load(Expression.Base.NETWORK, offset, bytes.length, FIRST), Expression.equal(FIRST, bytes));
     }
 
-    private static Expression[] to(HostPortKey port) {
+    private static Expression[] toPort(HostPortKey port) {
         return all(
                 Expression.isProtocol(port.protocol()),
-                one(
+                group(
                         Expression.load(Expression.Base.TRANSPORT, 2, 2, FIRST),
                         Expression.equal(FIRST, Expression.port(port.port()))));
     }
@@ -132,7 +132,7 @@ final class BridgeRules {
         return all(incoming(true, bridge.device()), outgoing(false, bridge.device()));
     }
 
-    private static Expression[] isIn(boolean ipv6) {
+    private static Expression[] isIpVersion(boolean ipv6) {
         return isFamily(family(ipv6));
     }
 

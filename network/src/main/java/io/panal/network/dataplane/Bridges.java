@@ -32,9 +32,9 @@ final class Bridges {
     }
 
     private record Entry(BridgeNetwork bridge, BridgeDevice device) {}
-    /// Sets the wanted bridges; [#match] creates them.
-    void want(List<BridgeNetwork> desired) {
-        entries.values().forEach(each -> each.device().forget());
+    /// Sets the wanted bridges; [#reconcile] creates them.
+    void setDesired(List<BridgeNetwork> desired) {
+        entries.values().forEach(each -> each.device().stopWatchingSysctls());
         entries.clear();
         for (BridgeNetwork bridge : desired) {
             var name = new BridgeDevice.Name("network " + bridge.name(), bridge.device(), MARK + bridge.id());
@@ -45,7 +45,7 @@ final class Bridges {
         isKnown = true;
     }
 
-    List<BridgeNetwork> desired() {
+    List<BridgeNetwork> desiredNetworks() {
         return entries.values().stream().map(Entry::bridge).toList();
     }
 
@@ -64,13 +64,13 @@ final class Bridges {
     /// Creates or repairs the wanted bridges, and removes others that Panal has created.
     ///
     /// @param found receives a sentence for each bridge that cannot be created
-    void match(List<String> found, Deviations findings) throws IOException {
-        if (isKnown && findings.isMending()) {
-            removeOthers();
+    void reconcile(List<String> found, Deviations findings) throws IOException {
+        if (isKnown && findings.shouldRepair()) {
+            removeObsoleteBridges();
         }
         for (Entry each : entries.values()) {
             try {
-                match(each, findings);
+                reconcile(each, findings);
             } catch (IOException failure) {
                 found.add("network %s is not usable on this node: %s"
                         .formatted(each.bridge().name(), failure.getMessage()));
@@ -78,7 +78,7 @@ final class Bridges {
         }
     }
 
-    private void removeOthers() throws IOException {
+    private void removeObsoleteBridges() throws IOException {
         Set<String> marks = new HashSet<>();
         entries.keySet().forEach(id -> marks.add(MARK + id));
         List<Integer> others = Links.list(host).stream()
@@ -88,12 +88,12 @@ final class Bridges {
         host.send(Links.removeAll(others));
     }
 
-    private void match(Entry each, Deviations findings) throws IOException {
+    private void reconcile(Entry each, Deviations findings) throws IOException {
         BridgeNetwork bridge = each.bridge();
         if (bridge.gateways().stream().anyMatch(Cidr::isIpv6)) {
-            ipv6.match(findings);
+            ipv6.reconcile(findings);
         }
-        each.device().match(bridge.gateways(), bridge.mtu(), findings);
+        each.device().reconcile(bridge.gateways(), bridge.mtu(), findings);
     }
 
     /// Whether a network can use an interface name: it must be free or belong to a bridge.
@@ -105,12 +105,12 @@ final class Bridges {
     /// Creates or repairs a bridge and returns it.
     ///
     /// @throws IOException if that fails; the message is for users
-    BridgeDevice required(String networkId) throws IOException {
+    BridgeDevice ensureBridge(String networkId) throws IOException {
         Entry desired = entries.get(networkId);
         if (desired == null) {
             throw new IOException("network %s not found".formatted(networkId));
         }
-        match(desired, Deviations.ordered());
+        reconcile(desired, Deviations.forUpdate());
         return desired.device();
     }
 }

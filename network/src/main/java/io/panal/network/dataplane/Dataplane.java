@@ -99,15 +99,15 @@ public final class Dataplane implements Closeable {
             return new Environment(runDirectory, NetworkNamespace.ofProcess(), resolvConf, pools, permission, mayRoute);
         }
 
-        UpstreamServers upstream() {
+        UpstreamServers upstreamDnsServers() {
             return new UpstreamServers(host, resolvConf);
         }
 
-        Path namespaces() {
+        Path namespacesDirectory() {
             return runDirectory.resolve("netns");
         }
 
-        Path overlays() {
+        Path overlaysDirectory() {
             return overlaysIn(runDirectory);
         }
 
@@ -116,32 +116,32 @@ public final class Dataplane implements Closeable {
             return runDirectory.resolve("network/overlays");
         }
 
-        Path plans() {
+        Path plansDirectory() {
             return runDirectory.resolve("network/tasks");
         }
 
-        TaskPlanFile plan(String taskId) {
-            return new TaskPlanFile(plans().resolve(taskId));
+        TaskPlanFile planFile(String taskId) {
+            return new TaskPlanFile(plansDirectory().resolve(taskId));
         }
 
-        Path firewall() {
+        Path firewallStateFile() {
             return runDirectory.resolve("network/firewall");
         }
 
-        Path names() {
+        Path dnsNamesFile() {
             return runDirectory.resolve("network/names");
         }
 
-        Path settings() {
+        Path savedSysctlsFile() {
             return runDirectory.resolve("network/settings");
         }
     }
 
     /// What depends on the kernel, and what tests change.
     ///
-    /// @param pause between two checks for changes of other programs
+    /// @param checkInterval between two checks for changes of other programs
     /// @param mayKernelEncrypt whether the kernel encrypts networks if it can
-    record Tuning(ReplyRouting replyRouting, Duration pause, boolean mayKernelEncrypt) {
+    record Tuning(ReplyRouting replyRouting, Duration checkInterval, boolean mayKernelEncrypt) {
         Tuning(ReplyRouting replyRouting, Duration pause) {
             this(replyRouting, pause, true);
         }
@@ -151,16 +151,16 @@ public final class Dataplane implements Closeable {
         this.place = place;
         this.route = route;
         this.netfilter = netfilter;
-        periodicCheck = new PeriodicCheck(tuning.pause(), this::check);
-        settings = new KernelSettings(place.host(), place.settings());
-        var encrypted = new EncryptedNetworks(place.host(), tuning.mayKernelEncrypt(), this::directPeersChanged);
+        periodicCheck = new PeriodicCheck(tuning.checkInterval(), this::checkForDrift);
+        settings = new KernelSettings(place.host(), place.savedSysctlsFile());
+        var encrypted = new EncryptedNetworks(place.host(), tuning.mayKernelEncrypt(), this::onDirectPeersChanged);
         overlays = new Overlays(place, route, settings, encrypted);
         aliases = Ipv6Aliases.ofThisKernel(settings, tuning.replyRouting());
         firewall = new HostFirewall(place, route, netfilter, settings);
-        devices = devices();
-        Resolver resolver = Resolver.start(place.upstream());
+        devices = createDevices();
+        Resolver resolver = Resolver.start(place.upstreamDnsServers());
         probes = new HostProbes(resolver.watch());
-        tasks = new LocalTasks(resolver, tuning.replyRouting(), SavedDnsNames.take(place.names()));
+        tasks = new LocalTasks(resolver, tuning.replyRouting(), SavedDnsNames.loadAndDelete(place.dnsNamesFile()));
         attachments = new TaskAttachments(place, devices, tasks, tuning.replyRouting(), netfilter, lock);
         DriftCheck.Watches watches = new DriftCheck.Watches(
                 new NamespaceChanges(place.host().enter(KernelNotifications::ofLinksHere)),
@@ -170,7 +170,7 @@ public final class Dataplane implements Closeable {
         hostNetworks = new HostNetworks(this, route, devices, attachments);
     }
 
-    private TaskAttachments.Devices devices() throws IOException {
+    private TaskAttachments.Devices createDevices() throws IOException {
         Ipv6Forwarding ipv6 = new Ipv6Forwarding(route, settings);
         GatewayBridge gateway = new GatewayBridge(route, settings, place.pools());
         Bridges bridges = new Bridges(route, settings, ipv6);
@@ -192,9 +192,9 @@ public final class Dataplane implements Closeable {
     }
 
     static Dataplane open(Environment place, Tuning tuning) throws IOException {
-        Files.createDirectories(place.namespaces());
-        Files.createDirectories(place.overlays());
-        Files.createDirectories(place.plans());
+        Files.createDirectories(place.namespacesDirectory());
+        Files.createDirectories(place.overlaysDirectory());
+        Files.createDirectories(place.plansDirectory());
         Dataplane opened = new Dataplane(place, Netlink.route(place.host()), Netlink.netfilter(place.host()), tuning);
         opened.adopt();
         return opened;
@@ -212,13 +212,13 @@ public final class Dataplane implements Closeable {
     }
 
     private void adopt() throws IOException {
-        attachments.reset(overlays.exist());
+        attachments.reset(overlays.hasExistingNamespaces());
         devices.gateway().adopt();
-        for (Path file : files(place.plans())) {
+        for (Path file : listSorted(place.plansDirectory())) {
             String id = file.getFileName().toString();
             try {
                 TaskPlan plan = new TaskPlanFile(file).read();
-                tasks.add(plan, TaskNamespace.adopt(place.namespaces().resolve(id)), true);
+                tasks.add(plan, TaskNamespace.adopt(place.namespacesDirectory().resolve(id)), true);
                 plan.gatewayAddress().ifPresent(address -> devices.gateway().adopt(address.address()));
                 devices.ports().adopt(plan);
             } catch (IOException | RuntimeException unusable) {
@@ -238,28 +238,28 @@ public final class Dataplane implements Closeable {
         try (var _ = lock()) {
             driftCheck.beforeOwnChange(tasks, this::repair);
             orders = Optional.of(newOrders);
-            firewall.ordered(orders);
-            peers.monitor(newOrders.hosts(), InetAddress.ofLiteral(newOrders.nodeAddress()));
+            firewall.onOrders(orders);
+            peers.monitor(newOrders.peerHosts(), InetAddress.ofLiteral(newOrders.nodeAddress()));
             periodicCheck.start();
-            return match(newOrders, Deviations.ordered());
+            return reconcile(newOrders, Deviations.forUpdate());
         }
     }
 
-    private List<String> match(NetworkState desiredByOrders, Deviations findings) throws IOException {
+    private List<String> reconcile(NetworkState desiredByOrders, Deviations findings) throws IOException {
         NetworkState desired = aliases.withAliases(
-                desiredByOrders.without(peers.unresponsive()), mesh -> overlays.canHaveIpv6(desiredByOrders, mesh));
+                desiredByOrders.withoutBackendsOn(peers.unresponsive()), mesh -> overlays.canHaveIpv6(desiredByOrders, mesh));
         List<String> found = new ArrayList<>();
-        attachments.want(desired);
+        attachments.setDesired(desired);
         driftCheck.run(tasks, found, findings);
-        attachments.matchPorts(found);
-        attachments.matchNames();
-        tasks.matchServices(desired, found);
-        tasks.matchEntries(desired, found);
+        attachments.reconcilePublishedPorts(found);
+        attachments.updateDnsNames();
+        tasks.reconcileServices(desired, found);
+        tasks.reconcileReplyRoutes(desired, found);
         attachments.configureAliases(found);
         attachments.endDeadConnections();
-        removeOrphans();
+        removeOrphanedVethPairs();
         matched.signalAll();
-        return report(found);
+        return recordProblems(found);
     }
 
     /// Compares the wanted with the actual configuration.
@@ -267,7 +267,7 @@ public final class Dataplane implements Closeable {
     /// @param mending whether to repair differences
     /// @return the differences; empty while nothing is wanted
     public List<Deviation> examine(boolean mending) throws IOException {
-        try (Deviations findings = Deviations.thorough(mending)) {
+        try (Deviations findings = Deviations.forFullCheck(mending)) {
             Firewalld firewalld;
             try (var _ = lock()) {
                 firewall.examine(findings);
@@ -285,12 +285,12 @@ public final class Dataplane implements Closeable {
 
     private void repair(Deviations findings) throws IOException {
         if (orders.isPresent()) {
-            match(orders.get(), findings);
+            reconcile(orders.get(), findings);
         } else {
             List<String> found = new ArrayList<>();
             driftCheck.run(tasks, found, findings);
-            attachments.matchPorts(found);
-            List<String> _ = report(found);
+            attachments.reconcilePublishedPorts(found);
+            List<String> _ = recordProblems(found);
         }
         findings.differences()
                 .forEach(each -> LOG.log(
@@ -300,7 +300,7 @@ public final class Dataplane implements Closeable {
     }
 
     /// Repairs what other programs have changed, if the kernel has notified of any change.
-    private void check() {
+    private void checkForDrift() {
         try (var _ = lock()) {
             firewall.check();
             driftCheck.check(tasks, this::repair);
@@ -312,7 +312,7 @@ public final class Dataplane implements Closeable {
         return (purpose, port) -> {
             try (var _ = lock()) {
                 periodicCheck.start();
-                firewall.listens(purpose, port);
+                firewall.setListenerPort(purpose, port);
             }
         };
     }
@@ -329,7 +329,7 @@ public final class Dataplane implements Closeable {
 
     /// Applies the orders again on another thread, because the calling one sends packets, and others wait for it
     /// while they hold the lock. Changes during the wait for the lock are handled together.
-    private void directPeersChanged() {
+    private void onDirectPeersChanged() {
         if (isUpdatePending.compareAndSet(false, true)) {
             Thread.ofVirtual().name("direct-peers").start(() -> {
                 try (var _ = lock()) {
@@ -356,10 +356,10 @@ public final class Dataplane implements Closeable {
     }
 
     /// Adds conflicts with other programs, logs the new problems, and keeps all for [#problems].
-    List<String> report(List<String> found) throws IOException {
-        List<BridgeNetwork> bridges = devices.bridges().desired();
+    List<String> recordProblems(List<String> found) throws IOException {
+        List<BridgeNetwork> bridges = devices.bridges().desiredNetworks();
         found.addAll(SubnetConflicts.problems(
-                route, SubnetConflicts.ours(attachments.state(), devices.gateway().subnet(), bridges)));
+                route, SubnetConflicts.panalSubnets(attachments.state(), devices.gateway().subnet(), bridges)));
         peers.problem().ifPresent(found::add);
         found.stream()
                 .filter(problem -> !problems.contains(problem))
@@ -368,7 +368,7 @@ public final class Dataplane implements Closeable {
         return problems;
     }
 
-    void removeOrphans() throws IOException {
+    void removeOrphanedVethPairs() throws IOException {
         orphans.sweep(overlays, devices.vethPairs().hostBridges(), tasks.plans());
     }
 
@@ -386,7 +386,7 @@ public final class Dataplane implements Closeable {
 
     /// The path of a task's namespace, even if it does not exist yet.
     public Path namespace(String taskId) {
-        return place.namespaces().resolve(taskId);
+        return place.namespacesDirectory().resolve(taskId);
     }
 
     /// Waits until an overlay exists, or it is known why it cannot. In the second case, [#attach] reports the
@@ -396,7 +396,7 @@ public final class Dataplane implements Closeable {
     public boolean awaitOverlay(String networkId, Duration timeout) throws InterruptedIOException {
         long left = timeout.toNanos();
         try (var _ = lock()) {
-            while (!overlays.isDecided(networkId)) {
+            while (!overlays.isReadyOrFailed(networkId)) {
                 if (left <= 0) {
                     return false;
                 }
@@ -429,7 +429,7 @@ public final class Dataplane implements Closeable {
     /// @throws IOException if the network cannot be prepared; the message is for users, and nothing remains
     public Sandbox attach(TaskNetwork desired) throws IOException {
         periodicCheck.start();
-        driftCheck.noteOwnChange();
+        driftCheck.recordOwnChange();
         return attachments.attach(desired);
     }
 
@@ -438,40 +438,40 @@ public final class Dataplane implements Closeable {
     ///
     /// @param service its key in [NetworkState#targets]; empty if it has none
     /// @param isAdmin whether it has `NET_ADMIN`, and so may send under other addresses than its own
-    public void describe(String taskId, String service, boolean isAdmin) {
+    public void configureTaskFilters(String taskId, String service, boolean isAdmin) {
         try (var _ = lock()) {
-            tasks.find(taskId).ifPresent(plan -> devices.filters().describe(plan, service, isAdmin));
-            attachments.matchFilters();
+            tasks.find(taskId).ifPresent(plan -> devices.filters().configureTask(plan, service, isAdmin));
+            attachments.reconcileFilters();
         }
     }
 
     /// The network of a task, if it is ready.
-    public Optional<Sandbox> attached(String taskId) {
-        return attachments.attached(taskId);
+    public Optional<Sandbox> findSandbox(String taskId) {
+        return attachments.findSandbox(taskId);
     }
 
     /// Removes a task's network. Safe to repeat.
     public void detach(String taskId) throws IOException {
-        driftCheck.noteOwnChange();
+        driftCheck.recordOwnChange();
         attachments.detach(taskId);
     }
 
     /// Removes the networks of all other tasks, and what interrupted attaches have left.
-    public void sweep(Set<String> keep) throws IOException {
+    public void detachAllExcept(Set<String> keep) throws IOException {
         try (var _ = lock()) {
             for (TaskPlan plan : tasks.readyPlans()) {
                 if (!keep.contains(plan.task().taskId())) {
                     detach(plan.task().taskId());
                 }
             }
-            for (Path directory : List.of(place.namespaces(), place.plans())) {
-                for (Path file : files(directory)) {
-                    if (!tasks.knows(file.getFileName().toString())) {
+            for (Path directory : List.of(place.namespacesDirectory(), place.plansDirectory())) {
+                for (Path file : listSorted(directory)) {
+                    if (!tasks.contains(file.getFileName().toString())) {
                         attachments.removeFiles(file.getFileName().toString());
                     }
                 }
             }
-            removeOrphans();
+            removeOrphanedVethPairs();
         }
     }
 
@@ -479,7 +479,7 @@ public final class Dataplane implements Closeable {
     /// remain with their containers.
     public void clear() throws IOException {
         try (var _ = lock()) {
-            sweep(tasks.readyPlans().stream()
+            detachAllExcept(tasks.readyPlans().stream()
                     .map(plan -> plan.task().taskId())
                     .filter(TaskNetwork::isStandalone)
                     .collect(Collectors.toSet()));
@@ -489,13 +489,13 @@ public final class Dataplane implements Closeable {
             peers.monitor(Set.of());
             attachments.reset(false);
             overlays.clear();
-            firewall.ordered(orders);
+            firewall.onOrders(orders);
             if (tasks.isGatewayUnused()) {
                 devices.gateway().remove();
             }
-            attachments.matchNames();
-            attachments.matchPorts(new ArrayList<>());
-            List<BridgeNetwork> bridges = devices.bridges().desired();
+            attachments.updateDnsNames();
+            attachments.reconcilePublishedPorts(new ArrayList<>());
+            List<BridgeNetwork> bridges = devices.bridges().desiredNetworks();
             if (!devices.gateway().isCreated() && bridges.isEmpty()) {
                 devices.ports().clear();
                 settings.restore("");
@@ -519,7 +519,7 @@ public final class Dataplane implements Closeable {
                 driftCheck;
                 periodicCheck;
                 peers) {
-            orders.ifPresent(last -> SavedDnsNames.leave(last.overlays(), place.names()));
+            orders.ifPresent(last -> SavedDnsNames.save(last.overlays(), place.dnsNamesFile()));
             orders = Optional.empty();
             firewall.close();
             tasks.close();
@@ -529,7 +529,7 @@ public final class Dataplane implements Closeable {
     }
 
     /// The files of a directory, sorted by name.
-    static List<Path> files(Path directory) throws IOException {
+    static List<Path> listSorted(Path directory) throws IOException {
         return Directories.list(directory).stream().sorted().toList();
     }
 }

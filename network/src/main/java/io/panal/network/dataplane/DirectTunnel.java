@@ -29,7 +29,7 @@ record DirectTunnel(NetworkNamespace namespace, Netlink inside) {
     ///
     /// @param local this node's address, as other nodes know it
     record Configuration(int vni, InetAddress local, int port, int mtu) {
-        String mark() {
+        String interfaceAlias() {
             return "panal direct %d %s %d".formatted(vni, local.getHostAddress(), port);
         }
     }
@@ -38,23 +38,23 @@ record DirectTunnel(NetworkNamespace namespace, Netlink inside) {
     ///
     /// @param host a netlink socket in the host's namespace, whose IPsec state they use
     /// @return the VXLAN interface, not yet a port of the bridge; empty if it is missing and may not be created now
-    Optional<Links.Link> match(Configuration desired, Netlink host, String where, Deviations findings) throws IOException {
-        boolean right = isRight(IPSEC, desired, desired.mtu() + INNER_BYTES) && isRight(PORT, desired, desired.mtu());
-        if (findings.mendsUnless(right, where, "interface " + PORT, "not " + desired.mark(), desired.mark())) {
+    Optional<Links.Link> reconcile(Configuration desired, Netlink host, String where, Deviations findings) throws IOException {
+        boolean right = isInterfaceUpToDate(IPSEC, desired, desired.mtu() + INNER_BYTES) && isInterfaceUpToDate(PORT, desired, desired.mtu());
+        if (findings.reportUnless(right, where, "interface " + PORT, "not " + desired.interfaceAlias(), desired.interfaceAlias())) {
             inside.send(Links.remove(PORT), Links.remove(IPSEC));
             createIpsecInterface(desired, host);
             try (OpenDescriptor here = namespace.open()) {
                 inside.send(Links.vxlan(
                         new Links.Vxlan(PORT, desired.vni(), desired.local(), desired.port(), desired.mtu(), here)));
             }
-            inside.send(Links.alias(Links.required(inside, PORT).index(), desired.mark()));
+            inside.send(Links.alias(Links.require(inside, PORT).index(), desired.interfaceAlias()));
         }
         return Links.find(inside, PORT);
     }
 
-    private boolean isRight(String name, Configuration desired, int mtu) throws IOException {
+    private boolean isInterfaceUpToDate(String name, Configuration desired, int mtu) throws IOException {
         return Links.find(inside, name)
-                .filter(link -> link.alias().equals(desired.mark()) && link.up() && link.mtu() == mtu)
+                .filter(link -> link.alias().equals(desired.interfaceAlias()) && link.up() && link.mtu() == mtu)
                 .isPresent();
     }
 
@@ -62,14 +62,14 @@ record DirectTunnel(NetworkNamespace namespace, Netlink inside) {
         String temporary = "panal" + desired.vni();
         host.send(Links.remove(temporary), Links.ipsec(temporary, KernelEncryption.interfaceId(desired.vni())));
         try (OpenDescriptor here = namespace.open()) {
-            host.send(Links.move(Links.required(host, temporary).index(), IPSEC, here));
+            host.send(Links.move(Links.require(host, temporary).index(), IPSEC, here));
         }
-        int index = Links.required(inside, IPSEC).index();
+        int index = Links.require(inside, IPSEC).index();
         inside.send(
                 Links.mtu(index, desired.mtu() + INNER_BYTES),
                 Links.up(index),
                 Routes.addAddress(index, desired.local(), 32),
                 Routes.connectedRoute(index, desired.local(), ANYWHERE, 0),
-                Links.alias(index, desired.mark()));
+                Links.alias(index, desired.interfaceAlias()));
     }
 }

@@ -50,28 +50,28 @@ final class DriftCheck implements Closeable {
     /// Compares the kernel with the wanted state, and repairs what can be repaired separately. Until a state or a
     /// network of this host is known, it looks only for a table that somebody has loaded.
     void run(LocalTasks tasks, List<String> found, Deviations findings) throws IOException {
-        if (!isKnown()) {
+        if (!hasDesiredState()) {
             checkTable(findings);
             return;
         }
-        if (isForwarding()) {
+        if (needsForwarding()) {
             devices.enableForwarding(findings);
         }
         if (attachments.state().isPresent()) {
-            overlays.match(attachments.state().get(), tasks, found, findings);
+            overlays.reconcile(attachments.state().get(), tasks, found, findings);
         }
-        attachments.state().ifPresent(state -> devices.filters().match(state, tasks, found, findings));
+        attachments.state().ifPresent(state -> devices.filters().reconcile(state, tasks, found, findings));
         if (isGatewayDesired()) {
-            devices.gateway().match(subnets(), findings);
+            devices.gateway().reconcile(overlaySubnets(), findings);
         }
-        attachments.matchAliasRoutes(found, findings);
-        devices.bridges().match(found, findings);
-        devices.parents().match(found, findings);
+        attachments.reconcileAliasRoutes(found, findings);
+        devices.bridges().reconcile(found, findings);
+        devices.parents().reconcile(found, findings);
         List<TaskPlan> plans = tasks.readyPlans();
-        watches.links().match(plans, found, findings, () -> devices.vethPairs().match(plans, place, found, findings));
+        watches.links().reconcileIfChanged(plans, found, findings, () -> devices.vethPairs().reconcile(plans, place, found, findings));
         checkTable(findings);
         if (findings.isDeep() && attachments.mayReplaceTable()) {
-            tasks.matchNamespaces(attachments::outboundRoutes, found, findings);
+            tasks.reconcileNamespaces(attachments::outboundRoutes, found, findings);
         }
     }
 
@@ -80,19 +80,19 @@ final class DriftCheck implements Closeable {
                 && attachments.mayReplaceTable()
                 && (findings.isThorough() || watches.tables().hasChanged())) {
             devices.ports().check(findings);
-            if (findings.isMending()) {
+            if (findings.shouldRepair()) {
                 watches.tables().reset();
             }
         }
     }
 
-    private boolean isKnown() {
-        return isForwarding() || !devices.parents().desired().isEmpty();
+    private boolean hasDesiredState() {
+        return needsForwarding() || !devices.parents().desiredNetworks().isEmpty();
     }
 
     /// Whether packets of containers pass the host's namespace.
-    private boolean isForwarding() {
-        return isGatewayDesired() || !devices.bridges().desired().isEmpty();
+    private boolean needsForwarding() {
+        return isGatewayDesired() || !devices.bridges().desiredNetworks().isEmpty();
     }
 
     private boolean isGatewayDesired() {
@@ -100,7 +100,7 @@ final class DriftCheck implements Closeable {
     }
 
     /// The subnets of all overlays.
-    private List<Cidr> subnets() {
+    private List<Cidr> overlaySubnets() {
         return attachments.state().map(NetworkState::subnets).orElse(List.of()).stream()
                 .map(Cidr::of)
                 .toList();
@@ -123,11 +123,11 @@ final class DriftCheck implements Closeable {
         if (isIdle()) {
             check(tasks, repair);
         }
-        noteOwnChange();
+        recordOwnChange();
     }
 
     /// Notes that this node changes something itself.
-    void noteOwnChange() {
+    void recordOwnChange() {
         ownChange = System.nanoTime();
     }
 
@@ -135,9 +135,9 @@ final class DriftCheck implements Closeable {
     void check(LocalTasks tasks, Repair repair) {
         try {
             hasChanged |=
-                    !closed && (isKnown() ? hasChanged(tasks) : watches.tables().hasChanged());
+                    !closed && (hasDesiredState() ? hasChanged(tasks) : watches.tables().hasChanged());
             if (hasChanged && !closed) {
-                try (Deviations findings = Deviations.deep()) {
+                try (Deviations findings = Deviations.forDriftRepair()) {
                     repair.run(findings);
                 }
                 hasChanged = false;

@@ -34,7 +34,7 @@ final class DuplicateAddressCheck implements Closeable {
     }
 
     /// Begins a round. Every fifth round sends an ARP probe.
-    void begin() {
+    void beginRound() {
         round = (round + 1) % ROUNDS;
         if (round == 0 && address.orElse(InetAddress.getLoopbackAddress()) instanceof Inet4Address local) {
             try {
@@ -49,13 +49,13 @@ final class DuplicateAddressCheck implements Closeable {
     /// Ends a round and reads the replies.
     ///
     /// @return whether [#problem] has changed
-    boolean end() {
+    boolean endRound() {
         if (probes.isEmpty()) {
             return false;
         }
         Optional<String> before = problem;
         try (ArpProbes sent = probes.get()) {
-            problem = sent.conflictingMac().map(this::sentence);
+            problem = sent.conflictingMac().map(this::conflictMessage);
         } catch (IOException down) {
             LOG.log(Level.DEBUG, () -> "could not read replies for the own address reason=" + down);
         }
@@ -63,7 +63,7 @@ final class DuplicateAddressCheck implements Closeable {
         return !problem.equals(before);
     }
 
-    private String sentence(String mac) {
+    private String conflictMessage(String mac) {
         return ("another host, with the MAC %s, has this node's address %s, and receives packets for this node: remove"
                         + " the address there, or give this node another one")
                 .formatted(mac, address.map(InetAddress::getHostAddress).orElse(""));

@@ -53,7 +53,7 @@ final class EncryptedNetworks implements Closeable {
     ///
     /// @throws IOException if this node cannot encrypt; the message says what is missing
     void start(OverlayNetwork overlay, String device, NetworkNamespace namespace) throws IOException {
-        EncryptionLink open = opened(overlay);
+        EncryptionLink open = ensureLinkOpen(overlay);
         open.stop(overlay.id());
         TunnelDevice tunnel;
         try {
@@ -62,15 +62,15 @@ final class EncryptedNetworks implements Closeable {
             throw new IOException(
                     "the network is encrypted, and this node cannot encrypt: " + lacking.getMessage(), lacking);
         }
-        open.start(encrypted(overlay), tunnel);
+        open.start(toEncryptedNetwork(overlay), tunnel);
     }
 
-    private EncryptionLink opened(OverlayNetwork overlay) throws IOException {
+    private EncryptionLink ensureLinkOpen(OverlayNetwork overlay) throws IOException {
         if (link.isEmpty()) {
             EncryptionLink.LocalEndpoint from = local.orElseThrow(
                     () -> new IllegalStateException("network %s is not encrypted".formatted(overlay.id())));
             if (mayUseKernel && kernel.isEmpty()) {
-                kernel = KernelEncryption.of(host);
+                kernel = KernelEncryption.openIfSupported(host);
             }
             link = Optional.of(EncryptionLink.open(host, from, new EncryptionLink.KernelOffload(kernel, onDirectPeers)));
         }
@@ -88,8 +88,8 @@ final class EncryptedNetworks implements Closeable {
     }
 
     /// Whether the kernel still has all associations and policies of a network.
-    boolean isComplete(String network, int vni) throws IOException {
-        return link.isEmpty() || link.get().isComplete(network, vni);
+    boolean isIpsecStateComplete(String network, int vni) throws IOException {
+        return link.isEmpty() || link.get().isIpsecStateComplete(network, vni);
     }
 
     /// The nodes for which the kernels on both sides encrypt a network's frames.
@@ -98,14 +98,14 @@ final class EncryptedNetworks implements Closeable {
     }
 
     /// The node's address, as other nodes know it.
-    InetAddress advertised() {
+    InetAddress advertisedAddress() {
         return local.orElseThrow(() -> new IllegalStateException("this node has no encrypted network"))
                 .advertised();
     }
 
     void update(OverlayNetwork overlay) throws IOException {
         if (link.isPresent()) {
-            link.get().update(encrypted(overlay));
+            link.get().update(toEncryptedNetwork(overlay));
         }
     }
 
@@ -116,13 +116,13 @@ final class EncryptedNetworks implements Closeable {
         if (link.isPresent()) {
             link.get().remove(network, vni);
         } else if (byKernel) {
-            try (KernelEncryption earlier = KernelEncryption.ofHost(host)) {
+            try (KernelEncryption earlier = KernelEncryption.open(host)) {
                 earlier.removeAll(vni);
             }
         }
     }
 
-    private static EncryptedNetwork encrypted(OverlayNetwork overlay) {
+    private static EncryptedNetwork toEncryptedNetwork(OverlayNetwork overlay) {
         Map<Long, Inet4Address> hosts = new TreeMap<>();
         for (OverlayNetwork.Peer peer : overlay.peers()) {
             byte[] mac = Links.macOf(InetAddress.ofLiteral(peer.ip()));

@@ -6,7 +6,7 @@ import static io.panal.kernel.netfilter.Expression.hasBits;
 import static io.panal.kernel.netfilter.Expression.host32;
 import static io.panal.kernel.netfilter.Expression.incoming;
 import static io.panal.kernel.netfilter.Expression.isFamily;
-import static io.panal.kernel.netfilter.Expression.one;
+import static io.panal.kernel.netfilter.Expression.group;
 import static io.panal.kernel.netfilter.Expression.outgoing;
 
 import io.panal.kernel.netfilter.Expression;
@@ -51,7 +51,7 @@ final class FirewallTable {
     }
 
     /// Makes the table match in one transaction. Nodes and open ports are elements of sets, so they change no rule.
-    void match(FirewallOpenings desired) throws IOException {
+    void reconcile(FirewallOpenings desired) throws IOException {
         if (written.equals(Optional.of(desired))) {
             return;
         }
@@ -59,9 +59,9 @@ final class FirewallTable {
         Optional<FirewallOpenings> before = written.filter(old -> !old.equals(FirewallOpenings.NONE)
                 && old.devices().equals(desired.devices())
                 && old.direct().equals(desired.direct())
-                && old.ofDocker().equals(desired.ofDocker())
-                && old.forNodes().equals(desired.forNodes())
-                && old.tunnels().equals(desired.tunnels()));
+                && old.dockerBridges().equals(desired.dockerBridges())
+                && old.nodePorts().equals(desired.nodePorts())
+                && old.vxlanPort().equals(desired.vxlanPort()));
         if (desired.equals(FirewallOpenings.NONE)) {
             change.removeTable();
         } else {
@@ -79,11 +79,12 @@ final class FirewallTable {
                 throw failed;
             }
             // Another program has removed the table or an element.
-            match(desired);
+            reconcile(desired);
         }
     }
 
-    /// Compares the kernel's table with what was written last. If it differs, the next [#match] writes all of it.
+    /// Compares the kernel's table with what was written last. If it differs, the next [#reconcile] writes all of
+    /// it.
     void check(Deviations findings) throws IOException {
         if (written.isEmpty()) {
             return;
@@ -91,31 +92,31 @@ final class FirewallTable {
         FirewallOpenings last = written.get();
         Optional<String> difference = last.equals(FirewallOpenings.NONE)
                 ? TableContent.read(netlink, TABLE.family(), TABLE.name()).map(_ -> "left over")
-                : findings.tables().difference(netlink, TABLE, other -> new FirewallTable(other).match(last));
-        if (difference.isPresent() && findings.mends("node", TABLE.shown(), difference.get(), TableCheck.AS_WRITTEN)) {
+                : findings.tables().difference(netlink, TABLE, other -> new FirewallTable(other).reconcile(last));
+        if (difference.isPresent() && findings.report("node", TABLE.displayName(), difference.get(), TableCheck.AS_WRITTEN)) {
             written = Optional.empty();
         }
     }
 
     private static void changeElements(Nftables change, FirewallOpenings before, FirewallOpenings desired) {
         for (boolean isIpv6 : List.of(false, true)) {
-            change.remove(nodes(isIpv6), addresses(before.nodes(), desired.nodes(), isIpv6));
-            change.add(nodes(isIpv6), elements(addresses(desired.nodes(), before.nodes(), isIpv6)));
+            change.remove(nodeSetName(isIpv6), addressKeys(before.nodes(), desired.nodes(), isIpv6));
+            change.add(nodeSetName(isIpv6), elements(addressKeys(desired.nodes(), before.nodes(), isIpv6)));
         }
         for (PortScope scope : PortScope.values()) {
-            change.remove(scope.open(), ports(before.forAll(), desired.forAll(), scope));
-            change.add(scope.open(), elements(ports(desired.forAll(), before.forAll(), scope)));
+            change.remove(scope.openSetName(), portKeys(before.publicPorts(), desired.publicPorts(), scope));
+            change.add(scope.openSetName(), elements(portKeys(desired.publicPorts(), before.publicPorts(), scope)));
         }
     }
 
-    private static List<byte[]> addresses(Set<InetAddress> all, Set<InetAddress> except, boolean isIpv6) {
+    private static List<byte[]> addressKeys(Set<InetAddress> all, Set<InetAddress> except, boolean isIpv6) {
         return all.stream()
                 .filter(node -> (node instanceof Inet6Address) == isIpv6 && !except.contains(node))
                 .map(InetAddress::getAddress)
                 .toList();
     }
 
-    private static List<byte[]> ports(Set<HostPortKey> all, Set<HostPortKey> except, PortScope scope) {
+    private static List<byte[]> portKeys(Set<HostPortKey> all, Set<HostPortKey> except, PortScope scope) {
         return all.stream()
                 .filter(port -> PortScope.of(port) == scope && !except.contains(port))
                 .map(HostPortKey::mapKey)
@@ -126,15 +127,15 @@ final class FirewallTable {
         return keys.stream().map(Nftables.Element::of).toList();
     }
 
-    private static String nodes(boolean isIpv6) {
+    private static String nodeSetName(boolean isIpv6) {
         return isIpv6 ? "nodes6" : "nodes4";
     }
 
     private static void addRules(Nftables table, FirewallOpenings desired) {
-        table.set(nodes(false), Nftables.Type.ADDRESS4).set(nodes(true), Nftables.Type.ADDRESS6);
+        table.set(nodeSetName(false), Nftables.Type.ADDRESS4).set(nodeSetName(true), Nftables.Type.ADDRESS6);
         addInput(table, desired);
         addForwarding(table, desired);
-        desired.tunnels().ifPresent(port -> addTunnelGuards(table, desired, port));
+        desired.vxlanPort().ifPresent(port -> addTunnelGuards(table, desired, port));
         table.chain("after_input", "filter", Nftables.Hook.INPUT, AFTER_OTHERS);
         table.rule("after_input", unmark());
         table.chain("after_forward", "filter", Nftables.Hook.FORWARD, AFTER_OTHERS);
@@ -146,25 +147,25 @@ final class FirewallTable {
     private static void addTunnelGuards(Nftables table, FirewallOpenings desired, int port) {
         table.chain("tunnel_of_container");
         for (Expression[] node : List.of(isNode(false, 12), isNode(false, 16), isNode(true, 8), isNode(true, 24))) {
-            table.rule("tunnel_of_container", all(node, one(Expression.drop())));
+            table.rule("tunnel_of_container", all(node, group(Expression.drop())));
         }
         table.chain("forwarded_tunnels", "filter", Nftables.Hook.FORWARD, AFTER_OTHERS);
         table.chain("masqueraded_tunnel");
-        for (String device : desired.ofContainers()) {
+        for (String device : desired.containerDevices()) {
             table.rule(
                     "forwarded_tunnels",
                     all(
                             toPort(Protocol.UDP, port),
                             incoming(true, device),
-                            one(Expression.goTo("tunnel_of_container"))));
-            table.rule("masqueraded_tunnel", all(outgoing(true, device), one(Expression.accept())));
+                            group(Expression.goTo("tunnel_of_container"))));
+            table.rule("masqueraded_tunnel", all(outgoing(true, device), group(Expression.accept())));
         }
         // With this node's address as its source, a container could make the holder give a moving address up.
         table.chain("vrrp");
-        desired.ofContainers()
+        desired.containerDevices()
                 .forEach(device ->
-                        table.rule("vrrp", all(incoming(true, device), one(Expression.goTo("tunnel_of_container")))));
-        table.rule("forwarded_tunnels", all(isProtocol(VRRP), one(Expression.goTo("vrrp"))));
+                        table.rule("vrrp", all(incoming(true, device), group(Expression.goTo("tunnel_of_container")))));
+        table.rule("forwarded_tunnels", all(isProtocol(VRRP), group(Expression.goTo("vrrp"))));
         // To any address, because a node may have some that it has not reported.
         table.rule("masqueraded_tunnel", Expression.drop());
         table.chain("after_nat", "filter", Nftables.Hook.POSTROUTING, AFTER_OTHERS);
@@ -173,36 +174,36 @@ final class FirewallTable {
                 all(
                         toPort(Protocol.UDP, port),
                         hasBits(Expression.Connection.STATUS, Expression.STATUS_SOURCE_CHANGED, true),
-                        one(Expression.goTo("masqueraded_tunnel"))));
+                        group(Expression.goTo("masqueraded_tunnel"))));
     }
 
     private static void addInput(Nftables table, FirewallOpenings desired) {
         table.chain("from_nodes");
-        for (HostPortKey port : desired.forNodes()) {
-            table.rule("from_nodes", all(toPort(port.protocol(), port.port()), mark()));
+        for (HostPortKey port : desired.nodePorts()) {
+            table.rule("from_nodes", all(toPort(port.protocol(), port.port()), markAndAccept()));
         }
         for (int protocol : PROTOCOLS_OF_NODES) {
-            table.rule("from_nodes", all(isProtocol(protocol), mark()));
+            table.rule("from_nodes", all(isProtocol(protocol), markAndAccept()));
         }
         table.chain("before_input", "filter", Nftables.Hook.INPUT, BEFORE_OTHERS);
         table.rule("before_input", unmark());
         for (PortScope scope : PortScope.values()) {
             table.set(
-                    scope.open(),
-                    scope.key(Nftables.Type.PROTOCOL, Nftables.Type.PORT).toArray(Nftables.Type[]::new));
-            table.rule("before_input", all(scope.portKey(), one(Expression.contained(scope.open(), FIRST)), mark()));
+                    scope.openSetName(),
+                    scope.keyTypes(Nftables.Type.PROTOCOL, Nftables.Type.PORT).toArray(Nftables.Type[]::new));
+            table.rule("before_input", all(scope.portKey(), group(Expression.isInSet(scope.openSetName(), FIRST)), markAndAccept()));
         }
         table.rule(
-                "before_input", all(toPort(Protocol.TCP, PeerProbes.PORT), incoming(true, HostTable.INGRESS), mark()));
+                "before_input", all(toPort(Protocol.TCP, PeerProbes.PORT), incoming(true, HostTable.INGRESS), markAndAccept()));
         table.chain("from_strangers");
-        desired.tunnels()
+        desired.vxlanPort()
                 .ifPresent(port ->
-                        table.rule("from_strangers", all(toPort(Protocol.UDP, port), one(Expression.drop()))));
-        for (String device : desired.ofContainers()) {
-            table.rule("before_input", all(incoming(true, device), one(Expression.goTo("from_strangers"))));
+                        table.rule("from_strangers", all(toPort(Protocol.UDP, port), group(Expression.drop()))));
+        for (String device : desired.containerDevices()) {
+            table.rule("before_input", all(incoming(true, device), group(Expression.goTo("from_strangers"))));
         }
         for (Expression[] fromNode : List.of(isNode(false, 12), isNode(true, 8))) {
-            table.rule("before_input", all(fromNode, one(Expression.goTo("from_nodes"))));
+            table.rule("before_input", all(fromNode, group(Expression.goTo("from_nodes"))));
         }
         table.rule("before_input", Expression.goTo("from_strangers"));
     }
@@ -213,26 +214,26 @@ final class FirewallTable {
         table.chain("before_forward", "filter", Nftables.Hook.FORWARD, BEFORE_OTHERS);
         table.rule("before_forward", unmark());
         // Docker's rules decide who reaches the unpublished ports of its containers.
-        for (String device : desired.ofDocker()) {
+        for (String device : desired.dockerBridges()) {
             table.rule(
                     "before_forward",
                     all(
                             outgoing(true, device),
                             hasBits(Expression.Connection.STATE, Expression.STATE_KNOWN, false),
-                            one(Expression.accept())));
+                            group(Expression.accept())));
         }
-        table.rule("before_forward", all(Expression.incomingByAny(BRIDGES), mark()));
-        table.rule("to_containers", all(Expression.outgoingByAny(BRIDGES), mark()));
+        table.rule("before_forward", all(Expression.incomingByAny(BRIDGES), markAndAccept()));
+        table.rule("to_containers", all(Expression.outgoingByAny(BRIDGES), markAndAccept()));
         for (String device : desired.devices()) {
-            table.rule("before_forward", all(incoming(true, device), mark()));
-            table.rule("to_containers", all(outgoing(true, device), mark()));
+            table.rule("before_forward", all(incoming(true, device), markAndAccept()));
+            table.rule("to_containers", all(outgoing(true, device), markAndAccept()));
         }
         // The host's table decides which of these packets pass.
-        desired.direct().forEach(device -> table.rule("before_forward", all(outgoing(true, device), mark())));
+        desired.direct().forEach(device -> table.rule("before_forward", all(outgoing(true, device), markAndAccept())));
         for (Expression[] expected : List.of(
                 hasBits(Expression.Connection.STATE, Expression.STATE_KNOWN, true),
                 hasBits(Expression.Connection.STATUS, Expression.STATUS_DESTINATION_CHANGED, true))) {
-            table.rule("before_forward", all(expected, one(Expression.goTo("to_containers"))));
+            table.rule("before_forward", all(expected, group(Expression.goTo("to_containers"))));
         }
     }
 
@@ -240,41 +241,41 @@ final class FirewallTable {
     private static Expression[] isNode(boolean isIpv6, int offset) {
         return all(
                 isFamily(isIpv6 ? Expression.FAMILY_IPV6 : Expression.FAMILY_IPV4),
-                one(
+                group(
                         Expression.load(Expression.Base.NETWORK, offset, isIpv6 ? 16 : 4, FIRST),
-                        Expression.contained(nodes(isIpv6), FIRST)));
+                        Expression.isInSet(nodeSetName(isIpv6), FIRST)));
     }
 
     private static Expression[] isProtocol(int number) {
-        return one(
+        return group(
                 Expression.load(Expression.Meta.PROTOCOL, FIRST), Expression.equal(FIRST, new byte[] {(byte) number}));
     }
 
     private static Expression[] toPort(Protocol protocol, int port) {
         return all(
                 Expression.isProtocol(protocol),
-                one(
+                group(
                         Expression.load(Expression.Base.TRANSPORT, 2, 2, FIRST),
                         Expression.equal(FIRST, Expression.port(port))));
     }
 
     static Expression[] isMarked() {
-        return one(
+        return group(
                 Expression.load(Expression.Meta.MARK, FIRST),
                 Expression.and(FIRST, host32(MARK)),
                 Expression.equal(FIRST, host32(MARK)));
     }
 
-    private static Expression[] mark() {
-        return all(withBit(MARK), one(Expression.accept()));
+    private static Expression[] markAndAccept() {
+        return all(setMarkBit(MARK), group(Expression.accept()));
     }
 
     private static Expression[] unmark() {
-        return withBit(0);
+        return setMarkBit(0);
     }
 
-    private static Expression[] withBit(int bit) {
-        return one(
+    private static Expression[] setMarkBit(int bit) {
+        return group(
                 Expression.load(Expression.Meta.MARK, FIRST),
                 Expression.merge(FIRST, host32(~MARK), host32(bit)),
                 Expression.store(Expression.Meta.MARK, FIRST));

@@ -42,8 +42,8 @@ final class Firewalld {
 
     /// Sets what is wanted, and changes nothing.
     ///
-    /// @return whether [#matchSoon] has something to do
-    boolean want(Optional<FirewallOpenings> next) {
+    /// @return whether [#reconcileAsync] has something to do
+    boolean setDesired(Optional<FirewallOpenings> next) {
         boolean hasChanged = !desired.equals(next);
         desired = next;
         return next.isPresent() && (hasChanged || failure.isPresent());
@@ -55,24 +55,24 @@ final class Firewalld {
     }
 
     /// Changes during the wait for the lock are made together.
-    void matchSoon() {
+    void reconcileAsync() {
         if (isPending.compareAndSet(false, true)) {
-            Thread.ofVirtual().name("firewalld").start(() -> match(Deviations.ordered(), () -> isPending.set(false)));
+            Thread.ofVirtual().name("firewalld").start(() -> reconcile(Deviations.forUpdate(), () -> isPending.set(false)));
         }
     }
 
     /// Compares everything, and returns when the repairs are made.
     void examine(Deviations findings) {
-        match(findings, () -> applied = List.of());
+        reconcile(findings, () -> applied = List.of());
     }
 
-    private void match(Deviations findings, Runnable first) {
+    private void reconcile(Deviations findings, Runnable first) {
         lock.lock();
         try {
             first.run();
             Optional<FirewallOpenings> now = desired;
             if (now.isPresent()) {
-                match(FirewalldFile.of(now.get()), findings);
+                reconcileFiles(FirewalldFile.of(now.get()), findings);
             }
             failure = Optional.empty();
         } catch (IOException failed) {
@@ -87,43 +87,43 @@ final class Firewalld {
         }
     }
 
-    private void match(List<FirewalldFile> files, Deviations findings) throws IOException {
+    private void reconcileFiles(List<FirewalldFile> files, Deviations findings) throws IOException {
         List<FirewalldFile> changed =
                 files.stream().filter(file -> !applied.contains(file)).toList();
         for (FirewalldFile file : changed) {
             write(file, findings);
         }
         boolean isLoaded =
-                !applied.isEmpty() || words(run(List.of("--get-policies"))).contains(FirewalldFile.POLICY);
+                !applied.isEmpty() || splitWords(runFirewallCmd(List.of("--get-policies"))).contains(FirewalldFile.POLICY);
         if (isLoaded) {
             for (FirewalldFile file : changed) {
-                matchRunning(file, findings);
+                reconcileRuntime(file, findings);
             }
-        } else if (findings.mends("node", "Panal's zone and policy in firewalld", "not loaded", "reloaded")) {
+        } else if (findings.report("node", "Panal's zone and policy in firewalld", "not loaded", "reloaded")) {
             // Only a reload creates zones, policies and sets.
-            String _ = run(List.of("--reload"));
+            String _ = runFirewallCmd(List.of("--reload"));
             LOG.log(Level.INFO, "firewalld reloaded with Panal's zone and policy");
         }
-        applied = findings.isMending() ? files : List.of();
+        applied = findings.shouldRepair() ? files : List.of();
     }
 
     private static void write(FirewalldFile file, Deviations findings) throws IOException {
         Path path = DIRECTORY.resolve(file.kind().directory).resolve(file.name() + ".xml");
         boolean exists = Files.exists(path);
         boolean isRight =
-                exists && Files.readString(path, StandardCharsets.ISO_8859_1).equals(file.text());
-        if (findings.mendsUnless(isRight, "node", "file " + path, exists ? "different" : "missing", "Panal's")) {
-            new DurableFile(path).write(file.text().getBytes(StandardCharsets.ISO_8859_1));
+                exists && Files.readString(path, StandardCharsets.ISO_8859_1).equals(file.toXml());
+        if (findings.reportUnless(isRight, "node", "file " + path, exists ? "different" : "missing", "Panal's")) {
+            new DurableFile(path).write(file.toXml().getBytes(StandardCharsets.ISO_8859_1));
         }
     }
 
-    private void matchRunning(FirewalldFile file, Deviations findings) throws IOException {
+    private void reconcileRuntime(FirewalldFile file, Deviations findings) throws IOException {
         FirewalldFile.Kind kind = file.kind();
         String object = "--%s=%s".formatted(kind.word, file.name());
-        String listed = run(List.of(object, kind.listing));
+        String listed = runFirewallCmd(List.of(object, kind.listing));
         Set<String> running = kind == FirewalldFile.Kind.POLICY
                 ? new TreeSet<>(listed.strip().lines().toList())
-                : words(listed);
+                : splitWords(listed);
         List<String> additions = new ArrayList<>();
         List<String> removals = new ArrayList<>();
         file.items().keySet().stream()
@@ -134,22 +134,22 @@ final class Firewalld {
                 .forEach(item -> removals.add("--remove-%s=%s".formatted(kind.item, item)));
         String found = "%d missing, %d added".formatted(additions.size(), removals.size());
         String what = "firewalld's %s %s".formatted(kind.word, file.name());
-        if (findings.mendsUnless(additions.isEmpty() && removals.isEmpty(), "node", what, found, "as in its file")) {
+        if (findings.reportUnless(additions.isEmpty() && removals.isEmpty(), "node", what, found, "as in its file")) {
             // One call cannot both add and remove entries.
             for (List<String> changes : List.of(additions, removals)) {
                 if (!changes.isEmpty()) {
                     changes.addFirst(object);
-                    String _ = run(changes);
+                    String _ = runFirewallCmd(changes);
                 }
             }
         }
     }
 
-    private static Set<String> words(String text) {
+    private static Set<String> splitWords(String text) {
         return text.isBlank() ? Set.of() : new TreeSet<>(List.of(text.strip().split("\\s+", -1)));
     }
 
-    private String run(List<String> arguments) throws IOException {
+    private String runFirewallCmd(List<String> arguments) throws IOException {
         List<String> words = new ArrayList<>(arguments);
         words.addFirst("firewall-cmd");
         return FirewallCommand.run(host, words);

@@ -42,10 +42,10 @@ record FirewalldFile(Kind kind, String name, String head, Map<String, String> it
 
     /// All files, each after those that it refers to. firewalld itself accepts connections to published ports.
     static List<FirewalldFile> of(FirewallOpenings desired) {
-        return List.of(nodes(desired, 4), nodes(desired, 6), policy(desired), zone(desired));
+        return List.of(nodeIpset(desired, 4), nodeIpset(desired, 6), policy(desired), zone(desired));
     }
 
-    String text() {
+    String toXml() {
         StringBuilder text = new StringBuilder("<?xml version=\"1.0\" encoding=\"utf-8\"?>\n");
         text.append("<!-- Panal's daemon writes this file, and overwrites changes. -->\n")
                 .append(head)
@@ -64,11 +64,11 @@ record FirewalldFile(Kind kind, String name, String head, Map<String, String> it
         return new FirewalldFile(Kind.ZONE, PREFIX, "<zone target=\"ACCEPT\">", items);
     }
 
-    private static FirewalldFile nodes(FirewallOpenings desired, int version) {
+    private static FirewalldFile nodeIpset(FirewallOpenings desired, int version) {
         Map<String, String> items = new TreeMap<>();
         desired.nodes().stream()
                 .filter(node -> (node instanceof Inet6Address) == (version == 6))
-                .map(Cidr::shown)
+                .map(Cidr::formatAddress)
                 .forEach(node -> items.put(node, "<entry>%s</entry>".formatted(node)));
         String head = "<ipset type=\"hash:ip\"><option name=\"family\" value=\"%s\"/>"
                 .formatted(version == 6 ? "inet6" : "inet");
@@ -79,34 +79,34 @@ record FirewalldFile(Kind kind, String name, String head, Map<String, String> it
         Map<String, String> items = new TreeMap<>();
         for (int version : List.of(4, 6)) {
             String source = "source ipset=\"%s%d\"".formatted(POLICY, version);
-            desired.forNodes().forEach(port -> accept(items, family(version), List.of(source, port(port))));
-            if (desired.tunnels().isPresent()) {
-                accept(items, family(version), List.of(source, "protocol value=\"50\""));
-                accept(items, family(version), List.of(source, "protocol value=\"112\""));
+            desired.nodePorts().forEach(port -> addAcceptRule(items, familyClause(version), List.of(source, portClause(port))));
+            if (desired.vxlanPort().isPresent()) {
+                addAcceptRule(items, familyClause(version), List.of(source, "protocol value=\"50\""));
+                addAcceptRule(items, familyClause(version), List.of(source, "protocol value=\"112\""));
             }
         }
-        for (HostPortKey port : desired.forAll()) {
+        for (HostPortKey port : desired.publicPorts()) {
             if (port.hasAddress()) {
                 String destination = "destination address=\"%s\"".formatted(port.address());
-                accept(items, family(port.address().contains(":") ? 6 : 4), List.of(destination, port(port)));
+                addAcceptRule(items, familyClause(port.address().contains(":") ? 6 : 4), List.of(destination, portClause(port)));
             } else {
-                accept(items, "rule", List.of(port(port)));
+                addAcceptRule(items, "rule", List.of(portClause(port)));
             }
         }
         String head = "<policy target=\"CONTINUE\"><ingress-zone name=\"ANY\"/><egress-zone name=\"HOST\"/>";
         return new FirewalldFile(Kind.POLICY, POLICY, head, items);
     }
 
-    private static String family(int version) {
+    private static String familyClause(int version) {
         return "rule family=\"ipv%d\"".formatted(version);
     }
 
-    private static String port(HostPortKey port) {
+    private static String portClause(HostPortKey port) {
         return "port port=\"%d\" protocol=\"%s\""
                 .formatted(port.port(), port.protocol().word());
     }
 
-    private static void accept(Map<String, String> items, String rule, List<String> conditions) {
+    private static void addAcceptRule(Map<String, String> items, String rule, List<String> conditions) {
         items.put(
                 "%s %s accept".formatted(rule, String.join(" ", conditions)),
                 "<%s><%s/><accept/></rule>".formatted(rule, String.join("/><", conditions)));

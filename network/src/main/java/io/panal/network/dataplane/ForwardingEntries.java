@@ -29,14 +29,14 @@ record ForwardingEntries(Netlink inside, String where) {
     /// Makes the entries match in an overlay that is not encrypted.
     ///
     /// @param peers remote endpoints and their hosts
-    void match(int tunnel, Map<InetAddress, InetAddress> peers, Deviations findings) throws IOException {
+    void reconcile(int tunnel, Map<InetAddress, InetAddress> peers, Deviations findings) throws IOException {
         Map<String, InetAddress> hostOfMac = hostOfMac(peers);
         List<Neighbours.FdbEntry> existing = Neighbours.fdbEntries(inside).getOrDefault(tunnel, List.of());
         SortedMap<String, NeighbourEntries.Change> changes = new TreeMap<>();
-        tunnelChanges(tunnel, hostOfMac, existing, changes);
-        portChanges(tunnel, hostOfMac.keySet(), existing, changes);
-        entries().change("VXLAN FDB entry", changes, findings);
-        entries().matchNeighbours(tunnel, peers.keySet(), findings);
+        collectTunnelChanges(tunnel, hostOfMac, existing, changes);
+        collectPortChanges(tunnel, hostOfMac.keySet(), existing, changes);
+        entries().apply("VXLAN FDB entry", changes, findings);
+        entries().reconcileNeighbours(tunnel, peers.keySet(), findings);
     }
 
     /// Changes the entries from one set of peers to another without reading them, in an overlay that is not
@@ -72,7 +72,7 @@ record ForwardingEntries(Netlink inside, String where) {
     /// @param tap index of the TAP interface
     /// @param direct index of the VXLAN interface, if there is one
     /// @param hosts the nodes that the VXLAN interface leads to
-    void match(
+    void reconcileEncrypted(
             int tap,
             OptionalInt direct,
             Set<InetAddress> hosts,
@@ -90,15 +90,15 @@ record ForwardingEntries(Netlink inside, String where) {
             int tunnel = direct.getAsInt();
             List<Neighbours.FdbEntry> entries = existing.getOrDefault(tunnel, List.of());
             SortedMap<String, NeighbourEntries.Change> hostChanges = new TreeMap<>();
-            tunnelChanges(tunnel, hostOfMac(directPeers), entries, hostChanges);
-            entries().change("VXLAN FDB entry", hostChanges, findings);
-            portChanges(tunnel, hostOfMac(directPeers).keySet(), entries, changes);
-            entries().matchNeighbours(tunnel, directPeers.keySet(), findings);
+            collectTunnelChanges(tunnel, hostOfMac(directPeers), entries, hostChanges);
+            entries().apply("VXLAN FDB entry", hostChanges, findings);
+            collectPortChanges(tunnel, hostOfMac(directPeers).keySet(), entries, changes);
+            entries().reconcileNeighbours(tunnel, directPeers.keySet(), findings);
         }
         Set<String> macs = new TreeSet<>();
         others.forEach(address -> macs.add(NeighbourEntries.mac(address)));
-        portChanges(tap, macs, existing.getOrDefault(tap, List.of()), changes);
-        entries().change("bridge FDB entry", changes, findings);
+        collectPortChanges(tap, macs, existing.getOrDefault(tap, List.of()), changes);
+        entries().apply("bridge FDB entry", changes, findings);
     }
 
     private NeighbourEntries entries() {
@@ -111,7 +111,7 @@ record ForwardingEntries(Netlink inside, String where) {
         return hosts;
     }
 
-    private static void portChanges(
+    private static void collectPortChanges(
             int port,
             Set<String> desired,
             List<Neighbours.FdbEntry> entries,
@@ -121,19 +121,19 @@ record ForwardingEntries(Netlink inside, String where) {
         existing.stream()
                 .filter(mac -> !desired.contains(mac))
                 .forEach(mac -> changes.put(
-                        NeighbourEntries.shown(mac) + " added to " + BRIDGE,
-                        NeighbourEntries.Change.removed(
-                                Neighbours.removePortEntry(port, NeighbourEntries.bytes(mac)))));
+                        NeighbourEntries.formatMac(mac) + " added to " + BRIDGE,
+                        NeighbourEntries.Change.removal(
+                                Neighbours.removePortEntry(port, NeighbourEntries.parseMac(mac)))));
         desired.stream()
                 .filter(mac -> !existing.contains(mac))
                 .forEach(mac -> changes.put(
-                        NeighbourEntries.shown(mac) + " missing in " + BRIDGE,
-                        NeighbourEntries.Change.added(
-                                NeighbourEntries.shown(mac) + " in " + BRIDGE,
-                                Neighbours.addPortEntry(port, NeighbourEntries.bytes(mac)))));
+                        NeighbourEntries.formatMac(mac) + " missing in " + BRIDGE,
+                        NeighbourEntries.Change.addition(
+                                NeighbourEntries.formatMac(mac) + " in " + BRIDGE,
+                                Neighbours.addPortEntry(port, NeighbourEntries.parseMac(mac)))));
     }
 
-    private static void tunnelChanges(
+    private static void collectTunnelChanges(
             int tunnel,
             Map<String, InetAddress> hostOfMac,
             List<Neighbours.FdbEntry> entries,
@@ -143,18 +143,18 @@ record ForwardingEntries(Netlink inside, String where) {
         existing.keySet().stream()
                 .filter(mac -> !hostOfMac.containsKey(mac))
                 .forEach(mac -> changes.put(
-                        NeighbourEntries.shown(mac) + " added",
-                        NeighbourEntries.Change.removed(
-                                Neighbours.removeVxlanEntry(tunnel, NeighbourEntries.bytes(mac)))));
+                        NeighbourEntries.formatMac(mac) + " added",
+                        NeighbourEntries.Change.removal(
+                                Neighbours.removeVxlanEntry(tunnel, NeighbourEntries.parseMac(mac)))));
         hostOfMac.forEach((mac, host) -> {
             InetAddress known = existing.get(mac);
             if (!host.equals(known)) {
                 String found = known == null ? " missing" : " leads to " + known.getHostAddress();
                 changes.put(
-                        NeighbourEntries.shown(mac) + found,
-                        NeighbourEntries.Change.added(
-                                NeighbourEntries.shown(mac) + " leads to " + host.getHostAddress(),
-                                Neighbours.addVxlanEntry(tunnel, NeighbourEntries.bytes(mac), host)));
+                        NeighbourEntries.formatMac(mac) + found,
+                        NeighbourEntries.Change.addition(
+                                NeighbourEntries.formatMac(mac) + " leads to " + host.getHostAddress(),
+                                Neighbours.addVxlanEntry(tunnel, NeighbourEntries.parseMac(mac), host)));
             }
         });
     }

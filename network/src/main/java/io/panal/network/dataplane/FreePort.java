@@ -14,19 +14,19 @@ public final class FreePort {
     /// @return 1 to 65,535, from the kernel's range of ephemeral ports (`net.ipv4.ip_local_port_range`)
     /// @throws IOException if no port is free
     public static int of(String protocol) throws IOException {
-        return bound(0, protocol);
+        return bindAndRelease(0, protocol);
     }
 
     /// Whether a port is free at this moment.
     public static boolean isFree(int port, String protocol) {
         try {
-            return bound(port, protocol) == port;
+            return bindAndRelease(port, protocol) == port;
         } catch (IOException | IllegalArgumentException taken) {
             return false;
         }
     }
 
-    private static int bound(int port, String protocol) throws IOException {
+    private static int bindAndRelease(int port, String protocol) throws IOException {
         if (protocol.equals("udp")) {
             try (DatagramSocket socket = new DatagramSocket(port)) {
                 return socket.getLocalPort();

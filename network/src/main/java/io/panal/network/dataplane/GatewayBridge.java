@@ -40,29 +40,29 @@ final class GatewayBridge {
     /// Reads the address of a bridge that an earlier daemon has created; changes nothing.
     void adopt() throws IOException {
         if (address.isEmpty()) {
-            address = device.ownAddress();
+            address = device.readIpv4Address();
         }
     }
 
     /// Creates or repairs the bridge, or adopts an existing one.
     ///
     /// @param avoid subnets that its own must not overlap
-    void match(List<Cidr> avoid, Deviations findings) throws IOException {
+    void reconcile(List<Cidr> avoid, Deviations findings) throws IOException {
         adopt();
         Optional<Cidr> known = address.or(() -> chosen);
-        Cidr gateway = known.isPresent() ? known.get() : freeSubnet(avoid);
-        device.match(List.of(gateway), 0, findings);
+        Cidr gateway = known.isPresent() ? known.get() : findFreeSubnet(avoid);
+        device.reconcile(List.of(gateway), 0, findings);
         address = Optional.of(gateway);
     }
 
     /// Creates the bridge with an address that a user has chosen. [#remove] then keeps it.
-    void choose(Cidr gateway) throws IOException {
+    void createUserDefined(Cidr gateway) throws IOException {
         chosen = Optional.of(gateway);
-        match(List.of(), Deviations.ordered());
+        reconcile(List.of(), Deviations.forUpdate());
     }
 
     /// Removes the bridge even if a user has chosen its address.
-    void removeChosen() throws IOException {
+    void forceRemove() throws IOException {
         chosen = Optional.empty();
         remove();
     }
@@ -130,12 +130,12 @@ final class GatewayBridge {
         }
     }
 
-    private Cidr freeSubnet(List<Cidr> avoid) throws IOException {
+    private Cidr findFreeSubnet(List<Cidr> avoid) throws IOException {
         List<Cidr> taken = HostAddresses.inUse(host);
         taken.addAll(avoid);
         Cidr subnet = pools.freeForGateway(taken)
                 .orElseThrow(() -> new IOException(
                         "there is no free subnet for %s in this node's address pools".formatted(HostTable.GATEWAY)));
-        return new Cidr(subnet.after(subnet.address()), subnet.prefix());
+        return new Cidr(subnet.nextAddress(subnet.address()), subnet.prefix());
     }
 }

@@ -19,7 +19,7 @@ public record HostAddress(String address, String device, boolean isFixed, boolea
     /// The advertised address itself, or, if a gateway has that, the one that leads there.
     ///
     /// @return empty if there is no route
-    public static Optional<HostAddress> behind(String advertised, boolean isFixed) throws IOException {
+    public static Optional<HostAddress> forAdvertisedAddress(String advertised, boolean isFixed) throws IOException {
         boolean isOwn = deviceOf(advertised).isPresent();
         String local = isOwn ? advertised : sourceFor(advertised).orElse(advertised);
         return deviceOf(local).map(device -> new HostAddress(local, device, isFixed && isOwn, false));
@@ -38,20 +38,20 @@ public record HostAddress(String address, String device, boolean isFixed, boolea
         Optional<NetworkInterface> first = Optional.ofNullable(NetworkInterface.getByName(device));
         Optional<HostAddress> onDevice = first.stream()
                 .flatMap(NetworkInterface::inetAddresses)
-                .filter(ip -> !ip.isLinkLocalAddress() && !ip.isLoopbackAddress() && HostAddresses.isLasting(ip))
-                .map(Cidr::shown)
-                .filter(this::isOfFamily)
+                .filter(ip -> !ip.isLinkLocalAddress() && !ip.isLoopbackAddress() && HostAddresses.isPermanent(ip))
+                .map(Cidr::formatAddress)
+                .filter(this::isSameAddressFamily)
                 .findFirst()
                 .map(local -> new HostAddress(local, device, false, false));
         if (onDevice.isPresent() || isThere) {
             return Optional.of(onDevice.orElse(this));
         }
         return sourceFor(peer)
-                .filter(local -> first.isEmpty() && isOfFamily(local))
+                .filter(local -> first.isEmpty() && isSameAddressFamily(local))
                 .map(local -> new HostAddress(local, device, false, true));
     }
 
-    private boolean isOfFamily(String other) {
+    private boolean isSameAddressFamily(String other) {
         return other.contains(":") == address.contains(":");
     }
 
@@ -65,8 +65,8 @@ public record HostAddress(String address, String device, boolean isFixed, boolea
         try (var socket = new DatagramSocket()) {
             socket.connect(new InetSocketAddress(InetAddress.ofLiteral(target), ANY_PORT));
             return Optional.of(socket.getLocalAddress())
-                    .filter(ip -> !ip.isAnyLocalAddress() && HostAddresses.isLasting(ip))
-                    .map(Cidr::shown);
+                    .filter(ip -> !ip.isAnyLocalAddress() && HostAddresses.isPermanent(ip))
+                    .map(Cidr::formatAddress);
         } catch (IOException | IllegalArgumentException noRoute) {
             return Optional.empty();
         }

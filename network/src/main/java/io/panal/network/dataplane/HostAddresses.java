@@ -29,7 +29,7 @@ public final class HostAddresses {
 
     /// The IPv4 subnets that this host uses outside the swarm, such as `192.168.1.0/24`. The leader avoids them for
     /// new networks.
-    public static List<String> ofOthers() throws IOException {
+    public static List<String> nonSwarmSubnets() throws IOException {
         try (Netlink here = Netlink.routeHere()) {
             Set<Integer> ownLinks = Links.list(here).stream()
                     .filter(link -> OWN_LINKS.contains(link.name()))
@@ -55,8 +55,8 @@ public final class HostAddresses {
     /// ones, moving ones, and those of Panal's interfaces and Docker's bridges.
     public static List<String> local() throws IOException {
         try (Netlink here = Netlink.routeHere()) {
-            return outer(here).stream()
-                    .map(held -> Cidr.shown(held.address()))
+            return externalAddresses(here).stream()
+                    .map(held -> Cidr.formatAddress(held.address()))
                     .distinct()
                     .sorted()
                     .limit(MOST_ADDRESSES)
@@ -65,28 +65,28 @@ public final class HostAddresses {
     }
 
     /// The same with their interfaces, in the kernel's order.
-    public static List<Routes.LinkAddress> outer(Netlink here) throws IOException {
+    public static List<Routes.LinkAddress> externalAddresses(Netlink here) throws IOException {
         List<Routes.LinkAddress> all = Routes.addresses(here);
         Set<Integer> outer = Links.list(here).stream()
                 .filter(link -> !link.name().startsWith("panal")
                         && !link.alias().startsWith(BridgeDevice.OURS)
-                        && !HostNetworks.isDockersName(link.name()))
+                        && !HostNetworks.isDockerBridgeName(link.name()))
                 .map(Links.Link::index)
                 .collect(Collectors.toSet());
         return all.stream()
                 .filter(held -> !held.address().isLinkLocalAddress()
                         && outer.contains(held.link())
-                        && isLasting(held.address()))
+                        && isPermanent(held.address()))
                 .toList();
     }
 
     /// Whether an address of this host stays here, so that the node may be known by it.
-    public static boolean isLasting(InetAddress address) {
+    public static boolean isPermanent(InetAddress address) {
         return !MOVING.contains(address);
     }
 
     /// Notes whether keepalived may put an address on this host.
-    public static void noteMoving(InetAddress address, boolean isMoving) {
+    public static void setMoving(InetAddress address, boolean isMoving) {
         boolean _ = isMoving ? MOVING.add(address) : MOVING.remove(address);
     }
 

@@ -44,28 +44,28 @@ record HostDevice(String where, String name, List<Cidr> addresses, List<Cidr> on
     /// Configures the interface.
     ///
     /// @return the interface; empty if it does not exist
-    Optional<Links.Link> match(Netlink route, KernelState existing, Deviations findings) throws IOException {
+    Optional<Links.Link> reconcile(Netlink route, KernelState existing, Deviations findings) throws IOException {
         Optional<Links.Link> found = Links.find(route, name);
         if (found.isEmpty()) {
             return found;
         }
         Links.Link link = found.get();
-        if (findings.mendsUnless(link.up(), where, "interface " + name, "down", Deviations.UP)) {
+        if (findings.reportUnless(link.up(), where, "interface " + name, "down", Deviations.UP)) {
             route.send(Links.up(link.index()));
         }
         for (Cidr address : addresses) {
             boolean hasAddress = existing.hasAddress(link, address);
-            if (findings.mendsUnless(
+            if (findings.reportUnless(
                     hasAddress, where, "address " + address + " of " + name, MISSING, Deviations.PRESENT)) {
                 route.send(Routes.addAddress(link.index(), address.address(), address.prefix()));
             }
             if (link.up() && hasAddress) {
-                matchRoute(route, link, address, existing, findings);
+                reconcileRoute(route, link, address, existing, findings);
             }
         }
         for (Cidr subnet : onLink) {
             String what = "route " + subnet + " of " + name;
-            if (findings.mendsUnless(existing.hasRoute(link, subnet), where, what, MISSING, Deviations.PRESENT)) {
+            if (findings.reportUnless(existing.hasRoute(link, subnet), where, what, MISSING, Deviations.PRESENT)) {
                 route.send(Routes.connectedRoute(
                         link.index(), addresses.getFirst().address(), subnet.address(), subnet.prefix()));
             }
@@ -74,13 +74,13 @@ record HostDevice(String where, String name, List<Cidr> addresses, List<Cidr> on
     }
 
     /// The kernel adds the route together with the address, so only a route that was removed later is missing.
-    private void matchRoute(Netlink route, Links.Link link, Cidr address, KernelState existing, Deviations findings)
+    private void reconcileRoute(Netlink route, Links.Link link, Cidr address, KernelState existing, Deviations findings)
             throws IOException {
         if (address.isIpv6() || address.prefix() >= 31) {
             return;
         }
         Cidr network = address.network();
-        if (findings.mendsUnless(
+        if (findings.reportUnless(
                 existing.hasRoute(link, network),
                 where,
                 "route " + network + " of " + name,

@@ -46,7 +46,7 @@ final class HostFirewall {
     private boolean hasOrders;
 
     private List<String> ofDocker = List.of();
-    /// What [#toGuard] was at the last repair.
+    /// What [#familiesToRestrict] was at the last repair.
     private List<Nftables.Family> guarded = List.of();
 
     private volatile boolean isOpenRouter;
@@ -80,8 +80,8 @@ final class HostFirewall {
         table = new FirewallTable(netfilter);
         others = new ForeignFirewalls(place.host(), netfilter);
         firewalld = new Firewalld(place.host());
-        known = read(place.firewall());
-        nodes = addresses(known.nodes());
+        known = read(place.firewallStateFile());
+        nodes = parseAddresses(known.nodes());
     }
 
     private static SavedState read(Path file) throws IOException {
@@ -94,11 +94,11 @@ final class HostFirewall {
     }
 
     /// Leaves out what is no address, because each node reports its own.
-    private static Set<InetAddress> addresses(List<String> texts) {
-        return Set.copyOf(texts.stream().flatMap(HostFirewall::address).toList());
+    private static Set<InetAddress> parseAddresses(List<String> texts) {
+        return Set.copyOf(texts.stream().flatMap(HostFirewall::parseAddress).toList());
     }
 
-    private static Stream<InetAddress> address(String text) {
+    private static Stream<InetAddress> parseAddress(String text) {
         try {
             return Stream.of(InetAddress.ofLiteral(text)).filter(address -> !address.isAnyLocalAddress());
         } catch (IllegalArgumentException _) {
@@ -107,66 +107,66 @@ final class HostFirewall {
     }
 
     /// @param state empty if this node has left its swarm
-    void ordered(Optional<NetworkState> state) throws IOException {
+    void onOrders(Optional<NetworkState> state) throws IOException {
         hasOrders = state.isPresent();
-        List<String> addresses = state.map(NetworkState::senders).orElse(List.of());
+        List<String> addresses = state.map(NetworkState::trustedNodeAddresses).orElse(List.of());
         if (!addresses.equals(known.nodes())) {
-            nodes = addresses(addresses);
+            nodes = parseAddresses(addresses);
         }
-        learn(new SavedState(
+        saveAndApply(new SavedState(
                 addresses, state.map(NetworkState::dataPathPort), known.devices(), known.relayed(), known.direct()));
     }
 
-    void forwards(List<String> devices, List<String> direct, List<HostPortKey> relayed) throws IOException {
-        learn(new SavedState(known.nodes(), known.tunnels(), devices, relayed, direct));
+    void setForwarding(List<String> devices, List<String> direct, List<HostPortKey> relayed) throws IOException {
+        saveAndApply(new SavedState(known.nodes(), known.tunnels(), devices, relayed, direct));
     }
 
-    private void learn(SavedState next) throws IOException {
+    private void saveAndApply(SavedState next) throws IOException {
         if (!next.equals(known)) {
             known = next;
-            Path complete = place.firewall().resolveSibling("firewall.new");
+            Path complete = place.firewallStateFile().resolveSibling("firewall.new");
             Files.write(complete, Codec.BINARY.write(next));
-            Files.move(complete, place.firewall(), StandardCopyOption.ATOMIC_MOVE);
+            Files.move(complete, place.firewallStateFile(), StandardCopyOption.ATOMIC_MOVE);
         }
-        table.match(desired());
+        table.reconcile(desiredOpenings());
         update();
     }
 
-    void listens(Purpose purpose, Optional<Integer> port) {
+    void setListenerPort(Purpose purpose, Optional<Integer> port) {
         port.ifPresentOrElse(number -> listeners.put(purpose, number), () -> listeners.remove(purpose));
         update();
     }
 
-    private FirewallOpenings desired() {
+    private FirewallOpenings desiredOpenings() {
         List<HostPortKey> forNodes = new ArrayList<>();
         known.tunnels().ifPresent(port -> {
             forNodes.add(new HostPortKey(Protocol.UDP, port, ""));
             forNodes.add(new HostPortKey(Protocol.UDP, NetworkState.encryptionPort(port), ""));
             Stream.of(Purpose.MANAGER, Purpose.TRANSFER)
-                    .forEach(each -> port(each).ifPresent(forNodes::add));
+                    .forEach(each -> listenerPort(each).ifPresent(forNodes::add));
         });
         Set<HostPortKey> forAll = new HashSet<>(known.relayed());
         Stream.of(Purpose.INVITATION, Purpose.USERS, Purpose.HTTP, Purpose.HTTPS)
-                .forEach(each -> port(each).ifPresent(forAll::add));
+                .forEach(each -> listenerPort(each).ifPresent(forAll::add));
         // Managers that wait for a leader to name the nodes could not elect one.
         if (!hasOrders || listeners.containsKey(Purpose.INVITATION)) {
-            port(Purpose.MANAGER).ifPresent(forAll::add);
+            listenerPort(Purpose.MANAGER).ifPresent(forAll::add);
         }
         List<String> dockers = known.devices().isEmpty() && known.tunnels().isEmpty() ? List.of() : ofDocker;
         return new FirewallOpenings(known.devices(), known.direct(), dockers, nodes, forNodes, forAll, known.tunnels());
     }
 
-    private Optional<HostPortKey> port(Purpose purpose) {
+    private Optional<HostPortKey> listenerPort(Purpose purpose) {
         return Optional.ofNullable(listeners.get(purpose)).map(port -> new HostPortKey(Protocol.TCP, port, ""));
     }
 
     /// Follows a change of what is wanted.
     private void update() {
         attempt(() -> {
-            if (!isExamined || !guarded.equals(toGuard())) {
+            if (!isExamined || !guarded.equals(familiesToRestrict())) {
                 repair();
             }
-            table.match(desired());
+            table.reconcile(desiredOpenings());
         });
     }
 
@@ -177,7 +177,7 @@ final class HostFirewall {
             if (hasFailed
                     || others.hasChanged()
                     || isPermitted != Files.exists(place.permission())
-                    || !guarded.equals(toGuard())) {
+                    || !guarded.equals(familiesToRestrict())) {
                 repair();
             }
         });
@@ -194,21 +194,21 @@ final class HostFirewall {
         }
         try {
             step.run();
-            if (wantOfFirewalld()) {
-                firewalld.matchSoon();
+            if (updateFirewalldTarget()) {
+                firewalld.reconcileAsync();
             }
         } catch (IOException failed) {
             failure = Optional.of(String.valueOf(failed.getMessage()));
         }
-        report();
+        refreshProblems();
     }
 
-    private boolean wantOfFirewalld() {
-        return firewalld.want(hasFirewalld && isPermitted ? Optional.of(desired()) : Optional.empty());
+    private boolean updateFirewalldTarget() {
+        return firewalld.setDesired(hasFirewalld && isPermitted ? Optional.of(desiredOpenings()) : Optional.empty());
     }
 
     private void repair() throws IOException {
-        try (Deviations findings = Deviations.deep()) {
+        try (Deviations findings = Deviations.forDriftRepair()) {
             examine(findings);
             findings.differences()
                     .forEach(each -> LOG.log(
@@ -221,46 +221,46 @@ final class HostFirewall {
     void examine(Deviations findings) throws IOException {
         isExamined = true;
         boolean mayChange = Files.exists(place.permission());
-        if (findings.isMending()) {
+        if (findings.shouldRepair()) {
             others.reset();
             isPermitted = mayChange;
-            guarded = toGuard();
+            guarded = familiesToRestrict();
             // Docker changes its rules after it has created a bridge.
             ofDocker = Links.list(route).stream()
                     .map(Links.Link::name)
-                    .filter(HostNetworks::isDockersName)
+                    .filter(HostNetworks::isDockerBridgeName)
                     .sorted()
                     .toList();
         }
         table.check(findings);
-        if (findings.isMending()) {
-            table.match(desired());
+        if (findings.shouldRepair()) {
+            table.reconcile(desiredOpenings());
         }
-        List<FilterChain> chains = others.read();
+        List<FilterChain> chains = others.readChains();
         failure = Optional.empty();
-        if (guard(chains, mayChange, findings)) {
-            chains = others.read();
+        if (restrictForwarding(chains, mayChange, findings)) {
+            chains = others.readChains();
         }
         List<FilterChain> ofFirewalld = chains.stream()
-                .filter(chain -> isOfFirewalld(chain) && chain.drops())
+                .filter(chain -> isOfFirewalld(chain) && chain.dropsByDefault())
                 .toList();
         List<FilterChain> rest =
                 chains.stream().filter(chain -> !isOfFirewalld(chain)).toList();
         hasFirewalld = !ofFirewalld.isEmpty();
         closed = mayChange
-                ? others.open(rest, findings)
+                ? others.reconcileAcceptRules(rest, findings)
                 : Stream.concat(
-                                rest.stream().flatMap(chain -> ForeignFirewalls.closed(chain).stream()),
+                                rest.stream().flatMap(chain -> ForeignFirewalls.findBlocking(chain).stream()),
                                 ofFirewalld.stream()
                                         .filter(chain -> !chain.mentions(FirewalldFile.POLICY))
                                         .map(ForeignFirewalls.BlockingChain::untilPermitted))
                         .toList();
-        report();
+        refreshProblems();
     }
 
     /// The families that this host forwards only because a daemon has switched that on.
-    private List<Nftables.Family> toGuard() throws IOException {
-        Set<String> changed = place.mayRoute() ? Set.of() : settings.changed();
+    private List<Nftables.Family> familiesToRestrict() throws IOException {
+        Set<String> changed = place.mayRoute() ? Set.of() : settings.modifiedNames();
         return Stream.of(Nftables.Family.IPV4, Nftables.Family.IPV6)
                 .filter(family -> changed.contains(
                         (family == Nftables.Family.IPV4 ? TaskAttachments.FORWARDING : Ipv6Forwarding.FORWARDING)
@@ -271,8 +271,8 @@ final class HostFirewall {
     /// Keeps this host from becoming a router for strangers.
     ///
     /// @return whether a chain may have changed
-    private boolean guard(List<FilterChain> chains, boolean mayChange, Deviations findings) throws IOException {
-        List<Nftables.Family> open = toGuard().stream()
+    private boolean restrictForwarding(List<FilterChain> chains, boolean mayChange, Deviations findings) throws IOException {
+        List<Nftables.Family> open = familiesToRestrict().stream()
                 .filter(family -> ForeignFirewalls.forwardsAll(chains, family))
                 .toList();
         isOpenRouter = !open.isEmpty() && !mayChange;
@@ -300,7 +300,7 @@ final class HostFirewall {
 
     /// firewalld with what is wanted of it now. It is slow, so callers examine it without the lock.
     Firewalld firewalld() {
-        boolean _ = wantOfFirewalld();
+        boolean _ = updateFirewalldTarget();
         return firewalld;
     }
 
@@ -311,14 +311,14 @@ final class HostFirewall {
                 .toList();
     }
 
-    private void report() {
+    private void refreshProblems() {
         List<String> found = new ArrayList<>();
-        FirewallOpenings desired = desired();
+        FirewallOpenings desired = desiredOpenings();
         if (!desired.devices().isEmpty()) {
-            found.addAll(problems(Nftables.Hook.FORWARD, "published ports and the containers' way out"));
+            found.addAll(blockedTrafficMessages(Nftables.Hook.FORWARD, "published ports and the containers' way out"));
         }
         if (desired.hasInput()) {
-            found.addAll(problems(Nftables.Hook.INPUT, "the daemon's ports for other hosts"));
+            found.addAll(blockedTrafficMessages(Nftables.Hook.INPUT, "the daemon's ports for other hosts"));
         }
         failure.ifPresent(reason -> found.add("could not check or change this node's firewall: " + reason));
         found.stream()
@@ -327,17 +327,17 @@ final class HostFirewall {
         problems = List.copyOf(found);
     }
 
-    private List<String> problems(Nftables.Hook hook, String what) {
+    private List<String> blockedTrafficMessages(Nftables.Hook hook, String what) {
         return closed.stream()
                 .filter(chain -> chain.hook() == hook)
                 .map(chain ->
-                        "the firewall's %s blocks %s: %s".formatted(chain.name().shown(), what, chain.cure()))
+                        "the firewall's %s blocks %s: %s".formatted(chain.name().displayName(), what, chain.remedy()))
                 .toList();
     }
 
     /// The kernel and firewalld keep their rules.
     void close() {
         isClosed = true;
-        boolean _ = firewalld.want(Optional.empty());
+        boolean _ = firewalld.setDesired(Optional.empty());
     }
 }

@@ -14,7 +14,7 @@ public final class HostGateway {
 
     /// Replaces the word in lines of a hosts file by an address. Without an address, lines with the word are left
     /// out.
-    public static List<String> at(Optional<String> address, List<String> lines) {
+    public static List<String> substitute(Optional<String> address, List<String> lines) {
         return lines.stream()
                 .filter(line -> address.isPresent() || !line.startsWith(WORD))
                 .map(line -> line.startsWith(WORD) ? address.get() + line.substring(WORD.length() - 1) : line)

@@ -37,32 +37,32 @@ public final class HostNetworks {
     ///
     /// @return a sentence for operators about each problem; a failed network is tried again when a container needs
     ///     it
-    public List<String> matchBridges(List<BridgeNetwork> desired) throws IOException {
+    public List<String> reconcileBridges(List<BridgeNetwork> desired) throws IOException {
         try (var _ = dataplane.lock()) {
             List<String> found = new ArrayList<>();
-            devices.bridges().want(desired);
+            devices.bridges().setDesired(desired);
             dataplane.startChecks();
             if (!desired.isEmpty()) {
-                devices.enableForwarding(Deviations.ordered());
+                devices.enableForwarding(Deviations.forUpdate());
             }
-            devices.bridges().match(found, Deviations.ordered());
-            attachments.matchPorts(found);
-            attachments.matchNames();
-            dataplane.removeOrphans();
-            return dataplane.report(found);
+            devices.bridges().reconcile(found, Deviations.forUpdate());
+            attachments.reconcilePublishedPorts(found);
+            attachments.updateDnsNames();
+            dataplane.removeOrphanedVethPairs();
+            return dataplane.recordProblems(found);
         }
     }
 
-    /// As [#matchBridges], for macvlan and ipvlan networks.
-    public List<String> matchParents(List<ParentNetwork> desired) throws IOException {
+    /// As [#reconcileBridges], for macvlan and ipvlan networks.
+    public List<String> reconcileParents(List<ParentNetwork> desired) throws IOException {
         try (var _ = dataplane.lock()) {
             List<String> found = new ArrayList<>();
-            devices.parents().want(desired);
+            devices.parents().setDesired(desired);
             if (!desired.isEmpty()) {
                 dataplane.startChecks();
             }
-            devices.parents().match(found, Deviations.ordered());
-            attachments.matchNames();
+            devices.parents().reconcile(found, Deviations.forUpdate());
+            attachments.updateDnsNames();
             return found;
         }
     }
@@ -70,12 +70,12 @@ public final class HostNetworks {
     /// Creates or repairs one of the wanted networks.
     ///
     /// @throws IOException if that fails; the message is for users
-    public void require(String networkId) throws IOException {
+    public void ensureNetwork(String networkId) throws IOException {
         try (var _ = dataplane.lock()) {
             if (devices.parents().find(networkId).isPresent()) {
-                var _ = devices.parents().required(networkId);
+                var _ = devices.parents().ensureParent(networkId);
             } else {
-                var _ = devices.bridges().required(networkId);
+                var _ = devices.bridges().ensureBridge(networkId);
             }
         }
     }
@@ -89,9 +89,9 @@ public final class HostNetworks {
     }
 
     /// Creates the gateway bridge with an address that a user has chosen. It then exists even without a swarm.
-    public void chooseGateway(Cidr gateway) throws IOException {
+    public void createGateway(Cidr gateway) throws IOException {
         try (var _ = dataplane.lock()) {
-            devices.gateway().choose(gateway);
+            devices.gateway().createUserDefined(gateway);
         }
     }
 
@@ -102,7 +102,7 @@ public final class HostNetworks {
         try (var _ = dataplane.lock()) {
             boolean isUnused = attachments.state().isEmpty() && attachments.isGatewayUnused();
             if (isUnused) {
-                devices.gateway().removeChosen();
+                devices.gateway().forceRemove();
             }
             return isUnused;
         }
@@ -111,12 +111,12 @@ public final class HostNetworks {
     /// The IPv4 addresses of Docker's bridges on this host with their subnets' prefixes, by interface. A bridge
     /// that
     /// a user has named cannot be told from others.
-    public Map<String, Cidr> dockersBridges() throws IOException {
+    public Map<String, Cidr> dockerBridges() throws IOException {
         try (var _ = dataplane.lock()) {
             Map<String, Cidr> bridges = new TreeMap<>();
             for (Routes.LinkAddress held : Routes.addresses(route)) {
                 Links.find(route, held.link())
-                        .filter(link -> isDockersName(link.name()) && held.address() instanceof Inet4Address)
+                        .filter(link -> isDockerBridgeName(link.name()) && held.address() instanceof Inet4Address)
                         .ifPresent(link -> bridges.put(link.name(), new Cidr(held.address(), held.prefix())));
             }
             return bridges;
@@ -124,7 +124,7 @@ public final class HostNetworks {
     }
 
     /// Whether dockerd gives this name to a bridge of its own.
-    public static boolean isDockersName(String device) {
+    public static boolean isDockerBridgeName(String device) {
         return device.matches("docker0|docker_gwbridge|br-[0-9a-f]{12}");
     }
 

@@ -15,13 +15,13 @@ import java.util.stream.Stream;
 /// Checks what the connections of all tasks need of their host: name servers, and room in the kernel's table.
 public record HostProbes(UpstreamWatch names) {
     /// Does not wait.
-    public Stream<Condition> look() {
-        return Stream.concat(names.look().stream(), connections(Path.of("/proc/sys/net/netfilter")).stream());
+    public Stream<Condition> check() {
+        return Stream.concat(names.check().stream(), checkConntrackUsage(Path.of("/proc/sys/net/netfilter")).stream());
     }
 
-    static Optional<Condition> connections(Path settings) {
-        long count = number(settings.resolve("nf_conntrack_count"));
-        long most = number(settings.resolve("nf_conntrack_max"));
+    static Optional<Condition> checkConntrackUsage(Path settings) {
+        long count = readSysctl(settings.resolve("nf_conntrack_count"));
+        long most = readSysctl(settings.resolve("nf_conntrack_max"));
         if (most == 0 || count < most * 0.9) {
             return Optional.empty();
         }
@@ -32,7 +32,7 @@ public record HostProbes(UpstreamWatch names) {
     }
 
     /// The kernel gives a setting only to the first read.
-    private static long number(Path file) {
+    private static long readSysctl(Path file) {
         try (InputStream in = new FileInputStream(file.toFile())) {
             byte[] text = new byte[32];
             return Long.parseLong(new String(text, 0, in.read(text), StandardCharsets.US_ASCII).strip());

@@ -6,7 +6,7 @@ import static io.panal.kernel.netfilter.Expression.hasBits;
 import static io.panal.kernel.netfilter.Expression.host32;
 import static io.panal.kernel.netfilter.Expression.incoming;
 import static io.panal.kernel.netfilter.Expression.isFamily;
-import static io.panal.kernel.netfilter.Expression.one;
+import static io.panal.kernel.netfilter.Expression.group;
 import static io.panal.kernel.netfilter.Expression.outgoing;
 import static io.panal.kernel.netfilter.Expression.toThisHost;
 
@@ -39,9 +39,9 @@ final class HostRules {
         // Otherwise a route would give the tasks of internal networks a way outside.
         table.rule(
                 "arriving",
-                all(incoming(true, HostTable.INGRESS), AntiSpoofingRules.isFromRoutedTask(), one(Expression.drop())));
+                all(incoming(true, HostTable.INGRESS), AntiSpoofingRules.isFromRoutedTask(), group(Expression.drop())));
         // With br_netfilter this hook comes before the kernel's own check.
-        table.rule("arriving", all(inSubnet(DESTINATION6, Cidr.of("::1/128")), one(Expression.drop())));
+        table.rule("arriving", all(inSubnet(DESTINATION6, Cidr.of("::1/128")), group(Expression.drop())));
         for (PortScope scope : PortScope.values()) {
             addMaps(table, scope);
             addPublishing(table, scope, entry.ipv6());
@@ -59,23 +59,23 @@ final class HostRules {
 
     private static void addMaps(Nftables table, PortScope scope) {
         Nftables.Type[] port =
-                scope.key(Nftables.Type.PROTOCOL, Nftables.Type.PORT).toArray(Nftables.Type[]::new);
-        table.verdictMap(scope.published(), port);
-        table.set(scope.closed(), port);
+                scope.keyTypes(Nftables.Type.PROTOCOL, Nftables.Type.PORT).toArray(Nftables.Type[]::new);
+        table.verdictMap(scope.publishedMapName(), port);
+        table.set(scope.closedSetName(), port);
         for (Protocol protocol : Protocol.values()) {
             List<Field> slot = scope.slotFields(protocol);
             if (scope.hasIpv4()) {
-                table.map(scope.slots4(protocol), slot, List.of(Field.DESTINATION4, Field.port(protocol)));
+                table.map(scope.ipv4SlotMapName(protocol), slot, List.of(Field.DESTINATION4, Field.port(protocol)));
             }
             if (scope.hasIpv6()) {
-                table.map(scope.slots6(protocol), slot, List.of(Field.DESTINATION6, Field.port(protocol)));
+                table.map(scope.ipv6SlotMapName(protocol), slot, List.of(Field.DESTINATION6, Field.port(protocol)));
             }
         }
     }
 
     /// Redirects connections to published ports. A port on one address works only while this host has the address.
     private static void addPublishing(Nftables table, PortScope scope, boolean ipv6) {
-        Expression[] publish = all(toThisHost(), scope.portKey(), one(Expression.dispatch(scope.published(), FIRST)));
+        Expression[] publish = all(toThisHost(), scope.portKey(), group(Expression.dispatch(scope.publishedMapName(), FIRST)));
         for (String chain : List.of("arriving", "own")) {
             if (scope.hasIpv4()) {
                 table.rule(chain, all(isFamily(Expression.FAMILY_IPV4), publish));
@@ -84,13 +84,13 @@ final class HostRules {
                 table.rule(chain, all(fromRoutableIpv6(), publish));
             }
         }
-        Expression[] closed = all(scope.portKey(), one(Expression.contained(scope.closed(), FIRST)));
-        table.rule("refuse", all(closed, Expression.isProtocol(Protocol.TCP), one(Expression.resetConnection())));
-        table.rule("refuse", all(closed, one(Expression.portUnreachable())));
+        Expression[] closed = all(scope.portKey(), group(Expression.isInSet(scope.closedSetName(), FIRST)));
+        table.rule("refuse", all(closed, Expression.isProtocol(Protocol.TCP), group(Expression.resetConnection())));
+        table.rule("refuse", all(closed, group(Expression.portUnreachable())));
         // Packets over `lo` do not pass the input hook's nat chain.
         Expression[] closedHere = all(toThisHost(), closed);
-        table.rule("own", all(closedHere, Expression.isProtocol(Protocol.TCP), one(Expression.resetConnection())));
-        table.rule("own", all(closedHere, one(Expression.portUnreachable())));
+        table.rule("own", all(closedHere, Expression.isProtocol(Protocol.TCP), group(Expression.resetConnection())));
+        table.rule("own", all(closedHere, group(Expression.portUnreachable())));
     }
 
     /// The source is an IPv6 address that the kernel forwards: neither `::1` nor link-local.
@@ -98,7 +98,7 @@ final class HostRules {
         Cidr linkLocal = Cidr.of("fe80::/10");
         return all(
                 isFamily(Expression.FAMILY_IPV6),
-                one(
+                group(
                         Expression.load(Expression.Base.NETWORK, SOURCE6, 16, FIRST),
                         Expression.notEqual(FIRST, Cidr.of("::1/128").address().getAddress()),
                         Expression.and(FIRST, linkLocal.mask()),
@@ -114,11 +114,11 @@ final class HostRules {
                 "entering",
                 all(
                         hasBits(Expression.Connection.STATUS, Expression.STATUS_DESTINATION_CHANGED, false),
-                        one(Expression.accept())));
+                        group(Expression.accept())));
         List<Expression[]> localClients = new ArrayList<>(List.of(fromLoopback(), incoming(true, HostTable.INGRESS)));
         entry.networks().subnets().forEach(subnet -> localClients.add(fromSubnet(subnet)));
         for (Expression[] client : localClients) {
-            table.rule("entering", all(client, one(Expression.goTo("local_clients"))));
+            table.rule("entering", all(client, group(Expression.goTo("local_clients"))));
         }
     }
 
@@ -127,7 +127,7 @@ final class HostRules {
     private static void addLocalClients(Nftables table, HostTable.RuleInputs entry) {
         table.chain("local_clients");
         for (String device : entry.networks().devices()) {
-            table.rule("local_clients", all(outgoing(true, device), one(Expression.masquerade())));
+            table.rule("local_clients", all(outgoing(true, device), group(Expression.masquerade())));
         }
         // A swarm of one node may advertise 127.0.0.1, to which a task could not reply.
         if (entry.address() instanceof Inet4Address && !entry.address().isLoopbackAddress()) {
@@ -135,13 +135,13 @@ final class HostRules {
                     "local_clients",
                     all(
                             outgoing(true, HostTable.INGRESS),
-                            one(
+                            group(
                                     Expression.load(entry.address().getAddress(), FIRST),
                                     Expression.newSource(Expression.FAMILY_IPV4, FIRST))));
         }
         // The rule before changes only IPv4 packets, or only IPv6 packets; this one handles the
         // others.
-        table.rule("local_clients", all(outgoing(true, HostTable.INGRESS), one(Expression.masquerade())));
+        table.rule("local_clients", all(outgoing(true, HostTable.INGRESS), group(Expression.masquerade())));
     }
 
     /// Marks replies to clients outside the overlay whose addresses are in the ingress network's subnet, so that
@@ -153,7 +153,7 @@ final class HostRules {
                         incoming(true, HostTable.INGRESS),
                         inSubnet(DESTINATION4, ingress),
                         hasBits(Expression.Connection.STATUS, Expression.STATUS_SOURCE_CHANGED, false),
-                        one(
+                        group(
                                 Expression.load(Expression.Connection.DIRECTION, FIRST),
                                 Expression.equal(FIRST, new byte[] {1}),
                                 Expression.load(host32(ReturnRoutes.MARK), FIRST),
@@ -169,7 +169,7 @@ final class HostRules {
                             incoming(true, device),
                             outgoing(false, HostTable.GATEWAY),
                             outgoing(false, HostTable.INGRESS),
-                            one(Expression.masquerade())));
+                            group(Expression.masquerade())));
         }
     }
 
@@ -177,13 +177,13 @@ final class HostRules {
         table.chain("loopback", "filter", Nftables.Hook.PREROUTING, -300);
         // Publishing needs the setting route_localnet, which would also let neighbours reach
         // 127.0.0.0/8.
-        table.rule("loopback", all(loopbackAddress(16), incoming(false, "lo"), one(Expression.drop())));
+        table.rule("loopback", all(loopbackAddress(16), incoming(false, "lo"), group(Expression.drop())));
 
         table.chain("forwarded", "filter", Nftables.Hook.FORWARD, 0);
         // Most packets belong to known connections and need no further rule.
         table.rule(
                 "forwarded",
-                all(hasBits(Expression.Connection.STATE, Expression.STATE_KNOWN, true), one(Expression.accept())));
+                all(hasBits(Expression.Connection.STATE, Expression.STATE_KNOWN, true), group(Expression.accept())));
         table.rule(
                 "forwarded",
                 all(
@@ -195,7 +195,7 @@ final class HostRules {
                 all(
                         incoming(true, HostTable.INGRESS),
                         hasBits(Expression.Connection.STATE, Expression.STATE_INVALID, true),
-                        one(Expression.drop())));
+                        group(Expression.drop())));
         // From outside, containers are reachable only by published ports.
         for (String device : List.of(HostTable.INGRESS, HostTable.GATEWAY)) {
             table.rule("forwarded", all(outgoing(true, device), dropUnpublished()));
@@ -204,7 +204,7 @@ final class HostRules {
                     all(
                             outgoing(true, device),
                             hasBits(Expression.Connection.STATE, Expression.STATE_NEW, false),
-                            one(Expression.drop())));
+                            group(Expression.drop())));
         }
     }
 
@@ -213,20 +213,20 @@ final class HostRules {
     private static void addTunnelExceptions(Nftables table, int port) {
         Expression[] tunnelled = all(
                 Expression.isProtocol(Protocol.UDP),
-                one(
+                group(
                         Expression.load(Expression.Base.TRANSPORT, 2, 2, FIRST),
                         Expression.equal(FIRST, Expression.port(port))));
         // Tunnels that containers create themselves are tracked like other packets.
-        table.rule("loopback", all(tunnelled, toThisHost(), one(Expression.untracked())));
+        table.rule("loopback", all(tunnelled, toThisHost(), group(Expression.noTrack())));
         table.chain("tunnelling", "filter", Nftables.Hook.OUTPUT, -300);
-        table.rule("tunnelling", all(tunnelled, one(Expression.untracked())));
+        table.rule("tunnelling", all(tunnelled, group(Expression.noTrack())));
     }
 
     static Expression[] dropUnpublished() {
         return all(
                 hasBits(Expression.Connection.STATUS, Expression.STATUS_DESTINATION_CHANGED, false),
                 hasBits(Expression.Connection.STATE, Expression.STATE_NEW, true),
-                one(Expression.drop()));
+                group(Expression.drop()));
     }
 
     private static Expression[] fromLoopback() {
@@ -243,7 +243,7 @@ final class HostRules {
     private static Expression[] inSubnet(int offset, Cidr subnet) {
         return all(
                 isFamily(subnet.isIpv6() ? Expression.FAMILY_IPV6 : Expression.FAMILY_IPV4),
-                one(
+                group(
                         Expression.load(Expression.Base.NETWORK, offset, subnet.bits() / 8, FIRST),
                         Expression.and(FIRST, subnet.mask()),
                         Expression.equal(FIRST, subnet.network().address().getAddress())));
@@ -252,7 +252,7 @@ final class HostRules {
     private static Expression[] loopbackAddress(int offset) {
         return all(
                 isFamily(Expression.FAMILY_IPV4),
-                one(Expression.load(Expression.Base.NETWORK, offset, 1, FIRST), Expression.equal(FIRST, new byte[] {127
+                group(Expression.load(Expression.Base.NETWORK, offset, 1, FIRST), Expression.equal(FIRST, new byte[] {127
                 })));
     }
 }

@@ -4,7 +4,7 @@ import static io.panal.kernel.netfilter.Expression.FIRST;
 import static io.panal.kernel.netfilter.Expression.SECOND;
 import static io.panal.kernel.netfilter.Expression.all;
 import static io.panal.kernel.netfilter.Expression.isFamily;
-import static io.panal.kernel.netfilter.Expression.one;
+import static io.panal.kernel.netfilter.Expression.group;
 import static io.panal.kernel.netfilter.Expression.port;
 
 import io.panal.kernel.netfilter.Expression;
@@ -116,7 +116,7 @@ final class HostTable {
     ///
     /// @param ports the tasks behind each port; an empty list rejects connections
     /// @return the ports that lead to a task now and did not before
-    Set<HostPortKey> match(RuleInputs desiredEntry, Map<HostPortKey, List<Target>> ports) throws IOException {
+    Set<HostPortKey> reconcile(RuleInputs desiredEntry, Map<HostPortKey, List<Target>> ports) throws IOException {
         Nftables change = new Nftables(Nftables.Family.INET, TABLE);
         Set<String> newChains = new HashSet<>();
         Map<HostPortKey, List<Target>> before = written;
@@ -133,13 +133,13 @@ final class HostTable {
             List<Target> old = before.get(key);
             List<Target> now = ports.get(key);
             if (old != null && !old.equals(now)) {
-                withdraw(change, key, old);
+                unpublish(change, key, old);
             }
             if (now != null && !now.equals(old)) {
                 publish(change, key, now, new Chains(newChains, desiredEntry.ipv6()));
             }
         }
-        forget();
+        invalidate();
         change.commit(netlink);
         entry = Optional.of(desiredEntry);
         Set<HostPortKey> opened = new TreeSet<>();
@@ -158,17 +158,17 @@ final class HostTable {
     /// The difference between the kernel's table and what this object wrote last.
     Optional<String> difference(TableCheck check) throws IOException {
         if (isRemoved) {
-            return isStored() ? Optional.of("left over") : Optional.empty();
+            return existsInKernel() ? Optional.of("left over") : Optional.empty();
         }
         Optional<RuleInputs> lastEntry = entry;
         Map<HostPortKey, List<Target>> ports = written;
         return lastEntry.isEmpty()
                 ? Optional.empty()
-                : check.difference(netlink, TABLE_ID, other -> new HostTable(other).match(lastEntry.get(), ports));
+                : check.difference(netlink, TABLE_ID, other -> new HostTable(other).reconcile(lastEntry.get(), ports));
     }
 
     /// The addresses and ports of all targets.
-    Set<InetSocketAddress> servers() {
+    Set<InetSocketAddress> backendAddresses() {
         return written.values().stream()
                 .flatMap(List::stream)
                 .flatMap(target -> Stream.concat(Stream.of(target.address()), target.ipv6().stream())
@@ -176,19 +176,19 @@ final class HostTable {
                 .collect(Collectors.toSet());
     }
 
-    private boolean isStored() throws IOException {
+    private boolean existsInKernel() throws IOException {
         return TableContent.read(netlink, TABLE_ID.family(), TABLE).isPresent();
     }
 
     /// Makes the next match write the whole table, and the next removal look for one.
-    void forget() {
+    void invalidate() {
         entry = Optional.empty();
         isRemoved = false;
     }
 
     /// Removes the table, also one that this object has not written, such as a saved copy that was loaded at boot.
     void remove() throws IOException {
-        if (!isRemoved && isStored()) {
+        if (!isRemoved && existsInKernel()) {
             new Nftables(Nftables.Family.INET, TABLE).removeTable().commit(netlink);
         }
         isRemoved = true;
@@ -197,14 +197,14 @@ final class HostTable {
         chains.clear();
     }
 
-    private static void withdraw(Nftables change, HostPortKey key, List<Target> old) {
+    private static void unpublish(Nftables change, HostPortKey key, List<Target> old) {
         PortScope scope = PortScope.of(key);
         if (old.isEmpty()) {
-            change.remove(scope.closed(), List.of(key.mapKey()));
+            change.remove(scope.closedSetName(), List.of(key.mapKey()));
             return;
         }
-        change.remove(scope.published(), List.of(key.mapKey()));
-        slots(key, old)
+        change.remove(scope.publishedMapName(), List.of(key.mapKey()));
+        slotsByMap(key, old)
                 .forEach((map, slots) -> change.remove(
                         map,
                         IntStream.range(0, slots.size()).mapToObj(key::slotKey).toList()));
@@ -216,10 +216,10 @@ final class HostTable {
     private static void publish(Nftables change, HostPortKey key, List<Target> targets, Chains chains) {
         PortScope scope = PortScope.of(key);
         if (targets.isEmpty()) {
-            change.add(scope.closed(), List.of(Nftables.Element.of(key.mapKey())));
+            change.add(scope.closedSetName(), List.of(Nftables.Element.of(key.mapKey())));
             return;
         }
-        String chain = BackendChains.chain(scope.chains(key.protocol()), targets.size(), key.port());
+        String chain = BackendChains.chainName(scope.chainNamePrefix(key.protocol()), targets.size(), key.port());
         if (chains.names().add(chain)) {
             change.chain(chain);
             // During a commit a packet may find its slot missing. Slot 0 always exists.
@@ -232,19 +232,19 @@ final class HostTable {
                 }
             }
         }
-        slots(key, targets).forEach(change::add);
-        change.goTo(scope.published(), key.mapKey(), chain);
+        slotsByMap(key, targets).forEach(change::add);
+        change.goTo(scope.publishedMapName(), key.mapKey(), chain);
     }
 
     /// The elements for a port's targets, by map.
-    private static Map<String, List<Nftables.Element>> slots(HostPortKey key, List<Target> targets) {
+    private static Map<String, List<Nftables.Element>> slotsByMap(HostPortKey key, List<Target> targets) {
         PortScope scope = PortScope.of(key);
         Map<String, List<Nftables.Element>> slots = new TreeMap<>();
         if (scope.hasIpv4()) {
-            slots.put(scope.slots4(key.protocol()), slots(key, targets, Target::ipv4));
+            slots.put(scope.ipv4SlotMapName(key.protocol()), slots(key, targets, Target::ipv4));
         }
         if (scope.hasIpv6()) {
-            slots.put(scope.slots6(key.protocol()), slots(key, targets, Target::ipv6));
+            slots.put(scope.ipv6SlotMapName(key.protocol()), slots(key, targets, Target::ipv6));
         }
         return slots;
     }
@@ -254,7 +254,7 @@ final class HostTable {
             HostPortKey key, List<Target> targets, Function<Target, Optional<InetAddress>> family) {
         List<byte[]> able = targets.stream()
                 .flatMap(target -> family.apply(target).stream()
-                        .map(address -> Nftables.joined(address.getAddress(), port(target.port()))))
+                        .map(address -> Nftables.concatenate(address.getAddress(), port(target.port()))))
                 .toList();
         return able.isEmpty()
                 ? List.of()
@@ -267,8 +267,8 @@ final class HostTable {
         return all(
                 isFamily(Expression.FAMILY_IPV4),
                 scope.slotKey(protocol, slots),
-                one(
-                        Expression.lookUp(scope.slots4(protocol), FIRST, FIRST),
+                group(
+                        Expression.lookUp(scope.ipv4SlotMapName(protocol), FIRST, FIRST),
                         Expression.newDestination(Expression.FAMILY_IPV4, FIRST, SECOND)));
     }
 
@@ -276,8 +276,8 @@ final class HostTable {
         return all(
                 isFamily(Expression.FAMILY_IPV6),
                 scope.slotKey(protocol, slots),
-                one(
-                        Expression.lookUp(scope.slots6(protocol), FIRST, FIRST),
+                group(
+                        Expression.lookUp(scope.ipv6SlotMapName(protocol), FIRST, FIRST),
                         Expression.newDestination(Expression.FAMILY_IPV6, FIRST, FIRST + 4)));
     }
 }

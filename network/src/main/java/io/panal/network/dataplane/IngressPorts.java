@@ -2,7 +2,7 @@ package io.panal.network.dataplane;
 
 import static io.panal.kernel.netfilter.Expression.FIRST;
 import static io.panal.kernel.netfilter.Expression.all;
-import static io.panal.kernel.netfilter.Expression.one;
+import static io.panal.kernel.netfilter.Expression.group;
 
 import io.panal.kernel.netfilter.Expression;
 import io.panal.kernel.netfilter.Nftables;
@@ -44,24 +44,24 @@ final class IngressPorts {
         rules.set("open", Nftables.Type.PROTOCOL, Nftables.Type.PORT);
         // A nat chain sees only the first packet of each connection.
         rules.chain("arriving", "nat", Nftables.Hook.PREROUTING, BEFORE_REDIRECTS);
-        rules.rule("arriving", all(Expression.incoming(false, endpoint.device()), one(Expression.accept())));
-        Expression[] isOpen = all(PortScope.ALL.portKey(), one(Expression.contained("open", FIRST)));
-        Optional<Cidr> named = plan.namedAddresses().stream()
+        rules.rule("arriving", all(Expression.incoming(false, endpoint.device()), group(Expression.accept())));
+        Expression[] isOpen = all(PortScope.ALL.portKey(), group(Expression.isInSet("open", FIRST)));
+        Optional<Cidr> named = plan.hostnameAddresses().stream()
                 .filter(address -> !address.isIpv6())
                 .findFirst();
         if (endpoint.isForRoutes() && named.isPresent()) {
             // Some programs listen only on the address of their host name.
-            Expression[] redirect = one(
+            Expression[] redirect = group(
                     Expression.load(named.get().address().getAddress(), FIRST),
                     Expression.newDestination(Expression.FAMILY_IPV4, FIRST));
             rules.rule("arriving", all(isOpen, redirect));
         }
-        rules.rule("arriving", all(isOpen, one(Expression.accept())));
+        rules.rule("arriving", all(isOpen, group(Expression.accept())));
         rules.rule("arriving", Expression.drop());
     }
 
     /// @param ofService the ports to which nodes send the connections of the task's service
-    void match(Set<HostPortKey> ofService, OverlayNetwork ingress, Deviations findings) throws IOException {
+    void reconcile(Set<HostPortKey> ofService, OverlayNetwork ingress, Deviations findings) throws IOException {
         Set<HostPortKey> desired = new HashSet<>(ofService);
         plan.task()
                 .hostPorts()
@@ -77,11 +77,11 @@ final class IngressPorts {
                     .map(port -> SetTable.Member.of("open", port.mapKey()))
                     .collect(Collectors.toSet());
         }
-        table.match(members, plan.owner(), findings);
+        table.reconcile(members, plan.owner(), findings);
     }
 
     private boolean isBackend(OverlayNetwork ingress) {
-        String taskAddress = Cidr.shown(endpoint.address().address());
+        String taskAddress = Cidr.formatAddress(endpoint.address().address());
         return ingress.services().stream()
                 .flatMap(service -> service.backends().stream())
                 .anyMatch(backend -> backend.ip().equals(taskAddress));

@@ -40,14 +40,14 @@ final class Ipv6AliasRoutes {
     /// Configures both interfaces; does nothing if the ingress network has no IPv6 aliases.
     ///
     /// @param gateway the gateway bridge's own address, if it exists
-    void match(Optional<OverlayNetwork> ingress, Optional<Cidr> gateway, List<TaskPlan> plans, Deviations findings)
+    void reconcile(Optional<OverlayNetwork> ingress, Optional<Cidr> gateway, List<TaskPlan> plans, Deviations findings)
             throws IOException {
-        if (ingress.filter(Ipv6Aliases::areIn).isEmpty()) {
-            settings.forget(settings(HostTable.INGRESS));
-            settings.forget(settings(HostTable.GATEWAY));
+        if (ingress.filter(Ipv6Aliases::hasAliases).isEmpty()) {
+            settings.stopWatching(ipv6Sysctls(HostTable.INGRESS));
+            settings.stopWatching(ipv6Sysctls(HostTable.GATEWAY));
             return;
         }
-        forwarding.match(findings);
+        forwarding.reconcile(findings);
         OverlayNetwork mesh = ingress.get();
         if (mesh.hostAddress().isPresent()) {
             Cidr hostAddress = Cidr.of(mesh.hostAddress().get());
@@ -57,8 +57,8 @@ final class Ipv6AliasRoutes {
                     .flatMap(plan -> plan.endpointOn(mesh.id()).stream())
                     .forEach(endpoint -> endpoints.add(endpoint.address().address()));
             endpoints.remove(hostAddress.address());
-            match(HostTable.INGRESS, hostAddress, endpoints, findings);
-            if (findings.isMending()) {
+            reconcileDevice(HostTable.INGRESS, hostAddress, endpoints, findings);
+            if (findings.shouldRepair()) {
                 addRoutes(hostAddress, mesh.otherSubnets());
             }
         }
@@ -68,7 +68,7 @@ final class Ipv6AliasRoutes {
                     .filter(plan -> !plan.task().hostPorts().isEmpty())
                     .flatMap(plan -> plan.gatewayAddress().stream())
                     .forEach(address -> endpoints.add(address.address()));
-            match(HostTable.GATEWAY, gateway.get(), endpoints, findings);
+            reconcileDevice(HostTable.GATEWAY, gateway.get(), endpoints, findings);
         }
     }
 
@@ -97,36 +97,36 @@ final class Ipv6AliasRoutes {
     }
 
     /// Tasks do not answer neighbour discovery for their aliases, so the host gets permanent neighbour entries.
-    private void match(String device, Cidr hostAddress, Set<InetAddress> endpoints, Deviations findings)
+    private void reconcileDevice(String device, Cidr hostAddress, Set<InetAddress> endpoints, Deviations findings)
             throws IOException {
         Optional<Links.Link> link = Links.find(host, device);
         if (link.isPresent()) {
-            settings.match(settings(device), false, findings);
+            settings.reconcile(ipv6Sysctls(device), false, findings);
             HostDevice withAlias = new HostDevice("node", device, List.of(Ipv6Aliases.of(hostAddress)));
-            withAlias.match(host, HostDevice.KernelState.of(host), findings);
+            withAlias.reconcile(host, HostDevice.KernelState.of(host), findings);
             Set<InetAddress> aliases = new HashSet<>();
             endpoints.forEach(address -> aliases.add(Ipv6Aliases.of(address)));
-            matchNeighbours(link.get(), aliases, findings);
+            reconcileNeighbours(link.get(), aliases, findings);
         }
     }
 
     /// Reports only missing entries that were configured before, because tasks start and end between two checks.
-    private void matchNeighbours(Links.Link link, Set<InetAddress> aliases, Deviations findings) throws IOException {
+    private void reconcileNeighbours(Links.Link link, Set<InetAddress> aliases, Deviations findings) throws IOException {
         NeighbourEntries entries = new NeighbourEntries(host, "node");
         Set<InetAddress> before = configured.getOrDefault(link.name(), aliases);
         if (findings.isDeep()) {
-            entries.matchNeighbours(link.index(), before, findings);
+            entries.reconcileNeighbours(link.index(), before, findings);
         }
-        if (findings.isMending()) {
+        if (findings.shouldRepair()) {
             if (!findings.isDeep() || !before.equals(aliases)) {
-                entries.matchNeighbours(link.index(), aliases, Deviations.ordered());
+                entries.reconcileNeighbours(link.index(), aliases, Deviations.forUpdate());
             }
             configured.put(link.name(), aliases);
         }
     }
 
     /// Disables duplicate address detection and router advertisements, because only Panal assigns addresses there.
-    private static List<KernelSettings.Setting> settings(String device) {
+    private static List<KernelSettings.Setting> ipv6Sysctls(String device) {
         String prefix = "ipv6/conf/" + device;
         return List.of(
                 new KernelSettings.Setting(prefix + "/accept_dad", "0"),

@@ -26,16 +26,16 @@ final class Ipv6Forwarding {
         this.settings = settings;
     }
 
-    void match(Deviations findings) throws IOException {
-        if (findings.isMending()
+    void reconcile(Deviations findings) throws IOException {
+        if (findings.shouldRepair()
                 && (findings.isDeep() || settings.read(FORWARDING.name()).equals(Optional.of("0")))) {
-            settings.change(accepting());
+            settings.writeRestorably(acceptRaSysctls());
         }
-        settings.match(List.of(FORWARDING), true, findings);
+        settings.reconcile(List.of(FORWARDING), true, findings);
     }
 
     /// Panal's interfaces are left out, because containers are no routers, and so are ports of bridges.
-    private List<KernelSettings.Setting> accepting() throws IOException {
+    private List<KernelSettings.Setting> acceptRaSysctls() throws IOException {
         List<KernelSettings.Setting> accepting = new ArrayList<>();
         for (Links.Link link : Links.list(host)) {
             String name = "ipv6/conf/" + link.name() + "/accept_ra";

@@ -57,13 +57,13 @@ final class LocalTasks implements Closeable {
 
     LocalTasks(Resolver resolver, ReplyRouting replyRouting, SavedDnsNames earlier) {
         this.earlier = earlier;
-        resolver.setNames(names.with(earlier));
+        resolver.setNames(names.withSavedNames(earlier));
         this.resolver = resolver;
         this.replyRouting = replyRouting;
     }
 
     private record Task(TaskPlan plan, TaskNamespace namespace, ServiceTable services) {
-        StaleConnectionCleaner.ConntrackTable connections() {
+        StaleConnectionCleaner.ConntrackTable conntrackTable() {
             return new StaleConnectionCleaner.ConntrackTable(namespace.netfilter(), namespace.namespace(), false);
         }
     }
@@ -105,15 +105,15 @@ final class LocalTasks implements Closeable {
                 .collect(Collectors.toSet());
     }
 
-    List<TaskPlan> preparing() {
+    List<TaskPlan> pendingPlans() {
         return List.copyOf(preparing.values());
     }
 
-    boolean knows(String taskId) {
+    boolean contains(String taskId) {
         return tasks.containsKey(taskId) || preparing.containsKey(taskId);
     }
 
-    void prepare(TaskPlan plan) {
+    void addPending(TaskPlan plan) {
         preparing.put(plan.task().taskId(), plan);
     }
 
@@ -125,10 +125,10 @@ final class LocalTasks implements Closeable {
         String id = plan.task().taskId();
         preparing.remove(id);
         tasks.put(id, new Task(plan, namespace, new ServiceTable(namespace.netfilter(), id.hashCode(), isAdopted)));
-        serve(plan, namespace);
+        serveDns(plan, namespace);
     }
 
-    private void serve(TaskPlan plan, TaskNamespace namespace) {
+    private void serveDns(TaskPlan plan, TaskNamespace namespace) {
         List<String> networks =
                 plan.endpoints().stream().map(TaskEndpoint::networkId).toList();
         // The resolver must not forward requests to itself.
@@ -166,7 +166,7 @@ final class LocalTasks implements Closeable {
         Task task = tasks.get(plan.task().taskId());
         if (task != null) {
             tasks.put(plan.task().taskId(), new Task(plan, task.namespace(), task.services()));
-            serve(plan, task.namespace());
+            serveDns(plan, task.namespace());
         }
     }
 
@@ -193,26 +193,26 @@ final class LocalTasks implements Closeable {
         return hasChanged;
     }
 
-    /// Makes the tasks' namespaces match. If a service table differs, the next [#matchServices] writes it
+    /// Makes the tasks' namespaces match. If a service table differs, the next [#reconcileServices] writes it
     /// as a whole.
     ///
     /// @param outboundRoutes gives a task's outbound routes
-    void matchNamespaces(
+    void reconcileNamespaces(
             Function<TaskPlan, Optional<TaskNamespace.OutboundRoutes>> outboundRoutes,
             List<String> found,
             Deviations findings) {
         for (Task task : tasks.values()) {
             TaskPlan plan = task.plan();
             try {
-                if (task.namespace().match(plan, outboundRoutes.apply(plan), findings)) {
+                if (task.namespace().reconcile(plan, outboundRoutes.apply(plan), findings)) {
                     Optional<String> difference = task.services().difference(findings.tables());
                     if (difference.isPresent()
-                            && findings.mends(
+                            && findings.report(
                                     plan.owner(),
-                                    ServiceTable.TABLE_ID.shown(),
+                                    ServiceTable.TABLE_ID.displayName(),
                                     difference.get(),
                                     TableCheck.AS_WRITTEN)) {
-                        task.services().forget();
+                        task.services().invalidate();
                     }
                 }
             } catch (IOException failure) {
@@ -222,18 +222,18 @@ final class LocalTasks implements Closeable {
         }
     }
 
-    void matchNames(Optional<NetworkState> state, List<HostNetwork> hostNetworks) {
+    void updateDnsNames(Optional<NetworkState> state, List<HostNetwork> hostNetworks) {
         names = names.next(state.map(NetworkState::overlays).orElse(List.of()), hostNetworks, plans());
         earlier = state.isPresent() ? SavedDnsNames.NONE : earlier;
-        resolver.setNames(names.with(earlier));
+        resolver.setNames(names.withSavedNames(earlier));
     }
 
-    void matchServices(NetworkState state, List<String> found) {
-        Map<String, ServiceBackends> byNetwork = services.of(state);
+    void reconcileServices(NetworkState state, List<String> found) {
+        Map<String, ServiceBackends> byNetwork = services.backendsByNetwork(state);
         BackendChains.DifferenceCache differences = new BackendChains.DifferenceCache();
         for (Task task : tasks.values()) {
             try {
-                matchServices(byNetwork, differences, task);
+                reconcileServices(byNetwork, differences, task);
             } catch (IOException failure) {
                 found.add("task %s cannot reach services: %s"
                         .formatted(task.plan().task().taskId(), failure.getMessage()));
@@ -242,22 +242,22 @@ final class LocalTasks implements Closeable {
     }
 
     /// Makes the service table of one task match.
-    void matchServices(NetworkState state, String taskId) throws IOException {
+    void reconcileServices(NetworkState state, String taskId) throws IOException {
         Task task = tasks.get(taskId);
         if (task != null) {
-            matchServices(services.of(state), new BackendChains.DifferenceCache(), task);
+            reconcileServices(services.backendsByNetwork(state), new BackendChains.DifferenceCache(), task);
         }
     }
 
-    private void matchServices(Map<String, ServiceBackends> byNetwork, BackendChains.DifferenceCache differences, Task task)
+    private void reconcileServices(Map<String, ServiceBackends> byNetwork, BackendChains.DifferenceCache differences, Task task)
             throws IOException {
         List<ServiceBackends> backends = task.plan().endpoints().stream()
                 .flatMap(endpoint -> Optional.ofNullable(byNetwork.get(endpoint.networkId())).stream())
                 .toList();
-        Set<InetAddress> opened = task.services().match(backends, differences);
+        Set<InetAddress> opened = task.services().reconcile(backends, differences);
         if (!opened.isEmpty()) {
             deadEndpoints.deleteMisdirected(Map.of(
-                    task.connections(),
+                    task.conntrackTable(),
                     each -> each.isUntranslated()
                             && opened.contains(each.destination().getAddress())));
         }
@@ -268,7 +268,7 @@ final class LocalTasks implements Closeable {
     ///
     /// @param servers the tasks behind all ports
     /// @param host conntrack entries of the host's namespace
-    void published(
+    void onPortsOpened(
             Set<HostPortKey> opened, Supplier<Set<InetSocketAddress>> servers, StaleConnectionCleaner.ConntrackTable host) {
         // Only UDP clients may have an entry: TCP connections were rejected.
         Set<Integer> ports = opened.stream()
@@ -307,8 +307,8 @@ final class LocalTasks implements Closeable {
 
     /// Gives tasks behind published ports the routes to all entry nodes, if replies need them
     /// ([ReplyRouting#ROUTES]).
-    void matchEntries(NetworkState state, List<String> found) {
-        state.ingress().ifPresent(ingress -> matchSubnets(ingress, found));
+    void reconcileReplyRoutes(NetworkState state, List<String> found) {
+        state.ingress().ifPresent(ingress -> addIngressSubnetRoutes(ingress, found));
         if (replyRouting == ReplyRouting.HOOK || state.ingress().isEmpty()) {
             return;
         }
@@ -319,7 +319,7 @@ final class LocalTasks implements Closeable {
         for (Task task : tasks.values()) {
             if (task.plan().task().isInMesh(Optional.of(ingress.id()))) {
                 try {
-                    task.namespace().matchEntries(entries);
+                    task.namespace().reconcileReplyRoutes(entries);
                 } catch (IOException failure) {
                     found.add("published ports do not work through all nodes for task %s: %s"
                             .formatted(task.plan().task().taskId(), failure.getMessage()));
@@ -329,7 +329,7 @@ final class LocalTasks implements Closeable {
     }
 
     /// The ingress network grows, and proxies on the nodes in its new subnets need answers too.
-    private void matchSubnets(OverlayNetwork ingress, List<String> found) {
+    private void addIngressSubnetRoutes(OverlayNetwork ingress, List<String> found) {
         List<Cidr> subnets = ingress.subnets().stream()
                 .map(subnet -> Cidr.of(subnet.cidr()))
                 .filter(subnet -> !subnet.isIpv6())
@@ -354,7 +354,7 @@ final class LocalTasks implements Closeable {
     ///
     /// @param host conntrack entries of the host's namespace
     void endDeadConnections(Optional<NetworkState> state, StaleConnectionCleaner.ConntrackTable host) {
-        Map<Endpoint, EndpointOwner> endpoints = endpoints(state);
+        Map<Endpoint, EndpointOwner> endpoints = endpointOwners(state);
         Map<Endpoint, EndpointOwner> dead = new HashMap<>(lastEndpoints);
         dead.entrySet().removeIf(previous -> {
             EndpointOwner present = endpoints.get(previous.getKey());
@@ -368,7 +368,7 @@ final class LocalTasks implements Closeable {
             if (holder.isOnHostBridge()) {
                 removed.computeIfAbsent(host, _ -> new HashSet<>()).add(endpoint.address());
             }
-            tables(endpoint.networkId(), isPublished, host)
+            conntrackTables(endpoint.networkId(), isPublished, host)
                     .forEach(table ->
                             removed.computeIfAbsent(table, _ -> new HashSet<>()).add(endpoint.address()));
         });
@@ -377,8 +377,8 @@ final class LocalTasks implements Closeable {
         if (state.isPresent() && !checkedEarlier) {
             checkedEarlier = true;
             for (OverlayNetwork overlay : state.get().overlays()) {
-                Predicate<InetAddress> unused = unused(overlay, endpoints.keySet());
-                tables(overlay.id(), overlay.ingress(), host)
+                Predicate<InetAddress> unused = unassignedAddressFilter(overlay, endpoints.keySet());
+                conntrackTables(overlay.id(), overlay.ingress(), host)
                         .forEach(table -> addresses.merge(table, unused, Predicate::or));
             }
         }
@@ -386,19 +386,19 @@ final class LocalTasks implements Closeable {
     }
 
     /// The conntrack tables with connections to endpoints of a network.
-    private List<StaleConnectionCleaner.ConntrackTable> tables(
+    private List<StaleConnectionCleaner.ConntrackTable> conntrackTables(
             String networkId, boolean isPublished, StaleConnectionCleaner.ConntrackTable host) {
         return isPublished
                 ? List.of(host)
                 : tasks.values().stream()
                         .filter(task -> task.plan().endpointOn(networkId).isPresent())
-                        .map(Task::connections)
+                        .map(Task::conntrackTable)
                         .toList();
     }
 
     /// Matches the overlay's addresses without an endpoint: their endpoints may have disappeared while no daemon
     /// was running.
-    private static Predicate<InetAddress> unused(OverlayNetwork overlay, Set<Endpoint> endpoints) {
+    private static Predicate<InetAddress> unassignedAddressFilter(OverlayNetwork overlay, Set<Endpoint> endpoints) {
         List<Cidr> subnets =
                 overlay.subnets().stream().map(subnet -> Cidr.of(subnet.cidr())).toList();
         Set<InetAddress> known = endpoints.stream()
@@ -413,7 +413,7 @@ final class LocalTasks implements Closeable {
     }
 
     /// Returns all endpoints. Of the tasks that share one, a remote task holds it, or else the oldest local one.
-    private Map<Endpoint, EndpointOwner> endpoints(Optional<NetworkState> state) {
+    private Map<Endpoint, EndpointOwner> endpointOwners(Optional<NetworkState> state) {
         Map<Endpoint, EndpointOwner> endpoints = new HashMap<>();
         for (OverlayNetwork overlay : state.map(NetworkState::overlays).orElse(List.of())) {
             overlay.peers()
@@ -434,7 +434,7 @@ final class LocalTasks implements Closeable {
                     .ifPresent(address ->
                             endpoints.put(new Endpoint(HostTable.GATEWAY, address.address()), EndpointOwner.ON_HOST_BRIDGE));
         }
-        state.flatMap(NetworkState::ingress).filter(Ipv6Aliases::areIn).ifPresent(ingress -> {
+        state.flatMap(NetworkState::ingress).filter(Ipv6Aliases::hasAliases).ifPresent(ingress -> {
             for (Endpoint endpoint : List.copyOf(endpoints.keySet())) {
                 if (endpoint.networkId().equals(ingress.id()) && endpoint.address() instanceof Inet4Address) {
                     endpoints.put(

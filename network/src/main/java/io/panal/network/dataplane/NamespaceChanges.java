@@ -6,8 +6,8 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 
-/// The kernel's notifications of a namespace, for two users: [#hasChanged] tells the periodic check of changes, and
-/// [#match] skips comparisons while nothing has changed.
+/// The kernel's notifications of a namespace, for two users: [#hasChanged] tells the periodic check of changes,
+/// and [#reconcileIfChanged] skips comparisons while nothing has changed.
 final class NamespaceChanges implements Closeable {
     private final KernelNotifications notifications;
     private boolean isUnreported;
@@ -26,12 +26,12 @@ final class NamespaceChanges implements Closeable {
     /// Runs a comparison, unless the same things were wanted last time and nothing has changed since.
     ///
     /// @param found the comparison adds a sentence for each problem
-    void match(List<?> desired, List<String> found, Deviations findings, Comparison comparison) throws IOException {
+    void reconcileIfChanged(List<?> desired, List<String> found, Deviations findings, Comparison comparison) throws IOException {
         if (findings.isDeep() || !desired.equals(lastMatched) || !isUnchanged()) {
             lastMatched = List.of();
             int problems = found.size();
             comparison.run();
-            if (findings.isMending() && found.size() == problems) {
+            if (findings.shouldRepair() && found.size() == problems) {
                 lastMatched = desired;
             }
         }
@@ -40,7 +40,7 @@ final class NamespaceChanges implements Closeable {
 
     /// Whether any program has changed something since the last call.
     boolean hasChanged() throws IOException {
-        read();
+        drainNotifications();
         boolean hasChanged = isUnreported;
         isUnreported = false;
         return hasChanged;
@@ -48,17 +48,17 @@ final class NamespaceChanges implements Closeable {
 
     /// Whether nothing has changed since [#markUnchanged].
     boolean isUnchanged() throws IOException {
-        read();
+        drainNotifications();
         return isUnchanged;
     }
 
     /// Notes that everything is as wanted. [#hasChanged] still reports earlier changes of other programs.
     void markUnchanged() throws IOException {
-        read();
+        drainNotifications();
         isUnchanged = true;
     }
 
-    private void read() throws IOException {
+    private void drainNotifications() throws IOException {
         if (notifications.hasChanged()) {
             isUnreported = true;
             isUnchanged = false;

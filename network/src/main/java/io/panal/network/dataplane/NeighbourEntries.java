@@ -25,11 +25,11 @@ record NeighbourEntries(Netlink netlink, String where) {
 
     /// A request for one entry, with a description of the wanted entry.
     record Change(String desired, NetlinkMessage message, boolean isRemoval) {
-        static Change added(String desired, NetlinkMessage message) {
+        static Change addition(String desired, NetlinkMessage message) {
             return new Change(desired, message, false);
         }
 
-        static Change removed(NetlinkMessage message) {
+        static Change removal(NetlinkMessage message) {
             return new Change("none", message, true);
         }
     }
@@ -37,11 +37,11 @@ record NeighbourEntries(Netlink netlink, String where) {
     /// Applies changes, and reports them as one difference.
     ///
     /// @param changes the changes, by a description of what was found
-    void change(String what, SortedMap<String, Change> changes, Deviations findings) throws IOException {
+    void apply(String what, SortedMap<String, Change> changes, Deviations findings) throws IOException {
         String found = Deviations.summary(List.copyOf(changes.keySet()));
         String asDesired = Deviations.summary(
                 changes.values().stream().map(Change::desired).toList());
-        if (findings.mendsUnless(changes.isEmpty(), where, what, found, asDesired)) {
+        if (findings.reportUnless(changes.isEmpty(), where, what, found, asDesired)) {
             // Additions first: if a MAC moves to another port, the new entry
             // replaces the old one, and there is no moment without an entry.
             List<NetlinkMessage> messages = changes.values().stream()
@@ -59,7 +59,7 @@ record NeighbourEntries(Netlink netlink, String where) {
     }
 
     /// Makes the neighbour entries of an interface match. Each MAC [follows from its address][Links#macOf].
-    void matchNeighbours(int device, Set<InetAddress> addresses, Deviations findings) throws IOException {
+    void reconcileNeighbours(int device, Set<InetAddress> addresses, Deviations findings) throws IOException {
         SortedMap<String, Change> changes = new TreeMap<>();
         Map<InetAddress, String> known = new HashMap<>();
         for (Neighbours.Neighbour neighbour : Neighbours.neighbours(netlink, device)) {
@@ -68,20 +68,20 @@ record NeighbourEntries(Netlink netlink, String where) {
             if (!addresses.contains(address)) {
                 changes.put(
                         address.getHostAddress() + " added",
-                        Change.removed(Neighbours.removeNeighbour(device, address)));
+                        Change.removal(Neighbours.removeNeighbour(device, address)));
             }
         }
         for (InetAddress address : addresses) {
             String mac = known.get(address);
             if (!mac(address).equals(mac)) {
                 changes.put(
-                        address.getHostAddress() + (mac == null ? " missing" : " at " + shown(mac)),
-                        Change.added(
-                                address.getHostAddress() + " at " + shown(mac(address)),
+                        address.getHostAddress() + (mac == null ? " missing" : " at " + formatMac(mac)),
+                        Change.addition(
+                                address.getHostAddress() + " at " + formatMac(mac(address)),
                                 Neighbours.addNeighbour(device, address)));
             }
         }
-        change("neighbour", changes, findings);
+        apply("neighbour", changes, findings);
     }
 
     /// The MAC [of an address][Links#macOf], in hexadecimal without colons.
@@ -90,11 +90,11 @@ record NeighbourEntries(Netlink netlink, String where) {
     }
 
     /// A MAC with colons, as `bridge fdb` prints it.
-    static String shown(String mac) {
-        return HexFormat.ofDelimiter(":").formatHex(bytes(mac));
+    static String formatMac(String mac) {
+        return HexFormat.ofDelimiter(":").formatHex(parseMac(mac));
     }
 
-    static byte[] bytes(String mac) {
+    static byte[] parseMac(String mac) {
         return HexFormat.of().parseHex(mac);
     }
 }

@@ -25,5 +25,5 @@ public interface NodeListeners {
     }
 
     /// @param port empty if the listener has closed
-    void listens(Purpose purpose, Optional<Integer> port);
+    void setPort(Purpose purpose, Optional<Integer> port);
 }

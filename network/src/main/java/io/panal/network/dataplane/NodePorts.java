@@ -50,12 +50,13 @@ final class NodePorts implements Closeable {
         this.firewall = firewall;
     }
 
-    /// Compares the host's table with what was written last. If it differs, the next [#match] writes it as a whole.
+    /// Compares the host's table with what was written last. If it differs, the next [#reconcile] writes it as a
+    /// whole.
     void check(Deviations findings) throws IOException {
         Optional<String> difference = table.difference(findings.tables());
         if (difference.isPresent()
-                && findings.mends("node", HostTable.TABLE_ID.shown(), difference.get(), TableCheck.AS_WRITTEN)) {
-            table.forget();
+                && findings.report("node", HostTable.TABLE_ID.displayName(), difference.get(), TableCheck.AS_WRITTEN)) {
+            table.invalidate();
         }
     }
 
@@ -64,11 +65,11 @@ final class NodePorts implements Closeable {
     /// @param tasks whose ports are reserved and redirected
     /// @param preparing whose ports are only reserved
     /// @return the ports that lead to a task now and did not before
-    Set<HostPortKey> match(
+    Set<HostPortKey> reconcile(
             Optional<NetworkState> state, List<TaskPlan> tasks, List<TaskPlan> preparing, List<String> found)
             throws IOException {
         Optional<OverlayNetwork> ingress = state.flatMap(NetworkState::ingress);
-        Optional<OverlayNetwork> ipv6 = ingress.filter(Ipv6Aliases::areIn);
+        Optional<OverlayNetwork> ipv6 = ingress.filter(Ipv6Aliases::hasAliases);
         Map<HostPortKey, List<HostTable.Target>> desired = new TreeMap<>();
         for (OverlayNetwork.Published port :
                 ingress.map(OverlayNetwork::published).orElse(List.of())) {
@@ -79,7 +80,7 @@ final class NodePorts implements Closeable {
                                     .formatted(port.publishedPort(), port.protocol())));
         }
         for (TaskPlan plan : tasks) {
-            targets(plan, ipv6).forEach((key, ofPort) -> {
+            hostPortTargets(plan, ipv6).forEach((key, ofPort) -> {
                 if (desired.put(key, ofPort) != null) {
                     // The managers do not know the ports of
                     // standalone containers.
@@ -89,21 +90,21 @@ final class NodePorts implements Closeable {
                 }
             });
         }
-        hold(desired, preparing, found);
-        reservations.relayTo(relayed(desired));
+        updateReservations(desired, preparing, found);
+        reservations.relayTo(directRelayTargets(desired));
         boolean hasIpv6Only = desired.values().stream().flatMap(List::stream).anyMatch(HostTable.Target::isIpv6Only);
         HostTable.ContainerNetworks networks =
-                new HostTable.ContainerNetworks(gateway.subnet(), bridges.desired(), RoutedPorts.of(tasks, bridges));
+                new HostTable.ContainerNetworks(gateway.subnet(), bridges.desiredNetworks(), RoutedPorts.of(tasks, bridges));
         List<String> devices = new ArrayList<>(networks.devices());
         ingress.ifPresent(_ -> devices.addFirst(HostTable.INGRESS));
         List<String> direct = networks.bridges().stream()
                 .filter(bridge ->
-                        bridge.has(BridgeNetwork.Mode.ROUTED) || bridge.has(BridgeNetwork.Mode.NAT_UNPROTECTED))
+                        bridge.hasMode(BridgeNetwork.Mode.ROUTED) || bridge.hasMode(BridgeNetwork.Mode.NAT_UNPROTECTED))
                 .map(BridgeNetwork::device)
                 .toList();
-        firewall.forwards(devices, direct, reachingSockets(desired, ipv6.isPresent() || hasIpv6Only));
+        firewall.setForwarding(devices, direct, portsNeedingRelay(desired, ipv6.isPresent() || hasIpv6Only));
         if (!networks.isEmpty()) {
-            return table.match(
+            return table.reconcile(
                     new HostTable.RuleInputs(
                             InetAddress.ofLiteral(
                                     state.map(NetworkState::nodeAddress).orElse(NO_ADDRESS)),
@@ -125,7 +126,7 @@ final class NodePorts implements Closeable {
     }
 
     /// The ports that the kernel cannot redirect for clients of some family, which therefore connect to this host.
-    private static List<HostPortKey> reachingSockets(Map<HostPortKey, List<HostTable.Target>> desired, boolean ipv6) {
+    private static List<HostPortKey> portsNeedingRelay(Map<HostPortKey, List<HostTable.Target>> desired, boolean ipv6) {
         List<HostPortKey> ports = new ArrayList<>();
         desired.forEach((key, targets) -> {
             PortScope scope = PortScope.of(key);
@@ -141,7 +142,7 @@ final class NodePorts implements Closeable {
     }
 
     /// The ports whose tasks a relay cannot reach through the same port of 127.0.0.1.
-    private static Map<HostPortKey, List<InetSocketAddress>> relayed(Map<HostPortKey, List<HostTable.Target>> desired) {
+    private static Map<HostPortKey, List<InetSocketAddress>> directRelayTargets(Map<HostPortKey, List<HostTable.Target>> desired) {
         Map<HostPortKey, List<InetSocketAddress>> relayed = new TreeMap<>();
         desired.forEach((key, targets) -> {
             if (PortScope.of(key) == PortScope.ONE_IPV6 || targets.stream().anyMatch(HostTable.Target::isIpv6Only)) {
@@ -168,12 +169,12 @@ final class NodePorts implements Closeable {
         return new HostTable.Target(address, port, hasAlias ? Optional.of(Ipv6Aliases.of(address)) : Optional.empty());
     }
 
-    private Map<HostPortKey, List<HostTable.Target>> targets(TaskPlan plan, Optional<OverlayNetwork> ipv6) {
+    private Map<HostPortKey, List<HostTable.Target>> hostPortTargets(TaskPlan plan, Optional<OverlayNetwork> ipv6) {
         boolean hasAlias = ipv6.filter(mesh -> plan.gatewayAddress().isPresent()
                         || plan.endpointOn(mesh.id()).isPresent())
                 .isPresent();
         Map<HostPortKey, List<HostTable.Target>> targets = new TreeMap<>();
-        RoutedPorts.redirectedTo(plan, bridges)
+        RoutedPorts.dnatAddress(plan, bridges)
                 .ifPresent(address -> plan.task()
                         .hostPorts()
                         .forEach(port -> HostPortKey.of(port)
@@ -182,11 +183,11 @@ final class NodePorts implements Closeable {
         return targets;
     }
 
-    private void hold(Map<HostPortKey, List<HostTable.Target>> desired, List<TaskPlan> preparing, List<String> found)
+    private void updateReservations(Map<HostPortKey, List<HostTable.Target>> desired, List<TaskPlan> preparing, List<String> found)
             throws IOException {
         Set<HostPortKey> keep = new HashSet<>(desired.keySet());
         preparing.forEach(plan -> keep.addAll(plan.hostPortKeys()));
-        reservations.keep(keep);
+        reservations.retainOnly(keep);
         for (HostPortKey port : List.copyOf(desired.keySet())) {
             try {
                 reservations.reserveOrAwait(port);
@@ -203,7 +204,7 @@ final class NodePorts implements Closeable {
         }
     }
 
-    /// Reserves the wanted ports that other programs have given up. The next [#match] redirects them.
+    /// Reserves the wanted ports that other programs have given up. The next [#reconcile] redirects them.
     ///
     /// @return whether there was one
     boolean reserveFreed() throws IOException {
@@ -211,8 +212,8 @@ final class NodePorts implements Closeable {
     }
 
     /// The tasks to which the host's table leads.
-    Set<InetSocketAddress> servers() {
-        return table.servers();
+    Set<InetSocketAddress> backendAddresses() {
+        return table.backendAddresses();
     }
 
     /// Reserves all ports of a new task, or none.
@@ -227,7 +228,7 @@ final class NodePorts implements Closeable {
                         .orElseThrow(
                                 () -> new IOException("port %d/%s cannot be published: Panal supports only tcp and udp"
                                         .formatted(port.publishedPort(), port.protocol())));
-                if (reservations.holds(key)) {
+                if (reservations.isReserved(key)) {
                     throw new PortTakenException(
                             key, "a container or service of Panal: `docker ps` and `docker service ls` show which");
                 }
@@ -242,7 +243,7 @@ final class NodePorts implements Closeable {
         }
     }
 
-    /// Reserves the ports that a changed task did not have before. The next [#match] releases the old ones.
+    /// Reserves the ports that a changed task did not have before. The next [#reconcile] releases the old ones.
     void reserveNew(List<TaskNetwork.HostPort> before, List<TaskNetwork.HostPort> desired) throws IOException {
         reserve(desired.stream().filter(port -> !before.contains(port)).toList());
     }

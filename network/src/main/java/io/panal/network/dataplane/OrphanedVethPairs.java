@@ -29,7 +29,7 @@ final class OrphanedVethPairs {
     /// Removes the orphaned pairs that have existed for a while.
     void sweep(Overlays overlays, List<BridgeDevice> bridges, List<TaskPlan> plans) throws IOException {
         if (sinceLook.filter(since -> !since.hasReached(SWEEP_INTERVAL)).isEmpty()) {
-            sinceLook = Optional.of(Stopwatch.started());
+            sinceLook = Optional.of(Stopwatch.start());
             sweep(overlays, bridges, plans, TIMEOUT);
         }
     }
@@ -47,12 +47,12 @@ final class OrphanedVethPairs {
         plans.forEach(plan -> known.addAll(plan.ports()));
         Set<String> seen = new HashSet<>();
         for (OverlayBridge bridge : overlays.all()) {
-            List<Links.Link> orphans = unknown(bridge.ports(), known);
+            List<Links.Link> orphans = findOrphans(bridge.ports(), known);
             bridge.disconnect(overdue(orphans, timeout));
             orphans.forEach(orphan -> seen.add(orphan.name()));
         }
         for (BridgeDevice bridge : bridges) {
-            List<Links.Link> orphans = unknown(bridge.ports(), known).stream()
+            List<Links.Link> orphans = findOrphans(bridge.ports(), known).stream()
                     .filter(port -> InterfaceNames.isPort(port.name()))
                     .toList();
             bridge.disconnect(overdue(orphans, timeout));
@@ -61,7 +61,7 @@ final class OrphanedVethPairs {
         firstSeen.keySet().retainAll(seen);
     }
 
-    private static List<Links.Link> unknown(List<Links.Link> ports, Set<String> known) {
+    private static List<Links.Link> findOrphans(List<Links.Link> ports, Set<String> known) {
         return ports.stream().filter(port -> !known.contains(port.name())).toList();
     }
 
@@ -69,7 +69,7 @@ final class OrphanedVethPairs {
         List<Links.Link> overdue = new ArrayList<>();
         for (Links.Link orphan : orphans) {
             if (firstSeen
-                    .computeIfAbsent(orphan.name(), _ -> Stopwatch.started())
+                    .computeIfAbsent(orphan.name(), _ -> Stopwatch.start())
                     .hasReached(timeout)) {
                 overdue.add(orphan);
             }

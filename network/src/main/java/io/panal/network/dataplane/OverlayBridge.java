@@ -88,7 +88,7 @@ final class OverlayBridge implements Closeable {
     private record DeviceConfiguration(int vni, int mtu, Underlay underlay) {}
 
     /// Opens the overlay whose namespace is bound to `path`, and creates the namespace if it is missing.
-    static OverlayBridge at(Path path) throws IOException {
+    static OverlayBridge openOrCreate(Path path) throws IOException {
         NetworkNamespace namespace = new NetworkNamespace(path);
         if (Files.exists(path)) {
             try {
@@ -124,7 +124,7 @@ final class OverlayBridge implements Closeable {
     }
 
     /// The table of [AntiSpoofingRules].
-    SetTable senders(boolean isIngress) throws IOException {
+    SetTable antiSpoofingTable(boolean isIngress) throws IOException {
         if (senders.isEmpty()) {
             senders = Optional.of(new SetTable(
                     netfilter, AntiSpoofingRules.TABLE, isIngress ? AntiSpoofingRules::addIngress : AntiSpoofingRules::addOverlay));
@@ -135,7 +135,7 @@ final class OverlayBridge implements Closeable {
     /// Makes bridge, tunnel and the entries for remote endpoints match.
     ///
     /// @param local addresses of endpoints on this node; they override a peer, unless that is a slot's task
-    void match(OverlayNetwork desired, Underlay underlay, Set<InetAddress> local, Deviations findings)
+    void reconcile(OverlayNetwork desired, Underlay underlay, Set<InetAddress> local, Deviations findings)
             throws IOException {
         String where = "network " + desired.name();
         Optional<DeviceConfiguration> next = Optional.of(new DeviceConfiguration(desired.vni(), desired.mtu(), underlay));
@@ -150,19 +150,19 @@ final class OverlayBridge implements Closeable {
         shape = Optional.empty();
         mtu = underlay.overlayMtu(desired);
         boolean exists = Links.find(inside, BRIDGE).isPresent();
-        if (findings.mendsUnless(exists, where, "interface " + BRIDGE, MISSING, Deviations.PRESENT)) {
+        if (findings.reportUnless(exists, where, "interface " + BRIDGE, MISSING, Deviations.PRESENT)) {
             inside.send(Links.bridge(BRIDGE, mtu), Links.up(LOOPBACK));
             exists = true;
         }
         if (!exists) {
             return;
         }
-        Links.Link bridge = Links.required(inside, BRIDGE);
-        matchLink(where, bridge, findings);
+        Links.Link bridge = Links.require(inside, BRIDGE);
+        reconcileLink(where, bridge, findings);
         if (desired.keys().isPresent() && findings.isDeep()) {
-            matchKeys(desired, underlay, findings);
+            checkIpsecKeys(desired, underlay, findings);
         }
-        Optional<Links.Link> tunnel = matchTunnel(desired, underlay, bridge, findings);
+        Optional<Links.Link> tunnel = reconcileTunnel(desired, underlay, bridge, findings);
         if (tunnel.isPresent()) {
             Map<InetAddress, InetAddress> peers = peers(desired, local);
             ForwardingEntries entries = new ForwardingEntries(inside, where);
@@ -170,20 +170,20 @@ final class OverlayBridge implements Closeable {
             if (desired.keys().isPresent()) {
                 directPeers =
                         findings.isDeep() ? directPeers : underlay.encrypted().directPeers(desired.id());
-                entries.match(port, matchDirect(desired, underlay, bridge, findings), directPeers, peers, findings);
+                entries.reconcileEncrypted(port, reconcileDirectTunnel(desired, underlay, bridge, findings), directPeers, peers, findings);
                 underlay.encrypted().update(desired);
             } else {
-                entries.match(port, peers, findings);
+                entries.reconcile(port, peers, findings);
             }
             matchedPeers = peers;
-            shape = findings.isMending() ? next : Optional.empty();
+            shape = findings.shouldRepair() ? next : Optional.empty();
         }
     }
 
     /// Changes only the entries of peers that have changed, of possibly thousands.
     private void updatePeers(Map<InetAddress, InetAddress> peers, String where) throws IOException {
         if (!peers.equals(matchedPeers)) {
-            int tunnel = Links.required(inside, TUNNEL).index();
+            int tunnel = Links.require(inside, TUNNEL).index();
             new ForwardingEntries(inside, where).update(tunnel, matchedPeers, peers);
             matchedPeers = peers;
             changes.markUnchanged();
@@ -191,44 +191,44 @@ final class OverlayBridge implements Closeable {
     }
 
     /// @return index of the VXLAN interface for nodes whose kernels encrypt; empty if this node's kernel does not
-    private OptionalInt matchDirect(OverlayNetwork desired, Underlay underlay, Links.Link bridge, Deviations findings)
+    private OptionalInt reconcileDirectTunnel(OverlayNetwork desired, Underlay underlay, Links.Link bridge, Deviations findings)
             throws IOException {
         if (!underlay.encrypted().usesKernel()) {
             return OptionalInt.empty();
         }
         String where = "network " + desired.name();
         DirectTunnel.Configuration direct =
-                new DirectTunnel.Configuration(desired.vni(), underlay.encrypted().advertised(), underlay.port(), mtu);
-        Optional<Links.Link> port = new DirectTunnel(namespace, inside).match(direct, underlay.host(), where, findings);
+                new DirectTunnel.Configuration(desired.vni(), underlay.encrypted().advertisedAddress(), underlay.port(), mtu);
+        Optional<Links.Link> port = new DirectTunnel(namespace, inside).reconcile(direct, underlay.host(), where, findings);
         if (port.isEmpty()) {
             return OptionalInt.empty();
         }
-        matchMaster(where, port.get(), bridge, findings);
-        matchLink(where, port.get(), findings);
+        ensureAttachedToBridge(where, port.get(), bridge, findings);
+        reconcileLink(where, port.get(), findings);
         return OptionalInt.of(port.get().index());
     }
 
     /// Checks the kernel's IPsec keys. If one is missing, the tunnel is created again with new keys, because the
     /// kernel must not get the same key twice.
-    private void matchKeys(OverlayNetwork desired, Underlay underlay, Deviations findings) throws IOException {
-        boolean isComplete = underlay.encrypted().isComplete(desired.id(), desired.vni());
-        if (findings.mendsUnless(isComplete, "network " + desired.name(), "IPsec keys", MISSING, Deviations.PRESENT)) {
+    private void checkIpsecKeys(OverlayNetwork desired, Underlay underlay, Deviations findings) throws IOException {
+        boolean isComplete = underlay.encrypted().isIpsecStateComplete(desired.id(), desired.vni());
+        if (findings.reportUnless(isComplete, "network " + desired.name(), "IPsec keys", MISSING, Deviations.PRESENT)) {
             inside.send(Links.remove(TUNNEL));
         }
     }
 
-    private void matchLink(String where, Links.Link link, Deviations findings) throws IOException {
+    private void reconcileLink(String where, Links.Link link, Deviations findings) throws IOException {
         String what = "interface " + link.name();
-        if (findings.mendsUnless(link.mtu() == mtu, where, what, "mtu " + link.mtu(), "mtu " + mtu)) {
+        if (findings.reportUnless(link.mtu() == mtu, where, what, "mtu " + link.mtu(), "mtu " + mtu)) {
             inside.send(Links.mtu(link.index(), mtu));
         }
-        if (findings.mendsUnless(link.up(), where, what, "down", Deviations.UP)) {
+        if (findings.reportUnless(link.up(), where, what, "down", Deviations.UP)) {
             inside.send(Links.up(link.index()));
         }
     }
 
     /// @return the tunnel interface; empty if it is missing and may not be created now
-    private Optional<Links.Link> matchTunnel(
+    private Optional<Links.Link> reconcileTunnel(
             OverlayNetwork desired, Underlay underlay, Links.Link bridge, Deviations findings) throws IOException {
         String where = "network " + desired.name();
         String what = "interface " + TUNNEL;
@@ -244,10 +244,10 @@ final class OverlayBridge implements Closeable {
                 && (!isEncrypted || underlay.encrypted().isActive(desired.id()));
         String found = existing.map(link -> link.alias().isEmpty() ? "without an alias" : link.alias())
                 .orElse(MISSING);
-        if (findings.mendsUnless(right, where, what, found, mark)) {
+        if (findings.reportUnless(right, where, what, found, mark)) {
             try {
                 createTunnel(desired, underlay);
-                int index = Links.required(inside, TUNNEL).index();
+                int index = Links.require(inside, TUNNEL).index();
                 inside.send(
                         Links.master(index, bridge.index()),
                         Links.staticPort(index),
@@ -256,13 +256,13 @@ final class OverlayBridge implements Closeable {
             } catch (KernelException refused) {
                 boolean isTaken =
                         refused.error() == KernelException.EEXIST || refused.error() == KernelException.EADDRINUSE;
-                throw isTaken ? taken(desired, underlay, refused) : refused;
+                throw isTaken ? vxlanConflictError(desired, underlay, refused) : refused;
             }
         }
         Optional<Links.Link> tunnel = Links.find(inside, TUNNEL);
         if (tunnel.isPresent()) {
-            matchLink(where, tunnel.get(), findings);
-            matchMaster(where, tunnel.get(), bridge, findings);
+            reconcileLink(where, tunnel.get(), findings);
+            ensureAttachedToBridge(where, tunnel.get(), bridge, findings);
         }
         return tunnel;
     }
@@ -272,7 +272,7 @@ final class OverlayBridge implements Closeable {
         if (desired.keys().isPresent()) {
             directPeers = Set.of();
             underlay.encrypted().start(desired, TUNNEL, namespace);
-            inside.send(Links.mtu(Links.required(inside, TUNNEL).index(), mtu));
+            inside.send(Links.mtu(Links.require(inside, TUNNEL).index(), mtu));
             return;
         }
         try (OpenDescriptor here = namespace.open()) {
@@ -282,16 +282,16 @@ final class OverlayBridge implements Closeable {
         }
     }
 
-    private static IOException taken(OverlayNetwork desired, Underlay underlay, KernelException refused) {
+    private static IOException vxlanConflictError(OverlayNetwork desired, Underlay underlay, KernelException refused) {
         return new IOException(
                 "another program on this node, such as dockerd in a swarm, uses VXLAN id %d or UDP port %d: `ip -d link show type vxlan` and `ss -lunp 'sport = :%2$d'` show which; a swarm created with another --data-path-port avoids the conflict"
                         .formatted(desired.vni(), underlay.port()),
                 refused);
     }
 
-    private void matchMaster(String where, Links.Link port, Links.Link bridge, Deviations findings) throws IOException {
+    private void ensureAttachedToBridge(String where, Links.Link port, Links.Link bridge, Deviations findings) throws IOException {
         boolean isPort = port.master() == bridge.index();
-        if (findings.mendsUnless(
+        if (findings.reportUnless(
                 isPort, where, "interface " + port.name(), "not a port of " + BRIDGE, "a port of " + BRIDGE)) {
             inside.send(Links.master(port.index(), bridge.index()), Links.staticPort(port.index()));
         }
@@ -309,11 +309,11 @@ final class OverlayBridge implements Closeable {
         return peers;
     }
 
-    /// Makes the veth pairs of local endpoints match. Call it after [#match].
+    /// Makes the veth pairs of local endpoints match. Call it after [#reconcile].
     ///
     /// @param found receives a sentence for each pair that cannot be created
-    void matchVethPairs(List<VethPair> pairs, List<String> found, Deviations findings) throws IOException {
-        changes.match(pairs, found, findings, () -> compareVethPairs(pairs, found, findings));
+    void reconcileVethPairs(List<VethPair> pairs, List<String> found, Deviations findings) throws IOException {
+        changes.reconcileIfChanged(pairs, found, findings, () -> compareVethPairs(pairs, found, findings));
     }
 
     private void compareVethPairs(List<VethPair> pairs, List<String> found, Deviations findings) throws IOException {
@@ -329,8 +329,8 @@ final class OverlayBridge implements Closeable {
                 if (port == null) {
                     create(pair, findings);
                 } else {
-                    matchPort(pair, port, bridge.get(), findings);
-                    matchEntry(pair, port, !reachable.add(pair.address()), findings);
+                    reconcilePort(pair, port, bridge.get(), findings);
+                    ensureFdbEntry(pair, port, !reachable.add(pair.address()), findings);
                 }
             } catch (IOException failure) {
                 found.add("%s has no interface %s: %s".formatted(pair.owner(), pair.device(), failure.getMessage()));
@@ -372,19 +372,19 @@ final class OverlayBridge implements Closeable {
     }
 
     private void create(VethPair pair, Deviations findings) throws IOException {
-        if (findings.mends(pair.owner(), "interface " + pair.device(), MISSING, Deviations.PRESENT)) {
+        if (findings.report(pair.owner(), "interface " + pair.device(), MISSING, Deviations.PRESENT)) {
             try (OpenDescriptor into = pair.namespace().open()) {
                 connect(pair.port(), pair.device(), pair.address(), into);
             }
         }
     }
 
-    private void matchPort(VethPair pair, Links.Link port, Links.Link bridge, Deviations findings) throws IOException {
-        matchMaster(pair.owner(), port, bridge, findings);
-        if (findings.mendsUnless(port.up(), pair.owner(), "interface " + port.name(), "down", Deviations.UP)) {
+    private void reconcilePort(VethPair pair, Links.Link port, Links.Link bridge, Deviations findings) throws IOException {
+        ensureAttachedToBridge(pair.owner(), port, bridge, findings);
+        if (findings.reportUnless(port.up(), pair.owner(), "interface " + port.name(), "down", Deviations.UP)) {
             inside.send(Links.up(port.index()));
         }
-        if (findings.mendsUnless(
+        if (findings.reportUnless(
                 mtu == 0 || port.mtu() == mtu,
                 pair.owner(),
                 "interface " + pair.device(),
@@ -406,12 +406,12 @@ final class OverlayBridge implements Closeable {
         }
     }
 
-    private void matchEntry(VethPair pair, Links.Link port, boolean exists, Deviations findings) throws IOException {
+    private void ensureFdbEntry(VethPair pair, Links.Link port, boolean exists, Deviations findings) throws IOException {
         String mac = NeighbourEntries.mac(pair.address());
         String what = "FDB entry of " + port.name();
-        if (findings.mendsUnless(
-                exists, pair.owner(), what, NeighbourEntries.shown(mac) + " missing", NeighbourEntries.shown(mac))) {
-            inside.send(Neighbours.addPortEntry(port.index(), NeighbourEntries.bytes(mac)));
+        if (findings.reportUnless(
+                exists, pair.owner(), what, NeighbourEntries.formatMac(mac) + " missing", NeighbourEntries.formatMac(mac))) {
+            inside.send(Neighbours.addPortEntry(port.index(), NeighbourEntries.parseMac(mac)));
         }
     }
 
@@ -429,10 +429,10 @@ final class OverlayBridge implements Closeable {
     }
 
     private int addPort(String port, String device, InetAddress address, OpenDescriptor into) throws IOException {
-        int bridge = Links.required(inside, BRIDGE).index();
+        int bridge = Links.require(inside, BRIDGE).index();
         Links.NamespaceLink taskEnd = Links.NamespaceLink.of(device, address);
         inside.send(Links.remove(port), Links.vethPair(port, bridge, mtu, taskEnd, into), Links.up(port));
-        return Links.required(inside, port).index();
+        return Links.require(inside, port).index();
     }
 
     /// Removes a veth pair. Safe to repeat.

@@ -65,36 +65,36 @@ final class Overlays implements Closeable {
     }
 
     /// Whether an earlier daemon has created overlays.
-    boolean exist() throws IOException {
-        return !Dataplane.files(place.overlays()).isEmpty();
+    boolean hasExistingNamespaces() throws IOException {
+        return !Dataplane.listSorted(place.overlaysDirectory()).isEmpty();
     }
 
     /// Makes all overlays match. An overlay that is not wanted any more is removed after its last task.
-    void match(NetworkState desired, LocalTasks tasks, List<String> found, Deviations findings) throws IOException {
+    void reconcile(NetworkState desired, LocalTasks tasks, List<String> found, Deviations findings) throws IOException {
         unusable.clear();
         OverlayBridge.Underlay underlay;
         try {
             underlay = underlay(desired);
         } catch (IOException failure) {
-            desired.overlays().forEach(overlay -> unusable.put(overlay.id(), sentence(overlay, failure)));
+            desired.overlays().forEach(overlay -> unusable.put(overlay.id(), failureMessage(overlay, failure)));
             throw failure;
         }
-        if (findings.isMending()) {
-            matchEncryption(desired, underlay);
-            removeOthers(desired, tasks.plans());
+        if (findings.shouldRepair()) {
+            reconcileEncryption(desired, underlay);
+            removeObsoleteOverlays(desired, tasks.plans());
         }
         for (OverlayNetwork overlay : desired.overlays()) {
             try {
-                match(overlay, underlay, tasks, findings);
-                matchVethPairs(overlay, tasks.membersOf(overlay), found, findings);
+                reconcileOverlay(overlay, underlay, tasks, findings);
+                reconcileVethPairs(overlay, tasks.membersOf(overlay), found, findings);
             } catch (IOException failure) {
-                unusable.put(overlay.id(), sentence(overlay, failure));
-                found.add(sentence(overlay, failure));
+                unusable.put(overlay.id(), failureMessage(overlay, failure));
+                found.add(failureMessage(overlay, failure));
             }
         }
     }
 
-    private void matchEncryption(NetworkState desired, OverlayBridge.Underlay underlay) throws IOException {
+    private void reconcileEncryption(NetworkState desired, OverlayBridge.Underlay underlay) throws IOException {
         if (desired.overlays().stream().allMatch(overlay -> overlay.keys().isEmpty())) {
             encrypted.close();
             return;
@@ -103,7 +103,7 @@ final class Overlays implements Closeable {
         encrypted.setLocal(new EncryptionLink.LocalEndpoint(advertised, underlay.address(), desired.encryptionPort()));
     }
 
-    private static String sentence(OverlayNetwork overlay, IOException failure) {
+    private static String failureMessage(OverlayNetwork overlay, IOException failure) {
         return "network %s is not usable on this node: %s".formatted(overlay.name(), failure.getMessage());
     }
 
@@ -135,14 +135,14 @@ final class Overlays implements Closeable {
         return all.stream()
                 .filter(held -> held.address().equals(address))
                 .findFirst()
-                .or(() -> source(address)
+                .or(() -> routeSource(address)
                         .flatMap(from -> all.stream()
                                 .filter(held -> held.address().equals(from))
                                 .findFirst()));
     }
 
     /// The source address that the kernel chooses for a target. No packet is sent.
-    private static Optional<InetAddress> source(InetAddress target) {
+    private static Optional<InetAddress> routeSource(InetAddress target) {
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.connect(new InetSocketAddress(target, ANY_PORT));
             return Optional.of(socket.getLocalAddress());
@@ -151,10 +151,10 @@ final class Overlays implements Closeable {
         }
     }
 
-    private void removeOthers(NetworkState desired, List<TaskPlan> plans) throws IOException {
+    private void removeObsoleteOverlays(NetworkState desired, List<TaskPlan> plans) throws IOException {
         Set<String> keep = new HashSet<>();
         desired.overlays().forEach(overlay -> keep.add(fileName(overlay)));
-        for (Path file : Dataplane.files(place.overlays())) {
+        for (Path file : Dataplane.listSorted(place.overlaysDirectory())) {
             String name = file.getFileName().toString();
             boolean inUse =
                     plans.stream().anyMatch(plan -> plan.endpointOn(idOf(name)).isPresent());
@@ -165,11 +165,11 @@ final class Overlays implements Closeable {
         }
     }
 
-    private void match(OverlayNetwork overlay, OverlayBridge.Underlay underlay, LocalTasks tasks, Deviations findings)
+    private void reconcileOverlay(OverlayNetwork overlay, OverlayBridge.Underlay underlay, LocalTasks tasks, Deviations findings)
             throws IOException {
         OverlayBridge bridge = bridges.get(overlay.id());
         if (bridge == null) {
-            bridge = OverlayBridge.at(place.overlays().resolve(fileName(overlay)));
+            bridge = OverlayBridge.openOrCreate(place.overlaysDirectory().resolve(fileName(overlay)));
             bridges.put(overlay.id(), bridge);
         }
         Set<InetAddress> local = new HashSet<>();
@@ -178,14 +178,14 @@ final class Overlays implements Closeable {
                 .flatMap(plan -> plan.endpointOn(overlay.id()).stream())
                 .flatMap(endpoint -> endpoint.addresses().stream())
                 .forEach(address -> local.add(address.address()));
-        bridge.match(overlay, underlay, local, findings);
+        bridge.reconcile(overlay, underlay, local, findings);
         if (overlay.ingress() && overlay.hostAddress().isPresent()) {
-            matchIngress(bridge, Cidr.of(overlay.hostAddress().get()), overlay.otherSubnets(), findings);
+            reconcileIngressInterface(bridge, Cidr.of(overlay.hostAddress().get()), overlay.otherSubnets(), findings);
         }
     }
 
     /// Makes the veth pairs of the overlay match: the host's own one, and those of tasks.
-    private void matchVethPairs(OverlayNetwork overlay, List<TaskPlan> ready, List<String> found, Deviations findings)
+    private void reconcileVethPairs(OverlayNetwork overlay, List<TaskPlan> ready, List<String> found, Deviations findings)
             throws IOException {
         List<VethPair> pairs = new ArrayList<>();
         if (overlay.ingress()) {
@@ -203,7 +203,7 @@ final class Overlays implements Closeable {
         }
         OverlayBridge bridge = bridges.get(overlay.id());
         if (bridge != null) {
-            bridge.matchVethPairs(pairs, found, findings);
+            bridge.reconcileVethPairs(pairs, found, findings);
         }
     }
 
@@ -216,25 +216,25 @@ final class Overlays implements Closeable {
         return hasChanged;
     }
 
-    private static String described(String alias, int mtu) {
+    private static String describeInterface(String alias, int mtu) {
         return "%s mtu %d".formatted(alias.isEmpty() ? "without an alias" : alias, mtu);
     }
 
     /// Connects the host itself to the ingress network.
-    private void matchIngress(OverlayBridge bridge, Cidr hostAddress, List<Cidr> others, Deviations findings)
+    private void reconcileIngressInterface(OverlayBridge bridge, Cidr hostAddress, List<Cidr> others, Deviations findings)
             throws IOException {
         String mark = "panal ingress " + hostAddress;
         Optional<Links.Link> existing = Links.find(route, HostTable.INGRESS);
         boolean right = existing.filter(link -> link.alias().equals(mark) && link.mtu() == bridge.mtu())
                 .isPresent();
         String what = "interface " + HostTable.INGRESS;
-        String found = existing.map(link -> described(link.alias(), link.mtu())).orElse("missing");
-        if (findings.mendsUnless(right, "node", what, found, described(mark, bridge.mtu()))) {
+        String found = existing.map(link -> describeInterface(link.alias(), link.mtu())).orElse("missing");
+        if (findings.reportUnless(right, "node", what, found, describeInterface(mark, bridge.mtu()))) {
             route.send(Links.remove(HostTable.INGRESS));
             try (OpenDescriptor host = place.host().open()) {
                 bridge.connect(INGRESS_PORT, HostTable.INGRESS, hostAddress.address(), host);
             }
-            int index = Links.required(route, HostTable.INGRESS).index();
+            int index = Links.require(route, HostTable.INGRESS).index();
             route.send(
                     Links.up(index),
                     Routes.addAddress(index, hostAddress.address(), hostAddress.prefix()),
@@ -242,11 +242,11 @@ final class Overlays implements Closeable {
             settings.write(SETTINGS);
         }
         new HostDevice("node", HostTable.INGRESS, List.of(hostAddress), others)
-                .match(route, HostDevice.KernelState.of(route), findings);
-        settings.match(SETTINGS, false, findings);
-        if (findings.isMending()) {
+                .reconcile(route, HostDevice.KernelState.of(route), findings);
+        settings.reconcile(SETTINGS, false, findings);
+        if (findings.shouldRepair()) {
             try {
-                ReturnRoutes.match(route, hostAddress);
+                ReturnRoutes.reconcile(route, hostAddress);
             } catch (KernelException refused) {
                 // Only clients with an address in the ingress network's
                 // subnet need these routes.
@@ -261,7 +261,7 @@ final class Overlays implements Closeable {
     /// The overlay of a network that a task needs.
     ///
     /// @throws IOException if the overlay cannot be used; the message tells users why
-    OverlayBridge required(String networkId) throws IOException {
+    OverlayBridge requireBridge(String networkId) throws IOException {
         String reason = unusable.get(networkId);
         if (reason != null) {
             throw new IOException(reason);
@@ -274,7 +274,7 @@ final class Overlays implements Closeable {
     }
 
     /// Whether an overlay exists here, or it is known why it cannot.
-    boolean isDecided(String networkId) {
+    boolean isReadyOrFailed(String networkId) {
         return bridges.containsKey(networkId) || unusable.containsKey(networkId);
     }
 
@@ -288,7 +288,7 @@ final class Overlays implements Closeable {
 
     /// Removes all overlays from the kernel.
     void clear() throws IOException {
-        for (Path file : Dataplane.files(place.overlays())) {
+        for (Path file : Dataplane.listSorted(place.overlaysDirectory())) {
             remove(file);
         }
         encrypted.close();
@@ -299,7 +299,7 @@ final class Overlays implements Closeable {
     private void remove(Path file) throws IOException {
         String name = file.getFileName().toString();
         OverlayBridge open = bridges.remove(idOf(name));
-        OverlayBridge bridge = open == null ? OverlayBridge.at(file) : open;
+        OverlayBridge bridge = open == null ? OverlayBridge.openOrCreate(file) : open;
         encrypted.remove(idOf(name), vniOf(name), bridge.usesKernelEncryption());
         bridge.remove();
     }

@@ -31,14 +31,14 @@ final class ParentInterfaces {
         this.host = host;
     }
 
-    /// Sets the wanted networks; [#match] creates their interfaces.
-    void want(List<ParentNetwork> desired) {
+    /// Sets the wanted networks; [#reconcile] creates their interfaces.
+    void setDesired(List<ParentNetwork> desired) {
         networks.clear();
         desired.forEach(network -> networks.put(network.id(), network));
         isKnown = true;
     }
 
-    List<ParentNetwork> desired() {
+    List<ParentNetwork> desiredNetworks() {
         return List.copyOf(networks.values());
     }
 
@@ -49,20 +49,20 @@ final class ParentInterfaces {
     /// Creates the missing interfaces, and removes those that Panal has created and that are not wanted any more.
     ///
     /// @param found receives a sentence for each interface that cannot be created
-    void match(List<String> found, Deviations findings) throws IOException {
-        if (isKnown && findings.isMending()) {
-            removeOthers();
+    void reconcile(List<String> found, Deviations findings) throws IOException {
+        if (isKnown && findings.shouldRepair()) {
+            removeObsoleteInterfaces();
         }
         for (ParentNetwork network : networks.values()) {
             try {
-                match(network, findings);
+                reconcile(network, findings);
             } catch (IOException failure) {
                 found.add("network %s is not usable on this node: %s".formatted(network.name(), failure.getMessage()));
             }
         }
     }
 
-    private void removeOthers() throws IOException {
+    private void removeObsoleteInterfaces() throws IOException {
         Set<String> devices = new HashSet<>();
         networks.values().forEach(network -> devices.add(network.parent().device()));
         List<Integer> others = Links.list(host).stream()
@@ -72,19 +72,19 @@ final class ParentInterfaces {
         host.send(Links.removeAll(others));
     }
 
-    private void match(ParentNetwork network, Deviations findings) throws IOException {
+    private void reconcile(ParentNetwork network, Deviations findings) throws IOException {
         ParentNetwork.Parent parent = network.parent();
         Optional<Links.Link> existing = Links.find(host, parent.device());
         boolean isOurs = existing.filter(link -> link.alias().equals(MARK)).isPresent();
         if (existing.isEmpty()
-                && findings.mends(
+                && findings.report(
                         "network " + network.name(),
                         "interface " + parent.device(),
                         HostDevice.MISSING,
                         Deviations.PRESENT)) {
             create(parent);
         } else if (isOurs
-                && findings.mendsUnless(
+                && findings.reportUnless(
                         existing.get().up(),
                         "network " + network.name(),
                         "interface " + parent.device(),
@@ -105,7 +105,7 @@ final class ParentInterfaces {
                     host.send(Links.vlan(device, carrier.index(), number), Links.alias(device, MARK));
                 } catch (KernelException refused) {
                     throw new IOException(
-                            "failed to create %s vlan link: %s".formatted(device, reason(refused)), refused);
+                            "failed to create %s vlan link: %s".formatted(device, errorMessage(refused)), refused);
                 }
             }
             case ParentNetwork.Parent.Isolated(String device) ->
@@ -121,7 +121,7 @@ final class ParentInterfaces {
         host.send(Links.up(parent.device()));
     }
 
-    private static String reason(KernelException refused) {
+    private static String errorMessage(KernelException refused) {
         return refused.error() == KernelException.EOPNOTSUPP
                 ? "operation not supported: this kernel lacks the interface type"
                 : String.valueOf(refused.getMessage());
@@ -130,24 +130,24 @@ final class ParentInterfaces {
     /// Finds a network and creates its parent interface if needed.
     ///
     /// @throws IOException if that fails; the message is for users
-    ParentNetwork required(String networkId) throws IOException {
+    ParentNetwork ensureParent(String networkId) throws IOException {
         ParentNetwork desired = networks.get(networkId);
         if (desired == null) {
             throw new IOException("network %s not found".formatted(networkId));
         }
-        match(desired, Deviations.ordered());
+        reconcile(desired, Deviations.forUpdate());
         return desired;
     }
 
     /// Creates an interface on the network's parent in a task's namespace.
     void connect(ParentNetwork network, TaskEndpoint endpoint, OpenDescriptor into) throws IOException {
-        int parent = Links.required(host, network.parent().device()).index();
+        int parent = Links.require(host, network.parent().device()).index();
         try {
             host.send(Links.child(endpoint.link(), parent, network.childType(), into));
         } catch (KernelException refused) {
             throw new IOException(
                     "failed to create the %s port: %s"
-                            .formatted(network.childType().kind(), reason(refused)),
+                            .formatted(network.childType().kind(), errorMessage(refused)),
                     refused);
         }
     }

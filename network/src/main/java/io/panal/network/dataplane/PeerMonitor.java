@@ -34,7 +34,7 @@ final class PeerMonitor implements Closeable {
 
     private final NetworkNamespace host;
     private final Runnable onChange;
-    private final Thread thread = LastingThreads.platform("peers").unstarted(this::work);
+    private final Thread thread = LastingThreads.platform("peers").unstarted(this::runPingLoop);
     private volatile Set<InetAddress> monitored = Set.of();
     private volatile Set<InetAddress> unresponsive = Set.of();
     private volatile boolean closed;
@@ -70,21 +70,21 @@ final class PeerMonitor implements Closeable {
         return ownAddress.problem();
     }
 
-    private void work() {
+    private void runPingLoop() {
         try (IcmpEcho echoes = IcmpEcho.open(host);
                 ownAddress) {
             while (!closed) {
                 Set<InetAddress> hosts = monitored;
                 hosts.forEach(echoes::request);
-                ownAddress.begin();
-                LockSupport.parkNanos(atLeast(REPLY_TIMEOUT, hosts.size()).toNanos());
-                missing.round(hosts, echoes.replies());
+                ownAddress.beginRound();
+                LockSupport.parkNanos(roundDuration(REPLY_TIMEOUT, hosts.size()).toNanos());
+                missing.recordRound(hosts, echoes.replies());
                 forgetHostsThatRefusePings();
-                update(missing.hosts());
-                if (ownAddress.end()) {
+                setUnresponsive(missing.hosts());
+                if (ownAddress.endRound()) {
                     onChange.run();
                 }
-                if (!missing.isUncertain()) {
+                if (!missing.hasSuspects()) {
                     LockSupport.parkNanos(PAUSE.toNanos());
                 }
             }
@@ -106,7 +106,7 @@ final class PeerMonitor implements Closeable {
         try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
             for (InetAddress each : quiet) {
                 executor.execute(() -> {
-                    if (isAlive(each)) {
+                    if (respondsToTcp(each)) {
                         alive.add(each);
                     }
                 });
@@ -115,7 +115,7 @@ final class PeerMonitor implements Closeable {
         alive.forEach(missing::forget);
     }
 
-    private boolean isAlive(InetAddress there) {
+    private boolean respondsToTcp(InetAddress there) {
         try (SocketChannel channel = host.enter(SocketChannel::open)) {
             channel.socket().connect(new InetSocketAddress(there, PeerProbes.PORT), (int) REPLY_TIMEOUT.toMillis());
             return true;
@@ -126,12 +126,12 @@ final class PeerMonitor implements Closeable {
         }
     }
 
-    private static Duration atLeast(Duration desired, int hosts) {
+    private static Duration roundDuration(Duration desired, int hosts) {
         Duration needed = TIME_PER_HOST.multipliedBy(hosts);
         return needed.compareTo(desired) > 0 ? needed : desired;
     }
 
-    private void update(Set<InetAddress> now) {
+    private void setUnresponsive(Set<InetAddress> now) {
         Set<InetAddress> before = unresponsive;
         if (now.equals(before)) {
             return;

@@ -47,45 +47,45 @@ public final class PeerProbes {
     private int turn;
 
     /// Takes some seconds if peers are silent. For one thread.
-    public List<Condition> look(Surroundings around) {
-        if (!isSuspicious && around.peers().stream().allMatch(peer -> passes(around.self(), peer))) {
-            return around.peers().isEmpty() ? List.of() : lookAtSize(around);
+    public List<Condition> check(Surroundings around) {
+        if (!isSuspicious && around.peers().stream().allMatch(peer -> reachesThroughOverlay(around.self(), peer))) {
+            return around.peers().isEmpty() ? List.of() : checkPathMtu(around);
         }
         Map<Surroundings.Peer, Integer> lost = new ConcurrentHashMap<>();
         Set<Surroundings.Peer> reached = ConcurrentHashMap.newKeySet();
         try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
             for (Surroundings.Peer peer : around.peers()) {
                 for (int probe = 0; probe < BURST; probe++) {
-                    scope.execute(() -> lost.merge(peer, passes(around.self(), peer) ? 0 : 1, Integer::sum));
+                    scope.execute(() -> lost.merge(peer, reachesThroughOverlay(around.self(), peer) ? 0 : 1, Integer::sum));
                 }
                 scope.execute(
-                        () -> Optional.of(peer).filter(PeerProbes::isHostThere).ifPresent(reached::add));
+                        () -> Optional.of(peer).filter(PeerProbes::isHostReachable).ifPresent(reached::add));
             }
         }
         List<Condition> found = new ArrayList<>();
         for (Surroundings.Peer peer : around.peers()) {
             int count = lost.getOrDefault(peer, 0);
             if (count > 1) {
-                String cure = count < BURST ? Remedy.CHECK_NETWORK.text() : cure(around, peer, reached.contains(peer));
+                String cure = count < BURST ? Remedy.CHECK_NETWORK.text() : remedy(around, peer, reached.contains(peer));
                 found.add(Condition.warning(Kind.PEERS, LOST + peer.hostname(), cure)
                         .withSubject(peer.id().value()));
             }
         }
         isSuspicious = !found.isEmpty();
         if (isSuspicious && found.size() == around.peers().size()) {
-            alone(around, found, Collections.min(lost.values()) == BURST).ifPresent(found::add);
+            diagnoseIsolation(around, found, Collections.min(lost.values()) == BURST).ifPresent(found::add);
         }
         return found;
     }
 
     /// On a path whose MTU is below that of its ends, connections open and then stall. Small packets in between
     /// show that the size is the reason, and no firewall.
-    private List<Condition> lookAtSize(Surroundings around) {
+    private List<Condition> checkPathMtu(Surroundings around) {
         Surroundings.Peer peer = around.peers().get(turn % around.peers().size());
         int large = overlayMtu() - IP_AND_UDP_BYTES;
         if (large > 0
                 && IntStream.of(large, 1, large, 1, large)
-                        .allMatch(bytes -> isRefused(around.self(), peer, bytes) == (bytes == 1))) {
+                        .allMatch(bytes -> reachesByUdp(around.self(), peer, bytes) == (bytes == 1))) {
             return List.of(Condition.warning(
                             Kind.PEERS,
                             LOST + peer.hostname(),
@@ -106,7 +106,7 @@ public final class PeerProbes {
         }
     }
 
-    private static boolean isRefused(Surroundings.Peer self, Surroundings.Peer peer, int bytes) {
+    private static boolean reachesByUdp(Surroundings.Peer self, Surroundings.Peer peer, int bytes) {
         try (var socket = new DatagramSocket(0, InetAddress.ofLiteral(self.tunnelled()))) {
             var packet = new DatagramPacket(new byte[bytes], bytes);
             socket.connect(new InetSocketAddress(InetAddress.ofLiteral(peer.tunnelled()), PORT));
@@ -119,14 +119,14 @@ public final class PeerProbes {
         }
     }
 
-    private static String cure(Surroundings around, Surroundings.Peer peer, boolean isHostThere) {
+    private static String remedy(Surroundings around, Surroundings.Peer peer, boolean isHostThere) {
         return isHostThere
                 ? Remedy.OPEN_DATA_PATH.text(around.self().address(), peer.address(), around.dataPathPort())
                 : Remedy.REPAIR_ROUTE.text(around.self().address(), peer.address());
     }
 
     /// If every link is bad, the fault is this node's.
-    private static Optional<Condition> alone(Surroundings around, List<Condition> links, boolean isAllLost) {
+    private static Optional<Condition> diagnoseIsolation(Surroundings around, List<Condition> links, boolean isAllLost) {
         if (isAllLost && !around.source().isEmpty()) {
             return Optional.of(Condition.critical(
                     Kind.PEERS,
@@ -146,22 +146,22 @@ public final class PeerProbes {
     }
 
     /// The own address keeps the packet from leaving by the default route while the overlay is missing.
-    private static boolean passes(Surroundings.Peer self, Surroundings.Peer peer) {
+    private static boolean reachesThroughOverlay(Surroundings.Peer self, Surroundings.Peer peer) {
         return (self.tunnelled().isEmpty() || peer.tunnelled().isEmpty())
-                ? isHostThere(peer)
-                : knock(Optional.of(self.tunnelled()), peer.tunnelled(), PORT) != Candidacy.ProbeResult.SILENT;
+                ? isHostReachable(peer)
+                : probeTcpPort(Optional.of(self.tunnelled()), peer.tunnelled(), PORT) != Candidacy.ProbeResult.SILENT;
     }
 
-    private static boolean isHostThere(Surroundings.Peer peer) {
-        return knock(peer.address(), peer.port()) != Candidacy.ProbeResult.SILENT;
+    private static boolean isHostReachable(Surroundings.Peer peer) {
+        return probeTcpPort(peer.address(), peer.port()) != Candidacy.ProbeResult.SILENT;
     }
 
     /// Opens a TCP connection to an IP address, and closes it.
-    public static Candidacy.ProbeResult knock(String address, int port) {
-        return knock(Optional.empty(), address, port);
+    public static Candidacy.ProbeResult probeTcpPort(String address, int port) {
+        return probeTcpPort(Optional.empty(), address, port);
     }
 
-    private static Candidacy.ProbeResult knock(Optional<String> from, String address, int port) {
+    private static Candidacy.ProbeResult probeTcpPort(Optional<String> from, String address, int port) {
         try (var socket = new Socket(Proxy.NO_PROXY)) {
             if (from.isPresent()) {
                 socket.bind(new InetSocketAddress(InetAddress.ofLiteral(from.get()), 0));

@@ -58,7 +58,7 @@ final class PortReservations implements Closeable {
             boolean isForeignAddress = SocketFailure.of(taken) == SocketFailure.NO_SUCH_ADDRESS;
             PortTakenException clear = isForeignAddress
                     ? PortTakenException.noSuchAddress(port)
-                    : new PortTakenException(port, owner(port));
+                    : new PortTakenException(port, describePortOwner(port));
             clear.initCause(taken);
             throw clear;
         } catch (UnsupportedAddressTypeException withoutIpv6) {
@@ -66,13 +66,13 @@ final class PortReservations implements Closeable {
         }
     }
 
-    private String owner(HostPortKey port) throws IOException {
+    private String describePortOwner(HostPortKey port) throws IOException {
         String owner = owners.get(port);
         return owner != null
                 ? owner
                 : host.enter(() -> PortOwners.HERE
                         .find(port.protocol().word(), port.port())
-                        .map(found -> found.isSelf() ? "Panal" : found.shown())
+                        .map(found -> found.isSelf() ? "Panal" : found.description())
                         .orElse("another program"));
     }
 
@@ -113,12 +113,12 @@ final class PortReservations implements Closeable {
         direct = Map.copyOf(tasks);
     }
 
-    boolean holds(HostPortKey port) {
+    boolean isReserved(HostPortKey port) {
         return sockets.containsKey(port);
     }
 
     /// Releases all other ports.
-    void keep(Set<HostPortKey> desired) throws IOException {
+    void retainOnly(Set<HostPortKey> desired) throws IOException {
         owners.keySet().retainAll(desired);
         Set<HostPortKey> gone = new TreeSet<>(sockets.keySet());
         gone.removeAll(desired);
@@ -136,7 +136,7 @@ final class PortReservations implements Closeable {
 
     @Override
     public void close() throws IOException {
-        keep(Set.of());
+        retainOnly(Set.of());
     }
 
     /// Only the socket is made inside the namespace, because no thread can be started there.
@@ -144,12 +144,12 @@ final class PortReservations implements Closeable {
         return switch (port.protocol()) {
             case UDP -> {
                 DatagramChannel channel = host.enter(DatagramChannel::open);
-                yield bound(channel, () -> channel.bind(address(port)));
+                yield bindOrClose(channel, () -> channel.bind(address(port)));
             }
             case TCP -> {
                 ServerSocketChannel channel = host.enter(ServerSocketChannel::open);
-                bound(channel, () -> channel.bind(address(port)));
-                yield TcpRelay.start(channel, host, client -> target(client, port));
+                bindOrClose(channel, () -> channel.bind(address(port)));
+                yield TcpRelay.start(channel, host, client -> relayTarget(client, port));
             }
         };
     }
@@ -162,7 +162,7 @@ final class PortReservations implements Closeable {
 
     /// Where to relay a client; empty rejects it. An IPv4 client arrives only if its port leads nowhere; relaying
     /// it to 127.0.0.1 would be a loop.
-    private Optional<InetSocketAddress> target(SocketChannel client, HostPortKey port) throws IOException {
+    private Optional<InetSocketAddress> relayTarget(SocketChannel client, HostPortKey port) throws IOException {
         List<InetSocketAddress> tasks = direct.getOrDefault(port, List.of());
         if (!tasks.isEmpty()) {
             return Optional.of(tasks.get(Math.floorMod(turn.getAndIncrement(), tasks.size())));
@@ -181,7 +181,7 @@ final class PortReservations implements Closeable {
         Object bind() throws IOException;
     }
 
-    private static Closeable bound(Closeable channel, Binding binding) throws IOException {
+    private static Closeable bindOrClose(Closeable channel, Binding binding) throws IOException {
         try {
             binding.bind();
             return channel;

@@ -3,7 +3,7 @@ package io.panal.network.dataplane;
 import static io.panal.kernel.netfilter.Expression.FIRST;
 import static io.panal.kernel.netfilter.Expression.all;
 import static io.panal.kernel.netfilter.Expression.isFamily;
-import static io.panal.kernel.netfilter.Expression.one;
+import static io.panal.kernel.netfilter.Expression.group;
 
 import io.panal.kernel.netfilter.Expression;
 import io.panal.kernel.netfilter.Field;
@@ -43,37 +43,37 @@ enum PortScope {
     }
 
     /// The map from a port to the chain that balances its tasks.
-    String published() {
+    String publishedMapName() {
         return "published" + suffix;
     }
 
     /// The set of ports without tasks.
-    String closed() {
+    String closedSetName() {
         return "closed" + suffix;
     }
 
     /// The set of ports that the firewall opens to everybody.
-    String open() {
+    String openSetName() {
         return "open" + suffix;
     }
 
     /// The map from a port and a slot to a task's IPv4 address and port.
-    String slots4(Protocol protocol) {
+    String ipv4SlotMapName(Protocol protocol) {
         return protocol.word() + "4" + suffix;
     }
 
     /// The map from a port and a slot to a task's IPv6 address and port.
-    String slots6(Protocol protocol) {
+    String ipv6SlotMapName(Protocol protocol) {
         return protocol.word() + "6" + suffix;
     }
 
     /// How the names of its balancing chains begin.
-    String chains(Protocol protocol) {
+    String chainNamePrefix(Protocol protocol) {
         return protocol.word() + suffix;
     }
 
     /// The types of a key: the address, if this scope has one, and two more.
-    List<Nftables.Type> key(Nftables.Type first, Nftables.Type second) {
+    List<Nftables.Type> keyTypes(Nftables.Type first, Nftables.Type second) {
         return switch (this) {
             case ALL -> List.of(first, second);
             case ONE_IPV4 -> List.of(Nftables.Type.ADDRESS4, first, second);
@@ -93,8 +93,8 @@ enum PortScope {
     /// Loads `protocol . port` of a packet, after its destination address if this scope has one.
     Expression[] portKey() {
         return all(
-                destination(),
-                one(Expression.load(Expression.Meta.PROTOCOL, FIRST + addressRegisters), port(addressRegisters + 1)));
+                loadDestinationAddress(),
+                group(Expression.load(Expression.Meta.PROTOCOL, FIRST + addressRegisters), loadDestinationPort(addressRegisters + 1)));
     }
 
     /// Loads `port . slot` in the same way, and takes the slots in turn. The protocol is known by then, but `nft`
@@ -102,21 +102,21 @@ enum PortScope {
     Expression[] slotKey(Protocol protocol, int slots) {
         return all(
                 Expression.isProtocol(protocol),
-                destination(),
-                one(port(addressRegisters), Expression.nextNumber(slots, FIRST + addressRegisters + 1)));
+                loadDestinationAddress(),
+                group(loadDestinationPort(addressRegisters), Expression.nextNumber(slots, FIRST + addressRegisters + 1)));
     }
 
-    private static Expression port(int register) {
+    private static Expression loadDestinationPort(int register) {
         return Expression.load(Expression.Base.TRANSPORT, 2, 2, FIRST + register);
     }
 
-    private Expression[] destination() {
+    private Expression[] loadDestinationAddress() {
         return switch (this) {
-            case ALL -> one();
+            case ALL -> group();
             case ONE_IPV4 ->
-                all(isFamily(Expression.FAMILY_IPV4), one(Expression.load(Expression.Base.NETWORK, 16, 4, FIRST)));
+                all(isFamily(Expression.FAMILY_IPV4), group(Expression.load(Expression.Base.NETWORK, 16, 4, FIRST)));
             case ONE_IPV6 ->
-                all(isFamily(Expression.FAMILY_IPV6), one(Expression.load(Expression.Base.NETWORK, 24, 16, FIRST)));
+                all(isFamily(Expression.FAMILY_IPV6), group(Expression.load(Expression.Base.NETWORK, 24, 16, FIRST)));
         };
     }
 }

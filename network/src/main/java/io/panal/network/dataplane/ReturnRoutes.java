@@ -19,10 +19,10 @@ final class ReturnRoutes {
     private ReturnRoutes() {}
 
     /// Adds or updates the route. Safe to repeat.
-    static void match(Netlink route, Cidr ingress) throws IOException {
-        int ingressLink = Links.required(route, HostTable.INGRESS).index();
+    static void reconcile(Netlink route, Cidr ingress) throws IOException {
+        int ingressLink = Links.require(route, HostTable.INGRESS).index();
         Optional<Routes.GatewayRoute> outside = Routes.gatewayRoutes(route).stream()
-                .filter(each -> each.to().link() != ingressLink && leadsTo(each.to(), ingress))
+                .filter(each -> each.to().link() != ingressLink && coversSubnet(each.to(), ingress))
                 .max(Comparator.comparingInt(each -> each.to().prefix()));
         if (outside.isPresent()) {
             route.send(
@@ -32,7 +32,7 @@ final class ReturnRoutes {
         }
     }
 
-    private static boolean leadsTo(Routes.Destination to, Cidr subnet) {
+    private static boolean coversSubnet(Routes.Destination to, Cidr subnet) {
         return to.network()
                 .map(network ->
                         to.prefix() <= subnet.prefix() && new Cidr(network, to.prefix()).contains(subnet.address()))

@@ -34,9 +34,9 @@ record RoutedPorts(List<HostPortKey> open, List<RejectedPort> closed) {
                     continue;
                 }
                 plan.task().hostPorts().stream()
-                        .filter(port -> port.isFor(ipv6))
+                        .filter(port -> port.servesFamily(ipv6))
                         .forEach(port -> {
-                            open.addAll(atContainer(port, routed.get()));
+                            open.addAll(containerPortKeys(port, routed.get()));
                             HostPortKey.of(port).ifPresent(key -> closed.add(new RejectedPort(key, ipv6)));
                         });
             }
@@ -44,20 +44,20 @@ record RoutedPorts(List<HostPortKey> open, List<RejectedPort> closed) {
         return new RoutedPorts(open, closed);
     }
 
-    private static List<HostPortKey> atContainer(TaskNetwork.HostPort port, InetAddress address) {
-        return HostPortKey.of(port.protocol(), port.targetPort(), Cidr.shown(address)).stream()
+    private static List<HostPortKey> containerPortKeys(TaskNetwork.HostPort port, InetAddress address) {
+        return HostPortKey.of(port.protocol(), port.targetPort(), Cidr.formatAddress(address)).stream()
                 .toList();
     }
 
     /// The address to which the host's ports of a task lead: its IPv6 address if its IPv4 address is routed.
-    static Optional<InetAddress> redirectedTo(TaskPlan plan, Bridges bridges) {
+    static Optional<InetAddress> dnatAddress(TaskPlan plan, Bridges bridges) {
         return routedAddress(plan, false, bridges).isPresent()
-                ? plan.bridgeToOutside(true).flatMap(endpoint -> endpoint.routableAddress(true))
+                ? plan.outboundBridgeEndpoint(true).flatMap(endpoint -> endpoint.routableAddress(true))
                 : plan.hostPortAddress();
     }
 
     private static Optional<InetAddress> routedAddress(TaskPlan plan, boolean ipv6, Bridges bridges) {
-        return plan.bridgeToOutside(ipv6)
+        return plan.outboundBridgeEndpoint(ipv6)
                 .filter(endpoint -> plan.gatewayAddress().isEmpty() && isRouted(endpoint, ipv6, bridges))
                 .flatMap(endpoint -> endpoint.routableAddress(ipv6));
     }

@@ -20,7 +20,7 @@ public record Sandbox(String taskId, Path namespace, String resolvConf, List<Str
     }
 
     /// The values of a keyword in its `resolv.conf`, in order.
-    public List<String> words(String keyword) {
+    public List<String> resolvConfValues(String keyword) {
         return resolvConf
                 .lines()
                 .map(line -> List.of(line.strip().split("\\s+", -1)))

@@ -25,7 +25,7 @@ final class SandboxFiles {
                 plan.task().taskId(),
                 namespace,
                 resolvConf(plan.task().names(), search),
-                hosts(plan, outbound),
+                hostsFileLines(plan, outbound),
                 endpoints(plan, outbound));
     }
 
@@ -44,23 +44,23 @@ final class SandboxFiles {
                 .toString();
     }
 
-    private static List<String> hosts(TaskPlan plan, Optional<TaskNamespace.OutboundRoutes> outbound) {
+    private static List<String> hostsFileLines(TaskPlan plan, Optional<TaskNamespace.OutboundRoutes> outbound) {
         // The next hop is the host, except on macvlan and ipvlan networks.
         Optional<String> host = outbound.map(routes -> routes.nextHops().getFirst())
                 .filter(hop -> plan.endpoints().stream()
                         .noneMatch(endpoint ->
                                 endpoint.isOnParent() && endpoint.device().equals(hop.device())))
-                .map(hop -> Cidr.shown(hop.gateway()));
-        Stream<String> ownLines = plan.namedAddresses().stream()
+                .map(hop -> Cidr.formatAddress(hop.gateway()));
+        Stream<String> ownLines = plan.hostnameAddresses().stream()
                 .filter(address -> !address.address().isLinkLocalAddress())
                 .map(address ->
-                        Cidr.shown(address.address()) + "\t" + names(plan.task().hostname()));
-        return Stream.concat(HostGateway.at(host, plan.task().names().extraHosts()).stream(), ownLines)
+                        Cidr.formatAddress(address.address()) + "\t" + withShortName(plan.task().hostname()));
+        return Stream.concat(HostGateway.substitute(host, plan.task().names().extraHosts()).stream(), ownLines)
                 .toList();
     }
 
     /// A hostname with a domain is also known without it.
-    private static String names(String hostname) {
+    private static String withShortName(String hostname) {
         int dot = hostname.indexOf('.');
         return dot > 0 ? hostname + " " + hostname.substring(0, dot) : hostname;
     }
@@ -95,7 +95,7 @@ final class SandboxFiles {
     }
 
     private static String gateway(TaskEndpoint endpoint, boolean ipv6) {
-        return endpoint.gateway(ipv6).map(Cidr::shown).orElse("");
+        return endpoint.gateway(ipv6).map(Cidr::formatAddress).orElse("");
     }
 
     private static String nextHop(String device, Optional<TaskNamespace.OutboundRoutes> outbound) {

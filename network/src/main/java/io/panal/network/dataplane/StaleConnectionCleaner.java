@@ -45,34 +45,34 @@ final class StaleConnectionCleaner {
 
     /// Ends the connections to some addresses, on another thread.
     void endConnections(Map<ConntrackTable, Predicate<InetAddress>> addresses) {
-        begin(() -> addresses.forEach((table, which) -> dead.merge(table, which, Predicate::or)));
+        enqueue(() -> addresses.forEach((table, which) -> dead.merge(table, which, Predicate::or)));
     }
 
     /// Deletes conntrack entries that lead to no task, on another thread. The kernel chooses a task
     /// only for a connection's first packet. Without this, packets that began before the service existed
     /// would never reach it, and each of them would keep the entry alive.
     void deleteMisdirected(Map<ConntrackTable, Predicate<Conntrack.Connection>> connections) {
-        begin(() -> connections.forEach((table, which) -> misdirected.merge(table, which, Predicate::or)));
+        enqueue(() -> connections.forEach((table, which) -> misdirected.merge(table, which, Predicate::or)));
     }
 
-    private void begin(Runnable addition) {
+    private void enqueue(Runnable addition) {
         try (var _ = HeldLock.lock(lock)) {
             addition.run();
             if (!working && !(dead.isEmpty() && misdirected.isEmpty())) {
                 working = true;
-                Thread.ofVirtual().name("dead-endpoints").start(this::work);
+                Thread.ofVirtual().name("dead-endpoints").start(this::processPendingRequests);
             }
         }
     }
 
-    private void work() {
-        for (CleanupBatch next = take(); !next.isEmpty(); next = take()) {
+    private void processPendingRequests() {
+        for (CleanupBatch next = takePending(); !next.isEmpty(); next = takePending()) {
             next.dead()
                     .forEach((table, addresses) ->
-                            guarded(() -> endConnections(table, Conntrack.repliedBy(table.netfilter(), addresses))));
+                            runLoggingFailures(() -> endConnections(table, Conntrack.listByServer(table.netfilter(), addresses))));
             next.misdirected()
-                    .forEach((table, which) -> guarded(
-                            () -> Conntrack.delete(table.netfilter(), Conntrack.matching(table.netfilter(), which))));
+                    .forEach((table, which) -> runLoggingFailures(
+                            () -> Conntrack.delete(table.netfilter(), Conntrack.list(table.netfilter(), which))));
         }
     }
 
@@ -90,7 +90,7 @@ final class StaleConnectionCleaner {
         void run() throws IOException;
     }
 
-    private static void guarded(CleanupStep step) {
+    private static void runLoggingFailures(CleanupStep step) {
         try {
             step.run();
         } catch (IOException gone) {
@@ -118,7 +118,7 @@ final class StaleConnectionCleaner {
         }
         Conntrack.delete(table.netfilter(), connections);
         if (table.isHost() && !remote.isEmpty()) {
-            Thread.ofVirtual().name("probes").start(() -> probe(table.namespace(), remote));
+            Thread.ofVirtual().name("probes").start(() -> probeRemoteClients(table.namespace(), remote));
         }
     }
 
@@ -139,7 +139,7 @@ final class StaleConnectionCleaner {
         }
     }
 
-    private static void probe(NetworkNamespace host, List<Conntrack.Connection> connections) {
+    private static void probeRemoteClients(NetworkNamespace host, List<Conntrack.Connection> connections) {
         try (TcpProbes probes = TcpProbes.open(host)) {
             for (int round = 0; round < PROBES; round++) {
                 connections.forEach(connection -> probes.send(connection.destination(), connection.client()));
@@ -153,7 +153,7 @@ final class StaleConnectionCleaner {
     }
 
     /// Takes all pending requests; the thread ends if there are none.
-    private CleanupBatch take() {
+    private CleanupBatch takePending() {
         try (var _ = HeldLock.lock(lock)) {
             CleanupBatch taken = new CleanupBatch(new HashMap<>(dead), new HashMap<>(misdirected));
             dead.clear();

@@ -26,12 +26,12 @@ final class SubnetConflicts {
     /// @param kind `address` or `route`, as in the commands of `ip`
     private record ForeignPrefix(String kind, Cidr network, String device) {
         /// Whether packets for a subnet go there: the longest prefix wins, and a local address always does.
-        boolean takesFrom(Cidr subnet) {
+        boolean divertsTrafficOf(Cidr subnet) {
             return subnet.contains(network.address())
                     && (kind.equals("address") || network.prefix() >= subnet.prefix());
         }
 
-        String sentence(String ours, Cidr subnet) {
+        String conflictMessage(String ours, Cidr subnet) {
             return ("the %s %s of %s on this node takes packets away from %s, the network of %s: if it is not needed, run"
                             + " `ip %s delete %s dev %s`, else give one of the two networks another subnet")
                     .formatted(kind, network, device, subnet.network(), ours, kind, network, device);
@@ -39,7 +39,7 @@ final class SubnetConflicts {
     }
 
     /// The IPv4 subnets in which this host has an interface of Panal, by interface.
-    static Map<String, Cidr> ours(Optional<NetworkState> state, Optional<Cidr> gateway, List<BridgeNetwork> bridges) {
+    static Map<String, Cidr> panalSubnets(Optional<NetworkState> state, Optional<Cidr> gateway, List<BridgeNetwork> bridges) {
         Map<String, Cidr> subnets = new TreeMap<>();
         gateway.ifPresent(address -> subnets.put(HostTable.GATEWAY, address));
         state.flatMap(NetworkState::ingress)
@@ -57,15 +57,15 @@ final class SubnetConflicts {
     ///
     /// @param ours subnets by the interface that leads to them
     static List<String> problems(Netlink route, Map<String, Cidr> ours) throws IOException {
-        List<ForeignPrefix> takers = takers(route, ours.keySet());
+        List<ForeignPrefix> takers = listForeignPrefixes(route, ours.keySet());
         return ours.entrySet().stream()
                 .flatMap(subnet -> takers.stream()
-                        .filter(taker -> taker.takesFrom(subnet.getValue()))
-                        .map(taker -> taker.sentence(subnet.getKey(), subnet.getValue())))
+                        .filter(taker -> taker.divertsTrafficOf(subnet.getValue()))
+                        .map(taker -> taker.conflictMessage(subnet.getKey(), subnet.getValue())))
                 .toList();
     }
 
-    private static List<ForeignPrefix> takers(Netlink route, Set<String> ours) throws IOException {
+    private static List<ForeignPrefix> listForeignPrefixes(Netlink route, Set<String> ours) throws IOException {
         List<Routes.LinkAddress> addresses = Routes.addresses(route);
         List<Routes.Destination> routes = Routes.destinations(route);
         List<ForeignPrefix> takers = new ArrayList<>();

@@ -66,7 +66,7 @@ final class TaskAttachments {
 
         /// Enables IPv4 forwarding on this host.
         void enableForwarding(Deviations findings) throws IOException {
-            settings.match(List.of(FORWARDING), true, findings);
+            settings.reconcile(List.of(FORWARDING), true, findings);
         }
 
         /// Makes the host's conntrack keep half-closed connections as long as a task's does.
@@ -75,9 +75,9 @@ final class TaskAttachments {
         void extendHalfClosedTimeout() throws IOException {
             KernelSettings.Setting timeout = KernelSettings.HALF_CLOSED_TIMEOUT;
             boolean translatesAddresses =
-                    gateway.isCreated() || !bridges.desired().isEmpty();
+                    gateway.isCreated() || !bridges.desiredNetworks().isEmpty();
             if (translatesAddresses && settings.read(timeout.name()).equals(Optional.of(DEFAULT_HALF_CLOSED_TIMEOUT))) {
-                settings.change(List.of(timeout));
+                settings.writeRestorably(List.of(timeout));
             }
         }
     }
@@ -110,10 +110,10 @@ final class TaskAttachments {
     }
 
     /// Sets the wanted state of the cluster's networks; changes nothing in the kernel.
-    void want(NetworkState desired) {
+    void setDesired(NetworkState desired) {
         state = Optional.of(desired);
         boolean had = hasAliases;
-        hasAliases = desired.ingress().filter(Ipv6Aliases::areIn).isPresent();
+        hasAliases = desired.ingress().filter(Ipv6Aliases::hasAliases).isPresent();
         aliasesReturned = hasAliases && !had;
     }
 
@@ -125,22 +125,22 @@ final class TaskAttachments {
         return state;
     }
 
-    void matchNames() {
-        List<HostNetwork> hostNetworks = new ArrayList<>(devices.bridges().desired());
-        hostNetworks.addAll(devices.parents().desired());
-        tasks.matchNames(state, hostNetworks);
+    void updateDnsNames() {
+        List<HostNetwork> hostNetworks = new ArrayList<>(devices.bridges().desiredNetworks());
+        hostNetworks.addAll(devices.parents().desiredNetworks());
+        tasks.updateDnsNames(state, hostNetworks);
     }
 
     /// A failure is reported and tried again by the next check.
-    void matchFilters() {
-        state.ifPresent(now -> devices.filters().match(now, tasks, new ArrayList<>(), Deviations.ordered()));
+    void reconcileFilters() {
+        state.ifPresent(now -> devices.filters().reconcile(now, tasks, new ArrayList<>(), Deviations.forUpdate()));
     }
 
     void endDeadConnections() {
-        tasks.endDeadConnections(state, hostConnections());
+        tasks.endDeadConnections(state, hostConntrackTable());
     }
     /// The conntrack entries of the host's namespace.
-    private StaleConnectionCleaner.ConntrackTable hostConnections() {
+    private StaleConnectionCleaner.ConntrackTable hostConntrackTable() {
         return new StaleConnectionCleaner.ConntrackTable(netfilter, place.host(), true);
     }
 
@@ -150,10 +150,10 @@ final class TaskAttachments {
         return state.isPresent() || !adopted;
     }
 
-    void matchPorts(List<String> found) throws IOException {
+    void reconcilePublishedPorts(List<String> found) throws IOException {
         if (mayReplaceTable()) {
-            Set<HostPortKey> opened = devices.ports().match(state, tasks.readyPlans(), tasks.preparing(), found);
-            tasks.published(opened, devices.ports()::servers, hostConnections());
+            Set<HostPortKey> opened = devices.ports().reconcile(state, tasks.readyPlans(), tasks.pendingPlans(), found);
+            tasks.onPortsOpened(opened, devices.ports()::backendAddresses, hostConntrackTable());
             // After a boot, the setting exists only once the first rules have loaded conntrack.
             devices.extendHalfClosedTimeout();
             if (state.isEmpty()) {
@@ -163,10 +163,10 @@ final class TaskAttachments {
     }
 
     /// Configures the routes to [IPv6 aliases][Ipv6Aliases], by which IPv6 clients reach published ports.
-    void matchAliasRoutes(List<String> found, Deviations findings) {
+    void reconcileAliasRoutes(List<String> found, Deviations findings) {
         try {
             devices.aliasRoutes()
-                    .match(
+                    .reconcile(
                             state.flatMap(NetworkState::ingress),
                             devices.gateway().subnet(),
                             tasks.plans(),
@@ -182,22 +182,22 @@ final class TaskAttachments {
     /// @throws PortTakenException if one of its host ports is in use
     /// @throws IOException if the network cannot be prepared; the message is for users, and nothing remains
     Sandbox attach(TaskNetwork desired) throws IOException {
-        Optional<Sandbox> changed = change(desired);
+        Optional<Sandbox> changed = tryUpdateInPlace(desired);
         if (changed.isPresent()) {
             return changed.get();
         }
         Preparation preparation = prepare(desired);
         try {
-            finish(preparation, create(preparation));
+            finish(preparation, createNamespace(preparation));
         } catch (IOException | RuntimeException failure) {
-            undo(preparation.plan());
+            rollBackAttach(preparation.plan());
             throw failure;
         }
         return sandbox(preparation.plan());
     }
 
     /// Changes the network of a running task; empty if the task has none, or if it cannot be changed.
-    private Optional<Sandbox> change(TaskNetwork desired) throws IOException {
+    private Optional<Sandbox> tryUpdateInPlace(TaskNetwork desired) throws IOException {
         try (var _ = HeldLock.lock(lock)) {
             Optional<TaskPlan> now = tasks.find(desired.taskId());
             if (now.isPresent() && now.get().task().equals(desired)) {
@@ -213,7 +213,7 @@ final class TaskAttachments {
 
     private TaskPlan reconnect(TaskPlan before, TaskNetwork desired, TaskNamespace namespace) throws IOException {
         boolean needsGateway = before.gatewayAddress().isEmpty() && needsGatewayBridge(desired);
-        TaskPlan next = before.changedTo(
+        TaskPlan next = before.withNetworks(
                 desired,
                 devices::hostNetwork,
                 needsGateway ? Optional.of(devices.gateway().allocate()) : before.gatewayAddress());
@@ -225,9 +225,9 @@ final class TaskAttachments {
                 .toList();
         Map<String, VethPairs.Connector> connectors = devices.vethPairs().connectors(next.task(), Set.of());
         devices.ports().reserveNew(before.task().hostPorts(), next.task().hostPorts());
-        place.plan(next.task().taskId()).write(next);
+        place.planFile(next.task().taskId()).write(next);
         tasks.changePlan(next);
-        matchFilters();
+        reconcileFilters();
         try {
             devices.vethPairs().disconnect(before, removed, namespace.namespace());
             TaskNamespace.Connection connection = here -> {
@@ -238,7 +238,7 @@ final class TaskAttachments {
             };
             namespace.reconnect(next, connection, outboundRoutes(next));
             if (state.isPresent()) {
-                tasks.matchServices(state.get(), next.task().taskId());
+                tasks.reconcileServices(state.get(), next.task().taskId());
             }
         } catch (IOException | RuntimeException failure) {
             devices.vethPairs().disconnect(next, added, namespace.namespace());
@@ -246,21 +246,21 @@ final class TaskAttachments {
                 devices.vethPairs().disconnectGateway(next);
                 next.gatewayAddress().ifPresent(address -> devices.gateway().release(address.address()));
             }
-            TaskPlan rest = before.without(removed);
-            place.plan(rest.task().taskId()).write(rest);
+            TaskPlan rest = before.withoutEndpoints(removed);
+            place.planFile(rest.task().taskId()).write(rest);
             tasks.changePlan(rest);
-            matchFilters();
+            reconcileFilters();
             throw failure;
         } finally {
-            matchNames();
+            updateDnsNames();
             endDeadConnections();
-            matchPorts(new ArrayList<>());
+            reconcilePublishedPorts(new ArrayList<>());
         }
         return next;
     }
 
     /// The network of a task, if it is ready.
-    Optional<Sandbox> attached(String taskId) {
+    Optional<Sandbox> findSandbox(String taskId) {
         try (var _ = HeldLock.lock(lock)) {
             return tasks.find(taskId).map(this::sandbox);
         }
@@ -275,26 +275,26 @@ final class TaskAttachments {
             detach(desired.taskId());
             Set<String> shared = tasks.networksWithSharedAddress(desired);
             Map<String, VethPairs.Connector> connectors = devices.vethPairs().connectors(desired, shared);
-            TaskPlan plan = plan(desired);
-            tasks.prepare(plan);
+            TaskPlan plan = allocatePlan(desired);
+            tasks.addPending(plan);
             try {
-                place.plan(desired.taskId()).write(plan);
+                place.planFile(desired.taskId()).write(plan);
             } catch (IOException | RuntimeException failure) {
                 // A full disk, for example, must not keep the addresses
                 // and ports reserved.
-                forget(plan);
+                releaseTask(plan);
                 throw failure;
             }
             return new Preparation(plan, connectors, shared);
         }
     }
 
-    private TaskPlan plan(TaskNetwork desired) throws IOException {
+    private TaskPlan allocatePlan(TaskNetwork desired) throws IOException {
         boolean needsGateway = needsGatewayBridge(desired);
         if (needsGateway && state.isEmpty()) {
-            devices.enableForwarding(Deviations.ordered());
-            devices.gateway().match(List.of(), Deviations.ordered());
-            matchPorts(new ArrayList<>());
+            devices.enableForwarding(Deviations.forUpdate());
+            devices.gateway().reconcile(List.of(), Deviations.forUpdate());
+            reconcilePublishedPorts(new ArrayList<>());
         }
         devices.ports().reserve(desired.hostPorts());
         return TaskPlan.of(
@@ -330,14 +330,14 @@ final class TaskAttachments {
                     .map(TaskEndpoint::networkId)
                     .collect(Collectors.toSet());
             if (plan.task().isStandalone() && !overlays.isEmpty()) {
-                var _ = attach(plan.task().without(overlays));
+                var _ = attach(plan.task().withoutNetworks(overlays));
             }
         }
     }
 
-    private TaskNamespace create(Preparation preparation) throws IOException {
+    private TaskNamespace createNamespace(Preparation preparation) throws IOException {
         TaskPlan plan = preparation.plan();
-        Path path = place.namespaces().resolve(plan.task().taskId());
+        Path path = place.namespacesDirectory().resolve(plan.task().taskId());
         new NetworkNamespace(path).remove();
         TaskNamespace.Connection connection = here -> {
             devices.vethPairs().connect(plan, plan.endpoints(false), preparation.connectors(), here);
@@ -353,21 +353,21 @@ final class TaskAttachments {
             tasks.add(plan, namespace, false);
             // The predecessor may have ended meanwhile.
             handOverAddresses(plan, preparation.sharedNetworks());
-            matchFilters();
-            matchNames();
+            reconcileFilters();
+            updateDnsNames();
             if (state.isPresent()) {
-                tasks.matchServices(state.get(), plan.task().taskId());
-                tasks.matchEntries(state.get(), new ArrayList<>());
+                tasks.reconcileServices(state.get(), plan.task().taskId());
+                tasks.reconcileReplyRoutes(state.get(), new ArrayList<>());
                 Optional<TaskEndpoint> endpoint = state.flatMap(NetworkState::ingress)
-                        .filter(Ipv6Aliases::areIn)
+                        .filter(Ipv6Aliases::hasAliases)
                         .flatMap(mesh -> plan.endpointOn(mesh.id()));
                 if (endpoint.isPresent()) {
                     devices.aliasRoutes().addTask(endpoint.get().address().address());
                 }
             }
             if (!plan.task().hostPorts().isEmpty()) {
-                matchAliasRoutes(new ArrayList<>(), Deviations.ordered());
-                matchPorts(new ArrayList<>());
+                reconcileAliasRoutes(new ArrayList<>(), Deviations.forUpdate());
+                reconcilePublishedPorts(new ArrayList<>());
             }
         }
     }
@@ -390,10 +390,10 @@ final class TaskAttachments {
         return state.flatMap(NetworkState::ingress)
                 .flatMap(overlay -> plan.endpointOn(overlay.id())
                         .filter(endpoint -> !endpoint.isForRoutes())
-                        .flatMap(endpoint -> throughIngress(overlay, endpoint)));
+                        .flatMap(endpoint -> routesThroughIngress(overlay, endpoint)));
     }
 
-    private Optional<TaskNamespace.OutboundRoutes> throughIngress(OverlayNetwork ingress, TaskEndpoint endpoint) {
+    private Optional<TaskNamespace.OutboundRoutes> routesThroughIngress(OverlayNetwork ingress, TaskEndpoint endpoint) {
         return ingress.hostAddress().map(host -> {
             TaskPlan.NextHop hop = new TaskPlan.NextHop(Cidr.of(host).address(), endpoint.device());
             Optional<TaskNamespace.Ipv6Alias> alias =
@@ -404,7 +404,7 @@ final class TaskAttachments {
 
     private static TaskNamespace.Ipv6Alias alias(Cidr address, TaskPlan.NextHop hop) {
         return new TaskNamespace.Ipv6Alias(
-                Ipv6Aliases.of(address.address()), new TaskPlan.NextHop(Ipv6Aliases.hop(hop.gateway()), hop.device()));
+                Ipv6Aliases.of(address.address()), new TaskPlan.NextHop(Ipv6Aliases.linkLocalNextHop(hop.gateway()), hop.device()));
     }
 
     /// Configures the IPv6 aliases of tasks that an earlier daemon has attached.
@@ -413,9 +413,9 @@ final class TaskAttachments {
     }
 
     private Sandbox sandbox(TaskPlan plan) {
-        Path namespace = place.namespaces().resolve(plan.task().taskId());
+        Path namespace = place.namespacesDirectory().resolve(plan.task().taskId());
         return SandboxFiles.sandbox(
-                plan, namespace, outboundRoutes(plan), place.upstream().values("search"));
+                plan, namespace, outboundRoutes(plan), place.upstreamDnsServers().values("search"));
     }
 
     /// Removes a task's network. Safe to repeat.
@@ -423,31 +423,31 @@ final class TaskAttachments {
         try (var _ = HeldLock.lock(lock)) {
             Optional<TaskPlan> plan = tasks.find(taskId);
             if (plan.isPresent()) {
-                forget(plan.get());
+                releaseTask(plan.get());
                 endDeadConnections();
             }
         }
     }
 
     /// Reverts what an attach has done.
-    private void undo(TaskPlan plan) throws IOException {
+    private void rollBackAttach(TaskPlan plan) throws IOException {
         try (var _ = HeldLock.lock(lock)) {
-            Path namespace = place.namespaces().resolve(plan.task().taskId());
+            Path namespace = place.namespacesDirectory().resolve(plan.task().taskId());
             devices.vethPairs().disconnect(plan, new NetworkNamespace(namespace));
-            forget(plan);
+            releaseTask(plan);
         }
     }
 
     /// The kernel removes the veth pairs together with the namespace, many at a time, so the caller need not wait.
-    private void forget(TaskPlan plan) throws IOException {
+    private void releaseTask(TaskPlan plan) throws IOException {
         tasks.remove(plan.task().taskId());
-        devices.filters().forget(plan.task().taskId());
+        devices.filters().removeTask(plan.task().taskId());
         plan.gatewayAddress().ifPresent(address -> devices.gateway().release(address.address()));
         removeFiles(plan.task().taskId());
         if (!plan.task().hostPorts().isEmpty()) {
-            matchPorts(new ArrayList<>());
+            reconcilePublishedPorts(new ArrayList<>());
         }
-        matchNames();
+        updateDnsNames();
         handOverAddresses(plan, tasks.networksWithSharedAddress(plan.task()));
     }
 
@@ -462,7 +462,7 @@ final class TaskAttachments {
     }
 
     void removeFiles(String taskId) throws IOException {
-        new NetworkNamespace(place.namespaces().resolve(taskId)).remove();
-        Files.deleteIfExists(place.plans().resolve(taskId));
+        new NetworkNamespace(place.namespacesDirectory().resolve(taskId)).remove();
+        Files.deleteIfExists(place.plansDirectory().resolve(taskId));
     }
 }

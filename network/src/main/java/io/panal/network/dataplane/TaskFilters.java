@@ -42,9 +42,9 @@ final class TaskFilters {
         gateway = new SetTable(netfilter, AntiSpoofingRules.TABLE, AntiSpoofingRules::addGateway);
     }
 
-    /// See [Dataplane#describe].
-    void describe(TaskPlan plan, String service, boolean isAdmin) {
-        TaskFilterState task = of(plan);
+    /// See [Dataplane#configureTaskFilters].
+    void configureTask(TaskPlan plan, String service, boolean isAdmin) {
+        TaskFilterState task = stateOf(plan);
         task.service = service;
         task.isAdmin = isAdmin;
         task.members.clear();
@@ -55,11 +55,11 @@ final class TaskFilters {
         return gateway.hasChanged();
     }
 
-    void forget(String taskId) {
+    void removeTask(String taskId) {
         known.remove(taskId);
     }
 
-    private TaskFilterState of(TaskPlan plan) {
+    private TaskFilterState stateOf(TaskPlan plan) {
         TaskFilterState task = known.computeIfAbsent(plan.task().taskId(), _ -> new TaskFilterState());
         if (!task.plan.equals(Optional.of(plan))) {
             task.plan = Optional.of(plan);
@@ -69,19 +69,19 @@ final class TaskFilters {
     }
 
     /// @param found receives a sentence for each table that cannot be written
-    void match(NetworkState state, LocalTasks tasks, List<String> found, Deviations findings) {
+    void reconcile(NetworkState state, LocalTasks tasks, List<String> found, Deviations findings) {
         List<TaskPlan> plans = tasks.readyPlans();
-        attempt("network " + Sandbox.GATEWAY_NETWORK, found, () -> matchGateway(plans, findings));
+        attempt("network " + Sandbox.GATEWAY_NETWORK, found, () -> reconcileGatewayTable(plans, findings));
         for (OverlayNetwork overlay : state.overlays()) {
             List<TaskPlan> inside = tasks.membersOf(overlay);
-            attempt("network " + overlay.name(), found, () -> matchSenders(overlay, inside, findings));
+            attempt("network " + overlay.name(), found, () -> reconcileOverlayTable(overlay, inside, findings));
             for (TaskPlan plan : overlay.ingress() ? inside : List.<TaskPlan>of()) {
                 TaskNamespace namespace = tasks.namespace(plan.task().taskId()).orElseThrow();
-                Set<HostPortKey> ports = state.targets().getOrDefault(of(plan).service, Set.of());
+                Set<HostPortKey> ports = state.targets().getOrDefault(stateOf(plan).service, Set.of());
                 attempt(
                         plan.owner(),
                         found,
-                        () -> ports(plan, namespace, overlay).match(ports, overlay, findings));
+                        () -> ingressPortsOf(plan, namespace, overlay).reconcile(ports, overlay, findings));
             }
         }
     }
@@ -94,35 +94,35 @@ final class TaskFilters {
         }
     }
 
-    private void matchGateway(List<TaskPlan> plans, Deviations findings) throws IOException {
+    private void reconcileGatewayTable(List<TaskPlan> plans, Deviations findings) throws IOException {
         Set<Member> members = new HashSet<>();
         for (TaskPlan plan : plans) {
-            TaskFilterState task = of(plan);
+            TaskFilterState task = stateOf(plan);
             members.addAll(task.members.computeIfAbsent(
-                    Sandbox.GATEWAY_NETWORK, _ -> AntiSpoofingRules.onGateway(plan, task.isAdmin)));
+                    Sandbox.GATEWAY_NETWORK, _ -> AntiSpoofingRules.gatewayMembers(plan, task.isAdmin)));
         }
-        gateway.match(members, "node", findings);
+        gateway.reconcile(members, "node", findings);
     }
 
-    private void matchSenders(OverlayNetwork overlay, List<TaskPlan> plans, Deviations findings) throws IOException {
+    private void reconcileOverlayTable(OverlayNetwork overlay, List<TaskPlan> plans, Deviations findings) throws IOException {
         Set<Member> members = new HashSet<>();
         for (TaskPlan plan : plans) {
-            TaskFilterState task = of(plan);
+            TaskFilterState task = stateOf(plan);
             TaskEndpoint endpoint = plan.endpointOn(overlay.id()).orElseThrow();
             members.addAll(task.members.computeIfAbsent(
                     overlay.id(),
                     _ -> overlay.ingress()
-                            ? AntiSpoofingRules.onIngress(plan, endpoint)
-                            : AntiSpoofingRules.onOverlay(plan, endpoint, task.isAdmin)));
+                            ? AntiSpoofingRules.ingressMembers(plan, endpoint)
+                            : AntiSpoofingRules.overlayMembers(plan, endpoint, task.isAdmin)));
         }
         Optional<OverlayBridge> bridge = overlays.find(overlay.id());
         if (bridge.isPresent()) {
-            bridge.get().senders(overlay.ingress()).match(members, "network " + overlay.name(), findings);
+            bridge.get().antiSpoofingTable(overlay.ingress()).reconcile(members, "network " + overlay.name(), findings);
         }
     }
 
-    private IngressPorts ports(TaskPlan plan, TaskNamespace namespace, OverlayNetwork ingress) throws IOException {
-        TaskFilterState task = of(plan);
+    private IngressPorts ingressPortsOf(TaskPlan plan, TaskNamespace namespace, OverlayNetwork ingress) throws IOException {
+        TaskFilterState task = stateOf(plan);
         if (task.ports.isEmpty()) {
             TaskEndpoint endpoint = plan.endpointOn(ingress.id()).orElseThrow();
             task.ports = Optional.of(new IngressPorts(namespace.netfilter(), plan, endpoint));

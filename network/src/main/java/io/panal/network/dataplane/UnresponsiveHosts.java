@@ -18,7 +18,7 @@ final class UnresponsiveHosts {
     ///
     /// @param hosts all monitored hosts; others are forgotten
     /// @param replied the hosts that have replied since the last round
-    void round(Set<InetAddress> hosts, Set<InetAddress> replied) {
+    void recordRound(Set<InetAddress> hosts, Set<InetAddress> replied) {
         unanswered.keySet().retainAll(hosts);
         unanswered.replaceAll((_, requests) -> requests + 1);
         replied.stream().filter(hosts::contains).forEach(host -> unanswered.put(host, 0));
@@ -30,7 +30,7 @@ final class UnresponsiveHosts {
     }
 
     /// Whether a host has missed a request, but not yet enough of them to count.
-    boolean isUncertain() {
+    boolean hasSuspects() {
         return unanswered.values().stream().anyMatch(requests -> requests > 0 && requests < REQUESTS);
     }
 

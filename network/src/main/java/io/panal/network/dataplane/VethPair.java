@@ -34,7 +34,7 @@ record VethPair(
     }
 
     private static NetworkNamespace namespace(TaskPlan plan, Dataplane.Environment place) {
-        return new NetworkNamespace(place.namespaces().resolve(plan.task().taskId()));
+        return new NetworkNamespace(place.namespacesDirectory().resolve(plan.task().taskId()));
     }
 
     /// The name of the end in the namespace.

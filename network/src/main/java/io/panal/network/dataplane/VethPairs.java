@@ -55,11 +55,11 @@ final class VethPairs {
 
     private Connector connector(String networkId, boolean isSuccessor) throws IOException {
         if (parents.find(networkId).isPresent()) {
-            ParentNetwork network = parents.required(networkId);
+            ParentNetwork network = parents.ensureParent(networkId);
             return (_, endpoint, into) -> parents.connect(network, endpoint, into);
         }
         if (bridges.find(networkId).isEmpty()) {
-            OverlayBridge overlay = overlays.required(networkId);
+            OverlayBridge overlay = overlays.requireBridge(networkId);
             if (isSuccessor) {
                 return (port, endpoint, into) -> overlay.connectSuccessor(
                         port, endpoint.device(), endpoint.address().address(), into);
@@ -67,7 +67,7 @@ final class VethPairs {
             return (port, endpoint, into) ->
                     overlay.connect(port, endpoint.device(), endpoint.address().address(), into);
         }
-        BridgeDevice device = bridges.required(networkId);
+        BridgeDevice device = bridges.ensureBridge(networkId);
         return (port, endpoint, into) -> device.connect(port, endpoint.link(), into);
     }
 
@@ -139,19 +139,20 @@ final class VethPairs {
         gateway.device().disconnect(plan.gatewayPort());
     }
 
-    /// Makes the veth pairs at the host's bridges match; [OverlayBridge#matchVethPairs] handles those of overlays.
+    /// Makes the veth pairs at the host's bridges match; [OverlayBridge#reconcileVethPairs] handles those of
+    /// overlays.
     ///
     /// @param found receives a sentence for each that cannot be created
-    void match(List<TaskPlan> ready, Dataplane.Environment place, List<String> found, Deviations findings)
+    void reconcile(List<TaskPlan> ready, Dataplane.Environment place, List<String> found, Deviations findings)
             throws IOException {
         Map<String, Links.Link> links = new HashMap<>();
         Links.list(host).forEach(link -> links.put(link.name(), link));
         for (TaskPlan plan : ready) {
-            matchParents(plan, place, found, findings);
+            restoreChildInterfaces(plan, place, found, findings);
             for (BridgePair each : bridgePairs(plan, place)) {
                 VethPair pair = each.pair();
                 try {
-                    each.bridge().matchVethPair(pair, links, findings);
+                    each.bridge().reconcileVethPair(pair, links, findings);
                 } catch (IOException failure) {
                     found.add(
                             "%s has no interface %s: %s".formatted(pair.owner(), pair.device(), failure.getMessage()));
@@ -161,24 +162,24 @@ final class VethPairs {
     }
 
     /// Creates macvlan and ipvlan interfaces again, which the kernel removes together with their parent.
-    private void matchParents(TaskPlan plan, Dataplane.Environment place, List<String> found, Deviations findings) {
+    private void restoreChildInterfaces(TaskPlan plan, Dataplane.Environment place, List<String> found, Deviations findings) {
         List<TaskEndpoint> onParents =
                 plan.endpoints().stream().filter(TaskEndpoint::isOnParent).toList();
         if (onParents.isEmpty()) {
             return;
         }
         NetworkNamespace inside =
-                new NetworkNamespace(place.namespaces().resolve(plan.task().taskId()));
+                new NetworkNamespace(place.namespacesDirectory().resolve(plan.task().taskId()));
         try (Netlink route = Netlink.route(inside);
                 OpenDescriptor into = inside.open()) {
             for (TaskEndpoint endpoint : onParents) {
                 if (Links.find(route, endpoint.device()).isEmpty()
-                        && findings.mends(
+                        && findings.report(
                                 plan.owner(),
                                 "interface " + endpoint.device(),
                                 HostDevice.MISSING,
                                 Deviations.PRESENT)) {
-                    parents.connect(parents.required(endpoint.networkId()), endpoint, into);
+                    parents.connect(parents.ensureParent(endpoint.networkId()), endpoint, into);
                 }
             }
         } catch (IOException failure) {

@@ -23,12 +23,12 @@ final class VirtualAddresses {
 
     /// The backends of each overlay, by network id. The ingress network has none, because tasks do not use its
     /// VIPs.
-    Map<String, ServiceBackends> of(NetworkState state) {
+    Map<String, ServiceBackends> backendsByNetwork(NetworkState state) {
         Map<String, ServiceBackends> found = new HashMap<>();
         for (OverlayNetwork overlay : state.overlays()) {
             if (!overlay.ingress()) {
                 CacheEntry known = last.getOrDefault(overlay.id(), NOTHING);
-                ServiceBackends backends = next(known, overlay.services());
+                ServiceBackends backends = updateBackends(known, overlay.services());
                 last.put(overlay.id(), new CacheEntry(overlay.services(), backends));
                 found.put(overlay.id(), backends);
             }
@@ -37,7 +37,7 @@ final class VirtualAddresses {
         return found;
     }
 
-    private ServiceBackends next(CacheEntry known, List<OverlayNetwork.Service> services) {
+    private ServiceBackends updateBackends(CacheEntry known, List<OverlayNetwork.Service> services) {
         ListChange<OverlayNetwork.Service> change = ListChange.between(known.services(), services);
         if (change.removed().isEmpty() && change.added().isEmpty()) {
             return known.backends();
@@ -57,14 +57,14 @@ final class VirtualAddresses {
             for (String vip : service.vips()) {
                 InetAddress address = InetAddress.ofLiteral(vip);
                 changed.add(address);
-                tasks = tasks.plus(address, ofFamily(address, backends));
+                tasks = tasks.plus(address, filterSameFamily(address, backends));
             }
         }
         versions++;
         return new ServiceBackends(versions, known.backends().version(), tasks, changed);
     }
 
-    private static List<InetAddress> ofFamily(InetAddress address, List<InetAddress> backends) {
+    private static List<InetAddress> filterSameFamily(InetAddress address, List<InetAddress> backends) {
         return backends.stream()
                 .filter(backend -> backend.getClass() == address.getClass())
                 .toList();

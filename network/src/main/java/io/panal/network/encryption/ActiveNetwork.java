@@ -87,9 +87,9 @@ final class ActiveNetwork {
         static final IpsecState NOT = new IpsecState(Set.of(), KernelEncryption.InstalledState.NOTHING);
     }
 
-    IpsecState direct() {
+    IpsecState ipsecState() {
         return kernelTunnels
-                .map(tunnels -> new IpsecState(tunnels.confirmedPeers(), tunnels.installed()))
+                .map(tunnels -> new IpsecState(tunnels.confirmedPeers(), tunnels.expectedKernelState()))
                 .orElse(IpsecState.NOT);
     }
 
@@ -107,33 +107,33 @@ final class ActiveNetwork {
         for (Inet4Address host : desired.hostOfMac().values()) {
             peers.computeIfAbsent(host, this::newPeer);
         }
-        peers.values().forEach(this::contactUnknown);
-        peers.values().forEach(this::contactAgain);
+        peers.values().forEach(this::handshakeIfUnknown);
+        peers.values().forEach(this::refreshIpsecHandshake);
     }
 
     private Peer newPeer(InetAddress host) {
         return new Peer(host.getAddress(), context, System.nanoTime());
     }
 
-    private void contactUnknown(Peer peer) {
+    private void handshakeIfUnknown(Peer peer) {
         if (!peer.hasRunId()) {
-            contact(peer);
+            startHandshake(peer);
         }
     }
 
     /// If the kernels exchange all frames, this process cannot notice by a packet that a peer has restarted. So it
     /// asks regularly.
-    private void contactAgain(Peer peer) {
+    private void refreshIpsecHandshake(Peer peer) {
         boolean isConfirmed = kernelTunnels
                 .filter(tunnels -> tunnels.isConfirmed(peer.host()))
                 .isPresent();
-        if (isConfirmed && peer.isContactedLongAgo(System.nanoTime())) {
-            contact(peer);
+        if (isConfirmed && peer.isHandshakeRefreshDue(System.nanoTime())) {
+            startHandshake(peer);
         }
     }
 
-    private void contact(Peer peer) {
-        if (peer.mayContactNow(System.nanoTime())) {
+    private void startHandshake(Peer peer) {
+        if (peer.tryAcquireHandshake(System.nanoTime())) {
             sendHandshake(peer, peer.challenge(shared.random()), 0);
         }
     }
@@ -177,25 +177,25 @@ final class ActiveNetwork {
         if (length < 2 * MAC_BYTES + 2 || length > LARGEST_FRAME) {
             return;
         }
-        Inet4Address host = desired.hostOfMac().get(mac(frame));
+        Inet4Address host = desired.hostOfMac().get(destinationMac(frame));
         if (host == null) {
             NeighbourReplies.reply(frame, length, mac -> desired.hostOfMac().containsKey(mac))
-                    .ifPresent(reply -> deliver(reply, reply.length));
+                    .ifPresent(reply -> writeToTap(reply, reply.length));
             return;
         }
         Peer peer = peers.computeIfAbsent(host, this::newPeer);
         if (peer.hasRunId()) {
-            encrypt(peer, frame, length);
+            encryptAndSend(peer, frame, length);
             if (kernelTunnels.filter(tunnels -> tunnels.isUndecided(host)).isPresent()) {
-                contact(peer);
+                startHandshake(peer);
             }
         } else {
-            peer.keep(Arrays.copyOf(frame, length));
-            contact(peer);
+            peer.queueFrame(Arrays.copyOf(frame, length));
+            startHandshake(peer);
         }
     }
 
-    private void encrypt(Peer peer, byte[] frame, int length) {
+    private void encryptAndSend(Peer peer, byte[] frame, int length) {
         OverlayKeys keys = desired.keys();
         byte[] packet = shared.buffers().packet;
         int encrypted = peer.encryptor(keys).encrypt(peer.nextHeader(keys), frame, length, packet);
@@ -207,15 +207,15 @@ final class ActiveNetwork {
         return desired.keys()
                 .secret(generation)
                 .map(secret ->
-                        handshakeKeys.computeIfAbsent(generation, _ -> KeyDerivation.handshakes(secret, desired.id())));
+                        handshakeKeys.computeIfAbsent(generation, _ -> KeyDerivation.handshakeKey(secret, desired.id())));
     }
 
-    private static long mac(byte[] frame) {
+    private static long destinationMac(byte[] frame) {
         ByteBuffer bytes = ByteBuffer.wrap(frame);
         return ((bytes.getShort(0) & 0xffffL) << 32) | (bytes.getInt(2) & 0xffffffffL);
     }
 
-    private void deliver(byte[] frame, int length) {
+    private void writeToTap(byte[] frame, int length) {
         MemorySegment.copy(frame, 0, shared.buffers().nativeFrame, ValueLayout.JAVA_BYTE, 0, length);
         device.tap().write(shared.buffers().nativeFrame, length);
     }
@@ -230,16 +230,16 @@ final class ActiveNetwork {
                 peer.decryptor(header.generation(), desired.keys()).ifPresent(decryptor -> {
                     int decrypted = decryptor.decrypt(header, shared.buffers().packet, length, shared.buffers().frame);
                     if (decrypted > 0) {
-                        deliver(shared.buffers().frame, decrypted);
+                        writeToTap(shared.buffers().frame, decrypted);
                     } else {
-                        contact(peer);
+                        startHandshake(peer);
                     }
                 });
                 return;
             }
         }
         Optional.ofNullable(peers.get(sender))
-                .ifPresentOrElse(this::contact, () -> peers.values().forEach(this::contactUnknown));
+                .ifPresentOrElse(this::startHandshake, () -> peers.values().forEach(this::handshakeIfUnknown));
     }
 
     /// Handles a handshake message in the packet buffer.
@@ -249,16 +249,16 @@ final class ActiveNetwork {
         Peer peer = peers.get(handshake.from());
         if (peer == null
                 || handshakeKey(handshake.generation())
-                        .filter(key -> PeerHandshake.isGenuine(
+                        .filter(key -> PeerHandshake.isAuthentic(
                                 shared.buffers().packet,
                                 key,
                                 shared.local().advertised().getAddress()))
                         .isEmpty()) {
             return;
         }
-        boolean isResponse = peer.learnRun(handshake);
+        boolean isResponse = peer.acceptResponse(handshake);
         if (isResponse) {
-            peer.kept().forEach(frame -> encrypt(peer, frame, frame.length));
+            peer.drainQueuedFrames().forEach(frame -> encryptAndSend(peer, frame, frame.length));
         }
         boolean hasNews = kernelTunnels.isPresent() && updateTunnels(kernelTunnels.get(), handshake, isResponse);
         if (handshake.challenge() != 0) {
@@ -272,8 +272,8 @@ final class ActiveNetwork {
     /// @return whether this kernel now decrypts the peer's packets, and the peer does not know that yet
     private boolean updateTunnels(KernelTunnels tunnels, PeerHandshake handshake, boolean isResponse)
             throws IOException {
-        boolean isNew = isResponse && tunnels.addRun((Inet4Address) handshake.from(), handshake.runId());
-        tunnels.update((Inet4Address) handshake.from(), handshake, isResponse);
+        boolean isNew = isResponse && tunnels.onPeerRunConfirmed((Inet4Address) handshake.from(), handshake.runId());
+        tunnels.onHandshake((Inet4Address) handshake.from(), handshake, isResponse);
         return isNew && handshake.decrypts() == context.runId();
     }
 }

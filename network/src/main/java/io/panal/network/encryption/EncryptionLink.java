@@ -41,7 +41,7 @@ public final class EncryptionLink implements Closeable {
     private final Queue<Runnable> submitted = new ConcurrentLinkedQueue<>();
     private final Set<String> active = ConcurrentHashMap.newKeySet();
     private final Map<String, ActiveNetwork.IpsecState> direct = new ConcurrentHashMap<>();
-    private final Thread thread = LastingThreads.platform("encryption").unstarted(this::work);
+    private final Thread thread = LastingThreads.platform("encryption").unstarted(this::runEventLoop);
     /// Used only by the thread.
     private final Map<String, ActiveNetwork> networks = new HashMap<>();
 
@@ -52,7 +52,7 @@ public final class EncryptionLink implements Closeable {
         this.epoll = epoll;
         onDirectPeers = kernel.onDirectPeers();
         shared = new ActiveNetwork.SharedResources(
-                datagrams, local, this::number, new ActiveNetwork.Buffers(arena), kernel.encryption());
+                datagrams, local, this::randomNonZero, new ActiveNetwork.Buffers(arena), kernel.encryption());
     }
 
     /// This node's addresses.
@@ -89,9 +89,9 @@ public final class EncryptionLink implements Closeable {
         return link;
     }
 
-    private long number() {
+    private long randomNonZero() {
         long number = random.nextLong();
-        return number == 0 ? number() : number;
+        return number == 0 ? randomNonZero() : number;
     }
 
     /// Whether the link's thread runs.
@@ -107,21 +107,21 @@ public final class EncryptionLink implements Closeable {
     /// The nodes for which the kernels on both sides encrypt a network's frames. Frames for other nodes go to the
     /// TAP interface.
     public Set<InetAddress> directPeers(String network) {
-        return directOf(network).hosts();
+        return ipsecStateOf(network).hosts();
     }
 
-    private ActiveNetwork.IpsecState directOf(String network) {
+    private ActiveNetwork.IpsecState ipsecStateOf(String network) {
         return direct.getOrDefault(network, ActiveNetwork.IpsecState.NOT);
     }
 
     /// Whether the kernel still has all associations and policies of a network.
-    public boolean isComplete(String network, int vni) throws IOException {
-        ActiveNetwork.IpsecState before = directOf(network);
+    public boolean isIpsecStateComplete(String network, int vni) throws IOException {
+        ActiveNetwork.IpsecState before = ipsecStateOf(network);
         // If they differ between the two reads, the link's thread is just changing them.
         return before.installed().equals(KernelEncryption.InstalledState.NOTHING)
                 || shared.kernel().isEmpty()
                 || shared.kernel().get().hasAll(vni, before.installed())
-                || !before.equals(directOf(network));
+                || !before.equals(ipsecStateOf(network));
     }
 
     /// Starts a network.
@@ -129,7 +129,7 @@ public final class EncryptionLink implements Closeable {
     /// @param device the link closes it when the network is stopped, or started with another one
     public void start(EncryptedNetwork desired, TunnelDevice device) throws IOException {
         active.add(desired.id());
-        submit(() -> begin(desired, device));
+        submit(() -> activateNetwork(desired, device));
     }
 
     /// Applies new orders to a network, if it is active.
@@ -137,7 +137,7 @@ public final class EncryptionLink implements Closeable {
         submit(() -> {
             ActiveNetwork active = networks.get(desired.id());
             if (active != null) {
-                guarded(active, () -> active.update(desired));
+                runOrStopNetwork(active, () -> active.update(desired));
                 datagrams.flush();
             }
         });
@@ -172,11 +172,11 @@ public final class EncryptionLink implements Closeable {
     }
 
     /// Runs a step, and notifies of changed direct peers. A failed step stops the network.
-    private void guarded(ActiveNetwork active, NetworkOperation step) {
+    private void runOrStopNetwork(ActiveNetwork active, NetworkOperation step) {
         try {
             step.run();
-            ActiveNetwork.IpsecState before = directOf(active.id());
-            ActiveNetwork.IpsecState now = active.direct();
+            ActiveNetwork.IpsecState before = ipsecStateOf(active.id());
+            ActiveNetwork.IpsecState now = active.ipsecState();
             direct.put(active.id(), now);
             if (!now.hosts().equals(before.hosts())) {
                 onDirectPeers.run();
@@ -191,14 +191,14 @@ public final class EncryptionLink implements Closeable {
         epoll.wake();
     }
 
-    private void begin(EncryptedNetwork desired, TunnelDevice device) {
+    private void activateNetwork(EncryptedNetwork desired, TunnelDevice device) {
         close(desired.id());
         active.add(desired.id());
         try {
             ActiveNetwork network = create(desired, device);
             networks.put(desired.id(), network);
             epoll.add(device.tap().descriptor(), Epoll.READABLE);
-            guarded(network, () -> network.update(desired));
+            runOrStopNetwork(network, () -> network.update(desired));
             datagrams.flush();
         } catch (IOException gone) {
             fail(desired.id(), gone);
@@ -236,34 +236,34 @@ public final class EncryptionLink implements Closeable {
         close(network);
     }
 
-    private void work() {
+    private void runEventLoop() {
         int[] ready = new int[DESCRIPTORS_AT_ONCE];
         try {
             while (!closed) {
                 int count = epoll.await(ready);
-                runSubmitted();
+                runPendingActions();
                 for (int i = 0; i < count; i++) {
-                    serve(ready[i]);
+                    onReadable(ready[i]);
                 }
             }
         } catch (IOException broken) {
             LOG.log(Level.ERROR, "encrypted networks have stopped", broken);
         } finally {
-            runSubmitted();
+            runPendingActions();
             networks.values().forEach(EncryptionLink::close);
             active.clear();
         }
     }
 
-    private void runSubmitted() {
+    private void runPendingActions() {
         for (Runnable task = submitted.poll(); task != null; task = submitted.poll()) {
             task.run();
         }
     }
 
-    private void serve(int descriptor) throws IOException {
+    private void onReadable(int descriptor) throws IOException {
         if (descriptor == datagrams.descriptor()) {
-            receive();
+            receivePackets();
             return;
         }
         for (var entry : networks.entrySet()) {
@@ -278,16 +278,16 @@ public final class EncryptionLink implements Closeable {
         }
     }
 
-    private void receive() throws IOException {
+    private void receivePackets() throws IOException {
         byte[] sender = new byte[4];
         int count = datagrams.receive();
         for (int i = 0; i < count; i++) {
-            receive(datagrams.take(i, shared.buffers().packet, sender), sender);
+            dispatchPacket(datagrams.copyReceived(i, shared.buffers().packet, sender), sender);
         }
         datagrams.flush();
     }
 
-    private void receive(int length, byte[] sender) throws IOException {
+    private void dispatchPacket(int length, byte[] sender) throws IOException {
         Optional<Frames.Header> frame = Frames.Header.read(shared.buffers().packet, length);
         if (frame.isPresent()) {
             Inet4Address from = (Inet4Address) InetAddress.getByAddress(sender);
@@ -297,7 +297,7 @@ public final class EncryptionLink implements Closeable {
         Optional<PeerHandshake> handshake = PeerHandshake.read(shared.buffers().packet, length);
         Optional<ActiveNetwork> receiver = handshake.flatMap(read -> network(read.vni()));
         if (handshake.isPresent() && receiver.isPresent()) {
-            guarded(receiver.get(), () -> receiver.get().receive(handshake.get()));
+            runOrStopNetwork(receiver.get(), () -> receiver.get().receive(handshake.get()));
         }
     }
 

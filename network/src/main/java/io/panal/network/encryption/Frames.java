@@ -58,7 +58,7 @@ final class Frames {
         int encrypt(Header header, byte[] frame, int length, byte[] packet) {
             header.write(packet);
             try {
-                Cipher cipher = key.ready(Cipher.ENCRYPT_MODE, header.number());
+                Cipher cipher = key.initCipher(Cipher.ENCRYPT_MODE, header.number());
                 cipher.updateAAD(packet, 0, HEADER_BYTES);
                 return HEADER_BYTES + cipher.doFinal(frame, 0, length, packet, HEADER_BYTES);
             } catch (GeneralSecurityException impossible) {
@@ -80,11 +80,11 @@ final class Frames {
         /// @param length the length of the packet
         /// @return the frame's length; -1 if the number was used before, or if the tag is wrong
         int decrypt(Header header, byte[] packet, int length, byte[] frame) {
-            if (!window.admits(header.number())) {
+            if (!window.isAcceptable(header.number())) {
                 return -1;
             }
             try {
-                Cipher cipher = key.ready(Cipher.DECRYPT_MODE, header.number());
+                Cipher cipher = key.initCipher(Cipher.DECRYPT_MODE, header.number());
                 cipher.updateAAD(packet, 0, HEADER_BYTES);
                 int decrypted = cipher.doFinal(packet, HEADER_BYTES, length - HEADER_BYTES, frame, 0);
                 window.mark(header.number());
@@ -109,7 +109,7 @@ final class Frames {
             }
         }
 
-        Cipher ready(int mode, long number) throws GeneralSecurityException {
+        Cipher initCipher(int mode, long number) throws GeneralSecurityException {
             nonce.putLong(NONCE_BYTES - Long.BYTES, number);
             cipher.init(mode, key, new IvParameterSpec(nonce.array()));
             return cipher;

@@ -44,7 +44,7 @@ public final class KernelEncryption implements Closeable {
     /// Opens the kernel's encryption for a namespace.
     ///
     /// @return empty if the kernel cannot encrypt, which is tested in a temporary namespace
-    public static Optional<KernelEncryption> of(NetworkNamespace host) throws IOException {
+    public static Optional<KernelEncryption> openIfSupported(NetworkNamespace host) throws IOException {
         boolean canEncrypt = NetworkNamespace.inTemporary(() -> {
             Inet4Address here = Inet4Address.ofLiteral("127.0.0.1");
             try (Netlink route = Netlink.routeHere();
@@ -58,11 +58,11 @@ public final class KernelEncryption implements Closeable {
                 return false;
             }
         });
-        return canEncrypt ? Optional.of(ofHost(host)) : Optional.empty();
+        return canEncrypt ? Optional.of(open(host)) : Optional.empty();
     }
 
     /// Opens the kernel's encryption for a namespace, without a test.
-    public static KernelEncryption ofHost(NetworkNamespace host) throws IOException {
+    public static KernelEncryption open(NetworkNamespace host) throws IOException {
         return host.enter(() -> new KernelEncryption(Netlink.xfrmHere(), KernelNotifications.ofIpsecHere()));
     }
 

@@ -43,7 +43,7 @@ final class KernelTunnel {
         this.ends = ends;
     }
 
-    long peerRun() {
+    long peerRunId() {
         return ends.peerRun();
     }
 
@@ -58,7 +58,7 @@ final class KernelTunnel {
     /// Counts the peer's reports that no packet has arrived.
     ///
     /// @return whether to log a warning now, which is true once
-    boolean countMissing() {
+    boolean recordLossReport() {
         missing++;
         return missing == TIMEOUT;
     }
@@ -67,29 +67,29 @@ final class KernelTunnel {
     void update(OverlayKeys keys) throws IOException {
         for (int generation : keys.secrets().keySet()) {
             if (!inbound.containsKey(generation)) {
-                byte[] material = material(keys, generation, ends.peerRun(), context.runId());
-                inbound.put(generation, add(ends.peer(), ends.local(), material));
+                byte[] material = deriveKeyMaterial(keys, generation, ends.peerRun(), context.runId());
+                inbound.put(generation, addAssociation(ends.peer(), ends.local(), material));
             }
         }
         int present = keys.present();
         if (!outbound.containsKey(present)) {
-            byte[] material = material(keys, present, context.runId(), ends.peerRun());
-            Xfrm.Association next = add(ends.local(), ends.peer(), material);
+            byte[] material = deriveKeyMaterial(keys, present, context.runId(), ends.peerRun());
+            Xfrm.Association next = addAssociation(ends.local(), ends.peer(), material);
             outbound.put(present, next);
             kernel.xfrm().send(Xfrm.outboundPolicy(ends.peer(), next, interfaceId()));
         }
         // Packets encrypted with the previous key may still arrive, so its association remains
         // until the managers remove the key.
-        removeOld(inbound, keys);
-        removeOld(outbound, keys);
+        removeRetiredAssociations(inbound, keys);
+        removeRetiredAssociations(outbound, keys);
     }
 
-    private byte[] material(OverlayKeys keys, int generation, long sender, long receiver) {
+    private byte[] deriveKeyMaterial(OverlayKeys keys, int generation, long sender, long receiver) {
         byte[] secret = keys.secret(generation).orElseThrow();
-        return KeyDerivation.associations(secret, context.network(), sender, receiver);
+        return KeyDerivation.ipsecKeyMaterial(secret, context.network(), sender, receiver);
     }
 
-    private Xfrm.Association add(Inet4Address from, Inet4Address to, byte[] material) throws IOException {
+    private Xfrm.Association addAssociation(Inet4Address from, Inet4Address to, byte[] material) throws IOException {
         int spi = ByteBuffer.wrap(material).getInt(Xfrm.KEY_BYTES) | Integer.MIN_VALUE;
         Xfrm.Association added = new Xfrm.Association(from, to, spi);
         kernel.xfrm().send(Xfrm.add(added, interfaceId(), Arrays.copyOf(material, Xfrm.KEY_BYTES)));
@@ -100,7 +100,7 @@ final class KernelTunnel {
         return KernelEncryption.interfaceId(context.vni());
     }
 
-    private void removeOld(Map<Integer, Xfrm.Association> associations, OverlayKeys keys) throws IOException {
+    private void removeRetiredAssociations(Map<Integer, Xfrm.Association> associations, OverlayKeys keys) throws IOException {
         for (var entry : Map.copyOf(associations).entrySet()) {
             if (keys.secret(entry.getKey()).isEmpty()) {
                 kernel.xfrm().send(Xfrm.remove(entry.getValue()));

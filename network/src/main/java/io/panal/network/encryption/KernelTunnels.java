@@ -79,9 +79,9 @@ final class KernelTunnels {
     /// Handles a peer's run id that a handshake has confirmed.
     ///
     /// @return whether this kernel has just begun to decrypt packets of the peer's kernel
-    boolean addRun(Inet4Address peer, long peerRun) {
+    boolean onPeerRunConfirmed(Inet4Address peer, long peerRun) {
         KernelTunnel previous = tunnels.get(peer);
-        if (previous != null && previous.peerRun() == peerRun) {
+        if (previous != null && previous.peerRunId() == peerRun) {
             return false;
         }
         KernelTunnel tunnel = new KernelTunnel(kernel, context, new KernelTunnel.Ends(local, peer, peerRun));
@@ -109,9 +109,9 @@ final class KernelTunnels {
     /// Handles what a peer reports about its kernel.
     ///
     /// @param isResponse whether the message answers this node's challenge
-    void update(Inet4Address peer, PeerHandshake handshake, boolean isResponse) throws IOException {
+    void onHandshake(Inet4Address peer, PeerHandshake handshake, boolean isResponse) throws IOException {
         KernelTunnel tunnel = tunnels.get(peer);
-        if (tunnel == null || tunnel.peerRun() != handshake.runId()) {
+        if (tunnel == null || tunnel.peerRunId() != handshake.runId()) {
             return;
         }
         tunnel.readCounters();
@@ -124,7 +124,7 @@ final class KernelTunnels {
         } else if (!decrypts && isResponse && handshake.challenge() == 0) {
             // The peer knows this run, but its kernel does not decrypt.
             tunnel.setPeerState(KernelTunnel.PeerState.REFUSED);
-        } else if (decrypts && isResponse && tunnel.countMissing()) {
+        } else if (decrypts && isResponse && tunnel.recordLossReport()) {
             LOG.log(
                     Level.WARNING,
                     () -> "a firewall blocks IPsec, so the daemon encrypts: allow IP protocol 50 network=%s node=%s"
@@ -148,7 +148,7 @@ final class KernelTunnels {
         if (tunnel.peerState() == KernelTunnel.PeerState.UNKNOWN) {
             sendTestPacket(peer);
         }
-        return new IpsecStatus(tunnel.peerRun(), tunnel.hasReceived());
+        return new IpsecStatus(tunnel.peerRunId(), tunnel.hasReceived());
     }
 
     private void sendTestPacket(InetAddress peer) {
@@ -169,7 +169,7 @@ final class KernelTunnels {
     }
 
     /// What the kernel must contain for these tunnels.
-    KernelEncryption.InstalledState installed() {
+    KernelEncryption.InstalledState expectedKernelState() {
         return new KernelEncryption.InstalledState(
                 tunnels.values().stream().flatMap(KernelTunnel::associations).collect(Collectors.toSet()),
                 tunnels.size());

@@ -16,25 +16,25 @@ final class KeyDerivation {
 
     /// The key for frames from one run of a node to one run of another, in one network. Each pair of runs has its
     /// own key, so no frame number repeats under a key.
-    static byte[] frames(byte[] secret, String network, long sender, long receiver) {
-        return derive(secret, starts(sender, receiver), text("panal frames " + network), KEY_BYTES);
+    static byte[] frameKey(byte[] secret, String network, long sender, long receiver) {
+        return derive(secret, runIdSalt(sender, receiver), utf8("panal frames " + network), KEY_BYTES);
     }
 
     /// The key material for the kernels: a key for IPsec, and four bytes for the receiver's SPI.
-    static byte[] associations(byte[] secret, String network, long sender, long receiver) {
-        return derive(secret, starts(sender, receiver), text("panal associations " + network), ASSOCIATION_BYTES);
+    static byte[] ipsecKeyMaterial(byte[] secret, String network, long sender, long receiver) {
+        return derive(secret, runIdSalt(sender, receiver), utf8("panal associations " + network), ASSOCIATION_BYTES);
     }
 
-    private static byte[] starts(long sender, long receiver) {
+    private static byte[] runIdSalt(long sender, long receiver) {
         return ByteBuffer.allocate(16).putLong(sender).putLong(receiver).array();
     }
 
     /// The key by which members of a network authenticate handshakes.
-    static byte[] handshakes(byte[] secret, String network) {
-        return derive(secret, new byte[0], text("panal greetings " + network), KEY_BYTES);
+    static byte[] handshakeKey(byte[] secret, String network) {
+        return derive(secret, new byte[0], utf8("panal greetings " + network), KEY_BYTES);
     }
 
-    private static byte[] text(String purpose) {
+    private static byte[] utf8(String purpose) {
         return purpose.getBytes(StandardCharsets.UTF_8);
     }
 

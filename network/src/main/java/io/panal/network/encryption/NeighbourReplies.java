@@ -29,16 +29,16 @@ final class NeighbourReplies {
         ByteBuffer request = ByteBuffer.wrap(frame, 0, length);
         int type = request.getShort(TYPE_OFFSET) & 0xffff;
         if (type == ARP && length >= ARP_BYTES && request.getShort(20) == ARP_REQUEST) {
-            return arp(frame, known);
+            return arpReply(frame, known);
         }
         boolean isSolicitation = type == IPV6
                 && length >= SOLICITATION_BYTES
                 && request.get(20) == ICMPV6
                 && request.get(54) == SOLICITATION;
-        return isSolicitation ? advertisement(frame, known) : Optional.empty();
+        return isSolicitation ? neighbourAdvertisement(frame, known) : Optional.empty();
     }
 
-    private static Optional<byte[]> arp(byte[] frame, LongPredicate known) {
+    private static Optional<byte[]> arpReply(byte[] frame, LongPredicate known) {
         ByteBuffer request = ByteBuffer.wrap(frame);
         long mac = mac(request.getInt(38));
         // A host that asks for its own address looks for duplicates, and must get no reply.
@@ -47,14 +47,14 @@ final class NeighbourReplies {
         }
         ByteBuffer reply = ByteBuffer.allocate(ARP_BYTES);
         reply.put(frame, 6, 6);
-        put(reply, mac);
+        putMac(reply, mac);
         reply.put(frame, TYPE_OFFSET, 8).putShort((short) ARP_REPLY);
-        put(reply, mac);
+        putMac(reply, mac);
         reply.putInt(request.getInt(38)).put(frame, 22, 10);
         return Optional.of(reply.array());
     }
 
-    private static Optional<byte[]> advertisement(byte[] frame, LongPredicate known) {
+    private static Optional<byte[]> neighbourAdvertisement(byte[] frame, LongPredicate known) {
         ByteBuffer request = ByteBuffer.wrap(frame);
         long mac = mac(request.getInt(74));
         // Duplicate address detection uses the unspecified source address. The managers assign
@@ -65,12 +65,12 @@ final class NeighbourReplies {
         }
         ByteBuffer reply = ByteBuffer.allocate(ADVERTISEMENT_BYTES);
         reply.put(frame, 6, 6);
-        put(reply, mac);
+        putMac(reply, mac);
         reply.putShort((short) IPV6).putInt(6 << 28).putShort((short) 32).put((byte) ICMPV6);
         reply.put((byte) 255).put(frame, 62, 16).put(frame, 22, 16);
         reply.put(ADVERTISEMENT).put((byte) 0).putShort((short) 0).putInt(SOLICITED_AND_OVERRIDE);
         reply.put(frame, 62, 16).put((byte) 2).put((byte) 1);
-        put(reply, mac);
+        putMac(reply, mac);
         reply.putShort(56, checksum(reply));
         return Optional.of(reply.array());
     }
@@ -90,7 +90,7 @@ final class NeighbourReplies {
         return ENDPOINT | Integer.toUnsignedLong(address);
     }
 
-    private static void put(ByteBuffer frame, long mac) {
+    private static void putMac(ByteBuffer frame, long mac) {
         frame.putShort((short) (mac >>> 32)).putInt((int) mac);
     }
 }

@@ -63,13 +63,13 @@ final class Peer {
     }
 
     /// Whether to send a handshake now. After true it returns false for a while.
-    boolean mayContactNow(long now) {
+    boolean tryAcquireHandshake(long now) {
         boolean mayContact = now - contactedAt >= CONTACT_PAUSE_NANOS;
         contactedAt = mayContact ? now : contactedAt;
         return mayContact;
     }
 
-    boolean isContactedLongAgo(long now) {
+    boolean isHandshakeRefreshDue(long now) {
         return now - contactedAt >= LONG_NANOS;
     }
 
@@ -80,7 +80,7 @@ final class Peer {
     }
 
     /// @return whether the message answers the last challenge, so that its run id is the peer's current one
-    boolean learnRun(PeerHandshake handshake) {
+    boolean acceptResponse(PeerHandshake handshake) {
         if (handshake.response() == 0 || handshake.response() != challenge) {
             return false;
         }
@@ -94,14 +94,14 @@ final class Peer {
     }
 
     /// Keeps a frame until the peer's run id is known. If the queue is full, the oldest frame is dropped.
-    void keep(byte[] frame) {
+    void queueFrame(byte[] frame) {
         if (waiting.size() == WAITING_MOST) {
             waiting.removeFirst();
         }
         waiting.add(frame);
     }
 
-    List<byte[]> kept() {
+    List<byte[]> drainQueuedFrames() {
         List<byte[]> kept = new ArrayList<>(waiting);
         waiting.clear();
         return kept;
@@ -117,7 +117,7 @@ final class Peer {
         Optional<CachedEncryptor> right = encryption.filter(known -> known.generation() == keys.present());
         CachedEncryptor current = right.orElseGet(() -> new CachedEncryptor(
                 keys.present(),
-                new Frames.Encryptor(KeyDerivation.frames(
+                new Frames.Encryptor(KeyDerivation.frameKey(
                         keys.secret(keys.present()).orElseThrow(),
                         context.network(),
                         context.runId(),
@@ -131,7 +131,7 @@ final class Peer {
         return keys.secret(generation)
                 .map(secret -> decryptors.computeIfAbsent(
                         generation,
-                        _ -> new Frames.Decryptor(KeyDerivation.frames(
+                        _ -> new Frames.Decryptor(KeyDerivation.frameKey(
                                 secret, context.network(), runId.orElseThrow(), context.runId()))));
     }
 

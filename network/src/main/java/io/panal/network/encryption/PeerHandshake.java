@@ -39,7 +39,7 @@ record PeerHandshake(
     private static final int VNI_BITS = 24;
     private static final int ADDRESS_BYTES = 4;
 
-    /// Reads a message; empty if the packet is none. Its sender is unknown until [#isGenuine] has checked it.
+    /// Reads a message; empty if the packet is none. Its sender is unknown until [#isAuthentic] has checked it.
     static Optional<PeerHandshake> read(byte[] packet, int length) throws UnknownHostException {
         if (length != BYTES || packet[0] != KIND) {
             return Optional.empty();
@@ -62,17 +62,17 @@ record PeerHandshake(
         packet.putInt((KIND << VNI_BITS) | vni).putInt(generation).putLong(runId);
         packet.putLong(challenge).putLong(response).putLong(decrypts);
         packet.put((byte) (hasReceived ? 1 : 0)).put(from.getAddress());
-        packet.put(tag(key, packet.array(), to), 0, TAG_BYTES);
+        packet.put(computeHmac(key, packet.array(), to), 0, TAG_BYTES);
         return packet.array();
     }
 
     /// Whether a sender with the key has written the packet for this receiver.
-    static boolean isGenuine(byte[] packet, byte[] key, byte[] receiver) {
+    static boolean isAuthentic(byte[] packet, byte[] key, byte[] receiver) {
         byte[] actual = Arrays.copyOfRange(packet, CONTENT_BYTES, BYTES);
-        return MessageDigest.isEqual(actual, Arrays.copyOf(tag(key, packet, receiver), TAG_BYTES));
+        return MessageDigest.isEqual(actual, Arrays.copyOf(computeHmac(key, packet, receiver), TAG_BYTES));
     }
 
-    private static byte[] tag(byte[] key, byte[] packet, byte[] receiver) {
+    private static byte[] computeHmac(byte[] key, byte[] packet, byte[] receiver) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");
             mac.init(new SecretKeySpec(key, "HmacSHA256"));

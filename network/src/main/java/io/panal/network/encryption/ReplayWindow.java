@@ -14,11 +14,11 @@ final class ReplayWindow {
     private long highest;
 
     /// Whether a number may be accepted; 0 never.
-    boolean admits(long number) {
+    boolean isAcceptable(long number) {
         if (number <= 0 || highest - number >= WIDTH - 64) {
             return false;
         }
-        return number > highest || (seen[word(number)] & bit(number)) == 0;
+        return number > highest || (seen[wordIndex(number)] & bitMask(number)) == 0;
     }
 
     /// Marks a number as accepted. Call it only after the frame's tag has been verified.
@@ -30,14 +30,14 @@ final class ReplayWindow {
             }
             highest = number;
         }
-        seen[word(number)] |= bit(number);
+        seen[wordIndex(number)] |= bitMask(number);
     }
 
-    private static int word(long number) {
+    private static int wordIndex(long number) {
         return (int) (number >>> 6) & (WORDS - 1);
     }
 
-    private static long bit(long number) {
+    private static long bitMask(long number) {
         return 1L << (number & 63);
     }
 }

@@ -11,10 +11,10 @@ import java.util.Optional;
 /// The options of Docker's bridge driver. `OptionKeys` decides about the others.
 ///
 /// @param device the bridge's name; empty to choose one
-/// @param betweenContainers `enable_icc`: whether its containers can reach each other
-/// @param published address for published ports without an own one; empty for all addresses
+/// @param isIccEnabled `enable_icc`: whether its containers can reach each other
+/// @param bindingAddress address for published ports without an own one; empty for all addresses
 /// @param mtu in bytes; 0 for the kernel's default
-record BridgeOptions(String device, boolean betweenContainers, boolean masquerade, String published, int mtu) {
+record BridgeOptions(String device, boolean isIccEnabled, boolean masquerade, String bindingAddress, int mtu) {
     static final String NAME = "com.docker.network.bridge.name";
     static final String ICC = "com.docker.network.bridge.enable_icc";
     static final String MASQUERADE = "com.docker.network.bridge.enable_ip_masquerade";
@@ -35,17 +35,17 @@ record BridgeOptions(String device, boolean betweenContainers, boolean masquerad
     /// @throws InvalidNetworkException in dockerd's words
     static BridgeOptions of(Map<String, String> options) throws InvalidNetworkException {
         return new BridgeOptions(
-                device(options.getOrDefault(NAME, "")),
-                isSet(options, ICC),
-                isSet(options, MASQUERADE),
-                published(options.getOrDefault(BINDING, "")),
-                mtu(options.getOrDefault(MTU, "")));
+                validateInterfaceName(options.getOrDefault(NAME, "")),
+                parseFlag(options, ICC),
+                parseFlag(options, MASQUERADE),
+                parseBindingAddress(options.getOrDefault(BINDING, "")),
+                parseMtu(options.getOrDefault(MTU, "")));
     }
 
     /// Reads the gateway mode and the host's address of one family.
     ///
     /// @throws InvalidNetworkException in dockerd's words, if it has some
-    static BridgeNetwork.Gateway gateway(Map<String, String> options, boolean ipv6, boolean isInternal)
+    static BridgeNetwork.Gateway parseGateway(Map<String, String> options, boolean ipv6, boolean isInternal)
             throws InvalidNetworkException {
         String family = ipv6 ? "6" : "4";
         String word = options.getOrDefault(MODE + family, "nat");
@@ -58,7 +58,7 @@ record BridgeOptions(String device, boolean betweenContainers, boolean masquerad
             throw InvalidNetworkException.invalid("gateway mode 'isolated' can only be used for an internal network");
         }
         String text = options.getOrDefault(SOURCE + family, "");
-        Optional<InetAddress> source = address(text).filter(address -> address instanceof Inet4Address != ipv6);
+        Optional<InetAddress> source = parseAddress(text).filter(address -> address instanceof Inet4Address != ipv6);
         if (source.isEmpty() && !text.isEmpty()) {
             throw InvalidNetworkException.invalid(
                     "failed to parse %s value: %s (not an IPv%s address)".formatted(SOURCE + family, text, family));
@@ -66,12 +66,12 @@ record BridgeOptions(String device, boolean betweenContainers, boolean masquerad
         return new BridgeNetwork.Gateway(mode, source.filter(address -> !address.isAnyLocalAddress()));
     }
 
-    /// Whether [#gateway] reads this option.
-    static boolean isOfGateway(String key) {
+    /// Whether [#parseGateway] reads this option.
+    static boolean isGatewayOption(String key) {
         return key.startsWith(MODE) || key.startsWith(SOURCE);
     }
 
-    private static String device(String name) throws InvalidNetworkException {
+    private static String validateInterfaceName(String name) throws InvalidNetworkException {
         if (name.length() > DEVICE_CHARACTERS || name.matches(".*[/\\s:].*") || name.matches("\\.\\.?")) {
             throw InvalidNetworkException.invalid(
                     "failed to check bridge interface existence: %s is not a valid interface name".formatted(name));
@@ -79,25 +79,25 @@ record BridgeOptions(String device, boolean betweenContainers, boolean masquerad
         return name;
     }
 
-    private static boolean isSet(Map<String, String> options, String key) throws InvalidNetworkException {
+    private static boolean parseFlag(Map<String, String> options, String key) throws InvalidNetworkException {
         String text = options.getOrDefault(key, "true");
         return Booleans.parse(text)
                 .orElseThrow(() -> InvalidNetworkException.invalid(
-                        "failed to parse %s value: %s (%s)".formatted(key, text, Booleans.refusal(text))));
+                        "failed to parse %s value: %s (%s)".formatted(key, text, Booleans.parseError(text))));
     }
 
-    private static String published(String text) throws InvalidNetworkException {
+    private static String parseBindingAddress(String text) throws InvalidNetworkException {
         if (text.isEmpty()) {
             return "";
         }
-        InetAddress address = address(text)
+        InetAddress address = parseAddress(text)
                 .filter(Inet4Address.class::isInstance)
                 .orElseThrow(() -> InvalidNetworkException.invalid(
                         "failed to parse %s value: %s (nil ip)".formatted(BINDING, text)));
         return address.isAnyLocalAddress() ? "" : address.getHostAddress();
     }
 
-    private static int mtu(String text) throws InvalidNetworkException {
+    private static int parseMtu(String text) throws InvalidNetworkException {
         if (text.isEmpty()) {
             return 0;
         }
@@ -112,9 +112,9 @@ record BridgeOptions(String device, boolean betweenContainers, boolean masquerad
         return Integer.parseInt(text);
     }
 
-    static Optional<InetAddress> address(String text) {
+    static Optional<InetAddress> parseAddress(String text) {
         try {
-            return Optional.of(Cidr.literal(text));
+            return Optional.of(Cidr.parseAddress(text));
         } catch (IllegalArgumentException _) {
             return Optional.empty();
         }

@@ -14,7 +14,7 @@ final class ConfigOnlyNetworks {
     ///
     /// @throws InvalidNetworkException in dockerd's words, if that network does not exist, or if the request itself
     ///     has such options
-    static NetworkRequest completed(NetworkRequest request, Collection<LocalNetwork> networks)
+    static NetworkRequest resolveConfigFrom(NetworkRequest request, Collection<LocalNetwork> networks)
             throws InvalidNetworkException {
         NetworkRequest.Kind kind = request.kind();
         if (kind.like().isEmpty()) {

@@ -36,10 +36,10 @@ final class GatewayNetwork {
 
     /// Creates the bridge with the chosen address. A conflict is only logged, so that the daemon can start.
     void load() {
-        Optional<Cidr> chosen = chosen();
+        Optional<Cidr> chosen = loadStoredAddress();
         if (chosen.isPresent() && dataplane.isPresent()) {
             try {
-                dataplane.get().hostNetworks().chooseGateway(chosen.get());
+                dataplane.get().hostNetworks().createGateway(chosen.get());
             } catch (IOException failed) {
                 LOG.log(Level.WARNING, () -> "could not create network=%s reason=%s".formatted(NAME, failed));
             }
@@ -47,7 +47,7 @@ final class GatewayNetwork {
     }
 
     /// A damaged file counts as missing.
-    private Optional<Cidr> chosen() {
+    private Optional<Cidr> loadStoredAddress() {
         try {
             return file.load().map(bytes -> Cidr.of(new String(bytes, StandardCharsets.UTF_8)));
         } catch (IOException damaged) {
@@ -58,11 +58,11 @@ final class GatewayNetwork {
 
     /// The bridge's own address with its subnet's prefix; empty if the bridge does not exist.
     Optional<Cidr> address() throws IOException {
-        return dataplane.isPresent() ? dataplane.get().hostNetworks().gatewayAddress() : chosen();
+        return dataplane.isPresent() ? dataplane.get().hostNetworks().gatewayAddress() : loadStoredAddress();
     }
 
     /// @throws InvalidNetworkException if the bridge exists, or if the request contains more than a subnet
-    void check(NetworkRequest request) throws IOException {
+    void validate(NetworkRequest request) throws IOException {
         if (address().isPresent()) {
             throw new InvalidNetworkException(
                     InvalidNetworkException.Reason.CONFLICT, "network with name %s already exists".formatted(NAME));
@@ -88,10 +88,10 @@ final class GatewayNetwork {
 
     /// Saves the address after creating the bridge, so that a daemon does not repeat a failed attempt at each
     /// start.
-    void choose(LocalNetwork.Subnet subnet) throws IOException {
-        Cidr gateway = new Cidr(subnet.bridge(), subnet.whole().prefix());
+    void create(LocalNetwork.Subnet subnet) throws IOException {
+        Cidr gateway = new Cidr(subnet.gatewayAddress(), subnet.subnetCidr().prefix());
         if (dataplane.isPresent()) {
-            dataplane.get().hostNetworks().chooseGateway(gateway);
+            dataplane.get().hostNetworks().createGateway(gateway);
         }
         file.save(gateway.toString().getBytes(StandardCharsets.UTF_8));
     }

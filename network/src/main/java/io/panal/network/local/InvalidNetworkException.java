@@ -31,7 +31,7 @@ public final class InvalidNetworkException extends IOException {
     }
 
     /// The same kind of failure, with its context in front of the message.
-    public InvalidNetworkException within(String context) {
+    public InvalidNetworkException withContext(String context) {
         return new InvalidNetworkException(reason, context + ": " + getMessage());
     }
 

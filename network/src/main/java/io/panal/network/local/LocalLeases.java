@@ -18,7 +18,7 @@ final class LocalLeases {
     private final Map<String, Map<String, List<Cidr>>> byOwner = new HashMap<>();
 
     /// The addresses of an owner in a network.
-    List<Cidr> of(String owner, String networkId) {
+    List<Cidr> addressesOf(String owner, String networkId) {
         return byOwner.getOrDefault(owner, Map.of()).getOrDefault(networkId, List.of());
     }
 
@@ -33,7 +33,7 @@ final class LocalLeases {
         return owners;
     }
 
-    void keep(String owner, String networkId, List<Cidr> addresses) {
+    void recordLease(String owner, String networkId, List<Cidr> addresses) {
         byOwner.computeIfAbsent(owner, _ -> new HashMap<>()).put(networkId, List.copyOf(addresses));
     }
 
@@ -59,7 +59,7 @@ final class LocalLeases {
             throws InvalidNetworkException {
         Set<String> added = requests.stream()
                 .map(request -> request.network().id())
-                .filter(id -> of(owner, id).isEmpty())
+                .filter(id -> addressesOf(owner, id).isEmpty())
                 .collect(Collectors.toSet());
         Map<String, List<Cidr>> assigned = new LinkedHashMap<>();
         try {
@@ -80,36 +80,36 @@ final class LocalLeases {
     /// Assigns addresses to an owner: those that it requests, or else the lowest free ones. An owner that already
     /// has addresses in the network keeps them.
     List<Cidr> assign(String owner, LocalNetwork network, RequestedAddresses requested) throws InvalidNetworkException {
-        List<Cidr> has = of(owner, network.id());
+        List<Cidr> has = addressesOf(owner, network.id());
         if (!has.isEmpty()) {
             return has;
         }
-        Set<InetAddress> used = used(network);
+        Set<InetAddress> used = usedAddresses(network);
         List<Cidr> assigned = new ArrayList<>();
         for (boolean ipv6 : new boolean[] {false, true}) {
             List<LocalNetwork.Subnet> subnets = network.subnets().stream()
-                    .filter(subnet -> subnet.whole().isIpv6() == ipv6)
+                    .filter(subnet -> subnet.subnetCidr().isIpv6() == ipv6)
                     .toList();
             if (!subnets.isEmpty()) {
                 String requestedIp = ipv6 ? requested.ipv6() : requested.ipv4();
                 assigned.add(
-                        requestedIp.isEmpty() ? lowest(network, subnets, used) : chosen(subnets, requestedIp, used));
+                        requestedIp.isEmpty() ? lowestFreeAddress(network, subnets, used) : validateRequestedAddress(subnets, requestedIp, used));
             }
         }
         for (String linkLocal : requested.linkLocal()) {
-            InetAddress address = BridgeOptions.address(linkLocal)
+            InetAddress address = BridgeOptions.parseAddress(linkLocal)
                     .orElseThrow(() -> InvalidNetworkException.invalid("invalid link-local IP address: " + linkLocal));
             assigned.add(new Cidr(address, address.getAddress().length == 4 ? 16 : 64));
         }
-        keep(owner, network.id(), assigned);
+        recordLease(owner, network.id(), assigned);
         return assigned;
     }
 
     /// The numbers of used and free addresses in a subnet.
     SubnetUsage usage(LocalNetwork network, LocalNetwork.Subnet subnet) {
-        Cidr whole = subnet.whole();
-        Cidr part = subnet.part();
-        Set<InetAddress> used = new HashSet<>(used(network));
+        Cidr whole = subnet.subnetCidr();
+        Cidr part = subnet.rangeCidr();
+        Set<InetAddress> used = new HashSet<>(usedAddresses(network));
         used.add(whole.network().address());
         if (!whole.isIpv6()) {
             used.add(whole.last());
@@ -119,47 +119,47 @@ final class LocalLeases {
         return SubnetUsage.of(whole.toString(), taken, part.bits() - part.prefix(), within);
     }
 
-    private Set<InetAddress> used(LocalNetwork network) {
+    private Set<InetAddress> usedAddresses(LocalNetwork network) {
         Set<InetAddress> used = new HashSet<>();
         for (Map<String, List<Cidr>> leases : byOwner.values()) {
             leases.getOrDefault(network.id(), List.of()).forEach(address -> used.add(address.address()));
         }
         for (LocalNetwork.Subnet subnet : network.subnets()) {
-            used.add(subnet.bridge());
+            used.add(subnet.gatewayAddress());
             subnet.told()
                     .auxiliary()
                     .values()
-                    .forEach(text -> BridgeOptions.address(text).ifPresent(used::add));
+                    .forEach(text -> BridgeOptions.parseAddress(text).ifPresent(used::add));
         }
         return used;
     }
 
-    private static Cidr lowest(LocalNetwork network, List<LocalNetwork.Subnet> subnets, Set<InetAddress> used)
+    private static Cidr lowestFreeAddress(LocalNetwork network, List<LocalNetwork.Subnet> subnets, Set<InetAddress> used)
             throws InvalidNetworkException {
         return subnets.stream()
-                .flatMap(subnet -> firstFree(subnet.whole(), subnet.part(), used).stream()
-                        .map(address -> new Cidr(address, subnet.whole().prefix())))
+                .flatMap(subnet -> firstFree(subnet.subnetCidr(), subnet.rangeCidr(), used).stream()
+                        .map(address -> new Cidr(address, subnet.subnetCidr().prefix())))
                 .findFirst()
                 .orElseThrow(() -> new InvalidNetworkException(
                         InvalidNetworkException.Reason.FAILED,
                         "no available IPv%s addresses on this network's address pools: %s (%s)"
                                 .formatted(
-                                        subnets.getFirst().whole().isIpv6() ? "6" : "4",
+                                        subnets.getFirst().subnetCidr().isIpv6() ? "6" : "4",
                                         network.name(),
                                         network.id())));
     }
 
-    private static Cidr chosen(List<LocalNetwork.Subnet> subnets, String asked, Set<InetAddress> used)
+    private static Cidr validateRequestedAddress(List<LocalNetwork.Subnet> subnets, String asked, Set<InetAddress> used)
             throws InvalidNetworkException {
-        Cidr leased = BridgeOptions.address(asked)
+        Cidr leased = BridgeOptions.parseAddress(asked)
                 .flatMap(address -> subnets.stream()
-                        .map(LocalNetwork.Subnet::whole)
+                        .map(LocalNetwork.Subnet::subnetCidr)
                         .filter(subnet -> subnet.contains(address))
                         .findFirst()
                         .map(subnet -> new Cidr(address, subnet.prefix())))
                 .orElseThrow(() -> InvalidNetworkException.invalid(
                         "Invalid address %s: It does not belong to any of this network's subnets".formatted(asked)));
-        if (used.contains(leased.address()) || !isHost(leased, leased.address())) {
+        if (used.contains(leased.address()) || !isHostAddress(leased, leased.address())) {
             throw InvalidNetworkException.forbidden("Address already in use");
         }
         return leased;
@@ -169,17 +169,17 @@ final class LocalLeases {
     static Optional<InetAddress> firstFree(Cidr whole, Cidr part, Set<InetAddress> used) {
         InetAddress last = part.last();
         InetAddress candidate = part.network().address();
-        while (used.contains(candidate) || !isHost(whole, candidate)) {
+        while (used.contains(candidate) || !isHostAddress(whole, candidate)) {
             if (candidate.equals(last)) {
                 return Optional.empty();
             }
-            candidate = part.after(candidate);
+            candidate = part.nextAddress(candidate);
         }
         return Optional.of(candidate);
     }
 
     /// Whether a host can have the address: it is neither the subnet's network address nor its broadcast address.
-    static boolean isHost(Cidr whole, InetAddress address) {
+    static boolean isHostAddress(Cidr whole, InetAddress address) {
         return !address.equals(whole.network().address()) && (whole.isIpv6() || !address.equals(whole.last()));
     }
 }

@@ -60,15 +60,15 @@ public record LocalNetwork(
     /// @param asked whether a user chose the subnet; only then can containers choose addresses in it
     /// @param told the user's request, for `docker network inspect`
     public record Subnet(String cidr, String range, String gateway, boolean asked, NetworkRequest.Subnet told) {
-        Cidr whole() {
+        Cidr subnetCidr() {
             return Cidr.of(cidr);
         }
 
-        Cidr part() {
+        Cidr rangeCidr() {
             return Cidr.of(range);
         }
 
-        InetAddress bridge() {
+        InetAddress gatewayAddress() {
             return InetAddress.ofLiteral(gateway);
         }
     }
@@ -88,14 +88,14 @@ public record LocalNetwork(
     }
 
     /// The macvlan or ipvlan network for the data plane.
-    ParentNetwork parentNetwork() {
+    ParentNetwork toParentNetwork() {
         try {
             ParentOptions parent = ParentOptions.of(kind.driver(), options, id);
             boolean isIsolated = kind.internal() || parent.parent() instanceof ParentNetwork.Parent.Isolated;
             // One next hop for each family: the router of the first subnet.
             List<InetAddress> hops = Stream.of(false, true)
                     .flatMap(ipv6 -> subnet(ipv6).stream())
-                    .map(Subnet::bridge)
+                    .map(Subnet::gatewayAddress)
                     .toList();
             return new ParentNetwork(
                     id,
@@ -118,7 +118,7 @@ public record LocalNetwork(
     public List<String> onLinkSubnets() {
         return isBridge() || isConfigOnly()
                 ? List.of()
-                : parentNetwork().onLinkSubnets().stream().map(Cidr::toString).toList();
+                : toParentNetwork().onLinkSubnets().stream().map(Cidr::toString).toList();
     }
 
     public boolean isDefault() {
@@ -126,19 +126,19 @@ public record LocalNetwork(
     }
 
     /// The bridge for the data plane.
-    BridgeNetwork bridge() {
-        BridgeOptions bridge = checked();
+    BridgeNetwork toBridgeNetwork() {
+        BridgeOptions bridge = bridgeOptions();
         return new BridgeNetwork(
                 id,
                 name,
                 device,
                 subnets.stream()
-                        .map(subnet -> new Cidr(subnet.bridge(), subnet.whole().prefix()))
+                        .map(subnet -> new Cidr(subnet.gatewayAddress(), subnet.subnetCidr().prefix()))
                         .toList(),
                 bridge.mtu(),
                 new BridgeNetwork.Traffic(
                         kind.internal(),
-                        bridge.betweenContainers(),
+                        bridge.isIccEnabled(),
                         bridge.masquerade(),
                         gateway(false),
                         gateway(true)));
@@ -146,7 +146,7 @@ public record LocalNetwork(
 
     private BridgeNetwork.Gateway gateway(boolean ipv6) {
         try {
-            return BridgeOptions.gateway(hasGatewayOptions ? options : Map.of(), ipv6, kind.internal());
+            return BridgeOptions.parseGateway(hasGatewayOptions ? options : Map.of(), ipv6, kind.internal());
         } catch (InvalidNetworkException refused) {
             throw new IllegalStateException(
                     "stored network %s has invalid options %s".formatted(name, options), refused);
@@ -155,10 +155,10 @@ public record LocalNetwork(
 
     /// A container's published port as this bridge provides it: on the network's address if it names none, and
     /// without a port of the host if all its families are routed.
-    public TaskNetwork.HostPort published(TaskNetwork.HostPort asked) {
-        String address = asked.address().isEmpty() ? checked().published() : asked.address();
+    public TaskNetwork.HostPort resolveHostPort(TaskNetwork.HostPort asked) {
+        String address = asked.address().isEmpty() ? bridgeOptions().bindingAddress() : asked.address();
         var port = new TaskNetwork.HostPort(asked.protocol(), asked.publishedPort(), asked.targetPort(), address);
-        return isRouted(port::isFor)
+        return isRouted(port::servesFamily)
                 ? new TaskNetwork.HostPort(port.protocol(), TaskNetwork.HostPort.ROUTED, port.targetPort(), address)
                 : port;
     }
@@ -167,7 +167,7 @@ public record LocalNetwork(
     ///
     /// @param hasIpv6 false if IPv6 is switched off on the interface
     /// @throws InvalidNetworkException if none is left
-    public List<String> usable(List<Cidr> leased, boolean hasIpv6) throws InvalidNetworkException {
+    public List<String> usableAddresses(List<Cidr> leased, boolean hasIpv6) throws InvalidNetworkException {
         if (!hasIpv6 && subnet(false).isEmpty()) {
             throw InvalidNetworkException.invalid(
                     "network %s has only IPv6, which a sysctl of the container disables: remove that sysctl"
@@ -209,7 +209,7 @@ public record LocalNetwork(
     }
 
     /// The options that Docker honours and that have no effect here, because release 0.1.0 has stored them.
-    List<String> idleOptions() {
+    List<String> ineffectiveOptions() {
         if (isDefault()) {
             // The daemon has written its options, as Docker's does.
             return List.of();
@@ -219,18 +219,18 @@ public record LocalNetwork(
                         .flatMap(keys -> keys.refusal(Map.of(key, options.getOrDefault(key, ""))))
                         .isPresent());
         Stream<String> ofGateway = options.keySet().stream()
-                .filter(key -> isBridge() && !hasGatewayOptions && BridgeOptions.isOfGateway(key));
+                .filter(key -> isBridge() && !hasGatewayOptions && BridgeOptions.isGatewayOption(key));
         return Stream.concat(refused, ofGateway).toList();
     }
 
     /// The address of this host for published ports without an own one: an empty text for all addresses, and none
     /// if the network routes all its families.
-    public Optional<String> publishedOn() {
-        return isRouted(_ -> true) ? Optional.empty() : Optional.of(checked().published());
+    public Optional<String> defaultBindingAddress() {
+        return isRouted(_ -> true) ? Optional.empty() : Optional.of(bridgeOptions().bindingAddress());
     }
 
     /// The options were checked before the network was created.
-    private BridgeOptions checked() {
+    private BridgeOptions bridgeOptions() {
         try {
             return BridgeOptions.of(options);
         } catch (InvalidNetworkException refused) {
@@ -242,7 +242,7 @@ public record LocalNetwork(
     /// The first subnet of a family.
     Optional<Subnet> subnet(boolean ipv6) {
         return subnets.stream()
-                .filter(subnet -> subnet.whole().isIpv6() == ipv6)
+                .filter(subnet -> subnet.subnetCidr().isIpv6() == ipv6)
                 .findFirst();
     }
 }

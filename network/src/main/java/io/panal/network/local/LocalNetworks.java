@@ -52,7 +52,7 @@ public final class LocalNetworks {
         for (TaskNetwork task : dataplane.tasks()) {
             for (TaskNetwork.Attachment attachment : task.attachments()) {
                 if (opened.networks.containsKey(attachment.networkId())) {
-                    opened.leases.keep(
+                    opened.leases.recordLease(
                             task.taskId(),
                             attachment.networkId(),
                             Stream.concat(Stream.of(attachment.addressCidr()), attachment.moreAddresses().stream())
@@ -61,8 +61,8 @@ public final class LocalNetworks {
                 }
             }
         }
-        opened.renewDefault();
-        opened.match();
+        opened.removeOutdatedDefault();
+        opened.reconcileDataplane();
         return opened;
     }
 
@@ -74,13 +74,13 @@ public final class LocalNetworks {
     static LocalNetworks withoutDataplane(Path directory, NetworkDefaults defaults) throws IOException {
         LocalNetworks opened = new LocalNetworks(directory, Optional.empty(), defaults);
         opened.load();
-        opened.renewDefault();
+        opened.removeOutdatedDefault();
         return opened;
     }
 
     /// Removes the default network if the daemon's settings for it have changed, unless it is in use. It is created
     /// again when it is needed.
-    private void renewDefault() throws IOException {
+    private void removeOutdatedDefault() throws IOException {
         Optional<LocalNetwork> existing =
                 networks.values().stream().filter(LocalNetwork::isDefault).findFirst();
         if (existing.isEmpty() || defaults.isAsDesired(existing.get())) {
@@ -100,30 +100,30 @@ public final class LocalNetworks {
         gateway.load();
         for (LocalNetwork network : files.load()) {
             networks.put(network.id(), network);
-            if (!network.idleOptions().isEmpty()) {
+            if (!network.ineffectiveOptions().isEmpty()) {
                 LOG.log(
                         System.Logger.Level.WARNING,
                         () -> "options of a network have no effect; create it again name=%s options=%s"
-                                .formatted(network.name(), network.idleOptions()));
+                                .formatted(network.name(), network.ineffectiveOptions()));
             }
         }
     }
 
-    private List<String> match() throws IOException {
+    private List<String> reconcileDataplane() throws IOException {
         List<BridgeNetwork> bridges = new ArrayList<>();
         List<ParentNetwork> others = new ArrayList<>();
         for (LocalNetwork network : networks.values()) {
             if (network.isBridge()) {
-                bridges.add(network.bridge());
+                bridges.add(network.toBridgeNetwork());
             } else if (!network.isConfigOnly()) {
-                others.add(network.parentNetwork());
+                others.add(network.toParentNetwork());
             }
         }
         if (dataplane.isEmpty()) {
             return List.of();
         }
-        List<String> found = new ArrayList<>(dataplane.get().hostNetworks().matchBridges(bridges));
-        found.addAll(dataplane.get().hostNetworks().matchParents(others));
+        List<String> found = new ArrayList<>(dataplane.get().hostNetworks().reconcileBridges(bridges));
+        found.addAll(dataplane.get().hostNetworks().reconcileParents(others));
         return found;
     }
 
@@ -164,12 +164,12 @@ public final class LocalNetworks {
         try (var _ = HeldLock.lock(lock)) {
             Optional<LocalNetwork> existing =
                     networks.values().stream().filter(LocalNetwork::isDefault).findFirst();
-            return existing.isPresent() ? existing.get() : keep(newDefault());
+            return existing.isPresent() ? existing.get() : storeAndCreate(newDefault());
         }
     }
 
     private LocalNetwork newDefault() throws IOException {
-        return withSubnets(defaults.on(DEFAULT_DEVICE), NetworkIds.derived(LocalNetwork.DEFAULT), DEFAULT_DEVICE);
+        return buildNetwork(defaults.requestForDevice(DEFAULT_DEVICE), NetworkIds.fromName(LocalNetwork.DEFAULT), DEFAULT_DEVICE);
     }
 
     /// The address of `docker_gwbridge` with its subnet's prefix; empty if it does not exist.
@@ -187,7 +187,7 @@ public final class LocalNetworks {
     }
 
     /// Reads a client's request for [#create].
-    public NetworkRequest request(CreateNetwork body) throws InvalidNetworkException {
+    public NetworkRequest parseRequest(CreateNetwork body) throws InvalidNetworkException {
         return NetworkRequest.of(body, defaults.options());
     }
 
@@ -199,17 +199,17 @@ public final class LocalNetworks {
             if (requested.name().isBlank()) {
                 throw InvalidNetworkException.invalid("invalid name: " + requested.name());
             }
-            NetworkRequest request = withDefaults(ConfigOnlyNetworks.completed(requested, networks.values()));
+            NetworkRequest request = withDefaults(ConfigOnlyNetworks.resolveConfigFrom(requested, networks.values()));
             Optional<String> refusal = request.kind().optionKeys().flatMap(keys -> keys.refusal(request.options()));
             if (refusal.isPresent()) {
                 throw InvalidNetworkException.invalid(refusal.get());
             }
             if (!request.kind().driver().isEmpty()) {
-                return createWithDriver(request, NetworkIds.random());
+                return createNonBridge(request, NetworkIds.random());
             }
             BridgeOptions options = BridgeOptions.of(request.options());
             for (boolean ipv6 : List.of(false, true)) {
-                var _ = BridgeOptions.gateway(
+                var _ = BridgeOptions.parseGateway(
                         request.options(), ipv6, request.kind().internal());
             }
             var _ = defaultNetwork();
@@ -230,20 +230,20 @@ public final class LocalNetworks {
             }
             String id = NetworkIds.random();
             String device = options.device().isEmpty() ? InterfaceNames.bridge(id) : options.device();
-            return keep(withSubnets(request, id, device));
+            return storeAndCreate(buildNetwork(request, id, device));
         }
     }
 
     /// Adds the daemon's configured options, which apply only to bridges of users.
     private NetworkRequest withDefaults(NetworkRequest request) {
         boolean isOther = !request.kind().driver().isEmpty() || request.name().equals(GatewayNetwork.NAME);
-        return isOther ? request : defaults.completed(request);
+        return isOther ? request : defaults.applyDefaultOptions(request);
     }
 
     /// A network of the swarm that each node creates from its own configuration network.
     ///
-    /// @param like name of that configuration network
-    public record SwarmNetwork(String id, String name, String driver, boolean internal, String like) {}
+    /// @param configFrom name of that configuration network
+    public record SwarmNetwork(String id, String name, String driver, boolean internal, String configFrom) {}
 
     /// Attaches a task to such a network, which is created with its first task.
     ///
@@ -253,10 +253,10 @@ public final class LocalNetworks {
         try (var _ = HeldLock.lock(lock)) {
             LocalNetwork existing = networks.get(requested.id());
             var kind = new NetworkRequest.Kind(
-                    requested.internal(), false, false, false, requested.driver(), requested.like(), true);
+                    requested.internal(), false, false, false, requested.driver(), requested.configFrom(), true);
             LocalNetwork network = existing == null
-                    ? createWithDriver(
-                            ConfigOnlyNetworks.completed(
+                    ? createNonBridge(
+                            ConfigOnlyNetworks.resolveConfigFrom(
                                     new NetworkRequest(requested.name(), Map.of(), Map.of(), kind, List.of()),
                                     networks.values()),
                             requested.id())
@@ -276,7 +276,7 @@ public final class LocalNetworks {
     }
 
     /// Detaches all other tasks from the networks of the swarm, and removes those without tasks. Safe to repeat.
-    public void keepTasks(Predicate<String> isKept) throws IOException {
+    public void retainTasks(Predicate<String> isKept) throws IOException {
         try (var _ = HeldLock.lock(lock)) {
             for (LocalNetwork network : List.copyOf(networks.values())) {
                 if (network.kind().ofSwarm()) {
@@ -293,13 +293,13 @@ public final class LocalNetworks {
     }
 
     /// Creates a network with another driver than `bridge`.
-    private LocalNetwork createWithDriver(NetworkRequest request, String id) throws IOException {
+    private LocalNetwork createNonBridge(NetworkRequest request, String id) throws IOException {
         String driver = request.kind().driver();
         for (LocalNetwork other : networks.values()) {
             NetworkConflicts.checkName(other, request);
         }
         if (driver.equals(LocalNetwork.NONE)) {
-            return keep(ConfigOnlyNetworks.create(request, id));
+            return storeAndCreate(ConfigOnlyNetworks.create(request, id));
         }
         ParentOptions options = ParentOptions.of(driver, request.options(), id);
         for (LocalNetwork other : networks.values()) {
@@ -309,23 +309,23 @@ public final class LocalNetworks {
         if (dataplane.isPresent() && !dataplane.get().hostNetworks().hasInterface(device)) {
             options.checkCreatable();
         }
-        return keep(withSubnets(request, id, device));
+        return storeAndCreate(buildNetwork(request, id, device));
     }
 
     /// Chooses the subnet of `docker_gwbridge`. The network is not in [#list], because each node has it
     /// anyway.
     private LocalNetwork createGateway(NetworkRequest request) throws IOException {
-        gateway.check(request);
-        LocalNetwork chosen = withSubnets(request, NetworkIds.derived(GatewayNetwork.NAME), GatewayNetwork.NAME);
-        gateway.choose(chosen.subnets().getFirst());
+        gateway.validate(request);
+        LocalNetwork chosen = buildNetwork(request, NetworkIds.fromName(GatewayNetwork.NAME), GatewayNetwork.NAME);
+        gateway.create(chosen.subnets().getFirst());
         return chosen;
     }
 
-    private LocalNetwork withSubnets(NetworkRequest request, String id, String device) throws IOException {
+    private LocalNetwork buildNetwork(NetworkRequest request, String id, String device) throws IOException {
         List<Cidr> others = new ArrayList<>();
         networks.values().stream()
                 .filter(network -> !network.isConfigOnly())
-                .forEach(network -> network.subnets().forEach(subnet -> others.add(subnet.whole())));
+                .forEach(network -> network.subnets().forEach(subnet -> others.add(subnet.subnetCidr())));
         gateway.address().map(Cidr::network).ifPresent(others::add);
         List<Cidr> host = dataplane.isPresent() ? dataplane.get().hostNetworks().inUse() : List.of();
         LocalNetwork network = new LocalNetwork(
@@ -337,25 +337,25 @@ public final class LocalNetworks {
                 request.options(),
                 request.labels(),
                 new Subnets(others, host, defaults.pools())
-                        .choose(request, request.kind().ofSwarm() ? NetworkIds.derived(id) : id),
+                        .allocate(request, request.kind().ofSwarm() ? NetworkIds.fromName(id) : id),
                 request.addressOptions(),
                 request.unusedSubnets(),
                 true);
         if (network.isBridge() && dataplane.isPresent()) {
             NetworkConflicts.checkSubnets(
-                    network, dataplane.get().hostNetworks().dockersBridges());
+                    network, dataplane.get().hostNetworks().dockerBridges());
         }
         return network;
     }
 
     /// Stores the network before creating it, so that the next daemon completes an interrupted creation.
-    private LocalNetwork keep(LocalNetwork network) throws IOException {
+    private LocalNetwork storeAndCreate(LocalNetwork network) throws IOException {
         files.save(network);
         networks.put(network.id(), network);
         try {
-            var _ = match();
+            var _ = reconcileDataplane();
             if (dataplane.isPresent() && !network.isConfigOnly()) {
-                dataplane.get().hostNetworks().require(network.id());
+                dataplane.get().hostNetworks().ensureNetwork(network.id());
             }
             return network;
         } catch (IOException failed) {
@@ -369,7 +369,7 @@ public final class LocalNetworks {
     private void removeNetwork(LocalNetwork network) throws IOException {
         networks.remove(network.id());
         files.remove(network.id());
-        var _ = match();
+        var _ = reconcileDataplane();
     }
 
     /// Removes an unused network.

@@ -32,12 +32,12 @@ final class NetworkConflicts {
     /// Refuses the names of Docker's and Panal's own bridges. Even if Docker does not have the bridge yet, it would
     /// adopt it later.
     static void checkDevice(String device) throws InvalidNetworkException {
-        if (HostNetworks.isDockersName(device) || device.equals(HostNetworks.GATEWAY_DEVICE)) {
+        if (HostNetworks.isDockerBridgeName(device) || device.equals(HostNetworks.GATEWAY_DEVICE)) {
             throw InvalidNetworkException.forbidden(
                     "the interface name %s is reserved for a bridge of %s: choose another %s, or leave the option out"
                             .formatted(
                                     device,
-                                    HostNetworks.isDockersName(device) ? "Docker" : "the swarm",
+                                    HostNetworks.isDockerBridgeName(device) ? "Docker" : "the swarm",
                                     BridgeOptions.NAME));
         }
     }
@@ -48,11 +48,11 @@ final class NetworkConflicts {
     static void checkSubnets(LocalNetwork network, Map<String, Cidr> dockers) throws InvalidNetworkException {
         for (LocalNetwork.Subnet subnet : network.subnets()) {
             for (Map.Entry<String, Cidr> bridge : dockers.entrySet()) {
-                if (subnet.whole().overlaps(bridge.getValue())) {
+                if (subnet.subnetCidr().overlaps(bridge.getValue())) {
                     throw InvalidNetworkException.forbidden(
                             "subnet %s of network %s overlaps %s of Docker's bridge %s on this host: choose another %s, or remove Docker's network first"
                                     .formatted(
-                                            subnet.whole(),
+                                            subnet.subnetCidr(),
                                             network.name(),
                                             bridge.getValue().network(),
                                             bridge.getKey(),

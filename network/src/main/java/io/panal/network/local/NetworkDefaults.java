@@ -8,12 +8,12 @@ import java.util.TreeMap;
 /// The daemon's settings for networks of this host.
 ///
 /// @param pools the address pools for subnets that no user has chosen
-/// @param single the default network
+/// @param defaultNetwork the default network
 /// @param options the options of the bridge driver, for all other bridges
-public record NetworkDefaults(AddressPools pools, NetworkRequest single, Map<String, String> options) {
+public record NetworkDefaults(AddressPools pools, NetworkRequest defaultNetwork, Map<String, String> options) {
     /// The defaults without settings.
     public static final NetworkDefaults DEFAULT =
-            new NetworkDefaults(AddressPools.DEFAULT, single(Traffic.DOCKER, false, List.of()), Map.of());
+            new NetworkDefaults(AddressPools.DEFAULT, defaultNetworkRequest(Traffic.DOCKER, false, List.of()), Map.of());
 
     public NetworkDefaults {
         options = new TreeMap<>(options);
@@ -30,7 +30,7 @@ public record NetworkDefaults(AddressPools pools, NetworkRequest single, Map<Str
     /// The request for the default network.
     ///
     /// @param subnets empty to let this host choose
-    public static NetworkRequest single(Traffic traffic, boolean ipv6, List<NetworkRequest.Subnet> subnets) {
+    public static NetworkRequest defaultNetworkRequest(Traffic traffic, boolean ipv6, List<NetworkRequest.Subnet> subnets) {
         Map<String, String> options = Map.of(
                 "com.docker.network.bridge.default_bridge",
                 "true",
@@ -50,17 +50,17 @@ public record NetworkDefaults(AddressPools pools, NetworkRequest single, Map<Str
     boolean isAsDesired(LocalNetwork network) {
         Map<String, String> merged = new TreeMap<>(network.options());
         merged.remove(BridgeOptions.NAME);
-        return merged.equals(single.options())
-                && network.kind().equals(single.kind())
+        return merged.equals(defaultNetwork.options())
+                && network.kind().equals(defaultNetwork.kind())
                 && network.subnets().stream()
                         .filter(LocalNetwork.Subnet::asked)
                         .map(LocalNetwork.Subnet::told)
                         .toList()
-                        .equals(single.subnets());
+                        .equals(defaultNetwork.subnets());
     }
 
     /// Adds the default options that a request lacks.
-    NetworkRequest completed(NetworkRequest request) {
+    NetworkRequest applyDefaultOptions(NetworkRequest request) {
         Map<String, String> all = new TreeMap<>(options);
         all.putAll(request.options());
         return new NetworkRequest(
@@ -68,9 +68,9 @@ public record NetworkDefaults(AddressPools pools, NetworkRequest single, Map<Str
     }
 
     /// The request for the default network on a bridge with this name.
-    NetworkRequest on(String device) {
-        Map<String, String> all = new TreeMap<>(single.options());
+    NetworkRequest requestForDevice(String device) {
+        Map<String, String> all = new TreeMap<>(defaultNetwork.options());
         all.put(BridgeOptions.NAME, device);
-        return new NetworkRequest(single.name(), all, single.labels(), single.kind(), single.subnets());
+        return new NetworkRequest(defaultNetwork.name(), all, defaultNetwork.labels(), defaultNetwork.kind(), defaultNetwork.subnets());
     }
 }

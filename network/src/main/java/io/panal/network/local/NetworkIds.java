@@ -18,7 +18,7 @@ public final class NetworkIds {
     }
 
     /// The id that belongs to a name, for example of a built-in network. It is the same on each host.
-    public static String derived(String name) {
+    public static String fromName(String name) {
         return Hashes.hex("network " + name);
     }
 }

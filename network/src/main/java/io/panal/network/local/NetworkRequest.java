@@ -46,9 +46,9 @@ public record NetworkRequest(
         options.putAll(body.options());
         CreateNetwork.Kind kind = body.kind();
         boolean ipv4 =
-                enabled(kind.enableIpv4(), options, OptionKeys.ENABLE_IPV4).orElse(true);
+                resolveFlag(kind.enableIpv4(), options, OptionKeys.ENABLE_IPV4).orElse(true);
         boolean ipv6 =
-                enabled(kind.enableIpv6(), options, OptionKeys.ENABLE_IPV6).orElse(false);
+                resolveFlag(kind.enableIpv6(), options, OptionKeys.ENABLE_IPV6).orElse(false);
         if (!ipv4 && !ipv6) {
             throw InvalidNetworkException.invalid("IPv4 or IPv6 must be enabled");
         }
@@ -65,7 +65,7 @@ public record NetworkRequest(
                 body.ipam().flatMap(CreateNetwork.Ipam::options));
     }
 
-    private static Optional<Boolean> enabled(Optional<Boolean> field, Map<String, String> options, String key)
+    private static Optional<Boolean> resolveFlag(Optional<Boolean> field, Map<String, String> options, String key)
             throws InvalidNetworkException {
         String text = options.get(key);
         if (field.isPresent() || text == null) {

@@ -23,13 +23,13 @@ record ParentOptions(Parent parent, ChildType childType, boolean isRoutedByHost)
     /// @param id the id of the network
     /// @throws InvalidNetworkException in dockerd's words
     static ParentOptions of(String driver, Map<String, String> options, String id) throws InvalidNetworkException {
-        Parent parent = parent(driver, options.getOrDefault(PARENT, ""), id);
+        Parent parent = parseParent(driver, options.getOrDefault(PARENT, ""), id);
         if (driver.equals(ChildType.MACVLAN)) {
-            int mode = chosen(MACVLAN_MODES, options, driver, "mode", "'bridge' mode");
+            int mode = parseEnumOption(MACVLAN_MODES, options, driver, "mode", "'bridge' mode");
             return new ParentOptions(parent, new ChildType(driver, mode, 0), false);
         }
-        int mode = chosen(IPVLAN_MODES, options, driver, "mode", "'l2' mode");
-        int flag = chosen(IPVLAN_FLAGS, options, driver, "flag", "'bridge'");
+        int mode = parseEnumOption(IPVLAN_MODES, options, driver, "mode", "'l2' mode");
+        int flag = parseEnumOption(IPVLAN_FLAGS, options, driver, "flag", "'bridge'");
         return new ParentOptions(parent, new ChildType(driver, mode, flag), mode != 0);
     }
 
@@ -38,7 +38,7 @@ record ParentOptions(Parent parent, ChildType childType, boolean isRoutedByHost)
         return childType.kind().equals(ChildType.MACVLAN) && childType.mode() == PASSTHRU;
     }
 
-    private static int chosen(
+    private static int parseEnumOption(
             Map<String, Integer> known, Map<String, String> options, String driver, String what, String defaultName)
             throws InvalidNetworkException {
         String requested = options.getOrDefault(driver + "_" + what, "");
@@ -50,7 +50,7 @@ record ParentOptions(Parent parent, ChildType childType, boolean isRoutedByHost)
         return number;
     }
 
-    private static Parent parent(String driver, String device, String id) throws InvalidNetworkException {
+    private static Parent parseParent(String driver, String device, String id) throws InvalidNetworkException {
         if (device.isEmpty()) {
             return new Parent.Isolated(InterfaceNames.parent(id));
         }
@@ -59,12 +59,12 @@ record ParentOptions(Parent parent, ChildType childType, boolean isRoutedByHost)
         }
         int dot = device.lastIndexOf('.');
         String number = device.substring(dot + 1);
-        return dot > 0 && number.matches("[0-9]{1,4}") && isVlan(Integer.parseInt(number))
+        return dot > 0 && number.matches("[0-9]{1,4}") && isValidVlanId(Integer.parseInt(number))
                 ? new Parent.Vlan(device, device.substring(0, dot), Integer.parseInt(number))
                 : new Parent.Present(device);
     }
 
-    private static boolean isVlan(int number) {
+    private static boolean isValidVlanId(int number) {
         return number >= 1 && number <= LAST_VLAN;
     }
 

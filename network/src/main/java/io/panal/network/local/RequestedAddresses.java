@@ -34,9 +34,9 @@ public record RequestedAddresses(String ipv4, String ipv6, List<String> linkLoca
             throw InvalidNetworkException.invalid(
                     "user specified IP address is supported only when connecting to networks with user configured subnets");
         }
-        boolean isOutside = BridgeOptions.address(asked)
+        boolean isOutside = BridgeOptions.parseAddress(asked)
                 .filter(address -> network.subnets().stream()
-                        .noneMatch(subnet -> subnet.whole().contains(address)))
+                        .noneMatch(subnet -> subnet.subnetCidr().contains(address)))
                 .isPresent();
         if (isOutside) {
             throw InvalidNetworkException.invalid("no configured subnet or ip-range contain the IP address " + asked);

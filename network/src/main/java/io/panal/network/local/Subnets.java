@@ -22,11 +22,11 @@ record Subnets(List<Cidr> networks, List<Cidr> host, AddressPools pools) {
     }
 
     /// @param id the id of the network; without a chosen IPv6 subnet, a private one is derived from it
-    List<LocalNetwork.Subnet> choose(NetworkRequest request, String id) throws InvalidNetworkException {
+    List<LocalNetwork.Subnet> allocate(NetworkRequest request, String id) throws InvalidNetworkException {
         List<NetworkRequest.Subnet> ipv4 = new ArrayList<>();
         List<NetworkRequest.Subnet> ipv6 = new ArrayList<>();
         for (NetworkRequest.Subnet asked : request.subnets()) {
-            Cidr whole = cidr(asked.subnet())
+            Cidr whole = parseCidr(asked.subnet())
                     .orElseThrow(() -> InvalidNetworkException.invalid(
                             "Invalid subnet %s : invalid CIDR address: %s".formatted(asked.subnet(), asked.subnet())));
             (whole.isIpv6() ? ipv6 : ipv4).add(asked);
@@ -40,41 +40,41 @@ record Subnets(List<Cidr> networks, List<Cidr> host, AddressPools pools) {
         }
         List<LocalNetwork.Subnet> chosen = new ArrayList<>();
         if (ipv4.isEmpty() && !request.kind().withoutIpv4()) {
-            chosen.add(free());
+            chosen.add(allocateIpv4());
         }
-        add(chosen, ipv4);
+        addRequested(chosen, ipv4);
         if (request.kind().ipv6()) {
             if (ipv6.isEmpty()) {
-                chosen.add(freeIpv6(id));
+                chosen.add(allocateIpv6(id));
             }
-            add(chosen, ipv6);
+            addRequested(chosen, ipv6);
         }
         return chosen;
     }
 
-    private void add(List<LocalNetwork.Subnet> chosen, List<NetworkRequest.Subnet> asked)
+    private void addRequested(List<LocalNetwork.Subnet> chosen, List<NetworkRequest.Subnet> asked)
             throws InvalidNetworkException {
         for (NetworkRequest.Subnet each : asked) {
-            LocalNetwork.Subnet subnet = checked(each);
-            if (chosen.stream().anyMatch(other -> other.whole().overlaps(subnet.whole()))) {
+            LocalNetwork.Subnet subnet = validateSubnet(each);
+            if (chosen.stream().anyMatch(other -> other.subnetCidr().overlaps(subnet.subnetCidr()))) {
                 throw InvalidNetworkException.forbidden("Pool overlaps with other one on this address space");
             }
             chosen.add(subnet);
         }
     }
 
-    private List<Cidr> taken() {
+    private List<Cidr> usedRanges() {
         List<Cidr> taken = new ArrayList<>(networks);
         taken.addAll(host);
         return taken;
     }
 
-    private LocalNetwork.Subnet freeIpv6(String id) {
-        return pools.freeIpv6(taken()).map(Subnets::automatic).orElseGet(() -> unique(id));
+    private LocalNetwork.Subnet allocateIpv6(String id) {
+        return pools.freeIpv6(usedRanges()).map(Subnets::automatic).orElseGet(() -> uniqueLocalSubnet(id));
     }
 
-    private LocalNetwork.Subnet free() throws InvalidNetworkException {
-        Cidr found = pools.free(taken())
+    private LocalNetwork.Subnet allocateIpv4() throws InvalidNetworkException {
+        Cidr found = pools.freeIpv4(usedRanges())
                 .orElseThrow(
                         () -> new InvalidNetworkException(
                                 InvalidNetworkException.Reason.MISSING,
@@ -83,20 +83,20 @@ record Subnets(List<Cidr> networks, List<Cidr> host, AddressPools pools) {
     }
 
     /// A unique local subnet (RFC 4193), which no other host is likely to have.
-    private static LocalNetwork.Subnet unique(String id) {
+    private static LocalNetwork.Subnet uniqueLocalSubnet(String id) {
         String text = "fd%s:%s:%s:%s::/64"
                 .formatted(id.substring(0, 2), id.substring(2, 6), id.substring(6, 10), id.substring(10, 14));
         return automatic(Cidr.of(text).network());
     }
 
     private static LocalNetwork.Subnet automatic(Cidr subnet) {
-        String gateway = Cidr.shown(subnet.after(subnet.address()));
+        String gateway = Cidr.formatAddress(subnet.nextAddress(subnet.address()));
         var told = new NetworkRequest.Subnet(subnet.toString(), "", gateway, Map.of());
         return new LocalNetwork.Subnet(subnet.toString(), subnet.toString(), gateway, false, told);
     }
 
-    private LocalNetwork.Subnet checked(NetworkRequest.Subnet asked) throws InvalidNetworkException {
-        Cidr whole = cidr(asked.subnet()).map(Cidr::network).orElseThrow();
+    private LocalNetwork.Subnet validateSubnet(NetworkRequest.Subnet asked) throws InvalidNetworkException {
+        Cidr whole = parseCidr(asked.subnet()).map(Cidr::network).orElseThrow();
         if (whole.address().isLoopbackAddress() || whole.address().isMulticastAddress()) {
             throw InvalidNetworkException.invalid(
                     "invalid subnet %s: hosts cannot have addresses in it".formatted(whole));
@@ -104,19 +104,19 @@ record Subnets(List<Cidr> networks, List<Cidr> host, AddressPools pools) {
         if (networks.stream().anyMatch(whole::overlaps)) {
             throw InvalidNetworkException.forbidden("Pool overlaps with other one on this address space");
         }
-        Cidr part = asked.ipRange().isEmpty() ? whole : range(asked.ipRange(), whole);
-        Set<InetAddress> auxiliary = auxiliary(asked, whole);
+        Cidr part = asked.ipRange().isEmpty() ? whole : parseIpRange(asked.ipRange(), whole);
+        Set<InetAddress> auxiliary = parseAuxiliaryAddresses(asked, whole);
         String gateway = asked.gateway().isEmpty()
-                ? Cidr.shown(LocalLeases.firstFree(whole, part, auxiliary)
+                ? Cidr.formatAddress(LocalLeases.firstFree(whole, part, auxiliary)
                         .orElseThrow(() -> new InvalidNetworkException(
                                 InvalidNetworkException.Reason.FAILED,
                                 "failed to allocate gateway (): No available addresses on this pool")))
-                : gateway(asked.gateway(), whole, auxiliary);
+                : validateGateway(asked.gateway(), whole, auxiliary);
         return new LocalNetwork.Subnet(whole.toString(), part.toString(), gateway, true, asked);
     }
 
-    private static Cidr range(String text, Cidr whole) throws InvalidNetworkException {
-        Cidr range = cidr(text)
+    private static Cidr parseIpRange(String text, Cidr whole) throws InvalidNetworkException {
+        Cidr range = parseCidr(text)
                 .map(Cidr::network)
                 .orElseThrow(() -> InvalidNetworkException.invalid(
                         "invalid ip-range %s: invalid CIDR block notation".formatted(text)));
@@ -131,10 +131,10 @@ record Subnets(List<Cidr> networks, List<Cidr> host, AddressPools pools) {
         return range;
     }
 
-    private static Set<InetAddress> auxiliary(NetworkRequest.Subnet asked, Cidr whole) throws InvalidNetworkException {
+    private static Set<InetAddress> parseAuxiliaryAddresses(NetworkRequest.Subnet asked, Cidr whole) throws InvalidNetworkException {
         Set<InetAddress> addresses = new HashSet<>();
         for (var entry : asked.auxiliary().entrySet()) {
-            Optional<InetAddress> address = BridgeOptions.address(entry.getValue());
+            Optional<InetAddress> address = BridgeOptions.parseAddress(entry.getValue());
             if (address.filter(whole::contains).isEmpty()) {
                 throw InvalidNetworkException.forbidden("auxiliary address: (%s:%s) must belong to the master pool: %s"
                         .formatted(entry.getKey(), entry.getValue(), whole));
@@ -144,22 +144,22 @@ record Subnets(List<Cidr> networks, List<Cidr> host, AddressPools pools) {
         return addresses;
     }
 
-    private static String gateway(String text, Cidr whole, Set<InetAddress> auxiliary) throws InvalidNetworkException {
-        InetAddress gateway = BridgeOptions.address(text)
+    private static String validateGateway(String text, Cidr whole, Set<InetAddress> auxiliary) throws InvalidNetworkException {
+        InetAddress gateway = BridgeOptions.parseAddress(text)
                 .orElseThrow(() -> InvalidNetworkException.invalid(
                         "invalid gateway address %s in Ipam configuration".formatted(text)));
         if (!whole.contains(gateway)) {
             throw InvalidNetworkException.invalid(
                     "failed to allocate gateway (%s): Requested address is out of range".formatted(text));
         }
-        if (auxiliary.contains(gateway) || !LocalLeases.isHost(whole, gateway)) {
+        if (auxiliary.contains(gateway) || !LocalLeases.isHostAddress(whole, gateway)) {
             throw InvalidNetworkException.invalid(
                     "failed to allocate gateway (%s): Address already in use".formatted(text));
         }
-        return Cidr.shown(gateway);
+        return Cidr.formatAddress(gateway);
     }
 
-    private static Optional<Cidr> cidr(String text) {
+    private static Optional<Cidr> parseCidr(String text) {
         try {
             return Optional.of(Cidr.of(text));
         } catch (IllegalArgumentException _) {

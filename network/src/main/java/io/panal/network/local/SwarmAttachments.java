@@ -92,13 +92,13 @@ public final class SwarmAttachments {
     }
 
     /// For a host without a data plane, whose containers cannot be attached.
-    public static SwarmAttachments none(LocalNetworks local) {
+    public static SwarmAttachments withoutDataplane(LocalNetworks local) {
         return new SwarmAttachments(Optional.empty(), local);
     }
 
     /// This node is in a swarm.
-    public void joinedSwarm(Leader newLeader) {
-        change(() -> {
+    public void onSwarmJoined(Leader newLeader) {
+        updateAndSignal(() -> {
             leader = Optional.of(newLeader);
             hasSession = false;
             orders = NetworkOrders.NONE;
@@ -107,13 +107,13 @@ public final class SwarmAttachments {
     }
 
     /// The daemon has found out whether this node is still in a swarm. Before, requests wait.
-    public void started() {
-        change(() -> isStarting = false);
+    public void onStartupComplete() {
+        updateAndSignal(() -> isStarting = false);
     }
 
     /// This node has left its swarm, or the daemon ends.
-    public void leftSwarm() {
-        change(() -> {
+    public void onSwarmLeft() {
+        updateAndSignal(() -> {
             leader = Optional.empty();
             hasSession = false;
             orders = NetworkOrders.NONE;
@@ -122,20 +122,20 @@ public final class SwarmAttachments {
     }
 
     /// A session with the leader has begun. Messages of the previous session may be lost.
-    public void sessionOpened() {
-        change(() -> {
+    public void onSessionOpened() {
+        updateAndSignal(() -> {
             hasSession = true;
             leader.ifPresent(each -> requests.values().forEach(each::send));
         });
     }
 
     /// The session with the leader has ended.
-    public void sessionClosed() {
-        change(() -> hasSession = false);
+    public void onSessionClosed() {
+        updateAndSignal(() -> hasSession = false);
     }
     /// The leader has answered a request.
-    public void answered(Downward.Hosted response) {
-        change(() -> {
+    public void onResponse(Downward.Hosted response) {
+        updateAndSignal(() -> {
             if (requests.remove(response.guest()) != null) {
                 responses.put(response.guest(), response);
             }
@@ -143,8 +143,8 @@ public final class SwarmAttachments {
     }
 
     /// New orders have arrived.
-    public void ordered(NetworkOrders next) {
-        change(() -> {
+    public void onOrders(NetworkOrders next) {
+        updateAndSignal(() -> {
             orders = next;
             hasOrders = true;
             returned.retainAll(next.guests().stream().map(Guest::id).toList());
@@ -152,12 +152,12 @@ public final class SwarmAttachments {
         if (!isDue.getAndSet(true)) {
             thread.execute(() -> {
                 isDue.set(false);
-                compare();
+                reconcileLeases();
             });
         }
     }
 
-    private void change(Runnable change) {
+    private void updateAndSignal(Runnable change) {
         try (var _ = HeldLock.lock(lock)) {
             change.run();
             changed.signalAll();
@@ -172,7 +172,7 @@ public final class SwarmAttachments {
     }
 
     /// The networks of the swarm, as users see them.
-    public List<Network> known() {
+    public List<Network> swarmNetworks() {
         try (var _ = HeldLock.lock(lock)) {
             return orders.known();
         }
@@ -187,7 +187,7 @@ public final class SwarmAttachments {
     }
 
     /// Gets addresses for a container from the leader, and waits until the network is on this node. Call
-    /// [#attached] afterwards.
+    /// [#onAttachFinished] afterwards.
     ///
     /// @param owner id of the container's network, see [TaskNetwork#standaloneId]
     /// @param network name or id
@@ -209,7 +209,7 @@ public final class SwarmAttachments {
         }
         Dataplane plane = dataplane.orElseThrow();
         if (!plane.awaitOverlay(lease.networkId(), Duration.ofNanos(deadline - System.nanoTime()))) {
-            throw timeout(network);
+            throw timeoutError(network);
         }
         return lease;
     }
@@ -228,7 +228,7 @@ public final class SwarmAttachments {
             return existing.get();
         }
         if (leader.isEmpty() || dataplane.isEmpty()) {
-            throw missing(network);
+            throw notFoundError(network);
         }
         if (!requested.ipv6().isEmpty()) {
             throw InvalidNetworkException.invalid(
@@ -243,11 +243,11 @@ public final class SwarmAttachments {
             var _ = await(() -> !requests.containsKey(id), deadline);
             Downward.Hosted response = responses.remove(id);
             if (response == null) {
-                throw timeout(network);
+                throw timeoutError(network);
             }
-            check(response);
+            requireSuccess(response);
             var _ = await(() -> find(id).isPresent(), deadline);
-            return find(id).orElseThrow(() -> timeout(network));
+            return find(id).orElseThrow(() -> timeoutError(network));
         } finally {
             requests.remove(id);
         }
@@ -263,19 +263,19 @@ public final class SwarmAttachments {
         return true;
     }
 
-    private static InvalidNetworkException missing(String network) {
+    private static InvalidNetworkException notFoundError(String network) {
         return new InvalidNetworkException(
                 InvalidNetworkException.Reason.MISSING, "network %s not found".formatted(network));
     }
 
-    private static InvalidNetworkException timeout(String network) {
+    private static InvalidNetworkException timeoutError(String network) {
         return new InvalidNetworkException(
                 InvalidNetworkException.Reason.FAILED,
                 "Could not attach to network %s: no manager of the swarm responded within %d s; try again"
                         .formatted(network, TIMEOUT.toSeconds()));
     }
 
-    private static void check(Downward.Hosted response) throws InvalidNetworkException {
+    private static void requireSuccess(Downward.Hosted response) throws InvalidNetworkException {
         InvalidNetworkException.Reason reason = switch (response.status()) {
             case 200 -> InvalidNetworkException.Reason.CONFLICT;
             case 400 -> InvalidNetworkException.Reason.INVALID;
@@ -292,7 +292,7 @@ public final class SwarmAttachments {
         return orders.guests().stream()
                 .filter(guest -> guest.id().equals(id))
                 .findFirst()
-                .flatMap(this::lease);
+                .flatMap(this::toLease);
     }
 
     private Optional<Lease> find(String owner, String network, List<String> names) {
@@ -300,13 +300,13 @@ public final class SwarmAttachments {
                 .filter(guest -> !returned.contains(guest.id())
                         && guest.container().equals(owner)
                         && guest.attachment().aliases().equals(names))
-                .flatMap(guest -> lease(guest).stream())
+                .flatMap(guest -> toLease(guest).stream())
                 .filter(lease ->
                         lease.network().equals(network) || lease.networkId().equals(network))
                 .findFirst();
     }
 
-    private Optional<Lease> lease(Guest guest) {
+    private Optional<Lease> toLease(Guest guest) {
         List<String> addresses = guest.attachment().addresses();
         return orders.overlays().stream()
                 .filter(overlay -> overlay.id().equals(guest.network()))
@@ -332,20 +332,20 @@ public final class SwarmAttachments {
 
     /// The attachment for which [#lease] was called is complete, or has failed. From now on the data plane
     /// knows.
-    public void attached(String owner) {
-        change(() -> attaching.remove(owner));
+    public void onAttachFinished(String owner) {
+        updateAndSignal(() -> attaching.remove(owner));
     }
 
     /// Returns a container's leases in all other networks of the swarm.
     public void release(String owner, Set<String> keptNetworks) {
-        change(() -> returnLeases(orders.guests().stream()
+        updateAndSignal(() -> releaseLeases(orders.guests().stream()
                 .filter(guest -> guest.container().equals(owner)
                         && !keptNetworks.contains(guest.network().value()))
                 .map(Guest::id)
                 .toList()));
     }
 
-    private void returnLeases(List<Id<Guest>> ids) {
+    private void releaseLeases(List<Id<Guest>> ids) {
         if (hasSession) {
             returned.addAll(ids);
         }
@@ -355,7 +355,7 @@ public final class SwarmAttachments {
     }
 
     /// Returns leases without an attached container, and requests leases for attached containers without one.
-    private void compare() {
+    private void reconcileLeases() {
         if (dataplane.isEmpty()) {
             return;
         }
@@ -365,8 +365,8 @@ public final class SwarmAttachments {
                     .filter(guest -> !attaching.contains(guest.container()))
                     .forEach(settled::add);
         }
-        Map<AttachmentKey, TaskNetwork.Attachment> attachments = attachments(dataplane.get());
-        change(() -> returnLeases(settled.stream()
+        Map<AttachmentKey, TaskNetwork.Attachment> attachments = standaloneOverlayAttachments(dataplane.get());
+        updateAndSignal(() -> releaseLeases(settled.stream()
                 .filter(guest -> returned.contains(guest.id())
                         || !attachments.containsKey(
                                 new AttachmentKey(guest.container(), guest.network().value())))
@@ -379,7 +379,7 @@ public final class SwarmAttachments {
         });
     }
 
-    private Map<AttachmentKey, TaskNetwork.Attachment> attachments(Dataplane plane) {
+    private Map<AttachmentKey, TaskNetwork.Attachment> standaloneOverlayAttachments(Dataplane plane) {
         Map<AttachmentKey, TaskNetwork.Attachment> attachments = new LinkedHashMap<>();
         for (TaskNetwork task : plane.tasks()) {
             for (TaskNetwork.Attachment attachment : task.attachments()) {
@@ -404,7 +404,7 @@ public final class SwarmAttachments {
     /// Requests a new lease for an attached container, whose old one ended while this node was away for long. It
     /// keeps its address if that is still free.
     private void renew(AttachmentKey key, TaskNetwork.Attachment attachment, Dataplane plane) {
-        String address = Cidr.shown(Cidr.of(attachment.addressCidr()).address());
+        String address = Cidr.formatAddress(Cidr.of(attachment.addressCidr()).address());
         try {
             var requested = new RequestedAddresses(address, "", List.of());
             Lease lease = lease(key.owner(), key.networkId(), requested, attachment.aliases(), attachment.hasIpv6());
@@ -420,7 +420,7 @@ public final class SwarmAttachments {
         } catch (IOException failed) {
             LOG.log(Level.WARNING, "could not renew a lease owner=" + key.owner(), failed);
         } finally {
-            attached(key.owner());
+            onAttachFinished(key.owner());
         }
     }
 
@@ -428,7 +428,7 @@ public final class SwarmAttachments {
         for (TaskNetwork task : plane.tasks()) {
             if (task.taskId().equals(key.owner())) {
                 try {
-                    var _ = plane.attach(task.without(Set.of(key.networkId())));
+                    var _ = plane.attach(task.withoutNetworks(Set.of(key.networkId())));
                 } catch (IOException failed) {
                     LOG.log(
                             Level.WARNING,

@@ -48,7 +48,7 @@ public final class DnsMessage {
     /// Reads a query.
     ///
     /// @return empty if the message is no query, or does not contain exactly one question
-    public static Optional<DnsMessage> query(ByteBuffer message) {
+    public static Optional<DnsMessage> parseQuery(ByteBuffer message) {
         byte[] bytes = new byte[message.remaining()];
         message.duplicate().get(bytes);
         ByteBuffer in = ByteBuffer.wrap(bytes);
@@ -71,10 +71,10 @@ public final class DnsMessage {
         }
         int type = Short.toUnsignedInt(in.getShort(at + 1));
         int end = at + 5;
-        return Optional.of(new DnsMessage(bytes, name.toString().toLowerCase(Locale.ROOT), type, end, limit(in, end)));
+        return Optional.of(new DnsMessage(bytes, name.toString().toLowerCase(Locale.ROOT), type, end, udpPayloadLimit(in, end)));
     }
 
-    private static int limit(ByteBuffer in, int end) {
+    private static int udpPayloadLimit(ByteBuffer in, int end) {
         boolean hasOptions = in.getShort(10) == 1
                 && in.limit() >= end + 5
                 && in.get(end) == 0
@@ -87,7 +87,7 @@ public final class DnsMessage {
         return name;
     }
 
-    boolean asksFor(InetAddress address) {
+    boolean matchesAddressType(InetAddress address) {
         return type == (address.getAddress().length == 4 ? TYPE_A : TYPE_AAAA);
     }
 
@@ -96,7 +96,7 @@ public final class DnsMessage {
     }
 
     /// Whether it is a standard query, not a notification, update or other operation.
-    boolean isQuery() {
+    boolean isStandardQuery() {
         return (ByteBuffer.wrap(bytes).getShort(2) & OPERATION) == 0;
     }
 
@@ -106,7 +106,7 @@ public final class DnsMessage {
     }
 
     /// Checks that a server's response belongs to this query.
-    ByteBuffer checked(ByteBuffer response) throws IOException {
+    ByteBuffer validateResponse(ByteBuffer response) throws IOException {
         boolean mine = response.remaining() >= HEADER_BYTES
                 && response.getShort(response.position())
                         == ByteBuffer.wrap(bytes).getShort(0);
@@ -132,13 +132,13 @@ public final class DnsMessage {
     /// @param datagram whether the response must fit into a datagram; it is truncated and marked if it does not
     public ByteBuffer response(List<InetAddress> addresses, boolean datagram) {
         int length = type == TYPE_AAAA ? 16 : 4;
-        List<InetAddress> fitting = addresses.stream().filter(this::asksFor).toList();
+        List<InetAddress> fitting = addresses.stream().filter(this::matchesAddressType).toList();
         int room = datagram ? Math.max(0, limitBytes - questionEnd) / (12 + length) : 0xffff / (12 + length);
         boolean cut = fitting.size() > room;
         List<InetAddress> given = cut ? fitting.subList(0, room) : fitting;
-        ByteBuffer out = begin(AUTHORITATIVE | (cut ? TRUNCATED : 0), given.size(), given.size() * (12 + length));
+        ByteBuffer out = beginResponse(AUTHORITATIVE | (cut ? TRUNCATED : 0), given.size(), given.size() * (12 + length));
         for (InetAddress address : given) {
-            record(out, type, address.getAddress());
+            putRecord(out, type, address.getAddress());
         }
         return out.flip();
     }
@@ -151,26 +151,26 @@ public final class DnsMessage {
             encoded.put((byte) text.length).put(text);
         }
         encoded.put((byte) 0);
-        ByteBuffer out = begin(AUTHORITATIVE, 1, 12 + encoded.position());
+        ByteBuffer out = beginResponse(AUTHORITATIVE, 1, 12 + encoded.position());
         byte[] data = new byte[encoded.flip().remaining()];
         encoded.get(data);
-        record(out, TYPE_PTR, data);
+        putRecord(out, TYPE_PTR, data);
         return out.flip();
     }
 
     ByteBuffer noSuchName() {
-        return begin(NO_SUCH_NAME, 0, 0).flip();
+        return beginResponse(NO_SUCH_NAME, 0, 0).flip();
     }
 
     ByteBuffer failure() {
-        return begin(SERVER_FAILURE, 0, 0).flip();
+        return beginResponse(SERVER_FAILURE, 0, 0).flip();
     }
 
     ByteBuffer notImplemented() {
-        return begin(NOT_IMPLEMENTED, 0, 0).flip();
+        return beginResponse(NOT_IMPLEMENTED, 0, 0).flip();
     }
 
-    private ByteBuffer begin(int flags, int answers, int answerBytes) {
+    private ByteBuffer beginResponse(int flags, int answers, int answerBytes) {
         ByteBuffer out = ByteBuffer.allocate(questionEnd + answerBytes);
         out.put(bytes, 0, questionEnd);
         int asked = ByteBuffer.wrap(bytes).getShort(2) & (OPERATION | RECURSION_DESIRED);
@@ -179,7 +179,7 @@ public final class DnsMessage {
     }
 
     /// The time to live is 0, because the addresses may change at any time.
-    private static void record(ByteBuffer out, int type, byte[] data) {
+    private static void putRecord(ByteBuffer out, int type, byte[] data) {
         out.putShort((short) NAME_OF_QUESTION).putShort((short) type).putShort((short) 1);
         out.putInt(0).putShort((short) data.length).put(data);
     }

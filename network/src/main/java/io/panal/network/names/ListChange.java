@@ -23,7 +23,7 @@ public record ListChange<T>(List<T> removed, List<T> added) {
                 fresh++;
                 continue;
             }
-            int same = near(before.get(old), after, fresh);
+            int same = indexWithinLookahead(before.get(old), after, fresh);
             if (same == fresh) {
                 removed.add(before.get(old++));
             } else {
@@ -38,7 +38,7 @@ public record ListChange<T>(List<T> removed, List<T> added) {
 
     /// The index of an element a little after `from`; `from` if it is not there.
     @SuppressWarnings("ReferenceEquality") // unchanged elements are the same objects
-    private static <T> int near(T element, List<T> next, int from) {
+    private static <T> int indexWithinLookahead(T element, List<T> next, int from) {
         int end = Math.min(next.size(), from + NEAR);
         for (int at = from + 1; at < end; at++) {
             if (next.get(at) == element) {

@@ -67,7 +67,7 @@ public final class NameTable {
         }
 
         /// The name without that of this network at its end.
-        String bare(String full) {
+        String stripNetworkSuffix(String full) {
             String suffix = "." + name.toLowerCase(Locale.ROOT);
             return full.endsWith(suffix) ? full.substring(0, full.length() - suffix.length()) : full;
         }
@@ -121,18 +121,18 @@ public final class NameTable {
                 ServiceNames before = Optional.ofNullable(zones.get(overlay.id()))
                         .map(LazyZone::services)
                         .orElse(ServiceNames.NONE);
-                next.zones.put(overlay.id(), new LazyZone(before, known -> zone(overlay, known, local)));
+                next.zones.put(overlay.id(), new LazyZone(before, known -> buildZone(overlay, known, local)));
             }
         }
         for (HostNetwork network : hostNetworks) {
             next.networks.add(network.id());
-            next.zones.put(network.id(), new LazyZone(ServiceNames.NONE, _ -> zone(network, local)));
+            next.zones.put(network.id(), new LazyZone(ServiceNames.NONE, _ -> buildZone(network, local)));
         }
         return next;
     }
 
     /// Adds an earlier daemon's names. They may be incomplete, so their networks do not count for [#hasAll].
-    public NameTable with(SavedDnsNames earlier) {
+    public NameTable withSavedNames(SavedDnsNames earlier) {
         NameTable next = new NameTable();
         for (SavedDnsNames.Zone old : earlier.zones()) {
             next.zones.put(
@@ -150,7 +150,7 @@ public final class NameTable {
         return networks.containsAll(networkIds);
     }
 
-    private static Zone zone(HostNetwork network, List<TaskPlan> local) {
+    private static Zone buildZone(HostNetwork network, List<TaskPlan> local) {
         Zone zone = new Zone(network.name(), ServiceNames.NONE);
         for (TaskPlan plan : local) {
             Optional<TaskEndpoint> endpoint = plan.endpointOn(network.id());
@@ -172,7 +172,7 @@ public final class NameTable {
         }
     }
 
-    private static Zone zone(OverlayNetwork overlay, ServiceNames before, List<TaskPlan> local) {
+    private static Zone buildZone(OverlayNetwork overlay, ServiceNames before, List<TaskPlan> local) {
         Zone zone = new Zone(overlay.name(), before.next(overlay.services()));
         for (TaskPlan plan : local) {
             plan.endpointOn(overlay.id())
@@ -193,22 +193,22 @@ public final class NameTable {
     public Optional<List<InetAddress>> addresses(String name, List<String> networkIds, Optional<String> stack) {
         // Even within a deployer's stack, no alias takes a share of another service's full name.
         Optional<List<InetAddress>> ofFullName = name.contains("_")
-                ? first(name, networkIds, (zone, bare) -> zone.find(bare, _ -> false))
+                ? resolveInFirstZone(name, networkIds, (zone, bare) -> zone.find(bare, _ -> false))
                 : Optional.empty();
         return ofFullName
-                .or(() -> first(name, networkIds, (zone, bare) -> zone.find(bare, isOf(stack))))
-                .or(() -> ofOtherStack(name, networkIds));
+                .or(() -> resolveInFirstZone(name, networkIds, (zone, bare) -> zone.find(bare, visibleToStack(stack))))
+                .or(() -> resolveInForeignNetwork(name, networkIds));
     }
 
-    private static Predicate<NameScope> isOf(Optional<String> stack) {
+    private static Predicate<NameScope> visibleToStack(Optional<String> stack) {
         return scope -> stack.map(scope.stack()::equals).orElse(true);
     }
 
     /// A visitor of a deployer's network gets its short names only where it can mean no other network: it has
     /// none, or it names this one.
-    private Optional<List<InetAddress>> ofOtherStack(String name, List<String> networkIds) {
+    private Optional<List<InetAddress>> resolveInForeignNetwork(String name, List<String> networkIds) {
         long withNames = countWithNames(networkIds);
-        return first(name, networkIds, (zone, bare) -> {
+        return resolveInFirstZone(name, networkIds, (zone, bare) -> {
             boolean isMeant = (withNames == 1 || !bare.equals(name))
                     && SHORT_NAME.matcher(bare).matches();
             return isMeant ? zone.find(bare, NameScope::ownsNetwork) : Set.of();
@@ -216,15 +216,15 @@ public final class NameTable {
     }
 
     /// @param lookup gets the name, and then the name without that of the zone's network
-    private Optional<List<InetAddress>> first(
+    private Optional<List<InetAddress>> resolveInFirstZone(
             String name, List<String> networkIds, BiFunction<Zone, String, Set<InetAddress>> lookup) {
         for (String networkId : networkIds) {
             Optional<Zone> known = zone(networkId);
             if (known.isPresent()) {
                 Zone zone = known.get();
                 Set<InetAddress> found = lookup.apply(zone, name);
-                if (found.isEmpty() && !zone.bare(name).equals(name)) {
-                    found = lookup.apply(zone, zone.bare(name));
+                if (found.isEmpty() && !zone.stripNetworkSuffix(name).equals(name)) {
+                    found = lookup.apply(zone, zone.stripNetworkSuffix(name));
                 }
                 if (!found.isEmpty()) {
                     List<InetAddress> shuffled = new ArrayList<>(found);
@@ -239,28 +239,28 @@ public final class NameTable {
     /// Whether a name belongs to these networks even without an address, so that no other server is asked for it.
     /// An alias with a dot does not: it may be a public name too.
     public boolean isReserved(String name, List<String> networkIds, Optional<String> stack) {
-        Optional<InetAddress> address = reversed(name);
+        Optional<InetAddress> address = parseReverseName(name);
         if (address.isPresent()) {
             return networkIds.stream()
                     .flatMap(id -> subnets.getOrDefault(id, List.of()).stream())
                     .anyMatch(subnet -> Cidr.of(subnet.cidr()).contains(address.get()));
         }
-        Predicate<NameScope> isSeen = isOf(stack).or(scope -> scope.ownsNetwork() && countWithNames(networkIds) == 1);
+        Predicate<NameScope> isSeen = visibleToStack(stack).or(scope -> scope.ownsNetwork() && countWithNames(networkIds) == 1);
         return ServiceNames.TASKS_OF_SERVICE.matcher(name).matches()
-                || isOfTasks(name, networkIds, stack)
+                || isTaskName(name, networkIds, stack)
                 || (!name.contains(".")
                         && zones(networkIds)
                                 .anyMatch(zone -> zone.services()
-                                        .seen(name, isSeen)
+                                        .visibleRecordSets(name, isSeen)
                                         .findAny()
                                         .isPresent()));
     }
 
-    /// See [ServiceNames#isOfTasks].
-    boolean isOfTasks(String name, List<String> networkIds, Optional<String> stack) {
+    /// See [ServiceNames#isTaskName].
+    boolean isTaskName(String name, List<String> networkIds, Optional<String> stack) {
         return zones(networkIds)
-                .anyMatch(zone -> Stream.of(name, zone.bare(name))
-                        .anyMatch(form -> zone.services().isOfTasks(form, isOf(stack))));
+                .anyMatch(zone -> Stream.of(name, zone.stripNetworkSuffix(name))
+                        .anyMatch(form -> zone.services().isTaskName(form, visibleToStack(stack))));
     }
 
     private Stream<Zone> zones(List<String> networkIds) {
@@ -279,36 +279,36 @@ public final class NameTable {
     /// @param name the name in lower case
     boolean lacksReadyTask(String name, String networkId, Optional<String> stack) {
         return zone(networkId)
-                .filter(zone -> zone.find("tasks." + name, isOf(stack)).isEmpty())
+                .filter(zone -> zone.find("tasks." + name, visibleToStack(stack)).isEmpty())
                 .isPresent();
     }
 
     /// The name of an address, which is given as `4.3.2.1.in-addr.arpa`, or with 32 digits in `ip6.arpa`.
     public Optional<String> nameOf(String reverse, List<String> networkIds) {
-        return reversed(reverse)
+        return parseReverseName(reverse)
                 .flatMap(address -> zones(networkIds)
                         .flatMap(zone -> zone.nameOf(address).map(name -> name + "." + zone.name()).stream())
                         .findFirst());
     }
 
-    private static Optional<InetAddress> reversed(String reverse) {
+    private static Optional<InetAddress> parseReverseName(String reverse) {
         if (reverse.endsWith(REVERSE4)) {
-            List<String> digits = labels(reverse, REVERSE4);
-            return digits.size() == 4 ? literal(String.join(".", digits)) : Optional.empty();
+            List<String> digits = reverseLabels(reverse, REVERSE4);
+            return digits.size() == 4 ? parseAddress(String.join(".", digits)) : Optional.empty();
         }
         if (reverse.endsWith(REVERSE6)) {
-            String digits = String.join("", labels(reverse, REVERSE6));
-            return digits.length() == 32 ? literal(String.join(":", digits.split("(?<=\\G.{4})"))) : Optional.empty();
+            String digits = String.join("", reverseLabels(reverse, REVERSE6));
+            return digits.length() == 32 ? parseAddress(String.join(":", digits.split("(?<=\\G.{4})"))) : Optional.empty();
         }
         return Optional.empty();
     }
 
-    private static List<String> labels(String reverse, String below) {
+    private static List<String> reverseLabels(String reverse, String below) {
         return List.of(reverse.substring(0, reverse.length() - below.length()).split("\\.", -1))
                 .reversed();
     }
 
-    private static Optional<InetAddress> literal(String address) {
+    private static Optional<InetAddress> parseAddress(String address) {
         try {
             return Optional.of(InetAddress.ofLiteral(address));
         } catch (IllegalArgumentException noAddress) {

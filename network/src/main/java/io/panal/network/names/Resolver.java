@@ -91,16 +91,16 @@ public final class Resolver implements Closeable {
             Optional<String> stack,
             SearchDomains search) {
         /// The response for a name that has no address, if no other server may have one for it.
-        private Optional<ByteBuffer> denial(DnsMessage query, NameTable table) {
+        private Optional<ByteBuffer> negativeResponse(DnsMessage query, NameTable table) {
             if (!table.hasAll(networkIds)) {
                 return Optional.empty();
             }
             if (table.isReserved(query.name(), networkIds, stack)) {
-                search.denied(query.name());
+                search.recordDenial(query.name());
                 return Optional.of(query.noSuchName());
             }
-            Optional<String> bare = search.without(query.name())
-                    .filter(name -> table.isOfTasks(name, networkIds, stack))
+            Optional<String> bare = search.stripDomains(query.name())
+                    .filter(name -> table.isTaskName(name, networkIds, stack))
                     .findFirst();
             if (bare.isEmpty()) {
                 return Optional.empty();
@@ -111,13 +111,13 @@ public final class Resolver implements Closeable {
             if (found.isEmpty()) {
                 return Optional.of(query.noSuchName());
             }
-            return search.wasJustDenied(bare.get()) || found.stream().noneMatch(query::asksFor)
+            return search.wasJustDenied(bare.get()) || found.stream().noneMatch(query::matchesAddressType)
                     ? Optional.of(query.response(List.of(), true))
                     : Optional.empty();
         }
 
         /// The task's own addresses, if the name leads to them now.
-        private Optional<List<InetAddress>> itself(String name, NameTable table) {
+        private Optional<List<InetAddress>> resolveToSelf(String name, NameTable table) {
             return ownNames.entrySet().stream()
                     .filter(each -> each.getKey().name().equalsIgnoreCase(name))
                     .filter(each -> each.getKey().isAlways()
@@ -127,7 +127,7 @@ public final class Resolver implements Closeable {
         }
 
         /// Forwarding a query to the host's servers would also be access to the outside.
-        private List<UpstreamServers.Server> servers(UpstreamServers upstream) {
+        private List<UpstreamServers.Server> upstreamServers(UpstreamServers upstream) {
             return servers.isEmpty() && outside ? upstream.servers() : servers;
         }
     }
@@ -233,7 +233,7 @@ public final class Resolver implements Closeable {
                 }
                 for (SelectionKey key : selector.selectedKeys()) {
                     if (key.attachment() instanceof Client client) {
-                        serve(key, client, buffer);
+                        onSocketReady(key, client, buffer);
                     }
                 }
                 selector.selectedKeys().clear();
@@ -253,7 +253,7 @@ public final class Resolver implements Closeable {
         }
     }
 
-    private void serve(SelectionKey key, Client client, ByteBuffer buffer) {
+    private void onSocketReady(SelectionKey key, Client client, ByteBuffer buffer) {
         try {
             if (key.channel() instanceof DatagramChannel udp) {
                 // The selector returns at once if more datagrams are
@@ -277,7 +277,7 @@ public final class Resolver implements Closeable {
     }
 
     private void respondToDatagram(Client client, ByteBuffer message, SocketAddress from) throws IOException {
-        Optional<DnsMessage> query = DnsMessage.query(message);
+        Optional<DnsMessage> query = DnsMessage.parseQuery(message);
         if (query.isEmpty()) {
             return;
         }
@@ -302,14 +302,14 @@ public final class Resolver implements Closeable {
 
     private void respondToStream(Client client, SocketChannel stream) {
         try (stream;
-                Budget.Share share = memory.take(client.sockets(), CLIENT_BYTES, () -> Acceptor.drop(stream))) {
+                Budget.Share share = memory.take(client.sockets(), CLIENT_BYTES, () -> Acceptor.closeQuietly(stream))) {
             stream.socket().setSoTimeout(STREAM_TIMEOUT_MILLIS);
             byte[] length = stream.socket().getInputStream().readNBytes(2);
             while (length.length == 2) {
                 int bytes = Short.toUnsignedInt(ByteBuffer.wrap(length).getShort());
                 ByteBuffer message =
                         ByteBuffer.wrap(stream.socket().getInputStream().readNBytes(bytes));
-                Optional<DnsMessage> query = DnsMessage.query(message);
+                Optional<DnsMessage> query = DnsMessage.parseQuery(message);
                 if (query.isEmpty()) {
                     return;
                 }
@@ -330,14 +330,14 @@ public final class Resolver implements Closeable {
 
     /// Answers a query from the cluster's names; empty if they do not contain the name.
     private Optional<ByteBuffer> respondFromNames(Client client, DnsMessage query, boolean datagram) {
-        if (!query.isQuery()) {
+        if (!query.isStandardQuery()) {
             return Optional.of(query.notImplemented());
         }
         NameTable table = names;
         if (query.type() == DnsMessage.TYPE_PTR) {
             return table.nameOf(query.name(), client.networkIds())
                     .map(query::response)
-                    .or(() -> client.denial(query, table));
+                    .or(() -> client.negativeResponse(query, table));
         }
         return client.links().stream()
                 .filter(link -> link.name().equalsIgnoreCase(query.name()))
@@ -349,10 +349,10 @@ public final class Resolver implements Closeable {
                                         client.stack())
                                 .stream())
                 .findFirst()
-                .or(() -> client.itself(query.name(), table))
+                .or(() -> client.resolveToSelf(query.name(), table))
                 .or(() -> table.addresses(query.name(), client.networkIds(), client.stack()))
                 .map(addresses -> query.response(addresses, datagram))
-                .or(() -> client.denial(query, table));
+                .or(() -> client.negativeResponse(query, table));
     }
 
     /// Answers from the cluster's names, and first waits until those of the client's networks are known.
@@ -375,15 +375,15 @@ public final class Resolver implements Closeable {
 
     /// Answers a query for a name that was not among the cluster's names. They may have changed since, so they are
     /// searched again.
-    private ByteBuffer respondLate(Client client, DnsMessage query, boolean datagram) {
+    private ByteBuffer resolveSlowPath(Client client, DnsMessage query, boolean datagram) {
         boolean isComplete = names.hasAll(client.networkIds());
         if (isComplete
                 || !query.name().contains(".")
                 || ServiceNames.TASKS_OF_SERVICE.matcher(query.name()).matches()) {
-            return awaitNames(client, query, datagram).orElseGet(() -> askServers(client, query, datagram));
+            return awaitNames(client, query, datagram).orElseGet(() -> queryUpstream(client, query, datagram));
         }
         // Names such as `db.backend` belong to the cluster too, but those of the outside must not wait.
-        ByteBuffer outside = askServers(client, query, datagram);
+        ByteBuffer outside = queryUpstream(client, query, datagram);
         boolean isDoubted = DnsMessage.isError(outside) && System.nanoTime() - startedNanos < DOUBT_PERIOD.toNanos();
         return isDoubted ? awaitNames(client, query, datagram).orElse(outside) : outside;
     }
@@ -397,7 +397,7 @@ public final class Resolver implements Closeable {
         long bytes = (datagram ? DATAGRAM_CLIENT_BYTES : CLIENT_BYTES)
                 + 2L * query.asReceived().remaining();
         try (var _ = memory.take(client.sockets(), bytes, Thread.currentThread()::interrupt)) {
-            return respondLate(client, query, datagram);
+            return resolveSlowPath(client, query, datagram);
         } finally {
             permits.release();
             // A displaced query is still answered, with a failure.
@@ -405,10 +405,10 @@ public final class Resolver implements Closeable {
         }
     }
 
-    private ByteBuffer askServers(Client client, DnsMessage query, boolean datagram) {
-        Optional<ByteBuffer> response = upstream.ask(query, client.servers(upstream), datagram);
+    private ByteBuffer queryUpstream(Client client, DnsMessage query, boolean datagram) {
+        Optional<ByteBuffer> response = upstream.forward(query, client.upstreamServers(upstream), datagram);
         if (client.servers().isEmpty() && client.outside()) {
-            watch.saw(query, response);
+            watch.recordResult(query, response);
         }
         return response.orElseGet(query::failure);
     }

@@ -30,7 +30,7 @@ public record SavedDnsNames(List<Zone> zones) {
     }
 
     /// Writes the file. Without it the next daemon makes queries wait, so a failure is only logged.
-    public static void leave(List<OverlayNetwork> overlays, Path file) {
+    public static void save(List<OverlayNetwork> overlays, Path file) {
         List<Zone> zones = overlays.stream()
                 .filter(overlay -> !overlay.ingress())
                 .map(overlay -> new Zone(overlay.id(), overlay.name(), overlay.services()))
@@ -43,7 +43,7 @@ public record SavedDnsNames(List<Zone> zones) {
     }
 
     /// Reads the file and removes it, so that only the next daemon uses it.
-    public static SavedDnsNames take(Path file) throws IOException {
+    public static SavedDnsNames loadAndDelete(Path file) throws IOException {
         if (!Files.exists(file)) {
             return NONE;
         }

@@ -27,18 +27,18 @@ public final class SearchDomains {
     }
 
     /// The name without one domain at its end, or without two: clients also append one to a name that has one.
-    Stream<String> without(String name) {
-        return withoutOne(name).flatMap(shorter -> Stream.concat(Stream.of(shorter), withoutOne(shorter)));
+    Stream<String> stripDomains(String name) {
+        return stripOneDomain(name).flatMap(shorter -> Stream.concat(Stream.of(shorter), stripOneDomain(shorter)));
     }
 
-    private Stream<String> withoutOne(String name) {
+    private Stream<String> stripOneDomain(String name) {
         return suffixes.stream()
                 .filter(name::endsWith)
                 .map(suffix -> name.substring(0, name.length() - suffix.length()));
     }
 
     /// Notes that a search may begin. The name may get an address before it ends.
-    synchronized void denied(String name) {
+    synchronized void recordDenial(String name) {
         if (name.length() <= NAME_CHARACTERS_MAX) {
             denied.putLast(name, Deadline.after(SEARCH_PERIOD));
         }

@@ -24,10 +24,10 @@ import org.pcollections.PMap;
 /// reads only the changed services, of possibly thousands.
 ///
 /// @param services all services of this version
-/// @param answers by name in lower case: the addresses of each service that has the name
+/// @param recordSets by name in lower case: the addresses of each service that has the name
 /// @param names by address: the name that a reverse query returns
 record ServiceNames(
-        List<OverlayNetwork.Service> services, PMap<String, List<RecordSet>> answers, PMap<InetAddress, String> names) {
+        List<OverlayNetwork.Service> services, PMap<String, List<RecordSet>> recordSets, PMap<InetAddress, String> names) {
     static final ServiceNames NONE = new ServiceNames(List.of(), HashTreePMap.empty(), HashTreePMap.empty());
     /// `tasks.NAME` is always a name of the cluster, but `tasks.example.org` may exist elsewhere.
     static final Pattern TASKS_OF_SERVICE = Pattern.compile("(all-)?tasks\\.[^.]+");
@@ -41,7 +41,7 @@ record ServiceNames(
 
     ServiceNames next(List<OverlayNetwork.Service> next) {
         ListChange<OverlayNetwork.Service> change = ListChange.between(services, next);
-        PMap<String, List<RecordSet>> nextAnswers = answers;
+        PMap<String, List<RecordSet>> nextAnswers = recordSets;
         PMap<InetAddress, String> nextNames = names;
         for (OverlayNetwork.Service removed : change.removed()) {
             for (String name : addressesByName(removed).keySet()) {
@@ -69,20 +69,20 @@ record ServiceNames(
     /// @param name the name in lower case
     /// @param isSeen chooses among the aliases and host names of deployers
     Stream<InetAddress> addresses(String name, Predicate<NameScope> isSeen) {
-        return seen(name, isSeen).flatMap(answer -> answer.addresses().stream());
+        return visibleRecordSets(name, isSeen).flatMap(answer -> answer.addresses().stream());
     }
 
     /// Whether it is the name of a slot, of a task, or of all tasks of a service, with or without an address.
-    boolean isOfTasks(String name, Predicate<NameScope> isSeen) {
+    boolean isTaskName(String name, Predicate<NameScope> isSeen) {
         Matcher task = TASK.matcher(name);
-        return (task.matches() && seen(task.group(1), isSeen).findAny().isPresent())
-                || seen(name, isSeen)
+        return (task.matches() && visibleRecordSets(task.group(1), isSeen).findAny().isPresent())
+                || visibleRecordSets(name, isSeen)
                         .anyMatch(answer -> TASKS_OF_SERVICE.matcher(name).matches()
                                 || answer.service().slotNames().stream().anyMatch(name::equalsIgnoreCase));
     }
 
-    Stream<RecordSet> seen(String name, Predicate<NameScope> isSeen) {
-        return answers.getOrDefault(name, List.of()).stream()
+    Stream<RecordSet> visibleRecordSets(String name, Predicate<NameScope> isSeen) {
+        return recordSets.getOrDefault(name, List.of()).stream()
                 .filter(answer -> answer.scope().stream().allMatch(isSeen));
     }
 

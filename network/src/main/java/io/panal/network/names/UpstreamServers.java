@@ -54,12 +54,12 @@ public record UpstreamServers(NetworkNamespace host, Path configuration, Map<Ser
     /// Sends a query to one server after the other, until one neither fails nor refuses.
     ///
     /// @return the last refusal if all servers refuse; empty if none answers
-    Optional<ByteBuffer> ask(DnsMessage query, List<Server> servers, boolean datagram) {
+    Optional<ByteBuffer> forward(DnsMessage query, List<Server> servers, boolean datagram) {
         Optional<ByteBuffer> refused = Optional.empty();
-        for (Server server : inOrder(servers)) {
+        for (Server server : sortResponsiveFirst(servers)) {
             try {
                 InetSocketAddress to = new InetSocketAddress(InetAddress.ofLiteral(server.address()), PORT);
-                ByteBuffer response = datagram ? askByDatagram(query, server, to) : askByStream(query, server, to);
+                ByteBuffer response = datagram ? queryOverUdp(query, server, to) : queryOverTcp(query, server, to);
                 avoidedUntil.remove(server);
                 if (!DnsMessage.isRefusal(response)) {
                     return Optional.of(response);
@@ -80,7 +80,7 @@ public record UpstreamServers(NetworkNamespace host, Path configuration, Map<Ser
 
     /// The servers in the given order, but those that recently did not answer last, so that not each query waits
     /// for them.
-    private List<Server> inOrder(List<Server> servers) {
+    private List<Server> sortResponsiveFirst(List<Server> servers) {
         long now = System.nanoTime();
         avoidedUntil.values().removeIf(until -> until - now <= 0);
         return servers.stream()
@@ -88,7 +88,7 @@ public record UpstreamServers(NetworkNamespace host, Path configuration, Map<Ser
                 .toList();
     }
 
-    private static ByteBuffer askByDatagram(DnsMessage query, Server server, InetSocketAddress to) throws IOException {
+    private static ByteBuffer queryOverUdp(DnsMessage query, Server server, InetSocketAddress to) throws IOException {
         try (DatagramChannel channel = server.from().enter(DatagramChannel::open)) {
             channel.connect(to);
             channel.write(query.asReceived());
@@ -98,11 +98,11 @@ public record UpstreamServers(NetworkNamespace host, Path configuration, Map<Ser
             if (response.getLength() > DATAGRAM_BYTES) {
                 response.getData()[FLAGS_OFFSET] |= TRUNCATED;
             }
-            return query.checked(ByteBuffer.wrap(response.getData(), 0, response.getLength()));
+            return query.validateResponse(ByteBuffer.wrap(response.getData(), 0, response.getLength()));
         }
     }
 
-    private static ByteBuffer askByStream(DnsMessage query, Server server, InetSocketAddress to) throws IOException {
+    private static ByteBuffer queryOverTcp(DnsMessage query, Server server, InetSocketAddress to) throws IOException {
         try (SocketChannel channel = server.from().enter(SocketChannel::open)) {
             channel.socket().connect(to, TIMEOUT_MILLIS);
             channel.socket().setSoTimeout(TIMEOUT_MILLIS);
@@ -118,7 +118,7 @@ public record UpstreamServers(NetworkNamespace host, Path configuration, Map<Ser
                 throw new IOException("the server closed the connection without a response");
             }
             int bytes = Short.toUnsignedInt(ByteBuffer.wrap(length).getShort());
-            return query.checked(
+            return query.validateResponse(
                     ByteBuffer.wrap(channel.socket().getInputStream().readNBytes(bytes)));
         }
     }

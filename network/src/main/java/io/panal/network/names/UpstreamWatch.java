@@ -35,7 +35,7 @@ public final class UpstreamWatch {
     private Optional<DnsMessage> answered = Optional.empty();
     private Deadline proven = Deadline.after(Duration.ZERO);
     private Deadline asked = Deadline.after(Duration.ZERO);
-    private Stopwatch failing = Stopwatch.started();
+    private Stopwatch failing = Stopwatch.start();
     private boolean isNeeded;
     private boolean isProbing;
     private String failure = "";
@@ -45,39 +45,39 @@ public final class UpstreamWatch {
     }
 
     /// Notes what the host's servers have made of a task's query.
-    void saw(DnsMessage query, Optional<ByteBuffer> response) {
+    void recordResult(DnsMessage query, Optional<ByteBuffer> response) {
         if (!OUTSIDE.matcher(query.name()).matches()) {
             return;
         }
         if (isUseful(response)) {
-            succeeded(query);
+            recordSuccess(query);
         } else if (upstream.values("search").stream()
                 .noneMatch(domain -> query.name().endsWith("." + domain.toLowerCase(Locale.ROOT)))) {
-            failed();
+            recordFailure();
         }
     }
 
-    private synchronized void succeeded(DnsMessage query) {
+    private synchronized void recordSuccess(DnsMessage query) {
         answered = Optional.of(query);
         proven = Deadline.after(PROOF_RETENTION);
         failure = "";
     }
 
-    private synchronized void failed() {
-        failing = asked.isOver() ? Stopwatch.started() : failing;
+    private synchronized void recordFailure() {
+        failing = asked.isOver() ? Stopwatch.start() : failing;
         asked = Deadline.after(NEED_RETENTION);
         isNeeded = failing.hasReached(NEED);
     }
 
     /// Begins to ask the servers, and returns what the previous look has found.
-    public synchronized Optional<Condition> look() {
+    public synchronized Optional<Condition> check() {
         if (answered.isEmpty() && asked.isOver()) {
             return Optional.empty();
         }
         if (proven.isOver() && !isProbing) {
             isProbing = true;
             Optional<DnsMessage> known = answered;
-            Thread.ofVirtual().name("resolver-probe").start(() -> probed(probe(known)));
+            Thread.ofVirtual().name("resolver-probe").start(() -> onProbeFinished(probe(known)));
         }
         return failure.isEmpty() || (answered.isEmpty() && !isNeeded)
                 ? Optional.empty()
@@ -88,7 +88,7 @@ public final class UpstreamWatch {
                         .withSubject("names"));
     }
 
-    private synchronized void probed(String result) {
+    private synchronized void onProbeFinished(String result) {
         isProbing = false;
         failure = proven.isOver() ? result : "";
     }
@@ -101,8 +101,8 @@ public final class UpstreamWatch {
             return "the host has no DNS server";
         }
         Optional<ByteBuffer> response =
-                upstream.ask(DnsMessage.query(ByteBuffer.wrap(ROOT)).orElseThrow(), servers, true);
-        if (isUseful(response) || isUseful(known.flatMap(query -> upstream.ask(query, servers, true)))) {
+                upstream.forward(DnsMessage.parseQuery(ByteBuffer.wrap(ROOT)).orElseThrow(), servers, true);
+        if (isUseful(response) || isUseful(known.flatMap(query -> upstream.forward(query, servers, true)))) {
             return "";
         }
         return "%s from the DNS server %s"

@@ -34,7 +34,7 @@ public record AddressPools(List<Pool> pools) {
         }
 
         private Stream<Cidr> subnets() {
-            return Stream.iterate(new Cidr(base.address(), size), this::contains, Pool::after);
+            return Stream.iterate(new Cidr(base.address(), size), this::contains, Pool::nextSubnet);
         }
 
         private boolean contains(Cidr subnet) {
@@ -43,7 +43,7 @@ public record AddressPools(List<Pool> pools) {
 
         /// The next subnet. After the last address it returns one of the other family, which is not in any
         /// base.
-        private static Cidr after(Cidr subnet) {
+        private static Cidr nextSubnet(Cidr subnet) {
             BigInteger next = new BigInteger(1, subnet.address().getAddress())
                     .add(BigInteger.ONE.shiftLeft(subnet.bits() - subnet.prefix()));
             byte[] digits = next.toByteArray();
@@ -66,23 +66,23 @@ public record AddressPools(List<Pool> pools) {
         return pools.stream().filter(pool -> pool.base().isIpv6() == ipv6).flatMap(Pool::subnets);
     }
 
-    private static Optional<Cidr> free(Stream<Cidr> subnets, List<Cidr> taken) {
+    private static Optional<Cidr> firstFree(Stream<Cidr> subnets, List<Cidr> taken) {
         return subnets.filter(candidate -> taken.stream().noneMatch(candidate::overlaps))
                 .findFirst();
     }
 
     /// The first IPv4 subnet that overlaps none of those in use.
-    public Optional<Cidr> free(List<Cidr> taken) {
-        return free(subnets(false), taken);
+    public Optional<Cidr> freeIpv4(List<Cidr> taken) {
+        return firstFree(subnets(false), taken);
     }
 
     /// The first IPv6 subnet that overlaps none of those in use. [#DEFAULT] has no IPv6 pools.
     public Optional<Cidr> freeIpv6(List<Cidr> taken) {
-        return free(subnets(true), taken);
+        return firstFree(subnets(true), taken);
     }
 
-    /// As [#free], without the first subnet, which is left to the default network.
+    /// As [#firstFree], without the first subnet, which is left to the default network.
     public Optional<Cidr> freeForGateway(List<Cidr> taken) {
-        return free(subnets(false).skip(1), taken);
+        return firstFree(subnets(false).skip(1), taken);
     }
 }

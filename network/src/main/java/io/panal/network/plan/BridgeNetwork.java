@@ -23,7 +23,7 @@ public record BridgeNetwork(String id, String name, String device, List<Cidr> ga
     }
 
     /// Whether one of its families has this mode.
-    public boolean has(Mode mode) {
+    public boolean hasMode(Mode mode) {
         return traffic.ipv4().mode() == mode || traffic.ipv6().mode() == mode;
     }
 
@@ -31,7 +31,7 @@ public record BridgeNetwork(String id, String name, String device, List<Cidr> ga
     /// give itself a link-local address.
     public Mode mode(boolean ipv6) {
         boolean isLacking = gateways.stream().noneMatch(address -> address.isIpv6() == ipv6);
-        return isLacking && has(Mode.ISOLATED)
+        return isLacking && hasMode(Mode.ISOLATED)
                 ? Mode.ISOLATED
                 : traffic.gateway(ipv6).mode();
     }

@@ -20,7 +20,7 @@ public record Cidr(
         if (slash < 0) {
             throw new IllegalArgumentException("not an address with a prefix length: " + text);
         }
-        Cidr read = new Cidr(literal(text.substring(0, slash)), Integer.parseInt(text.substring(slash + 1)));
+        Cidr read = new Cidr(parseAddress(text.substring(0, slash)), Integer.parseInt(text.substring(slash + 1)));
         if (read.prefix < 0 || read.prefix > read.bits()) {
             throw new IllegalArgumentException("invalid prefix length: " + text);
         }
@@ -83,7 +83,7 @@ public record Cidr(
     }
 
     /// The next address; the first one follows the last one.
-    public InetAddress after(InetAddress one) {
+    public InetAddress nextAddress(InetAddress one) {
         byte[] bytes = one.getAddress();
         for (int i = bytes.length - 1; i >= 0; i--) {
             bytes[i]++;
@@ -103,7 +103,7 @@ public record Cidr(
     }
 
     /// An address in its usual form; for IPv6 the shortest one (RFC 5952).
-    public static String shown(InetAddress address) {
+    public static String formatAddress(InetAddress address) {
         String full = address.getHostAddress();
         if (address.getAddress().length == 4) {
             return full;
@@ -121,7 +121,7 @@ public record Cidr(
     /// Parses an address in its usual form.
     ///
     /// @throws IllegalArgumentException for other forms, such as Java's `10.9` for 10.0.0.9
-    public static InetAddress literal(String text) {
+    public static InetAddress parseAddress(String text) {
         if (!text.contains(":") && text.chars().filter(each -> each == '.').count() != 3) {
             throw new IllegalArgumentException("not an address: " + text);
         }
@@ -130,6 +130,6 @@ public record Cidr(
 
     @Override
     public String toString() {
-        return shown(address) + "/" + prefix;
+        return formatAddress(address) + "/" + prefix;
     }
 }

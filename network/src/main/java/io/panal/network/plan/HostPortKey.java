@@ -38,16 +38,16 @@ public record HostPortKey(Protocol protocol, int port, String address) implement
 
     /// The key in the nf_tables maps: `protocol . port`, or `address . protocol . port`.
     public byte[] mapKey() {
-        return afterAddress(Nftables.joined(new byte[] {protocol.number()}, Expression.port(port)));
+        return prependAddress(Nftables.concatenate(new byte[] {protocol.number()}, Expression.port(port)));
     }
 
     /// The key of one of its tasks: `port . slot`, or `address . port . slot`.
     public byte[] slotKey(int slot) {
-        return afterAddress(Nftables.joined(Expression.port(port), Expression.host32(slot)));
+        return prependAddress(Nftables.concatenate(Expression.port(port), Expression.host32(slot)));
     }
 
-    private byte[] afterAddress(byte[] key) {
-        return hasAddress() ? Nftables.joined(InetAddress.ofLiteral(address).getAddress(), key) : key;
+    private byte[] prependAddress(byte[] key) {
+        return hasAddress() ? Nftables.concatenate(InetAddress.ofLiteral(address).getAddress(), key) : key;
     }
 
     @Override

@@ -48,8 +48,8 @@ public record NetworkState(
     }
 
     /// The addresses that may send to this node: those of all nodes, or else the hosts of remote endpoints.
-    public List<String> senders() {
-        return nodes.isEmpty() ? hosts().stream().map(Cidr::shown).sorted().toList() : nodes;
+    public List<String> trustedNodeAddresses() {
+        return nodes.isEmpty() ? peerHosts().stream().map(Cidr::formatAddress).sorted().toList() : nodes;
     }
 
     /// UDP port of encrypted networks, which follows that of VXLAN.
@@ -62,7 +62,7 @@ public record NetworkState(
     }
 
     /// The hosts of all remote endpoints.
-    public Set<InetAddress> hosts() {
+    public Set<InetAddress> peerHosts() {
         return overlays.stream()
                 .flatMap(overlay -> overlay.peers().stream())
                 .map(peer -> InetAddress.ofLiteral(peer.host()))
@@ -70,11 +70,11 @@ public record NetworkState(
     }
 
     /// The same state, without new connections to tasks on some hosts.
-    public NetworkState without(Set<InetAddress> hosts) {
+    public NetworkState withoutBackendsOn(Set<InetAddress> hosts) {
         return hosts.isEmpty()
                 ? this
                 : withOverlays(
-                        overlays.stream().map(overlay -> overlay.without(hosts)).toList());
+                        overlays.stream().map(overlay -> overlay.withoutBackendsOn(hosts)).toList());
     }
 
     /// The subnets of all overlays, such as `10.0.0.0/24`.

@@ -41,7 +41,7 @@ public record OverlayNetwork(
 
     /// The same overlay, without new connections to tasks on some hosts. A service whose tasks are all on these
     /// hosts keeps them, because they may still work.
-    OverlayNetwork without(Set<InetAddress> hosts) {
+    OverlayNetwork withoutBackendsOn(Set<InetAddress> hosts) {
         Set<String> avoided = peers.stream()
                 .filter(peer -> hosts.contains(InetAddress.ofLiteral(peer.host())))
                 .map(Peer::ip)
@@ -57,19 +57,19 @@ public record OverlayNetwork(
                 hostAddress,
                 keys,
                 peers,
-                services.stream().map(service -> service.without(avoided)).toList(),
+                services.stream().map(service -> service.withoutBackends(avoided)).toList(),
                 published.stream()
                         .map(port -> new Published(
                                 port.protocol(),
                                 port.publishedPort(),
                                 port.targetPort(),
-                                others(port.backends(), Function.identity(), avoided),
+                                excludeUnlessEmpty(port.backends(), Function.identity(), avoided),
                                 port.address()))
                         .toList());
     }
 
     /// The same overlay with additional subnets.
-    public OverlayNetwork extendedBy(List<Subnet> more) {
+    public OverlayNetwork withAdditionalSubnets(List<Subnet> more) {
         List<Subnet> all = Stream.concat(subnets.stream(), more.stream()).toList();
         return new OverlayNetwork(
                 id, name, vni, all, mtu, ingress, internal, hostAddress, keys, peers, services, published);
@@ -86,7 +86,7 @@ public record OverlayNetwork(
                 .toList();
     }
 
-    private static <T> List<T> others(List<T> backends, Function<T, String> address, Set<String> avoided) {
+    private static <T> List<T> excludeUnlessEmpty(List<T> backends, Function<T, String> address, Set<String> avoided) {
         List<T> others = backends.stream()
                 .filter(backend -> !avoided.contains(address.apply(backend)))
                 .toList();
@@ -143,8 +143,8 @@ public record OverlayNetwork(
         }
 
         /// Returns this object if no backend is avoided, so that `ListChange` recognizes it.
-        private Service without(Set<String> avoided) {
-            List<Backend> others = others(backends, Backend::ip, avoided);
+        private Service withoutBackends(Set<String> avoided) {
+            List<Backend> others = excludeUnlessEmpty(backends, Backend::ip, avoided);
             return others.size() == backends.size() ? this : new Service(name, aliases, vips, others, scope, slotNames);
         }
     }

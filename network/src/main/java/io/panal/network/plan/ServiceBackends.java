@@ -20,7 +20,7 @@ public record ServiceBackends(
 
     /// The addresses whose tasks may differ between two lists of versions, one for each network: usually
     /// few of thousands.
-    public static Set<InetAddress> changed(List<ServiceBackends> before, List<ServiceBackends> after) {
+    public static Set<InetAddress> changedVips(List<ServiceBackends> before, List<ServiceBackends> after) {
         boolean isNextVersion = before.size() == after.size();
         Set<InetAddress> changed = new HashSet<>();
         for (int i = 0; isNextVersion && i < after.size(); i++) {
@@ -37,7 +37,7 @@ public record ServiceBackends(
     }
 
     /// The tasks behind an address. If two networks have the address, the last one counts.
-    public static Optional<List<InetAddress>> tasks(List<ServiceBackends> networks, InetAddress address) {
+    public static Optional<List<InetAddress>> backendsOf(List<ServiceBackends> networks, InetAddress address) {
         for (int last = networks.size() - 1; last >= 0; last--) {
             List<InetAddress> tasks = networks.get(last).tasks().get(address);
             if (tasks != null) {

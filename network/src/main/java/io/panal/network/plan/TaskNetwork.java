@@ -58,7 +58,7 @@ public record TaskNetwork(
     }
 
     /// The same task without some of its networks.
-    public TaskNetwork without(Set<String> networkIds) {
+    public TaskNetwork withoutNetworks(Set<String> networkIds) {
         List<Attachment> kept = attachments.stream()
                 .filter(each -> !networkIds.contains(each.networkId()))
                 .toList();
@@ -129,7 +129,7 @@ public record TaskNetwork(
         }
 
         /// Whether it is published for clients of a family.
-        public boolean isFor(boolean ipv6) {
+        public boolean servesFamily(boolean ipv6) {
             return address.isEmpty() || address.contains(":") == ipv6;
         }
     }
@@ -175,7 +175,7 @@ public record TaskNetwork(
             ownNames = List.copyOf(ownNames);
         }
 
-        public Names withOwn(List<OwnName> names) {
+        public Names withOwnNames(List<OwnName> names) {
             return new Names(servers, search, options, extraHosts, links, names, stack);
         }
 

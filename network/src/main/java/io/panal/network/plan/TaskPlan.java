@@ -47,7 +47,7 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
         Set<String> devices = new HashSet<>();
         for (TaskNetwork.Attachment attachment : Stream.concat(ingress, others).toList()) {
             endpoints.add(
-                    TaskEndpoint.of(attachment, device(attachment, devices), networks.apply(attachment.networkId())));
+                    TaskEndpoint.of(attachment, allocateDeviceName(attachment, devices), networks.apply(attachment.networkId())));
         }
         endpoints.sort(Comparator.comparing(TaskEndpoint::isForRoutes));
         return new TaskPlan(task, endpoints, gatewayAddress);
@@ -56,7 +56,7 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
     /// The user's name for an interface, or the first free one.
     ///
     /// @param taken receives the name
-    private static String device(TaskNetwork.Attachment attachment, Set<String> taken) {
+    private static String allocateDeviceName(TaskNetwork.Attachment attachment, Set<String> taken) {
         if (!attachment.device().isEmpty()) {
             taken.add(attachment.device());
             return attachment.device();
@@ -91,7 +91,7 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
 
     /// The plan for other networks. Unchanged endpoints keep their interfaces, and new ones get the first free
     /// names.
-    public TaskPlan changedTo(
+    public TaskPlan withNetworks(
             TaskNetwork desired, Function<String, Optional<HostNetwork>> networks, Optional<Cidr> newGatewayAddress) {
         List<TaskEndpoint> next = new ArrayList<>();
         List<TaskNetwork.Attachment> added = new ArrayList<>();
@@ -105,17 +105,17 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
         Set<String> devices = new HashSet<>();
         endpoints.forEach(endpoint -> devices.add(endpoint.device()));
         for (TaskNetwork.Attachment attachment : added) {
-            next.add(TaskEndpoint.of(attachment, device(attachment, devices), networks.apply(attachment.networkId())));
+            next.add(TaskEndpoint.of(attachment, allocateDeviceName(attachment, devices), networks.apply(attachment.networkId())));
         }
         return new TaskPlan(desired, next, newGatewayAddress);
     }
 
     /// The plan without some of its endpoints.
-    public TaskPlan without(List<TaskEndpoint> removed) {
+    public TaskPlan withoutEndpoints(List<TaskEndpoint> removed) {
         Set<String> ids = new HashSet<>();
         removed.forEach(endpoint -> ids.add(endpoint.networkId()));
         return new TaskPlan(
-                task.without(ids),
+                task.withoutNetworks(ids),
                 endpoints.stream()
                         .filter(endpoint -> !removed.contains(endpoint))
                         .toList(),
@@ -166,7 +166,7 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
     }
 
     /// The addresses of the task's host name: those in its networks, or else that on the gateway bridge.
-    public List<Cidr> namedAddresses() {
+    public List<Cidr> hostnameAddresses() {
         List<Cidr> inNetworks = endpoints(false).stream()
                 .flatMap(each -> each.addresses().stream())
                 .toList();
@@ -205,9 +205,9 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
     public Optional<InetAddress> hostPortAddress() {
         return gatewayAddress
                 .map(Cidr::address)
-                .or(() -> bridgeToOutside(false)
+                .or(() -> outboundBridgeEndpoint(false)
                         .map(endpoint -> endpoint.address().address()))
-                .or(() -> bridgeToOutside(true).flatMap(endpoint -> endpoint.routableAddress(true)))
+                .or(() -> outboundBridgeEndpoint(true).flatMap(endpoint -> endpoint.routableAddress(true)))
                 .or(() -> endpoints.stream()
                         .filter(endpoint -> endpoint.local().isEmpty())
                         .map(endpoint -> endpoint.address().address())
@@ -215,7 +215,7 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
     }
 
     /// The endpoint on a bridge of this host by which published ports of a family are reached.
-    public Optional<TaskEndpoint> bridgeToOutside(boolean ipv6) {
+    public Optional<TaskEndpoint> outboundBridgeEndpoint(boolean ipv6) {
         return defaultRouteEndpoint(ipv6, endpoints.stream().filter(endpoint -> !endpoint.isOnParent()));
     }
 

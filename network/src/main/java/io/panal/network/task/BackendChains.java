@@ -37,7 +37,7 @@ public final class BackendChains {
             return new Difference(removed, added);
         }
 
-        boolean isNone() {
+        boolean isEmpty() {
             return removed.isEmpty() && added.isEmpty();
         }
     }
@@ -66,7 +66,7 @@ public final class BackendChains {
     ///
     /// @param before the previous order
     /// @param seed the seed for the random order of added backends
-    static Order next(List<InetAddress> before, Difference difference, long seed) {
+    static Order updateOrder(List<InetAddress> before, Difference difference, long seed) {
         List<InetAddress> shuffled = new ArrayList<>(difference.added());
         Collections.shuffle(shuffled, new Random(seed));
         Deque<InetAddress> added = new ArrayDeque<>(shuffled);
@@ -99,7 +99,7 @@ public final class BackendChains {
     /// @param kind distinguishes protocols or address families
     /// @param backends the number of slots
     /// @param service the service's port or address as a number
-    public static String chain(String kind, int backends, int service) {
+    public static String chainName(String kind, int backends, int service) {
         return "%s_%d_%d".formatted(kind, backends, backends == 1 ? 0 : Math.floorMod(service, COUNTERS));
     }
 }

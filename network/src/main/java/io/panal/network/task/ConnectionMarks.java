@@ -5,7 +5,7 @@ import static io.panal.kernel.netfilter.Expression.all;
 import static io.panal.kernel.netfilter.Expression.hasBits;
 import static io.panal.kernel.netfilter.Expression.host32;
 import static io.panal.kernel.netfilter.Expression.incoming;
-import static io.panal.kernel.netfilter.Expression.one;
+import static io.panal.kernel.netfilter.Expression.group;
 
 import io.panal.kernel.netfilter.Expression;
 import io.panal.kernel.netfilter.Nftables;
@@ -24,7 +24,7 @@ final class ConnectionMarks {
 
     private ConnectionMarks() {}
 
-    static void add(Netlink netfilter) throws IOException {
+    static void writeTable(Netlink netfilter) throws IOException {
         Nftables table = new Nftables(TABLE.family(), TABLE.name()).recreateTable();
         addZones(table);
         table.chain("arriving", "filter", Nftables.Hook.PREROUTING, MANGLE);
@@ -33,7 +33,7 @@ final class ConnectionMarks {
                 all(
                         hasBits(Expression.Connection.STATE, Expression.STATE_NEW, true),
                         incoming(true, TaskNamespace.INGRESS_DEVICE),
-                        one(
+                        group(
                                 Expression.load(Expression.Base.LINK, 8, 4, FIRST),
                                 Expression.store(Expression.Connection.MARK, FIRST),
                                 Expression.store(Expression.Meta.MARK, FIRST))));
@@ -60,7 +60,7 @@ final class ConnectionMarks {
                 "zones",
                 all(
                         incoming(true, TaskNamespace.INGRESS_DEVICE),
-                        one(
+                        group(
                                 Expression.load(Expression.Base.LINK, 10, 2, FIRST),
                                 Expression.assignOriginalZone(FIRST))));
         table.chain("source_ports", "nat", Nftables.Hook.INPUT, SOURCE);

@@ -37,23 +37,23 @@ public final class Deviations implements Closeable {
     }
 
     /// For new orders: differences are expected, and nobody reports them.
-    public static Deviations ordered() {
+    public static Deviations forUpdate() {
         return new Deviations(true, Depth.ORDERS);
     }
 
     /// Repairs what other programs have changed.
-    public static Deviations deep() {
+    public static Deviations forDriftRepair() {
         return new Deviations(true, Depth.CHANGED);
     }
 
     /// Compares everything.
     ///
     /// @param mending whether to repair differences
-    public static Deviations thorough(boolean mending) {
+    public static Deviations forFullCheck(boolean mending) {
         return new Deviations(mending, Depth.ALL);
     }
 
-    public boolean isMending() {
+    public boolean shouldRepair() {
         return mending;
     }
 
@@ -68,7 +68,7 @@ public final class Deviations implements Closeable {
     /// Records a difference.
     ///
     /// @return whether to repair it now
-    public boolean mends(String where, String what, String found, String desired) {
+    public boolean report(String where, String what, String found, String desired) {
         // Two comparisons may find the same difference, for example at the host's interface of
         // the ingress network.
         if (differences.stream()
@@ -83,8 +83,8 @@ public final class Deviations implements Closeable {
     /// Records a difference if a condition is false.
     ///
     /// @return whether to repair it now
-    public boolean mendsUnless(boolean holds, String where, String what, String found, String desired) {
-        return !holds && mends(where, what, found, desired);
+    public boolean reportUnless(boolean holds, String where, String what, String found, String desired) {
+        return !holds && report(where, what, found, desired);
     }
 
     /// Joins names for one difference; of many, only the first few.

@@ -5,7 +5,7 @@ import static io.panal.kernel.netfilter.Expression.all;
 import static io.panal.kernel.netfilter.Expression.incoming;
 import static io.panal.kernel.netfilter.Expression.isFamily;
 import static io.panal.kernel.netfilter.Expression.isProtocol;
-import static io.panal.kernel.netfilter.Expression.one;
+import static io.panal.kernel.netfilter.Expression.group;
 
 import io.panal.kernel.netfilter.Expression;
 import io.panal.kernel.netfilter.Nftables;
@@ -38,7 +38,7 @@ final class EntryAddresses {
                         isFamily(Expression.FAMILY_IPV4),
                         isProtocol(Protocol.TCP),
                         Expression.hasWildcardListener(),
-                        one(
+                        group(
                                 Expression.load(Expression.Base.LINK, 8, 4, FIRST),
                                 Expression.merge(
                                         FIRST,
@@ -48,7 +48,7 @@ final class EntryAddresses {
     }
 
     /// Makes all of them local addresses of the task.
-    static NetlinkMessage route() {
+    static NetlinkMessage localRoute() {
         return Routes.localRoute(ALL.address(), ALL.prefix());
     }
 

@@ -41,7 +41,7 @@ public final class Ipv6Aliases {
 
     private static boolean canRelayHere() throws IOException {
         try (Netlink netfilter = Netlink.netfilterHere()) {
-            Ipv6Relay.add(netfilter, TESTED_PORT);
+            Ipv6Relay.writeTable(netfilter, TESTED_PORT);
             return true;
         } catch (KernelException unsupported) {
             return false;
@@ -52,7 +52,7 @@ public final class Ipv6Aliases {
     ///
     /// @param canHaveIpv6 whether an overlay's MTU is large enough for IPv6
     public NetworkState withAliases(NetworkState state, Predicate<OverlayNetwork> canHaveIpv6) throws IOException {
-        if (!areSupported || !isEnabled("all") || !isEnabled("default")) {
+        if (!areSupported || !isIpv6Enabled("all") || !isIpv6Enabled("default")) {
             return state;
         }
         return state.withOverlays(state.overlays().stream()
@@ -60,12 +60,12 @@ public final class Ipv6Aliases {
                 .toList());
     }
 
-    private boolean isEnabled(String interfaces) throws IOException {
+    private boolean isIpv6Enabled(String interfaces) throws IOException {
         return settings.read("ipv6/conf/" + interfaces + "/disable_ipv6").equals(Optional.of("0"));
     }
 
     private static OverlayNetwork withAliases(OverlayNetwork ingress) {
-        return ingress.extendedBy(ingress.subnets().stream()
+        return ingress.withAdditionalSubnets(ingress.subnets().stream()
                 .map(subnet -> Cidr.of(subnet.cidr()))
                 .filter(subnet -> !subnet.isIpv6())
                 .map(subnet -> new OverlayNetwork.Subnet(of(subnet).toString(), ""))
@@ -73,7 +73,7 @@ public final class Ipv6Aliases {
     }
 
     /// Whether the endpoints of an overlay have aliases.
-    public static boolean areIn(OverlayNetwork overlay) {
+    public static boolean hasAliases(OverlayNetwork overlay) {
         return overlay.subnets().stream()
                 .anyMatch(subnet -> ALL.contains(Cidr.of(subnet.cidr()).address()));
     }
@@ -89,7 +89,7 @@ public final class Ipv6Aliases {
     }
 
     /// The next hop to a node: a link-local address, which needs neither a route nor neighbour discovery.
-    public static InetAddress hop(InetAddress node) {
+    public static InetAddress linkLocalNextHop(InetAddress node) {
         return LINK_LOCAL.endingWith(node);
     }
 

@@ -3,7 +3,7 @@ package io.panal.network.task;
 import static io.panal.kernel.netfilter.Expression.FIRST;
 import static io.panal.kernel.netfilter.Expression.all;
 import static io.panal.kernel.netfilter.Expression.isProtocol;
-import static io.panal.kernel.netfilter.Expression.one;
+import static io.panal.kernel.netfilter.Expression.group;
 import static io.panal.kernel.netfilter.Expression.port;
 
 import io.panal.kernel.listener.Acceptor;
@@ -49,7 +49,7 @@ final class Ipv6Relay implements Closeable {
     static Ipv6Relay open(NetworkNamespace here, InetAddress alias) throws IOException {
         ServerSocketChannel listening = here.enter(ServerSocketChannel::open);
         try {
-            bind(listening);
+            bindHighestFreePort(listening);
         } catch (IOException failure) {
             listening.close();
             throw failure;
@@ -61,7 +61,7 @@ final class Ipv6Relay implements Closeable {
                         .filter(to -> Ipv6Aliases.of(to.getAddress()).equals(alias))));
     }
 
-    private static void bind(ServerSocketChannel listening) throws IOException {
+    private static void bindHighestFreePort(ServerSocketChannel listening) throws IOException {
         for (int port = LAST_PORT; listening.getLocalAddress() == null; port--) {
             try {
                 listening.bind(new InetSocketAddress(port));
@@ -76,39 +76,39 @@ final class Ipv6Relay implements Closeable {
     private static Optional<InetSocketAddress> target(SocketChannel client) throws IOException {
         return client.getLocalAddress() instanceof InetSocketAddress redirected
                         && NETWORK.contains(redirected.getAddress())
-                ? Optional.of(target(redirected.getAddress().getAddress()))
+                ? Optional.of(decodeTarget(redirected.getAddress().getAddress()))
                 : Optional.empty();
     }
 
-    private static InetSocketAddress target(byte[] redirected) throws IOException {
+    private static InetSocketAddress decodeTarget(byte[] redirected) throws IOException {
         return new InetSocketAddress(
                 InetAddress.getByAddress(Arrays.copyOfRange(redirected, 12, 16)),
                 Short.toUnsignedInt(ByteBuffer.wrap(redirected).getShort(8)));
     }
 
     /// Makes all redirected addresses local addresses of the namespace.
-    static NetlinkMessage route() {
+    static NetlinkMessage localRoute() {
         return Routes.localRoute(NETWORK.address(), NETWORK.prefix());
     }
 
-    void add(Netlink netfilter) throws IOException {
-        add(netfilter, relay.port());
+    void writeTable(Netlink netfilter) throws IOException {
+        writeTable(netfilter, relay.port());
     }
     /// @param relayPort the port of this relay's socket
-    static void add(Netlink netfilter, int relayPort) throws IOException {
+    static void writeTable(Netlink netfilter, int relayPort) throws IOException {
         Expression[] toAlias = all(
                 isProtocol(Protocol.TCP),
-                one(
+                group(
                         Expression.load(Expression.Base.NETWORK, DESTINATION, Ipv6Aliases.prefix().length, FIRST),
                         Expression.equal(FIRST, Ipv6Aliases.prefix())));
         Nftables table = new Nftables(TABLE.family(), TABLE.name()).recreateTable();
         table.chain("arriving", "nat", Nftables.Hook.PREROUTING, -100);
-        table.rule("arriving", all(toAlias, one(Expression.listener(FIRST), Expression.accept())));
+        table.rule("arriving", all(toAlias, group(Expression.hasLocalSocket(FIRST), Expression.accept())));
         table.rule(
                 "arriving",
                 all(
                         toAlias,
-                        one(
+                        group(
                                 Expression.load(Arrays.copyOf(NETWORK.address().getAddress(), 8), FIRST),
                                 Expression.load(Expression.Base.TRANSPORT, 2, 2, FIRST + 2),
                                 Expression.load(Expression.Base.NETWORK, DESTINATION + 12, 4, FIRST + 3),

@@ -69,7 +69,7 @@ public final class KernelSettings {
     }
 
     /// Writes settings, and stores their original values for [#restore].
-    public void change(List<Setting> settings) throws IOException {
+    public void writeRestorably(List<Setting> settings) throws IOException {
         host.enter(() -> {
             for (Setting setting : settings) {
                 Path file = ROOT.resolve(setting.name());
@@ -88,15 +88,15 @@ public final class KernelSettings {
     /// ignored.
     ///
     /// @param restored whether to store the original values for [#restore]
-    public void match(List<Setting> settings, boolean restored, Deviations findings) throws IOException {
+    public void reconcile(List<Setting> settings, boolean restored, Deviations findings) throws IOException {
         for (Setting setting : settings) {
             desired.put(setting.name(), setting.value());
             Optional<String> found = read(setting.name()).filter(value -> !value.equals(setting.value()));
             if (found.isPresent()
-                    && findings.mends(
+                    && findings.report(
                             "node", "setting net." + setting.name().replace('/', '.'), found.get(), setting.value())) {
                 if (restored) {
-                    change(List.of(setting));
+                    writeRestorably(List.of(setting));
                 } else {
                     write(List.of(setting));
                 }
@@ -105,7 +105,7 @@ public final class KernelSettings {
     }
 
     /// The names of the settings that this or an earlier daemon has changed and not restored.
-    public Set<String> changed() throws IOException {
+    public Set<String> modifiedNames() throws IOException {
         return Files.exists(saved)
                 ? Files.readAllLines(saved).stream()
                         .map(line -> line.replaceFirst(" .*", ""))
@@ -114,7 +114,7 @@ public final class KernelSettings {
     }
 
     /// Stops checking settings. Their values remain.
-    public void forget(List<Setting> settings) {
+    public void stopWatching(List<Setting> settings) {
         settings.forEach(setting -> desired.remove(setting.name()));
     }
 

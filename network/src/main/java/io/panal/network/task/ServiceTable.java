@@ -6,7 +6,7 @@ import static io.panal.kernel.netfilter.Expression.all;
 import static io.panal.kernel.netfilter.Expression.host32;
 import static io.panal.kernel.netfilter.Expression.isFamily;
 import static io.panal.kernel.netfilter.Expression.isProtocol;
-import static io.panal.kernel.netfilter.Expression.one;
+import static io.panal.kernel.netfilter.Expression.group;
 import static io.panal.kernel.netfilter.Expression.port;
 
 import io.panal.kernel.netfilter.Expression;
@@ -28,11 +28,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 
-/// The nf_tables table `inet panal_services` in a task's namespace: it redirects the first packet of each connection
-/// from a virtual address (VIP) to one of the service's tasks.
+/// The nf_tables table `inet panal_services` in a task's namespace: it redirects the first packet of each
+/// connection from a virtual address (VIP) to one of the service's tasks.
 ///
 /// Replies come directly from that task, because only this namespace knows the translation. The rules are fixed;
-/// services are elements of maps. Start at [#match].
+/// services are elements of maps. Start at [#reconcile].
 public final class ServiceTable {
     private static final byte ICMP = 1;
     private static final byte UNREACHABLE = 3;
@@ -75,12 +75,12 @@ public final class ServiceTable {
             return address instanceof Inet4Address ? IPV4 : IPV6;
         }
 
-        /// Loads the destination address. The next part of a key goes to the register [#next].
-        Expression destination() {
+        /// Loads the destination address. The next part of a key goes to the register [#nextRegister].
+        Expression loadDestination() {
             return Expression.load(Expression.Base.NETWORK, offset, bytes, FIRST);
         }
 
-        int next() {
+        int nextRegister() {
             return FIRST + bytes / 4;
         }
     }
@@ -90,7 +90,7 @@ public final class ServiceTable {
     /// @param desired versions for the networks of the task; an address without tasks rejects connections
     /// @param differences shared by all tasks of this node
     /// @return the addresses that lead to a task now and did not before
-    public Set<InetAddress> match(List<ServiceBackends> desired, BackendChains.DifferenceCache differences)
+    public Set<InetAddress> reconcile(List<ServiceBackends> desired, BackendChains.DifferenceCache differences)
             throws IOException {
         if (!isWritten
                 && !mayExist
@@ -104,17 +104,17 @@ public final class ServiceTable {
             addRules(change.recreateTable());
             chains.clear();
         }
-        for (InetAddress address : ServiceBackends.changed(written, desired)) {
-            Optional<List<InetAddress>> old = ServiceBackends.tasks(written, address);
-            Optional<List<InetAddress>> now = ServiceBackends.tasks(desired, address);
-            if (isSame(old, now, differences)) {
+        for (InetAddress address : ServiceBackends.changedVips(written, desired)) {
+            Optional<List<InetAddress>> old = ServiceBackends.backendsOf(written, address);
+            Optional<List<InetAddress>> now = ServiceBackends.backendsOf(desired, address);
+            if (hasSameBackends(old, now, differences)) {
                 continue;
             }
             List<InetAddress> previous = slots.getOrDefault(address, List.of());
             List<InetAddress> before = old.isEmpty() ? List.of() : previous;
             BackendChains.Order after = now.isEmpty()
                     ? new BackendChains.Order(List.of(), Set.of())
-                    : BackendChains.next(previous, differences.between(old.orElse(previous), now.get()), seed);
+                    : BackendChains.updateOrder(previous, differences.between(old.orElse(previous), now.get()), seed);
             boolean wasEmpty = old.filter(List::isEmpty).isPresent();
             updateEmpty(change, address, wasEmpty, now.filter(List::isEmpty).isPresent());
             updateBackends(change, address, before, after);
@@ -147,12 +147,12 @@ public final class ServiceTable {
         return isFirst ? Set.of() : opened;
     }
 
-    private static boolean isSame(
+    private static boolean hasSameBackends(
             Optional<List<InetAddress>> old, Optional<List<InetAddress>> now, BackendChains.DifferenceCache differences) {
         if (old.isEmpty() || now.isEmpty()) {
             return old.equals(now);
         }
-        return differences.between(old.get(), now.get()).isNone();
+        return differences.between(old.get(), now.get()).isEmpty();
     }
 
     /// The difference between the kernel's table and what this object wrote last.
@@ -162,12 +162,12 @@ public final class ServiceTable {
                 ? check.difference(netlink, TABLE_ID, other -> {
                     ServiceTable copy = new ServiceTable(other, seed, true);
                     copy.slots.putAll(slots);
-                    copy.match(services, new BackendChains.DifferenceCache());
+                    copy.reconcile(services, new BackendChains.DifferenceCache());
                 })
                 : Optional.empty();
     }
     /// Makes the next match write the whole table.
-    public void forget() {
+    public void invalidate() {
         isWritten = false;
         mayExist = true;
         written = List.of();
@@ -191,8 +191,8 @@ public final class ServiceTable {
         List<byte[]> removed = new ArrayList<>();
         List<Nftables.Element> added = new ArrayList<>();
         for (int slot :
-                before.isEmpty() || after.isEmpty() ? upTo(Math.max(before.size(), after.size())) : next.changed()) {
-            byte[] key = Nftables.joined(address.getAddress(), host32(slot));
+                before.isEmpty() || after.isEmpty() ? slotIndexes(Math.max(before.size(), after.size())) : next.changed()) {
+            byte[] key = Nftables.concatenate(address.getAddress(), host32(slot));
             if (slot < before.size()) {
                 removed.add(key);
             }
@@ -208,8 +208,8 @@ public final class ServiceTable {
     /// Maps an address to the chain for its number of tasks.
     private void updateService(Nftables change, InetAddress address, int before, int after) {
         IpFamily kind = IpFamily.of(address);
-        Optional<String> previous = chain(address, before);
-        Optional<String> next = chain(address, after);
+        Optional<String> previous = chainName(address, before);
+        Optional<String> next = chainName(address, after);
         if (previous.equals(next)) {
             return;
         }
@@ -223,12 +223,12 @@ public final class ServiceTable {
                 change.chain(chain);
                 // The kernel walks through the whole map for each added
                 // rule that uses it, so chains are kept and shared.
-                for (int choices : choices(after)) {
+                for (int choices : slotCountsPerRule(after)) {
                     change.rule(chain, balance(kind, choices));
                 }
                 // During a commit a packet may find its slot missing.
                 // Slot 0 always exists.
-                change.rule(chain, Expression.goTo(first(kind)));
+                change.rule(chain, Expression.goTo(fallbackChainName(kind)));
             }
             chains.merge(chain, 1, Integer::sum);
             change.goTo("service" + kind.digit(), address.getAddress(), chain);
@@ -240,28 +240,28 @@ public final class ServiceTable {
     /// With few tasks, each has a slot, and they get connections in turn. Many tasks share the chain for
     /// the next power of two, so that one more task needs no new rules. If a rule chooses an unused slot,
     /// the next rule chooses again; the last rule chooses only from slots that are always used.
-    private static List<Integer> choices(int backends) {
-        int slots = slots(backends);
+    private static List<Integer> slotCountsPerRule(int backends) {
+        int slots = slotCount(backends);
         return backends < MANY ? List.of(slots) : List.of(slots, slots, slots, slots / 2 + 1);
     }
 
-    private static int slots(int backends) {
+    private static int slotCount(int backends) {
         return backends < MANY ? backends : Integer.highestOneBit(backends - 1) << 1;
     }
 
-    private static List<Integer> upTo(int slots) {
+    private static List<Integer> slotIndexes(int slots) {
         return IntStream.range(0, slots).boxed().toList();
     }
 
-    private static Optional<String> chain(InetAddress address, int backends) {
+    private static Optional<String> chainName(InetAddress address, int backends) {
         return backends == 0
                 ? Optional.empty()
                 : Optional.of(
-                        BackendChains.chain("of" + IpFamily.of(address).digit(), slots(backends), address.hashCode()));
+                        BackendChains.chainName("of" + IpFamily.of(address).digit(), slotCount(backends), address.hashCode()));
     }
 
     /// The chain that always chooses slot 0.
-    private static String first(IpFamily kind) {
+    private static String fallbackChainName(IpFamily kind) {
         return "first" + kind.digit();
     }
 
@@ -269,9 +269,9 @@ public final class ServiceTable {
         // The family is known by then, but without it `nft` does not list the destination as an address.
         return all(
                 isFamily(kind.number()),
-                one(
-                        kind.destination(),
-                        Expression.nextNumber(backends, kind.next()),
+                group(
+                        kind.loadDestination(),
+                        Expression.nextNumber(backends, kind.nextRegister()),
                         Expression.lookUp("backend" + kind.digit(), FIRST, FIRST),
                         Expression.newDestination(kind.number(), FIRST)));
     }
@@ -283,18 +283,18 @@ public final class ServiceTable {
             table.set("empty" + digit, kind.type());
             table.verdictMap("service" + digit, kind.type());
             table.map("backend" + digit, List.of(kind.field(), Field.SLOT), List.of(kind.field()));
-            table.chain(first(kind));
-            table.rule(first(kind), balance(kind, 1));
-            Expression[] destination = all(isFamily(kind.number()), one(kind.destination()));
-            table.rule("connecting", all(destination, one(Expression.dispatch("service" + digit, FIRST))));
-            Expression[] empty = all(destination, one(Expression.contained("empty" + digit, FIRST)));
-            table.rule("connecting", all(empty, isProtocol(Protocol.TCP), one(Expression.resetConnection())));
-            table.rule("connecting", all(empty, one(Expression.hostUnreachable())));
+            table.chain(fallbackChainName(kind));
+            table.rule(fallbackChainName(kind), balance(kind, 1));
+            Expression[] destination = all(isFamily(kind.number()), group(kind.loadDestination()));
+            table.rule("connecting", all(destination, group(Expression.dispatch("service" + digit, FIRST))));
+            Expression[] empty = all(destination, group(Expression.isInSet("empty" + digit, FIRST)));
+            table.rule("connecting", all(empty, isProtocol(Protocol.TCP), group(Expression.resetConnection())));
+            table.rule("connecting", all(empty, group(Expression.hostUnreachable())));
         }
     }
 
     /// Redirects DNS queries to 127.0.0.11 to the resolver's sockets.
-    static void redirectNames(Netlink netlink, Resolver.Sockets sockets) throws IOException {
+    static void redirectDns(Netlink netlink, Resolver.Sockets sockets) throws IOException {
         Nftables table = new Nftables(NAMES.family(), NAMES.name()).recreateTable();
         table.chain("querying", "nat", Nftables.Hook.OUTPUT, -101);
         byte[] resolver = {127, 0, 0, 11};
@@ -306,11 +306,11 @@ public final class ServiceTable {
             table.rule(
                     "querying",
                     all(
-                            one(
+                            group(
                                     Expression.load(Expression.Base.NETWORK, 16, 4, FIRST),
                                     Expression.equal(FIRST, resolver)),
                             isProtocol(protocol),
-                            one(
+                            group(
                                     Expression.load(Expression.Base.TRANSPORT, 2, 2, FIRST),
                                     Expression.equal(FIRST, port(53)),
                                     Expression.load(resolver, FIRST),
@@ -326,19 +326,19 @@ public final class ServiceTable {
     private static void dropRefusals(Nftables table, byte[] resolver) {
         table.chain("refusing", "filter", Nftables.Hook.OUTPUT, 0);
         Expression[] fromResolver =
-                one(Expression.load(Expression.Base.NETWORK, 12, 4, FIRST), Expression.equal(FIRST, resolver));
-        Expression[] isUnreachable = one(
+                group(Expression.load(Expression.Base.NETWORK, 12, 4, FIRST), Expression.equal(FIRST, resolver));
+        Expression[] isUnreachable = group(
                 Expression.load(Expression.Meta.PROTOCOL, FIRST),
                 Expression.equal(FIRST, new byte[] {ICMP}),
                 Expression.load(Expression.Base.TRANSPORT, 0, 1, FIRST),
                 Expression.equal(FIRST, new byte[] {UNREACHABLE}));
         // Only the reset that answers a SYN has the sequence number 0 (RFC 9293, 3.10.7.1).
-        Expression[] isReset = one(
+        Expression[] isReset = group(
                 Expression.load(Expression.Base.TRANSPORT, 13, 1, FIRST),
                 Expression.equal(FIRST, new byte[] {RST_ACK}),
                 Expression.load(Expression.Base.TRANSPORT, 4, 4, FIRST),
                 Expression.equal(FIRST, new byte[4]));
-        table.rule("refusing", all(fromResolver, isUnreachable, one(Expression.drop())));
-        table.rule("refusing", all(fromResolver, isProtocol(Protocol.TCP), isReset, one(Expression.drop())));
+        table.rule("refusing", all(fromResolver, isUnreachable, group(Expression.drop())));
+        table.rule("refusing", all(fromResolver, isProtocol(Protocol.TCP), isReset, group(Expression.drop())));
     }
 }

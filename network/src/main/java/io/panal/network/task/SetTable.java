@@ -23,7 +23,7 @@ public final class SetTable {
     /// @param key the key in hexadecimal digits
     public record Member(String set, String key) {
         public static Member of(String set, byte[]... parts) {
-            return new Member(set, HexFormat.of().formatHex(Nftables.joined(parts)));
+            return new Member(set, HexFormat.of().formatHex(Nftables.concatenate(parts)));
         }
     }
 
@@ -41,20 +41,20 @@ public final class SetTable {
     }
 
     /// @param where the table's owner, for findings
-    public void match(Set<Member> desired, String where, Deviations findings) throws IOException {
+    public void reconcile(Set<Member> desired, String where, Deviations findings) throws IOException {
         if (written.isPresent() && findings.isDeep() && (hasChanged() || findings.isThorough())) {
             Set<Member> last = written.get();
             Optional<String> difference =
                     findings.tables().difference(netfilter, table, other -> write(other, Optional.empty(), last));
             if (difference.isPresent()
-                    && findings.mends(where, table.shown(), difference.get(), TableCheck.AS_WRITTEN)) {
+                    && findings.report(where, table.displayName(), difference.get(), TableCheck.AS_WRITTEN)) {
                 written = Optional.empty();
             }
-            if (findings.isMending()) {
+            if (findings.shouldRepair()) {
                 watch.reset();
             }
         }
-        if (findings.isMending() && !written.equals(Optional.of(desired))) {
+        if (findings.shouldRepair() && !written.equals(Optional.of(desired))) {
             Optional<Set<Member>> before = written;
             written = Optional.empty();
             try {

@@ -23,8 +23,8 @@ public final class TableCheck implements Closeable {
     /// Identifies a table.
     public record Table(Nftables.Family family, String name) {
         /// The table's name for users.
-        public String shown() {
-            return "nftables table " + family.word() + " " + name;
+        public String displayName() {
+            return "nftables table " + family.nftName() + " " + name;
         }
     }
 
@@ -40,7 +40,7 @@ public final class TableCheck implements Closeable {
         if (real.isEmpty()) {
             return Optional.of("missing");
         }
-        Netlink other = emptyNamespace();
+        Netlink other = openScratchNamespace();
         writer.write(other);
         TableContent expected = TableContent.read(other, table.family(), table.name())
                 .orElseThrow(() -> new IOException("the kernel did not store table " + table.name()));
@@ -49,7 +49,7 @@ public final class TableCheck implements Closeable {
         return differences.isEmpty() ? Optional.empty() : Optional.of(differences);
     }
 
-    private Netlink emptyNamespace() throws IOException {
+    private Netlink openScratchNamespace() throws IOException {
         if (empty.isEmpty()) {
             empty = Optional.of(NetworkNamespace.inTemporary(() -> {
                 try (Netlink route = Netlink.routeHere()) {

@@ -105,7 +105,7 @@ public final class TaskNamespace implements Closeable {
         Optional<Ipv6Alias> alias = outbound.flatMap(OutboundRoutes::alias);
         NetworkNamespace namespace = new NetworkNamespace(path);
         Sockets sockets = NetworkNamespace.create(path, () -> {
-            KernelSettings.writeHere(ipv6(plan, alias.isPresent()));
+            KernelSettings.writeHere(ipv6Sysctls(plan, alias.isPresent()));
             KernelSettings.writeHere(List.of(
                     new KernelSettings.Setting("ipv6/conf/default/accept_dad", "0"),
                     new KernelSettings.Setting("ipv6/conf/all/accept_dad", "0"),
@@ -130,10 +130,10 @@ public final class TaskNamespace implements Closeable {
         try (Netlink route = sockets.route();
                 OpenDescriptor here = created.namespace.open()) {
             connection.connect(here);
-            configure(route, plan, outbound);
-            ServiceTable.redirectNames(created.netfilter, created.resolverSockets);
+            configureAddressesAndRoutes(route, plan, outbound);
+            ServiceTable.redirectDns(created.netfilter, created.resolverSockets);
             if (outbound.filter(OutboundRoutes::isMarked).isPresent()) {
-                ConnectionMarks.add(created.netfilter);
+                ConnectionMarks.writeTable(created.netfilter);
             }
             if (outbound.filter(routes -> routes.isMarked() && routes.replyRouting() == ReplyRouting.HOOK)
                     .isPresent()) {
@@ -142,7 +142,7 @@ public final class TaskNamespace implements Closeable {
             if (alias.isPresent()) {
                 created.relay =
                         Optional.of(Ipv6Relay.open(namespace, alias.get().address()));
-                created.relay.get().add(created.netfilter);
+                created.relay.get().writeTable(created.netfilter);
             }
             created.notifications.hasChanged();
             return created;
@@ -165,10 +165,10 @@ public final class TaskNamespace implements Closeable {
         sockets.route().close();
         TaskNamespace adopted = new TaskNamespace(namespace, sockets, true);
         try {
-            ServiceTable.redirectNames(adopted.netfilter, adopted.resolverSockets);
+            ServiceTable.redirectDns(adopted.netfilter, adopted.resolverSockets);
             // Conntrack entries of repeated queries from one port would still lead
             // to the earlier daemon's sockets.
-            Conntrack.delete(adopted.netfilter, Conntrack.repliedBy(adopted.netfilter, Resolver.ADDRESS::equals));
+            Conntrack.delete(adopted.netfilter, Conntrack.listByServer(adopted.netfilter, Resolver.ADDRESS::equals));
             return adopted;
         } catch (IOException | RuntimeException failure) {
             adopted.close();
@@ -182,11 +182,11 @@ public final class TaskNamespace implements Closeable {
                 OpenDescriptor here = namespace.open()) {
             namespace.enter(() -> {
                 KernelSettings.writeHere(
-                        ipv6(plan, outbound.flatMap(OutboundRoutes::alias).isPresent()));
+                        ipv6Sysctls(plan, outbound.flatMap(OutboundRoutes::alias).isPresent()));
                 return plan;
             });
             connection.connect(here);
-            configure(route, plan, outbound);
+            configureAddressesAndRoutes(route, plan, outbound);
         }
     }
 
@@ -204,7 +204,7 @@ public final class TaskNamespace implements Closeable {
         if (!before) {
             relay = Optional.of(Ipv6Relay.open(namespace, alias.address()));
         }
-        relay.orElseThrow().add(netfilter);
+        relay.orElseThrow().writeTable(netfilter);
         try (Netlink route = Netlink.route(namespace)) {
             // If the interface is down, the next comparison repairs it together
             // with the alias.
@@ -231,7 +231,7 @@ public final class TaskNamespace implements Closeable {
     }
 
     /// Disables IPv6 in a task whose networks have none, as Docker does, unless it has an IPv6 alias.
-    private static List<KernelSettings.Setting> ipv6(TaskPlan plan, boolean hasAlias) {
+    private static List<KernelSettings.Setting> ipv6Sysctls(TaskPlan plan, boolean hasAlias) {
         String off = plan.isIpv4Only() && !hasAlias ? "1" : "0";
         KernelSettings.Setting setting = new KernelSettings.Setting("ipv6/conf/default/disable_ipv6", off);
         return plan.isIpv4Only() && hasAlias
@@ -243,10 +243,10 @@ public final class TaskNamespace implements Closeable {
     /// of another interface to all neighbours. The next hop gets a permanent neighbour entry.
     private static List<NetlinkMessage> aliasRequests(Netlink route, Ipv6Alias alias, boolean isMarked)
             throws IOException {
-        int index = Links.required(route, alias.hop().device()).index();
+        int index = Links.require(route, alias.hop().device()).index();
         InetAddress hop = alias.hop().gateway();
         List<NetlinkMessage> messages = new ArrayList<>();
-        messages.add(Ipv6Relay.route());
+        messages.add(Ipv6Relay.localRoute());
         messages.add(Routes.addAddress(LOOPBACK, alias.address(), HOST_PREFIX));
         messages.add(Neighbours.addNeighbour(index, hop));
         messages.add(Routes.withSource(alias.address(), Routes.defaultRoute(hop, index)));
@@ -271,10 +271,10 @@ public final class TaskNamespace implements Closeable {
         return netfilter;
     }
 
-    private static void configure(Netlink route, TaskPlan plan, Optional<OutboundRoutes> outbound) throws IOException {
+    private static void configureAddressesAndRoutes(Netlink route, TaskPlan plan, Optional<OutboundRoutes> outbound) throws IOException {
         List<NetlinkMessage> messages = new ArrayList<>();
         for (TaskEndpoint endpoint : plan.endpoints()) {
-            int index = Links.required(route, endpoint.device()).index();
+            int index = Links.require(route, endpoint.device()).index();
             messages.add(Links.up(index));
             endpoint.addresses()
                     .forEach(address -> messages.add(Routes.addAddress(index, address.address(), address.prefix())));
@@ -288,17 +288,17 @@ public final class TaskNamespace implements Closeable {
         }
         if (plan.gatewayAddress().isPresent()) {
             Cidr source = plan.gatewayAddress().get();
-            int index = Links.required(route, plan.gatewayDevice()).index();
+            int index = Links.require(route, plan.gatewayDevice()).index();
             messages.add(Links.up(index));
             messages.add(Routes.addAddress(index, source.address(), source.prefix()));
         }
         if (outbound.isPresent()) {
             OutboundRoutes routes = outbound.get();
             if (routes.isMarked()) {
-                messages.add(EntryAddresses.route());
+                messages.add(EntryAddresses.localRoute());
             }
             for (TaskPlan.NextHop hop : routes.nextHops()) {
-                int index = Links.required(route, hop.device()).index();
+                int index = Links.require(route, hop.device()).index();
                 messages.add(Routes.defaultRoute(hop.gateway(), index));
                 if (routes.isMarked()) {
                     messages.add(Routes.defaultRoute(hop.gateway(), index, MARKED_TABLE));
@@ -325,50 +325,50 @@ public final class TaskNamespace implements Closeable {
     /// interface.
     ///
     /// @return whether the tables were compared; the caller then also compares the table of services
-    public boolean match(TaskPlan plan, Optional<OutboundRoutes> outbound, Deviations findings) throws IOException {
+    public boolean reconcile(TaskPlan plan, Optional<OutboundRoutes> outbound, Deviations findings) throws IOException {
         if (!hasChanged() && !findings.isThorough()) {
             return false;
         }
-        matchLinks(plan, outbound, findings);
-        matchTable(plan, ServiceTable.NAMES, netlink -> ServiceTable.redirectNames(netlink, resolverSockets), findings);
+        reconcileInterfaces(plan, outbound, findings);
+        reconcileTable(plan, ServiceTable.NAMES, netlink -> ServiceTable.redirectDns(netlink, resolverSockets), findings);
         if (outbound.filter(OutboundRoutes::isMarked).isPresent()) {
-            matchTable(plan, ConnectionMarks.TABLE, ConnectionMarks::add, findings);
+            reconcileTable(plan, ConnectionMarks.TABLE, ConnectionMarks::writeTable, findings);
         }
         if (outbound.filter(routes -> routes.isMarked() && routes.replyRouting() == ReplyRouting.HOOK)
                 .isPresent()) {
-            matchTable(plan, ReplyRouting.TABLE_ID, netlink -> ReplyRouting.addHook(netlink, INGRESS_DEVICE), findings);
+            reconcileTable(plan, ReplyRouting.TABLE_ID, netlink -> ReplyRouting.addHook(netlink, INGRESS_DEVICE), findings);
         }
         if (relay.isPresent()) {
-            matchTable(plan, Ipv6Relay.TABLE, relay.get()::add, findings);
+            reconcileTable(plan, Ipv6Relay.TABLE, relay.get()::writeTable, findings);
         }
-        if (findings.isMending()) {
+        if (findings.shouldRepair()) {
             haveLinksChanged = notifications.hasChanged();
             tables.reset();
         }
         return true;
     }
 
-    private void matchTable(TaskPlan plan, TableCheck.Table table, TableCheck.Writer writer, Deviations findings)
+    private void reconcileTable(TaskPlan plan, TableCheck.Table table, TableCheck.Writer writer, Deviations findings)
             throws IOException {
         Optional<String> difference = findings.tables().difference(netfilter, table, writer);
         if (difference.isPresent()
-                && findings.mends(plan.owner(), table.shown(), difference.get(), TableCheck.AS_WRITTEN)) {
+                && findings.report(plan.owner(), table.displayName(), difference.get(), TableCheck.AS_WRITTEN)) {
             writer.write(netfilter);
         }
     }
 
-    private void matchLinks(TaskPlan plan, Optional<OutboundRoutes> outbound, Deviations findings) throws IOException {
+    private void reconcileInterfaces(TaskPlan plan, Optional<OutboundRoutes> outbound, Deviations findings) throws IOException {
         try (Netlink route = Netlink.route(namespace)) {
             List<Routes.LinkAddress> existing = Routes.addresses(route);
             boolean mends = false;
             boolean isComplete = true;
-            for (Map.Entry<String, List<Cidr>> device : devices(plan, outbound).entrySet()) {
+            for (Map.Entry<String, List<Cidr>> device : addressesByInterface(plan, outbound).entrySet()) {
                 Optional<Links.Link> link = Links.find(route, device.getKey());
-                Optional<String> wrong = link.flatMap(found -> wrong(found, device.getValue(), existing));
+                Optional<String> wrong = link.flatMap(found -> findInterfaceProblem(found, device.getValue(), existing));
                 isComplete &= link.isPresent();
                 if (wrong.isPresent()) {
-                    mends |= findings.mends(
-                            plan.owner(), "interface " + device.getKey(), wrong.get(), shown(device.getValue()));
+                    mends |= findings.report(
+                            plan.owner(), "interface " + device.getKey(), wrong.get(), describeDesiredInterface(device.getValue()));
                 }
             }
             if (mends && isComplete) {
@@ -376,18 +376,18 @@ public final class TaskNamespace implements Closeable {
                 if (alias.isPresent()) {
                     enableIpv6(alias.get());
                 }
-                configure(route, plan, outbound);
+                configureAddressesAndRoutes(route, plan, outbound);
                 entries.clear();
                 addedSubnets.clear();
             }
         }
     }
 
-    private static String shown(List<Cidr> addresses) {
+    private static String describeDesiredInterface(List<Cidr> addresses) {
         return "up with " + addresses.stream().map(Cidr::toString).collect(Collectors.joining(", "));
     }
 
-    private static Optional<String> wrong(Links.Link link, List<Cidr> addresses, List<Routes.LinkAddress> existing) {
+    private static Optional<String> findInterfaceProblem(Links.Link link, List<Cidr> addresses, List<Routes.LinkAddress> existing) {
         if (!link.up()) {
             return Optional.of("down");
         }
@@ -399,7 +399,7 @@ public final class TaskNamespace implements Closeable {
                 .findFirst();
     }
 
-    private static Map<String, List<Cidr>> devices(TaskPlan plan, Optional<OutboundRoutes> outbound) {
+    private static Map<String, List<Cidr>> addressesByInterface(TaskPlan plan, Optional<OutboundRoutes> outbound) {
         Map<String, List<Cidr>> devices = new LinkedHashMap<>();
         plan.endpoints().forEach(endpoint -> devices.put(endpoint.device(), endpoint.addresses()));
         plan.gatewayAddress().ifPresent(address -> devices.put(plan.gatewayDevice(), List.of(address)));
@@ -412,7 +412,7 @@ public final class TaskNamespace implements Closeable {
     /// node's mark.
     ///
     /// @param desired ingress addresses of all nodes. Addresses of other endpoints are harmless
-    public void matchEntries(Set<InetAddress> desired) throws IOException {
+    public void reconcileReplyRoutes(Set<InetAddress> desired) throws IOException {
         Set<InetAddress> removed = new HashSet<>(entries);
         removed.removeAll(desired);
         Set<InetAddress> added = new HashSet<>(desired);
@@ -421,7 +421,7 @@ public final class TaskNamespace implements Closeable {
             return;
         }
         try (Netlink route = Netlink.route(namespace)) {
-            int index = Links.required(route, INGRESS_DEVICE).index();
+            int index = Links.require(route, INGRESS_DEVICE).index();
             for (InetAddress entry : added) {
                 int mark = markOf(entry);
                 route.send(Routes.defaultRoute(entry, index, mark), Routes.markRule(false, mark, mark));
@@ -440,7 +440,7 @@ public final class TaskNamespace implements Closeable {
         for (Cidr subnet : subnets) {
             if (!subnet.contains(source) && !addedSubnets.contains(subnet)) {
                 try (Netlink route = Netlink.route(namespace)) {
-                    int index = Links.required(route, endpoint.device()).index();
+                    int index = Links.require(route, endpoint.device()).index();
                     route.send(Routes.connectedRoute(index, source, subnet.address(), subnet.prefix()));
                 }
                 addedSubnets.add(subnet);

@@ -20,7 +20,7 @@ public final class TcpRelay {
     /// Chooses the address that a client is relayed to; empty closes the connection.
     @FunctionalInterface
     public interface TargetSelector {
-        Optional<InetSocketAddress> of(SocketChannel client) throws IOException;
+        Optional<InetSocketAddress> select(SocketChannel client) throws IOException;
     }
 
     /// @param listening bound in `namespace`; the result closes it
@@ -28,7 +28,7 @@ public final class TcpRelay {
         return Acceptor.start(listening, CLIENTS, (client, share) -> {
             // Only this process can notice that the client's host has failed.
             client.setOption(StandardSocketOptions.SO_KEEPALIVE, true);
-            Optional<InetSocketAddress> to = target.of(client);
+            Optional<InetSocketAddress> to = target.select(client);
             if (to.isPresent()) {
                 try (SocketChannel task = namespace.enter(SocketChannel::open)) {
                     task.connect(to.get());

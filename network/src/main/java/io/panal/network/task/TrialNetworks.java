@@ -43,10 +43,10 @@ public final class TrialNetworks implements Closeable {
         if (Math.max(services.size(), networks.size()) > NUMBER_MAX) {
             throw new IOException("a trial has room for %d services and networks".formatted(NUMBER_MAX));
         }
-        OpenDescriptor bridges = namespaces.isEmpty() ? create() : namespaces.getFirst();
-        OpenDescriptor created = create();
-        try (Netlink outside = Netlink.route(named(bridges));
-                Netlink inside = Netlink.route(named(created))) {
+        OpenDescriptor bridges = namespaces.isEmpty() ? createNamespace() : namespaces.getFirst();
+        OpenDescriptor created = createNamespace();
+        try (Netlink outside = Netlink.route(toNamespace(bridges));
+                Netlink inside = Netlink.route(toNamespace(created))) {
             inside.send(Links.up("lo"));
             int count = 0;
             for (Id<Network> network : networksOf(service).toList()) {
@@ -59,13 +59,13 @@ public final class TrialNetworks implements Closeable {
                 var link = new Links.NamespaceLink(
                         "eth" + count++, HexFormat.ofDelimiter(":").formatHex(Links.macOf(address)));
                 outside.send(
-                        Links.vethPair(port, Links.required(outside, bridge).index(), MTU, link, created),
+                        Links.vethPair(port, Links.require(outside, bridge).index(), MTU, link, created),
                         Links.up(port));
-                int index = Links.required(inside, link.name()).index();
+                int index = Links.require(inside, link.name()).index();
                 inside.send(Routes.addAddress(index, address, PREFIX), Links.up(index));
             }
         }
-        return named(created).path();
+        return toNamespace(created).path();
     }
 
     /// The lines of a service's `/etc/hosts`: itself, and the services that share a network with it.
@@ -94,7 +94,7 @@ public final class TrialNetworks implements Closeable {
         return InetAddress.ofLiteral("10.0.%d.%d".formatted(networks.indexOf(network), services.indexOf(service) + 2));
     }
 
-    private OpenDescriptor create() throws IOException {
+    private OpenDescriptor createNamespace() throws IOException {
         namespaces.add(NetworkNamespace.inTemporary(() -> {
             KernelSettings.writeHere(List.of(new KernelSettings.Setting("ipv4/ip_unprivileged_port_start", "0")));
             return new NetworkNamespace(Path.of("/proc/thread-self/ns/net")).open();
@@ -102,7 +102,7 @@ public final class TrialNetworks implements Closeable {
         return namespaces.getLast();
     }
 
-    private static NetworkNamespace named(OpenDescriptor namespace) {
+    private static NetworkNamespace toNamespace(OpenDescriptor namespace) {
         return new NetworkNamespace(
                 Path.of("/proc/%d/fd/%d".formatted(ProcessHandle.current().pid(), namespace.number())));
     }

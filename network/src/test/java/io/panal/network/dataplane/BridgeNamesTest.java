@@ -64,7 +64,7 @@ class BridgeNamesTest {
         NameTable table = NameTable.EMPTY.next(List.of(), List.of(APP, SIDE), List.of(ONE, TWO));
         assertThat(table.addresses(name, List.of("app"), Optional.of("")).stream()
                         .flatMap(List::stream))
-                .extracting(Cidr::shown)
+                .extracting(Cidr::formatAddress)
                 .containsExactlyInAnyOrder(addresses == null ? new String[0] : addresses.split(" "));
         assertThat(table.nameOf("3.0.20.10.in-addr.arpa", List.of("app"))).contains("two.app");
         assertThat(table.nameOf("3.0.21.10.in-addr.arpa", List.of("app"))).isEmpty();
@@ -114,12 +114,12 @@ class BridgeNamesTest {
 
     @Test
     void unchangedEndpointsKeepTheirInterfaces() {
-        TaskPlan next = TWO.changedTo(
+        TaskPlan next = TWO.withNetworks(
                 plan("run-2", TWO.task().attachments().get(1)).task(), BridgeNamesTest::find, Optional.empty());
         assertThat(next.endpoints()).containsExactly(TWO.endpoints().get(1));
-        TaskPlan back = next.changedTo(TWO.task(), BridgeNamesTest::find, Optional.empty());
+        TaskPlan back = next.withNetworks(TWO.task(), BridgeNamesTest::find, Optional.empty());
         assertThat(back.endpoints()).extracting(TaskEndpoint::device).containsExactlyInAnyOrder("eth0", "eth1");
-        TaskPlan other = ONE.changedTo(
+        TaskPlan other = ONE.withNetworks(
                 plan("run-1", new TaskNetwork.Attachment("app", "10.20.0.9/24", List.of()))
                         .task(),
                 BridgeNamesTest::find,
@@ -130,6 +130,6 @@ class BridgeNamesTest {
     @ParameterizedTest
     @CsvSource({"fd00:1:0:0:0:0:0:2, fd00:1::2", "0:0:0:0:0:0:0:1, ::1", "fe80:0:0:1:0:0:0:0, fe80:0:0:1::"})
     void printsTheShortestFormOfIpv6Addresses(String full, String expected) {
-        assertThat(Cidr.shown(InetAddress.ofLiteral(full))).isEqualTo(expected);
+        assertThat(Cidr.formatAddress(InetAddress.ofLiteral(full))).isEqualTo(expected);
     }
 }

@@ -51,8 +51,8 @@ class BridgeRepairTest {
     void startHost() throws IOException {
         hosts = new Hosts(1);
         hosts.serve(Hosts.client(), "outside", 80);
-        dataplane = hosts.dataplane(1, RepairReports.often());
-        assertThat(dataplane.hostNetworks().matchBridges(List.of(APP))).isEmpty();
+        dataplane = hosts.dataplane(1, RepairReports.frequentChecks());
+        assertThat(dataplane.hostNetworks().reconcileBridges(List.of(APP))).isEmpty();
         hosts.serve(attach("web", 2, List.of(new TaskNetwork.HostPort("tcp", 8001, 80))), "web", 80);
         client = attach("client", 3, List.of());
     }
@@ -71,7 +71,7 @@ class BridgeRepairTest {
     }
 
     /// The answers to all kinds of requests to the container.
-    private Set<String> responses() {
+    private Set<String> probeAllPaths() {
         Set<String> heard = new TreeSet<>();
         try {
             heard.add("name " + hosts.fetch(client, "10.20.0.2", 80));
@@ -104,45 +104,45 @@ class BridgeRepairTest {
             sysctl -qw net.ipv4.conf.br-app.forwarding=0      | br-app.forwarding
             """)
     void repairsABridgeNetworkThatAnotherProgramChanged(String command, String reported) {
-        assertThat(responses()).isEqualTo(ALL);
+        assertThat(probeAllPaths()).isEqualTo(ALL);
         reports.clear();
-        Hosts.in(1, command.split(" "));
-        reports.awaitRepair(reported, ALL, this::responses);
+        Hosts.runOn(1, command.split(" "));
+        reports.awaitRepair(reported, ALL, this::probeAllPaths);
     }
 
     @Test
     void aPortThatWasTakenWhileNoDaemonRanIsLeftAloneUntilItIsFree() throws IOException {
         dataplane.close();
         try (var _ = Hosts.host(1).enter(() -> ServerSocketChannel.open().bind(new InetSocketAddress(8001)))) {
-            dataplane = hosts.dataplane(1, RepairReports.often());
-            assertThat(dataplane.hostNetworks().matchBridges(List.of(APP)))
+            dataplane = hosts.dataplane(1, RepairReports.frequentChecks());
+            assertThat(dataplane.hostNetworks().reconcileBridges(List.of(APP)))
                     .anyMatch(problem -> problem.startsWith("port 8001/tcp is already in use"));
         }
 
         dataplane.examine(true);
 
-        assertThat(responses()).isEqualTo(ALL);
+        assertThat(probeAllPaths()).isEqualTo(ALL);
         assertThat(dataplane.problems()).isEmpty();
     }
 
     @Test
     void connectionsContinueAfterTheBridgeIsCreatedAgain() throws IOException {
         SocketChannel held = hosts.connect(client, "10.20.0.2", 80);
-        String response = Hosts.ask(held);
+        String response = Hosts.sendRequest(held);
         reports.clear();
-        Hosts.in(1, "ip", "link", "del", "br-app");
-        reports.awaitRepair("interface br-app", ALL, this::responses);
-        assertThat(Hosts.ask(held)).isEqualTo(response);
+        Hosts.runOn(1, "ip", "link", "del", "br-app");
+        reports.awaitRepair("interface br-app", ALL, this::probeAllPaths);
+        assertThat(Hosts.sendRequest(held)).isEqualTo(response);
     }
 
     @Test
     void anExaminationReportsDifferencesOfABridgeWithoutRepairingThem() throws Exception {
         dataplane.close();
         dataplane = hosts.dataplane(1, new Dataplane.Tuning(ReplyRouting.ofThisKernel(), Duration.ofHours(1)));
-        dataplane.hostNetworks().matchBridges(List.of(APP));
+        dataplane.hostNetworks().reconcileBridges(List.of(APP));
         dataplane.examine(true);
-        Hosts.in(1, "ip", "link", "set", "panalvddba94e5d", "nomaster");
-        Hosts.in(1, "ip", "link", "set", "br-app", "down");
+        Hosts.runOn(1, "ip", "link", "set", "panalvddba94e5d", "nomaster");
+        Hosts.runOn(1, "ip", "link", "set", "br-app", "down");
         List<Deviation> reported = dataplane.examine(false);
         assertThat(reported)
                 .containsExactlyInAnyOrder(
@@ -156,23 +156,23 @@ class BridgeRepairTest {
         assertThat(dataplane.examine(false)).isEqualTo(reported);
         assertThat(dataplane.examine(true)).containsAll(reported);
         assertThat(dataplane.examine(false)).isEmpty();
-        assertThat(responses()).isEqualTo(ALL);
+        assertThat(probeAllPaths()).isEqualTo(ALL);
         dataplane.close();
-        dataplane = hosts.dataplane(1, RepairReports.often());
-        dataplane.hostNetworks().matchBridges(List.of(APP));
+        dataplane = hosts.dataplane(1, RepairReports.frequentChecks());
+        dataplane.hostNetworks().reconcileBridges(List.of(APP));
     }
 
     @Test
     void doesNotRepairARemovedNetwork() throws IOException {
         BridgeNetwork side = new BridgeNetwork(
                 "side-id", "side", "br-side", List.of(Cidr.of("10.21.0.1/24")), 0, BridgeNetwork.Traffic.DEFAULT);
-        dataplane.hostNetworks().matchBridges(List.of(APP, side));
-        dataplane.hostNetworks().matchBridges(List.of(APP));
+        dataplane.hostNetworks().reconcileBridges(List.of(APP, side));
+        dataplane.hostNetworks().reconcileBridges(List.of(APP));
         reports.clear();
-        Hosts.in(1, "ip", "link", "add", "br-side", "type", "bridge");
-        Hosts.in(1, "ip", "link", "set", "br-app", "down");
-        reports.awaitRepair("interface br-app", ALL, this::responses);
-        assertThat(Hosts.in(1, "ip", "-o", "addr", "show", "br-side")).doesNotContain("10.21.0.1");
-        Hosts.in(1, "ip", "link", "del", "br-side");
+        Hosts.runOn(1, "ip", "link", "add", "br-side", "type", "bridge");
+        Hosts.runOn(1, "ip", "link", "set", "br-app", "down");
+        reports.awaitRepair("interface br-app", ALL, this::probeAllPaths);
+        assertThat(Hosts.runOn(1, "ip", "-o", "addr", "show", "br-side")).doesNotContain("10.21.0.1");
+        Hosts.runOn(1, "ip", "link", "del", "br-side");
     }
 }

@@ -58,9 +58,9 @@ class BridgeTest {
     @BeforeEach
     void startHosts() throws IOException {
         hosts = new Hosts(1);
-        Hosts.in(1, "ip", "route", "add", "default", "via", Hosts.CLIENT);
+        Hosts.runOn(1, "ip", "route", "add", "default", "via", Hosts.CLIENT);
         dataplane = hosts.dataplane(1);
-        assertThat(dataplane.hostNetworks().matchBridges(ALL)).isEmpty();
+        assertThat(dataplane.hostNetworks().reconcileBridges(ALL)).isEmpty();
     }
 
     @AfterEach
@@ -72,7 +72,7 @@ class BridgeTest {
         return new BridgeNetwork(name + "-id", name, "br-" + name, List.of(Cidr.of(gateway)), 0, traffic);
     }
 
-    private static TaskNetwork.Attachment in(BridgeNetwork bridge, int last, String... names) {
+    private static TaskNetwork.Attachment attachmentTo(BridgeNetwork bridge, int last, String... names) {
         String address = bridge.gateways().getFirst().toString().replace(".1/", "." + last + "/");
         return new TaskNetwork.Attachment(bridge.id(), address, List.of(names));
     }
@@ -87,7 +87,7 @@ class BridgeTest {
                 dataplane.attach(container(id, List.of(), attachments)).namespace());
     }
 
-    private NetworkNamespace serve(String id, int port, TaskNetwork.Attachment... attachments) throws IOException {
+    private NetworkNamespace startPublishedServer(String id, int port, TaskNetwork.Attachment... attachments) throws IOException {
         var published = List.of(new TaskNetwork.HostPort("tcp", port, 80), new TaskNetwork.HostPort("udp", port, 80));
         Sandbox sandbox = dataplane.attach(container(id, published, attachments));
         NetworkNamespace namespace = new NetworkNamespace(sandbox.namespace());
@@ -98,14 +98,14 @@ class BridgeTest {
     @ParameterizedTest(name = "br_netfilter {0}")
     @ValueSource(ints = {0, 1})
     void containersReachOnlyContainersOnTheSameNetwork(int bridgedIsFiltered) throws IOException {
-        Hosts.in(1, "sysctl", "-qw", "net.bridge.bridge-nf-call-iptables=" + bridgedIsFiltered);
-        serve("web", 8001, in(APP, 2));
-        serve("lone", 8002, in(APART, 2));
-        serve("deep", 8003, in(INNER, 2));
-        NetworkNamespace app = attach("app", in(APP, 3));
-        NetworkNamespace side = attach("side", in(SIDE, 3));
-        NetworkNamespace inner = attach("inner", in(INNER, 3));
-        NetworkNamespace apart = attach("apart", in(APART, 3));
+        Hosts.runOn(1, "sysctl", "-qw", "net.bridge.bridge-nf-call-iptables=" + bridgedIsFiltered);
+        startPublishedServer("web", 8001, attachmentTo(APP, 2));
+        startPublishedServer("lone", 8002, attachmentTo(APART, 2));
+        startPublishedServer("deep", 8003, attachmentTo(INNER, 2));
+        NetworkNamespace app = attach("app", attachmentTo(APP, 3));
+        NetworkNamespace side = attach("side", attachmentTo(SIDE, 3));
+        NetworkNamespace inner = attach("inner", attachmentTo(INNER, 3));
+        NetworkNamespace apart = attach("apart", attachmentTo(APART, 3));
         assertThat(hosts.fetch(app, "10.20.0.2", 80)).isEqualTo("web 10.20.0.3");
         assertThat(hosts.fetch(inner, "10.22.0.2", 80)).isEqualTo("deep 10.22.0.3");
         // All containers with access to the outside can also use published ports.
@@ -127,12 +127,12 @@ class BridgeTest {
     }
 
     @Test
-    void dockersBridgesAndSubnetsStayDockers(@TempDir Path directory) throws IOException {
+    void dockersBridgesAndSubnetsAreNeverReused(@TempDir Path directory) throws IOException {
         Map<String, String> dockers = Map.of(
                 "docker0", "172.17.0.1/16", "docker_gwbridge", "172.18.0.1/16", "br-0123456789ab", "10.9.0.1/24");
-        dockers.forEach((name, address) -> Hosts.in(
+        dockers.forEach((name, address) -> Hosts.runOn(
                 1, "sh", "-c", "ip link add %1$s type bridge; ip address add %2$s dev %1$s".formatted(name, address)));
-        List<String> before = Hosts.in(1, "ip", "-br", "address")
+        List<String> before = Hosts.runOn(1, "ip", "-br", "address")
                 .lines()
                 .filter(line -> !line.matches("br-[a-z]+ .*"))
                 .toList();
@@ -144,7 +144,7 @@ class BridgeTest {
         String address = network.subnets().getFirst().gateway().replaceFirst("1$", "2/22");
         var _ = attach("inside", new TaskNetwork.Attachment(network.id(), address, List.of()));
 
-        assertThat(Hosts.in(1, "ip", "-br", "address").lines().filter(line -> !line.startsWith("panal")))
+        assertThat(Hosts.runOn(1, "ip", "-br", "address").lines().filter(line -> !line.startsWith("panal")))
                 .containsExactlyElementsOf(before);
         var same = List.of(new NetworkRequest.Subnet("10.9.0.0/16", "", "", Map.of()));
         assertThatThrownBy(() -> networks.create(request("same", Map.of(), same)))
@@ -162,7 +162,7 @@ class BridgeTest {
     /// Creates a network with the subnets `10.N.0.0/24` and `fd00:N::/64`, to which the client has routes.
     ///
     /// @param options `KEY=VALUE`, without the keys' beginning `com.docker.network.`
-    private static LocalNetwork create(LocalNetworks networks, int number, boolean isInternal, String... options)
+    private static LocalNetwork createNetwork(LocalNetworks networks, int number, boolean isInternal, String... options)
             throws IOException {
         Map<String, String> all = Stream.of(options)
                 .map(option -> option.split("="))
@@ -176,14 +176,14 @@ class BridgeTest {
     }
 
     /// Starts a container that listens on the ports 80 and 81, with `-p 8001:80` if it is to publish.
-    private NetworkNamespace run(LocalNetwork network, int last, boolean publishes) throws IOException {
+    private NetworkNamespace startContainer(LocalNetwork network, int last, boolean publishes) throws IOException {
         List<String> addresses = network.subnets().stream()
                 .map(subnet -> subnet.cidr().replaceFirst("0?/", last + "/"))
                 .toList();
         var attachment =
                 new TaskNetwork.Attachment(network.id(), addresses.getFirst(), List.of(), addresses.subList(1, 2));
         List<TaskNetwork.HostPort> ports =
-                publishes ? List.of(network.published(new TaskNetwork.HostPort("tcp", 8001, 80))) : List.of();
+                publishes ? List.of(network.resolveHostPort(new TaskNetwork.HostPort("tcp", 8001, 80))) : List.of();
         Sandbox sandbox = dataplane.attach(container(network.name() + "-" + last, ports, attachment));
         var namespace = new NetworkNamespace(sandbox.namespace());
         hosts.serve(namespace, "web", 80);
@@ -204,14 +204,14 @@ class BridgeTest {
     @Test
     void anIsolatedNetworkDoesNotReachTheHost(@TempDir Path directory) throws IOException {
         LocalNetworks networks = LocalNetworks.open(directory, dataplane, NetworkDefaults.DEFAULT);
-        LocalNetwork four = create(networks, 31, true, "bridge.gateway_mode_ipv4=isolated");
-        LocalNetwork six = create(networks, 32, true, "bridge.gateway_mode_ipv6=isolated");
-        NetworkNamespace inFour = run(four, 2, false);
-        NetworkNamespace inSix = run(six, 2, false);
+        LocalNetwork four = createNetwork(networks, 31, true, "bridge.gateway_mode_ipv4=isolated");
+        LocalNetwork six = createNetwork(networks, 32, true, "bridge.gateway_mode_ipv6=isolated");
+        NetworkNamespace inFour = startContainer(four, 2, false);
+        NetworkNamespace inSix = startContainer(six, 2, false);
         hosts.serve(Hosts.host(1), "host", 80);
 
-        assertThat(hosts.fetch(run(four, 3, false), "10.31.0.2", 80)).isEqualTo("web 10.31.0.3");
-        assertThat(hosts.fetch(run(six, 3, false), "fd00:32::2", 80)).startsWith("web");
+        assertThat(hosts.fetch(startContainer(four, 3, false), "10.31.0.2", 80)).isEqualTo("web 10.31.0.3");
+        assertThat(hosts.fetch(startContainer(six, 3, false), "fd00:32::2", 80)).startsWith("web");
         assertThat(hosts.fetch(inFour, "fd00:31::1", 80)).startsWith("host");
         assertThat(hosts.fetch(inSix, "10.32.0.1", 80)).startsWith("host");
         assertThat(isClosed(inFour, "10.31.0.1", 80)).isTrue();
@@ -221,7 +221,7 @@ class BridgeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"nat", "isolated"})
-    void anIsolatedNetworkWithoutIpv6IsNotLeftByIt(String mode, @TempDir Path directory) throws IOException {
+    void anIsolatedIpv4NetworkCannotBeEscapedOverIpv6(String mode, @TempDir Path directory) throws IOException {
         Map<String, String> options =
                 Map.of("com.docker.network.bridge.gateway_mode_ipv4", mode, "com.docker.network.bridge.name", "only4");
         var subnet = new NetworkRequest.Subnet("10.33.0.0/24", "", "", Map.of());
@@ -233,7 +233,7 @@ class BridgeTest {
                 dataplane.attach(container("four", List.of(), attachment)).namespace());
         String enable =
                 "echo 0 >/proc/sys/net/ipv6/conf/%1$s/disable_ipv6 && ip address add fd00:33::%2$d/64 dev %1$s nodad";
-        Hosts.in(1, "sh", "-c", enable.formatted("only4", 1));
+        Hosts.runOn(1, "sh", "-c", enable.formatted("only4", 1));
         Hosts.run("nsenter", "--net=" + inside.path(), "sh", "-c", enable.formatted("eth0", 2));
         hosts.serve(Hosts.host(1), "host", 80);
 
@@ -246,13 +246,13 @@ class BridgeTest {
 
     @Test
     void aRoutedNetworkOpensPublishedPortsAtTheContainerAndNotAtTheHost(@TempDir Path directory) throws IOException {
-        Hosts.in(1, "sh", "-c", "iptables -P FORWARD DROP; ip6tables -P FORWARD DROP");
+        Hosts.runOn(1, "sh", "-c", "iptables -P FORWARD DROP; ip6tables -P FORWARD DROP");
         Files.writeString(hosts.runDirectory(1).resolve("open-firewall"), "");
         LocalNetworks networks = LocalNetworks.open(directory, dataplane, NetworkDefaults.DEFAULT);
         LocalNetwork routed =
-                create(networks, 31, false, "bridge.gateway_mode_ipv4=routed", "bridge.gateway_mode_ipv6=routed");
-        NetworkNamespace web = run(routed, 2, true);
-        run(routed, 3, true);
+                createNetwork(networks, 31, false, "bridge.gateway_mode_ipv4=routed", "bridge.gateway_mode_ipv6=routed");
+        NetworkNamespace web = startContainer(routed, 2, true);
+        startContainer(routed, 3, true);
         var _ = dataplane.examine(true);
         hosts.serve(Hosts.client(), "outside", 80);
 
@@ -271,7 +271,7 @@ class BridgeTest {
     @ValueSource(booleans = {false, true})
     void theHostsPortServesOnlyTheFamilyThatIsNotRouted(boolean ipv6, @TempDir Path directory) throws IOException {
         LocalNetworks networks = LocalNetworks.open(directory, dataplane, NetworkDefaults.DEFAULT);
-        run(create(networks, 31, false, "bridge.gateway_mode_ipv%d=routed".formatted(ipv6 ? 6 : 4)), 2, true);
+        startContainer(createNetwork(networks, 31, false, "bridge.gateway_mode_ipv%d=routed".formatted(ipv6 ? 6 : 4)), 2, true);
 
         assertThat(hosts.fetch(Hosts.client(), ipv6 ? Hosts.address(1) : Hosts.address6(1), 8001))
                 .isEqualTo("web " + (ipv6 ? Hosts.CLIENT : Hosts.CLIENT6));
@@ -286,8 +286,8 @@ class BridgeTest {
     @Test
     void anUnprotectedNetworkIsOpenToTheOutsideButNotToOtherNetworks(@TempDir Path directory) throws IOException {
         LocalNetworks networks = LocalNetworks.open(directory, dataplane, NetworkDefaults.DEFAULT);
-        run(create(networks, 31, false, "bridge.gateway_mode_ipv4=nat-unprotected"), 2, true);
-        NetworkNamespace other = run(create(networks, 32, false), 2, false);
+        startContainer(createNetwork(networks, 31, false, "bridge.gateway_mode_ipv4=nat-unprotected"), 2, true);
+        NetworkNamespace other = startContainer(createNetwork(networks, 32, false), 2, false);
 
         assertThat(hosts.fetch(Hosts.client(), "10.31.0.2", 81)).isEqualTo("web " + Hosts.CLIENT);
         assertThat(hosts.fetch(other, Hosts.address(1), 8001)).startsWith("web");
@@ -296,12 +296,12 @@ class BridgeTest {
     }
 
     @Test
-    void packetsLeaveWithTheAddressOfTheHostThatTheNetworkNames(@TempDir Path directory) throws IOException {
-        Hosts.in(1, "ip", "address", "add", "192.168.66.77/24", "dev", "eth0");
-        Hosts.in(1, "ip", "address", "add", "2001:db8::77/64", "dev", "eth0", "nodad", "preferred_lft", "0");
+    void outboundPacketsUseTheNetworksConfiguredHostAddress(@TempDir Path directory) throws IOException {
+        Hosts.runOn(1, "ip", "address", "add", "192.168.66.77/24", "dev", "eth0");
+        Hosts.runOn(1, "ip", "address", "add", "2001:db8::77/64", "dev", "eth0", "nodad", "preferred_lft", "0");
         LocalNetworks networks = LocalNetworks.open(directory, dataplane, NetworkDefaults.DEFAULT);
-        LocalNetwork network = create(networks, 31, false, "host_ipv4=192.168.66.77", "host_ipv6=2001:db8::77");
-        NetworkNamespace web = run(network, 2, false);
+        LocalNetwork network = createNetwork(networks, 31, false, "host_ipv4=192.168.66.77", "host_ipv6=2001:db8::77");
+        NetworkNamespace web = startContainer(network, 2, false);
         hosts.serve(Hosts.client(), "outside", 80);
 
         assertThat(hosts.fetch(web, Hosts.CLIENT, 80)).isEqualTo("outside 192.168.66.77");
@@ -310,8 +310,8 @@ class BridgeTest {
 
     /// That release stored any option, and acted on none of these.
     @Test
-    void aNetworkOfTheFirstReleaseKeepsItsTraffic(@TempDir Path directory) throws IOException {
-        LocalNetwork made = create(LocalNetworks.withoutDataplane(directory), 31, false);
+    void gatewayOptionsStoredByTheFirstReleaseAreIgnored(@TempDir Path directory) throws IOException {
+        LocalNetwork made = createNetwork(LocalNetworks.withoutDataplane(directory), 31, false);
         var file = new DurableFile(directory.resolve(made.id() + ".json"));
         var stored = (ObjectNode) Codec.JSON.parse(file.load().orElseThrow());
         assertThat(stored.remove("HasGatewayOptions")).isNotNull();
@@ -322,7 +322,7 @@ class BridgeTest {
         file.save(Codec.JSON.write(stored));
 
         LocalNetworks networks = LocalNetworks.open(directory, dataplane, NetworkDefaults.DEFAULT);
-        run(networks.find("net31").orElseThrow(), 2, true);
+        startContainer(networks.find("net31").orElseThrow(), 2, true);
 
         assertThat(hosts.fetch(Hosts.client(), Hosts.address(1), 8001)).isEqualTo("web " + Hosts.CLIENT);
     }
@@ -337,7 +337,7 @@ class BridgeTest {
 
     @Test
     void allClientsReachAContainerByItsPublishedPort() throws IOException {
-        serve("web", 8001, in(APP, 2));
+        startPublishedServer("web", 8001, attachmentTo(APP, 2));
         assertThat(hosts.fetch(Hosts.client(), Hosts.address(1), 8001)).isEqualTo("web " + Hosts.CLIENT);
         assertThat(Hosts.fetchUdp(Hosts.client(), Hosts.address(1), 8001)).isEqualTo("web " + Hosts.CLIENT);
         assertThat(hosts.fetch(Hosts.host(1), "127.0.0.1", 8001)).isEqualTo("web 10.20.0.1");
@@ -352,9 +352,9 @@ class BridgeTest {
     void publishesPortsOfANetworkWithOnlyIpv6() throws IOException {
         BridgeNetwork six = new BridgeNetwork(
                 "six-id", "six", "br-six", List.of(Cidr.of("fd00:6::1/64")), 0, BridgeNetwork.Traffic.DEFAULT);
-        assertThat(dataplane.hostNetworks().matchBridges(List.of(APP, six))).isEmpty();
+        assertThat(dataplane.hostNetworks().reconcileBridges(List.of(APP, six))).isEmpty();
         var attachment = new TaskNetwork.Attachment(six.id(), "fd00:6::2/64", List.of("web"));
-        serve("web", 8001, attachment);
+        startPublishedServer("web", 8001, attachment);
         NetworkNamespace other = attach("other", new TaskNetwork.Attachment(six.id(), "fd00:6::3/64", List.of()));
 
         assertThat(hosts.fetch(other, "fd00:6::2", 80)).isEqualTo("web fd00:6:0:0:0:0:0:3");
@@ -369,27 +369,27 @@ class BridgeTest {
 
     @Test
     void aRunningContainerJoinsAndLeavesNetworks() throws IOException {
-        NetworkNamespace web = serve("web", 8001, in(APP, 2));
+        NetworkNamespace web = startPublishedServer("web", 8001, attachmentTo(APP, 2));
         SocketChannel held = hosts.connect(Hosts.host(1), "10.20.0.2", 80);
-        String before = Hosts.ask(held);
-        NetworkNamespace side = attach("side", in(SIDE, 3));
+        String before = Hosts.sendRequest(held);
+        NetworkNamespace side = attach("side", attachmentTo(SIDE, 3));
 
         var ports = List.of(new TaskNetwork.HostPort("tcp", 8001, 80), new TaskNetwork.HostPort("udp", 8001, 80));
-        Sandbox both = dataplane.attach(container("web", ports, in(APP, 2), in(SIDE, 2)));
+        Sandbox both = dataplane.attach(container("web", ports, attachmentTo(APP, 2), attachmentTo(SIDE, 2)));
 
         assertThat(both.namespace()).isEqualTo(web.path());
         assertThat(both.endpoints()).extracting(Sandbox.Endpoint::device).containsExactly("eth0", "eth1");
-        assertThat(Hosts.ask(held)).isEqualTo(before);
+        assertThat(Hosts.sendRequest(held)).isEqualTo(before);
         assertThat(hosts.fetch(side, "10.21.0.2", 80)).isEqualTo("web 10.21.0.3");
 
-        Sandbox moved = dataplane.attach(container("web", ports, in(SIDE, 2)));
+        Sandbox moved = dataplane.attach(container("web", ports, attachmentTo(SIDE, 2)));
 
         assertThat(moved.endpoints())
                 .containsExactly(
                         new Sandbox.Endpoint("side-id", "eth1", "10.21.0.2/24", "02:42:0a:15:00:02", "10.21.0.1"));
         assertThat(hosts.fetch(Hosts.client(), Hosts.address(1), 8001)).isEqualTo("web " + Hosts.CLIENT);
         assertThat(dataplane
-                        .attach(container("web", ports, in(SIDE, 2), in(APP, 9)))
+                        .attach(container("web", ports, attachmentTo(SIDE, 2), attachmentTo(APP, 9)))
                         .endpoints())
                 .extracting(Sandbox.Endpoint::device)
                 .containsExactly("eth1", "eth0");
@@ -397,54 +397,54 @@ class BridgeTest {
 
     /// Without their carriers, which the kernel notes up to a second after a change. `ip` also complains of
     /// a namespace that another test is just making.
-    private static String links() throws IOException {
-        return Hosts.in(1, "ip", "-o", "link")
+    private static String listInterfaces() throws IOException {
+        return Hosts.runOn(1, "ip", "-o", "link")
                 .replaceAll("NO-CARRIER,|,LOWER_UP| state \\w+|Error: Peer netns reference is invalid.\n", "");
     }
 
     @Test
     void aNewDaemonAdoptsBridgesAndConnections() throws IOException {
-        serve("web", 8001, in(APP, 2), in(SIDE, 2));
+        startPublishedServer("web", 8001, attachmentTo(APP, 2), attachmentTo(SIDE, 2));
         SocketChannel held = hosts.connect(Hosts.client(), Hosts.address(1), 8001);
-        String response = Hosts.ask(held);
-        String links = links();
+        String response = Hosts.sendRequest(held);
+        String links = listInterfaces();
         dataplane.close();
 
         Dataplane next = hosts.dataplane(1);
-        assertThat(next.hostNetworks().matchBridges(ALL)).isEmpty();
+        assertThat(next.hostNetworks().reconcileBridges(ALL)).isEmpty();
 
-        assertThat(Hosts.ask(held)).isEqualTo(response);
-        assertThat(links()).isEqualTo(links);
+        assertThat(Hosts.sendRequest(held)).isEqualTo(response);
+        assertThat(listInterfaces()).isEqualTo(links);
         assertThat(next.tasks())
                 .singleElement()
-                .satisfies(task -> assertThat(task.attachments()).containsExactly(in(APP, 2), in(SIDE, 2)));
+                .satisfies(task -> assertThat(task.attachments()).containsExactly(attachmentTo(APP, 2), attachmentTo(SIDE, 2)));
         assertThat(hosts.fetch(Hosts.client(), Hosts.address(1), 8001)).isEqualTo("web " + Hosts.CLIENT);
     }
 
     @Test
-    void removesUnwantedBridgesAndCreatesMissingOnesAgain() throws IOException {
-        Hosts.in(1, "ip", "link", "del", "br-app");
-        Hosts.in(1, "nft", "flush", "ruleset");
-        attach("web", in(APP, 2));
-        assertThat(Hosts.in(1, "ip", "-o", "link")).contains("br-app", InterfaceNames.port("run-web", "eth0"));
+    void removesObsoleteBridgesAndRecreatesMissingOnes() throws IOException {
+        Hosts.runOn(1, "ip", "link", "del", "br-app");
+        Hosts.runOn(1, "nft", "flush", "ruleset");
+        attach("web", attachmentTo(APP, 2));
+        assertThat(Hosts.runOn(1, "ip", "-o", "link")).contains("br-app", InterfaceNames.port("run-web", "eth0"));
         dataplane.detach("run-web");
-        assertThat(dataplane.hostNetworks().matchBridges(List.of(SIDE))).isEmpty();
-        assertThat(Hosts.in(1, "ip", "-o", "link")).contains("br-side").doesNotContain("br-app", "br-inner");
-        assertThat(dataplane.hostNetworks().matchBridges(List.of())).isEmpty();
-        assertThat(Hosts.in(1, "ip", "-o", "link")).doesNotContain("br-");
-        assertThat(Hosts.in(1, "nft", "list", "ruleset")).doesNotContain("panal");
+        assertThat(dataplane.hostNetworks().reconcileBridges(List.of(SIDE))).isEmpty();
+        assertThat(Hosts.runOn(1, "ip", "-o", "link")).contains("br-side").doesNotContain("br-app", "br-inner");
+        assertThat(dataplane.hostNetworks().reconcileBridges(List.of())).isEmpty();
+        assertThat(Hosts.runOn(1, "ip", "-o", "link")).doesNotContain("br-");
+        assertThat(Hosts.runOn(1, "nft", "list", "ruleset")).doesNotContain("panal");
         dataplane.clear();
-        assertThat(Hosts.in(1, "sysctl", "-n", "net.ipv4.ip_forward")).isEqualTo("0\n");
+        assertThat(Hosts.runOn(1, "sysctl", "-n", "net.ipv4.ip_forward")).isEqualTo("0\n");
     }
 
     @Test
     void leavingTheSwarmKeepsStandaloneContainersConnected() throws IOException {
         dataplane.apply(Hosts.state(1, 1, List.of(), List.of()));
-        serve("web", 8001, in(APP, 2));
+        startPublishedServer("web", 8001, attachmentTo(APP, 2));
         dataplane.clear();
         assertThat(hosts.fetch(Hosts.client(), Hosts.address(1), 8001)).isEqualTo("web " + Hosts.CLIENT);
-        assertThat(Hosts.in(1, "ip", "-o", "link")).doesNotContain("panal_gwbridge", "panal_ingress");
-        dataplane.sweep(Set.of());
+        assertThat(Hosts.runOn(1, "ip", "-o", "link")).doesNotContain("panal_gwbridge", "panal_ingress");
+        dataplane.detachAllExcept(Set.of());
         assertThat(hosts.runDirectory(1).resolve("netns")).isEmptyDirectory();
     }
 
@@ -457,10 +457,10 @@ class BridgeTest {
                 List.of(Cidr.of("10.24.0.1/24"), Cidr.of("fd00:24::1/64")),
                 1400,
                 BridgeNetwork.Traffic.DEFAULT);
-        dataplane.hostNetworks().matchBridges(List.of(APP, dual));
+        dataplane.hostNetworks().reconcileBridges(List.of(APP, dual));
         var one = new TaskNetwork.Attachment("dual-id", "10.24.0.2/24", List.of(), List.of("fd00:24::2/64"));
         var two = new TaskNetwork.Attachment("dual-id", "10.24.0.3/24", List.of(), List.of("fd00:24::3/64"));
-        Sandbox web = dataplane.attach(container("web", List.of(), in(APP, 2), one));
+        Sandbox web = dataplane.attach(container("web", List.of(), attachmentTo(APP, 2), one));
         hosts.serve(new NetworkNamespace(web.namespace()), "web", 80);
         NetworkNamespace client = attach("client", two);
         assertThat(hosts.fetch(client, "fd00:24::2", 80)).startsWith("web fd00:24:");
@@ -469,6 +469,6 @@ class BridgeTest {
                 .contains("default via 10.20.0.1 dev eth0");
         assertThat(Hosts.run("nsenter", "--net=" + web.namespace(), "ip", "-6", "route"))
                 .contains("default via fd00:24::1 dev eth1");
-        assertThat(Hosts.in(1, "ip", "-o", "link", "show", "br-dual")).contains("mtu 1400");
+        assertThat(Hosts.runOn(1, "ip", "-o", "link", "show", "br-dual")).contains("mtu 1400");
     }
 }

@@ -30,11 +30,11 @@ class DeadConnectionsTest {
         hosts = new Hosts(1);
         netlink = Netlink.netfilter(Hosts.host(1));
         for (String address : List.of(GONE, NEXT)) {
-            Hosts.in(1, "ip", "address", "add", address + "/32", "dev", "lo");
+            Hosts.runOn(1, "ip", "address", "add", address + "/32", "dev", "lo");
         }
         hosts.serve(Hosts.host(1), "server", 80);
-        Hosts.in(1, "nft", "add table ip published");
-        Hosts.in(1, "nft", "add chain ip published arriving { type nat hook prerouting priority -100; }");
+        Hosts.runOn(1, "nft", "add table ip published");
+        Hosts.runOn(1, "nft", "add chain ip published arriving { type nat hook prerouting priority -100; }");
     }
 
     @AfterEach
@@ -44,15 +44,15 @@ class DeadConnectionsTest {
     }
 
     private SocketChannel connectThrough(String address) throws IOException {
-        Hosts.in(1, "nft", "flush chain ip published arriving");
-        Hosts.in(1, "nft", "add rule ip published arriving tcp dport %d dnat to %s:80".formatted(PUBLISHED, address));
+        Hosts.runOn(1, "nft", "flush chain ip published arriving");
+        Hosts.runOn(1, "nft", "add rule ip published arriving tcp dport %d dnat to %s:80".formatted(PUBLISHED, address));
         SocketChannel channel = hosts.connect(Hosts.client(), Hosts.address(1), PUBLISHED, OWN_PORT);
-        assertThat(Hosts.ask(channel)).isEqualTo("server " + Hosts.CLIENT);
+        assertThat(Hosts.sendRequest(channel)).isEqualTo("server " + Hosts.CLIENT);
         return channel;
     }
 
-    private List<Conntrack.Connection> repliedBy(String address) throws IOException {
-        return Conntrack.repliedBy(netlink, InetAddress.ofLiteral(address)::equals);
+    private List<Conntrack.Connection> conntrackEntriesOf(String address) throws IOException {
+        return Conntrack.listByServer(netlink, InetAddress.ofLiteral(address)::equals);
     }
 
     @Test
@@ -60,20 +60,20 @@ class DeadConnectionsTest {
         SocketChannel before = connectThrough(GONE);
         before.setOption(StandardSocketOptions.SO_LINGER, 0);
         before.close();
-        List<Conntrack.Connection> previous = repliedBy(GONE);
+        List<Conntrack.Connection> previous = conntrackEntriesOf(GONE);
         assertThat(previous).hasSize(1);
 
         SocketChannel held = connectThrough(NEXT);
         Conntrack.delete(netlink, previous);
 
-        assertThat(repliedBy(NEXT)).hasSize(1);
-        assertThat(Hosts.ask(held)).isEqualTo("server " + Hosts.CLIENT);
+        assertThat(conntrackEntriesOf(NEXT)).hasSize(1);
+        assertThat(Hosts.sendRequest(held)).isEqualTo("server " + Hosts.CLIENT);
     }
 
     @Test
     void deletesEntriesOfAMissingBackend() throws IOException {
         connectThrough(GONE);
-        Conntrack.delete(netlink, repliedBy(GONE));
-        assertThat(repliedBy(GONE)).isEmpty();
+        Conntrack.delete(netlink, conntrackEntriesOf(GONE));
+        assertThat(conntrackEntriesOf(GONE)).isEmpty();
     }
 }

@@ -80,7 +80,7 @@ class EncryptedOverlayTest {
     }
 
     private static boolean hasIpsec() throws IOException {
-        Optional<KernelEncryption> kernel = KernelEncryption.of(NetworkNamespace.ofProcess());
+        Optional<KernelEncryption> kernel = KernelEncryption.openIfSupported(NetworkNamespace.ofProcess());
         if (kernel.isPresent()) {
             kernel.get().close();
         }
@@ -116,17 +116,17 @@ class EncryptedOverlayTest {
     /// Waits until both kernels have agreed; until then the daemons encrypt.
     private void awaitKernels() throws IOException {
         Instant deadline = Instant.now().plus(WITHIN);
-        while (mode == Mode.KERNELS && !(isDirect(1) && isDirect(2))) {
+        while (mode == Mode.KERNELS && !(bypassesDaemon(1) && bypassesDaemon(2))) {
             assertThat(Instant.now()).as("both kernels encrypt").isBefore(deadline);
-            ask(1, 10);
+            exchangeDatagrams(1, 10);
         }
     }
 
-    private boolean isDirect(int host) {
-        return Hosts.run("nsenter", overlay(host), "bridge", "fdb", "show").contains("dst " + Hosts.address(3 - host));
+    private boolean bypassesDaemon(int host) {
+        return Hosts.run("nsenter", overlayNamespaceFlag(host), "bridge", "fdb", "show").contains("dst " + Hosts.address(3 - host));
     }
 
-    private String overlay(int host) {
+    private String overlayNamespaceFlag(int host) {
         return "--net=" + hosts.runDirectory(host).resolve("network/overlays/4098-safenetwork");
     }
 
@@ -173,7 +173,7 @@ class EncryptedOverlayTest {
     }
 
     /// Sends readable datagrams one after another, and checks the server's answers.
-    private void ask(int count, int bytes) throws IOException {
+    private void exchangeDatagrams(int count, int bytes) throws IOException {
         byte[] content = "Pages ".repeat(bytes / 6 + 1).substring(0, bytes).getBytes(StandardCharsets.UTF_8);
         try (DatagramChannel channel = client().enter(() ->
                 DatagramChannel.open(StandardProtocolFamily.INET).connect(new InetSocketAddress("10.0.9.12", 80)))) {
@@ -208,7 +208,7 @@ class EncryptedOverlayTest {
         while (!response.startsWith("server")) {
             assertThat(Instant.now()).as("an answer on the connection").isBefore(deadline);
             try {
-                response = Hosts.ask(connection);
+                response = Hosts.sendRequest(connection);
             } catch (SocketTimeoutException _) {
                 response = "";
             }
@@ -216,7 +216,7 @@ class EncryptedOverlayTest {
     }
 
     /// The frames on the network since the last call.
-    private static List<byte[]> captured(TapDevice tap) throws IOException {
+    private static List<byte[]> drainFrames(TapDevice tap) throws IOException {
         List<byte[]> captured = new ArrayList<>();
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment frame = arena.allocate(65536);
@@ -240,7 +240,7 @@ class EncryptedOverlayTest {
     }
 
     /// The offset of the low bytes of the packet's number, by which the receiver recognizes a repeated packet.
-    private int numberOffset() {
+    private int sequenceNumberOffset() {
         return mode == Mode.KERNELS ? 14 + 20 + 6 : 42 + 16 + 6;
     }
 
@@ -263,32 +263,32 @@ class EncryptedOverlayTest {
 
     @Test
     void noFrameOnTheNetworkIsReadable() throws IOException {
-        TapDevice tap = hosts.wiretap();
-        captured(tap);
-        ask(3, 1300);
-        ask(1, 4000);
+        TapDevice tap = hosts.openCaptureTap();
+        drainFrames(tap);
+        exchangeDatagrams(3, 1300);
+        exchangeDatagrams(1, 4000);
         assertThat(hosts.fetch(client(), "10.0.9.12", 80)).isEqualTo("server 10.0.9.11");
 
-        List<byte[]> captured = captured(tap);
+        List<byte[]> captured = drainFrames(tap);
         assertThat(captured.stream().filter(this::isEncrypted)).hasSizeGreaterThanOrEqualTo(10);
         assertThat(captured).noneMatch(frame -> isUdp(frame, TUNNEL_PORT)).noneMatch(frame -> {
             String text = new String(frame, StandardCharsets.ISO_8859_1);
             return text.contains("Pages") || text.contains("server");
         });
-        assertThat(Hosts.in(1, "ip", "link")).doesNotContain("vx0").doesNotContain("esp0");
+        assertThat(Hosts.runOn(1, "ip", "link")).doesNotContain("vx0").doesNotContain("esp0");
         assertThat(Hosts.run("nsenter", "--net=" + client().path(), "ip", "link", "show", "eth0"))
                 .contains("mtu 1393");
     }
 
     @Test
-    void dropsRepeatedAndModifiedPackets() throws IOException {
-        TapDevice tap = hosts.wiretap();
-        ask(1, 100);
-        captured(tap);
+    void dropsReplayedAndTamperedPackets() throws IOException {
+        TapDevice tap = hosts.openCaptureTap();
+        exchangeDatagrams(1, 100);
+        drainFrames(tap);
         long before = datagramsAtServer();
-        ask(5, 100);
+        exchangeDatagrams(5, 100);
         List<byte[]> encrypted =
-                captured(tap).stream().filter(this::isEncrypted).toList();
+                drainFrames(tap).stream().filter(this::isEncrypted).toList();
         assertThat(encrypted).hasSizeGreaterThanOrEqualTo(10);
         assertThat(datagramsAtServer()).isEqualTo(before + 5);
         for (byte[] frame : encrypted) {
@@ -297,10 +297,10 @@ class EncryptedOverlayTest {
             changed[changed.length - 20] ^= 1;
             inject(tap, changed);
             byte[] later = frame.clone();
-            later[numberOffset()] ^= 1;
+            later[sequenceNumberOffset()] ^= 1;
             inject(tap, later);
         }
-        ask(1, 100);
+        exchangeDatagrams(1, 100);
         assertThat(datagramsAtServer()).isEqualTo(before + 6);
 
         second.close();
@@ -308,7 +308,7 @@ class EncryptedOverlayTest {
         awaitKernels();
         before = datagramsAtServer();
         encrypted.forEach(frame -> inject(tap, frame));
-        ask(1, 100);
+        exchangeDatagrams(1, 100);
         assertThat(datagramsAtServer()).as("also after a restart").isEqualTo(before + 1);
     }
 
@@ -342,7 +342,7 @@ class EncryptedOverlayTest {
         SocketChannel connection = hosts.connect(client(), "10.0.9.12", 80);
         awaitResponse(connection);
         for (int host = 1; host <= 2; host++) {
-            Hosts.in(
+            Hosts.runOn(
                     host,
                     "nft",
                     "add table inet loss; add chain inet loss in { type filter hook input priority 0; };"
@@ -365,11 +365,11 @@ class EncryptedOverlayTest {
 
     /// Without the other's handshake, a host would continue to encrypt for the other's previous run.
     @Test
-    void aHostLearnsOfTheOthersRestartEvenIfTheFirstHandshakeIsLost() throws IOException {
+    void aHostDetectsAPeersRestartEvenIfTheFirstHandshakeIsLost() throws IOException {
         SocketChannel connection = hosts.connect(client(), "10.0.9.12", 80);
         awaitResponse(connection);
         // Drops handshakes that contain a response, but no challenge.
-        Hosts.in(
+        Hosts.runOn(
                 1,
                 "nft",
                 "add table inet loss; add chain inet loss in { type filter hook input priority 0; };"
@@ -377,10 +377,10 @@ class EncryptedOverlayTest {
         second.close();
         second = start(2, keys(1));
         Instant deadline = Instant.now().plus(WITHIN);
-        while (Hosts.in(1, "nft", "list", "chain", "inet", "loss", "in").contains("packets 0 ")) {
+        while (Hosts.runOn(1, "nft", "list", "chain", "inet", "loss", "in").contains("packets 0 ")) {
             assertThat(Instant.now()).as("a handshake was dropped").isBefore(deadline);
         }
-        Hosts.in(1, "nft", "delete", "table", "inet", "loss");
+        Hosts.runOn(1, "nft", "delete", "table", "inet", "loss");
 
         awaitResponse(connection);
     }
@@ -388,7 +388,7 @@ class EncryptedOverlayTest {
     @Test
     void repairsAnOverlayThatAnotherProgramChanged() throws IOException {
         assertThat(hosts.fetch(client(), "10.0.9.12", 80)).isEqualTo("server 10.0.9.11");
-        Hosts.run("nsenter", overlay(1), "ip", "link", "del", "vx0");
+        Hosts.run("nsenter", overlayNamespaceFlag(1), "ip", "link", "del", "vx0");
         assertThat(first.examine(true)).isNotEmpty();
 
         assertThat(hosts.fetch(client(), "10.0.9.12", 80)).isEqualTo("server 10.0.9.11");
@@ -398,19 +398,19 @@ class EncryptedOverlayTest {
     @Test
     void withoutKeysNothingIsSentUntilTheyAreRepaired() throws IOException {
         first.close();
-        TapDevice tap = hosts.wiretap();
+        TapDevice tap = hosts.openCaptureTap();
         if (mode.isByKernel(1)) {
-            Hosts.in(1, "ip", "xfrm", "policy", "flush");
-            Hosts.in(1, "ip", "xfrm", "state", "flush");
+            Hosts.runOn(1, "ip", "xfrm", "policy", "flush");
+            Hosts.runOn(1, "ip", "xfrm", "state", "flush");
         }
         assertThatThrownBy(() -> hosts.fetch(client(), "10.0.9.12", 80)).isInstanceOf(IOException.class);
-        assertThat(captured(tap)).noneMatch(frame -> isIpv4(frame, UDP) || isIpv4(frame, TCP) || isIpv4(frame, ESP));
+        assertThat(drainFrames(tap)).noneMatch(frame -> isIpv4(frame, UDP) || isIpv4(frame, TCP) || isIpv4(frame, ESP));
 
         first = start(1, keys(1));
         awaitServer();
         awaitKernels();
         if (mode.isByKernel(1)) {
-            Hosts.in(1, "ip", "xfrm", "policy", "flush");
+            Hosts.runOn(1, "ip", "xfrm", "policy", "flush");
             assertThat(first.examine(true)).isNotEmpty();
         }
         awaitKernels();
@@ -424,15 +424,15 @@ class EncryptedOverlayTest {
         first.close();
         second.close();
         if (mode == Mode.KERNELS) {
-            assertThat(Hosts.ask(connection)).startsWith("server");
-            ask(20, 1000);
+            assertThat(Hosts.sendRequest(connection)).startsWith("server");
+            exchangeDatagrams(20, 1000);
         }
         first = start(1, keys(2));
         second = start(2, keys(2));
         awaitResponse(connection);
         awaitKernels();
         if (mode == Mode.KERNELS) {
-            assertThat(Hosts.in(1, "ip", "xfrm", "state").split("proto esp"))
+            assertThat(Hosts.runOn(1, "ip", "xfrm", "state").split("proto esp"))
                     .as("three keys for decryption, one for encryption, and the text before the first")
                     .hasSize(5);
         }
@@ -441,7 +441,7 @@ class EncryptedOverlayTest {
     @Test
     void theDaemonsEncryptWhereAFirewallBlocksIpsec() throws IOException {
         second.close();
-        Hosts.in(
+        Hosts.runOn(
                 2,
                 "nft",
                 "add table inet wall; add chain inet wall in { type filter hook input priority -400; };"
@@ -450,8 +450,8 @@ class EncryptedOverlayTest {
 
         SocketChannel connection = hosts.connect(client(), "10.0.9.12", 80);
         awaitResponse(connection);
-        ask(20, 100);
-        assertThat(isDirect(1)).isFalse();
+        exchangeDatagrams(20, 100);
+        assertThat(bypassesDaemon(1)).isFalse();
     }
 
     @Test
@@ -462,10 +462,10 @@ class EncryptedOverlayTest {
                 .isEmpty();
 
         for (int host = 1; host <= 2; host++) {
-            assertThat(Hosts.in(host, "ip", "link")).doesNotContain("panal4098");
+            assertThat(Hosts.runOn(host, "ip", "link")).doesNotContain("panal4098");
             if (mode.isByKernel(host)) {
-                assertThat(Hosts.in(host, "ip", "xfrm", "state")).isEmpty();
-                assertThat(Hosts.in(host, "ip", "xfrm", "policy")).isEmpty();
+                assertThat(Hosts.runOn(host, "ip", "xfrm", "state")).isEmpty();
+                assertThat(Hosts.runOn(host, "ip", "xfrm", "policy")).isEmpty();
             }
         }
     }

@@ -58,7 +58,7 @@ class FamiliesTest {
     }
 
     private static String ipv6(String ipv4) {
-        return Cidr.shown(Cidr.of("fd00:1::/64").endingWith(InetAddress.ofLiteral(ipv4)));
+        return Cidr.formatAddress(Cidr.of("fd00:1::/64").endingWith(InetAddress.ofLiteral(ipv4)));
     }
 
     private static NetworkState state(int host, String... elsewhere) {
@@ -159,23 +159,23 @@ class FamiliesTest {
     }
 
     @Test
-    void aReadingClientNoticesThatItsTaskHasDisappeared() throws IOException {
+    void anIdleConnectionEndsWhenItsBackendDisappears() throws IOException {
         List<SocketChannel> reading = new ArrayList<>();
         for (String address : List.of(VIP, VIP, "10.0.2.12", VIP6, VIP6, ipv6("10.0.2.12"))) {
             SocketChannel connection = hosts.connect(client, address, 80);
-            if (Hosts.ask(connection).startsWith("web2")) {
+            if (Hosts.sendRequest(connection).startsWith("web2")) {
                 reading.add(connection);
             }
         }
         SocketChannel other = hosts.connect(client, "10.0.1.11", 80);
         assertThat(reading).hasSize(4);
 
-        Hosts.in(2, "ip", "link", "set", "eth0", "down");
+        Hosts.runOn(2, "ip", "link", "set", "eth0", "down");
         first.apply(state(1));
 
         for (SocketChannel connection : reading) {
             assertThat(Hosts.read(connection)).isEqualTo("ended");
         }
-        assertThat(Hosts.ask(other)).isEqualTo("web1 10.0.1.20");
+        assertThat(Hosts.sendRequest(other)).isEqualTo("web1 10.0.1.20");
     }
 }

@@ -42,7 +42,7 @@ class ForeignFirewallsTest {
     @BeforeEach
     void startHosts() throws IOException {
         hosts = new Hosts(2);
-        first = open(Duration.ofHours(1));
+        first = openDataplane(Duration.ofHours(1));
     }
 
     @AfterEach
@@ -50,12 +50,12 @@ class ForeignFirewallsTest {
         hosts.close();
     }
 
-    private Dataplane open(Duration pause) throws IOException {
+    private Dataplane openDataplane(Duration pause) throws IOException {
         return hosts.dataplane(1, new Dataplane.Tuning(ReplyRouting.ofThisKernel(), pause));
     }
 
     private static NetworkState state(int host, String... nodes) {
-        NetworkState mesh = Hosts.state(host, 2, List.of(2), Hosts.published(Hosts.taskAddress(2)));
+        NetworkState mesh = Hosts.state(host, 2, List.of(2), Hosts.publishedPorts(Hosts.taskAddress(2)));
         return new NetworkState(mesh.nodeAddress(), mesh.dataPathPort(), mesh.overlays(), List.of(nodes));
     }
 
@@ -67,13 +67,13 @@ class ForeignFirewallsTest {
         hosts.serve(new NetworkNamespace(second.namespace("web")), "web", 80);
     }
 
-    private List<Deviation> fix() throws IOException {
+    private List<Deviation> openFirewall() throws IOException {
         Files.writeString(hosts.runDirectory(1).resolve("open-firewall"), "");
         return first.examine(true);
     }
 
     /// For ports that are expected to be closed; a slow host makes it wrong only in their favour.
-    private static boolean respondsAtOnce(NetworkNamespace from, String address, int port) throws IOException {
+    private static boolean connectsQuickly(NetworkNamespace from, String address, int port) throws IOException {
         try (Socket socket = from.enter(() -> SocketChannel.open().socket())) {
             socket.connect(new InetSocketAddress(address, port), 100);
             return true;
@@ -90,50 +90,50 @@ class ForeignFirewallsTest {
             nft 'table inet own { chain f { type filter hook forward priority 9; meta l4proto tcp reject; drop; }; }'
             iptables -N r; iptables -A r -s 192.0.2.1 -j DROP; iptables -A r -j REJECT; iptables -A INPUT -j r; iptables -A FORWARD -j r
             """)
-    void aBlockedHostIsReportedAndOneStepOpensIt(String firewall) throws IOException {
+    void aBlockingFirewallIsReportedAndOneFixOpensIt(String firewall) throws IOException {
         startService();
-        Hosts.in(1, "sh", "-c", firewall);
+        Hosts.runOn(1, "sh", "-c", firewall);
         assertThat(first.examine(true)).isEmpty();
         assertThat(first.problems()).isNotEmpty().allMatch(problem -> problem.contains("panal doctor --fix"));
-        assertThat(respondsAtOnce(Hosts.client(), Hosts.address(1), 8080)).isFalse();
+        assertThat(connectsQuickly(Hosts.client(), Hosts.address(1), 8080)).isFalse();
 
-        assertThat(fix()).isNotEmpty();
+        assertThat(openFirewall()).isNotEmpty();
 
         assertThat(hosts.fetch(Hosts.client(), Hosts.address(1), 8080)).isEqualTo("web " + Hosts.CLIENT);
         assertThat(hosts.fetch(Hosts.client(), Hosts.address6(1), 8080)).startsWith("web ");
         assertThat(first.problems()).isEmpty();
-        assertThat(fix()).isEmpty();
+        assertThat(openFirewall()).isEmpty();
     }
 
     @ParameterizedTest
     @CsvSource({"iptables", "iptables-legacy"})
-    void anAdministratorsLaterRuleComesFirstAndTheLogOfTheRestLast(String program) throws IOException {
+    void panalsRulesFollowAnAdminsLaterRuleAndPrecedeAFinalLogRule(String program) throws IOException {
         first.apply(state(1));
-        Hosts.in(1, program, "-P", "FORWARD", "DROP");
-        fix();
-        Hosts.in(1, program, "-A", "FORWARD", "-s", "192.0.2.1", "-j", "DROP");
-        Hosts.in(1, "sh", "-c", "$0 -N empty; $0 -A FORWARD -j empty", program);
-        Hosts.in(1, program, "-A", "FORWARD", "-m", "limit", "--limit", "3/min", "-j", "LOG");
-        fix();
-        assertThat(Hosts.in(1, program, "-S", "FORWARD").lines().map(line -> line.replaceFirst(".* ", "")))
+        Hosts.runOn(1, program, "-P", "FORWARD", "DROP");
+        openFirewall();
+        Hosts.runOn(1, program, "-A", "FORWARD", "-s", "192.0.2.1", "-j", "DROP");
+        Hosts.runOn(1, "sh", "-c", "$0 -N empty; $0 -A FORWARD -j empty", program);
+        Hosts.runOn(1, program, "-A", "FORWARD", "-m", "limit", "--limit", "3/min", "-j", "LOG");
+        openFirewall();
+        assertThat(Hosts.runOn(1, program, "-S", "FORWARD").lines().map(line -> line.replaceFirst(".* ", "")))
                 .containsExactly("DROP", "DROP", "empty", "ACCEPT", "LOG");
     }
 
     @Test
-    void aDropInAChainThatIsJumpedToComesFirst() throws IOException {
+    void aDropRuleInASubchainTakesPrecedence() throws IOException {
         startService();
         hosts.serve(Hosts.host(1), "daemon", 2378);
-        first.listeners().listens(Purpose.INVITATION, Optional.of(2378));
-        Hosts.in(1, "nft", """
+        first.listeners().setPort(Purpose.INVITATION, Optional.of(2378));
+        Hosts.runOn(1, "nft", """
                 table inet own {
                     chain rules { icmpv6 type >= 133 accept; ip saddr %s drop; reject; }
                     chain i { type filter hook input priority 0; jump rules; }
                     chain f { type filter hook forward priority 0; jump rules; }
                 }""".formatted(Hosts.CLIENT));
-        fix();
+        openFirewall();
         for (int port : List.of(2378, 8080)) {
             assertThat(hosts.fetch(Hosts.client(), Hosts.address6(1), port)).isNotEmpty();
-            assertThat(respondsAtOnce(Hosts.client(), Hosts.address(1), port)).isFalse();
+            assertThat(connectsQuickly(Hosts.client(), Hosts.address(1), port)).isFalse();
         }
         assertThat(first.problems()).isEmpty();
     }
@@ -145,73 +145,73 @@ class ForeignFirewallsTest {
             """)
     void anExplicitDropOfEverythingWinsAndIsReported(String chain, String firewall, String cure) throws IOException {
         startService();
-        Hosts.in(1, "sh", "-c", firewall);
-        fix();
-        assertThat(respondsAtOnce(Hosts.client(), Hosts.address(1), 8080)).isFalse();
+        Hosts.runOn(1, "sh", "-c", firewall);
+        openFirewall();
+        assertThat(connectsQuickly(Hosts.client(), Hosts.address(1), 8080)).isFalse();
         assertThat(first.problems()).singleElement().asString().contains("chain " + chain + " of", "does not override");
 
-        Hosts.in(1, "sh", "-c", cure);
-        fix();
+        Hosts.runOn(1, "sh", "-c", cure);
+        openFirewall();
         assertThat(hosts.fetch(Hosts.client(), Hosts.address(1), 8080)).startsWith("web ");
         assertThat(first.problems()).isEmpty();
     }
 
     @Test
-    void aHostOnWhichPanalHasSwitchedForwardingOnIsNoRouterForStrangers() throws IOException {
+    void aHostWherePanalEnabledForwardingDoesNotRouteUntrustedTraffic() throws IOException {
         first.close();
         Path run = hosts.runDirectory(1);
         var place = new Dataplane.Environment(
                 run, Hosts.host(1), hosts.resolvConf(), AddressPools.DEFAULT, run.resolve("open-firewall"), false);
         first = hosts.dataplane(place, new Dataplane.Tuning(ReplyRouting.ofThisKernel(), Duration.ofHours(1)));
         startService();
-        NetworkNamespace lan = hosts.behind(1, "lan", "10.7.0");
-        NetworkNamespace machine = hosts.behind(1, "panal-0a080000", "10.8.0");
+        NetworkNamespace lan = hosts.addNamespaceBehind(1, "lan", "10.7.0");
+        NetworkNamespace machine = hosts.addNamespaceBehind(1, "panal-0a080000", "10.8.0");
         hosts.serve(lan, "lan", 80);
         Hosts.run("ip", "-n", Hosts.CLIENT_NAMESPACE, "route", "add", "default", "via", Hosts.address(1));
         assertThat(hosts.fetch(Hosts.client(), "10.7.0.2", 80)).startsWith("lan");
         assertThat(first.isOpenRouter()).isTrue();
 
         for (String before : List.of("list tables", "flush ruleset")) {
-            Hosts.in(1, "nft", before);
-            fix();
-            assertThat(respondsAtOnce(Hosts.client(), "10.7.0.2", 80)).isFalse();
+            Hosts.runOn(1, "nft", before);
+            openFirewall();
+            assertThat(connectsQuickly(Hosts.client(), "10.7.0.2", 80)).isFalse();
             assertThat(hosts.fetch(machine, "10.7.0.2", 80)).startsWith("lan");
             assertThat(hosts.fetch(Hosts.client(), Hosts.address(1), 8080)).startsWith("web ");
             assertThat(hosts.fetch(Hosts.client(), Hosts.address6(1), 8080)).startsWith("web ");
         }
-        assertThat(Hosts.in(1, "ip6tables", "-S", "FORWARD")).startsWith("-P FORWARD DROP");
+        assertThat(Hosts.runOn(1, "ip6tables", "-S", "FORWARD")).startsWith("-P FORWARD DROP");
         assertThat(first.isOpenRouter()).isFalse();
-        assertThat(fix()).isEmpty();
+        assertThat(openFirewall()).isEmpty();
     }
 
     @Test
-    void dockersRulesDecideWhoReachesItsContainersAndItsAddressesAreNoNodes() throws IOException {
+    void dockersRulesProtectItsContainersAndItsAddressesDoNotCountAsNodes() throws IOException {
         startService();
         first.attach(Hosts.task("box", 1));
         NetworkNamespace box = new NetworkNamespace(first.namespace("box"));
-        NetworkNamespace dockers = hosts.behind(1, "docker0", "172.17.0");
+        NetworkNamespace dockers = hosts.addNamespaceBehind(1, "docker0", "172.17.0");
         hosts.serve(dockers, "docker", 80);
         hosts.serve(dockers, "docker", 81);
-        Hosts.in(
+        Hosts.runOn(
                 1,
                 "sh",
                 "-c",
                 "iptables -P FORWARD DROP; iptables -A FORWARD -i docker0 -j ACCEPT;"
                         + " iptables -A FORWARD -o docker0 -p tcp --dport 80 -j ACCEPT");
-        fix();
+        openFirewall();
         assertThat(hosts.fetch(box, "172.17.0.2", 80)).startsWith("docker");
-        assertThat(respondsAtOnce(box, "172.17.0.2", 81)).isFalse();
+        assertThat(connectsQuickly(box, "172.17.0.2", 81)).isFalse();
         assertThat(Hosts.host(1).enter(HostAddresses::local))
                 .containsExactlyInAnyOrder("127.0.0.1", "::1", Hosts.address(1), "2001:db8::100");
     }
 
     @Test
-    void aNewBridgeNeedsNoFurtherStepAndOtherPacketsStayBlocked() throws IOException {
-        Hosts.in(1, "nft", DROPPING);
-        fix();
+    void aNewBridgeNeedsNoFurtherFixAndOtherPacketsStayBlocked() throws IOException {
+        Hosts.runOn(1, "nft", DROPPING);
+        openFirewall();
         var bridge = new BridgeNetwork(
                 "app", "app", "named", List.of(Cidr.of("10.24.0.1/24")), 1500, BridgeNetwork.Traffic.DEFAULT);
-        first.hostNetworks().matchBridges(List.of(bridge));
+        first.hostNetworks().reconcileBridges(List.of(bridge));
         first.attach(new TaskNetwork(
                 "box",
                 "box",
@@ -223,8 +223,8 @@ class ForeignFirewallsTest {
         hosts.serve(box, "box", 80);
         hosts.serve(Hosts.client(), "outside", 80);
         hosts.serve(Hosts.host(1), "host", 22);
-        Hosts.in(1, "nft", "add rule inet own i ct state established accept; add rule inet own i iif lo accept");
-        Hosts.in(
+        Hosts.runOn(1, "nft", "add rule inet own i ct state established accept; add rule inet own i iif lo accept");
+        Hosts.runOn(
                 1,
                 "nft",
                 "table inet other { chain p { type filter hook prerouting priority 0; meta mark set 0xffff0000; }; }");
@@ -232,34 +232,34 @@ class ForeignFirewallsTest {
         assertThat(hosts.fetch(box, Hosts.CLIENT, 80)).isEqualTo("outside " + Hosts.address(1));
         assertThat(hosts.fetch(Hosts.client(), Hosts.address(1), 8081)).startsWith("box ");
         assertThat(hosts.fetch(Hosts.client(), Hosts.address6(1), 8081)).startsWith("box ");
-        assertThat(respondsAtOnce(Hosts.client(), Hosts.address(1), 22)).isFalse();
+        assertThat(connectsQuickly(Hosts.client(), Hosts.address(1), 22)).isFalse();
     }
 
     @Test
-    void theDaemonsPortsAreOpenToNodesAndTheManagersToStrangersOnlyWhileTheyMayNeedIt() throws IOException {
-        Hosts.in(1, "nft", DROPPING);
-        fix();
+    void theManagerPortIsOpenToNonNodesOnlyBeforeOrdersOrDuringAnInvitation() throws IOException {
+        Hosts.runOn(1, "nft", DROPPING);
+        openFirewall();
         String local = Hosts.address(1);
         for (int port : List.of(2377, 2378, 7946)) {
             hosts.serve(Hosts.host(1), "daemon", port);
         }
-        first.listeners().listens(Purpose.TRANSFER, Optional.of(7946));
-        first.listeners().listens(Purpose.MANAGER, Optional.of(2377));
+        first.listeners().setPort(Purpose.TRANSFER, Optional.of(7946));
+        first.listeners().setPort(Purpose.MANAGER, Optional.of(2377));
         assertThat(hosts.fetch(Hosts.client(), local, 2377)).as("before orders").startsWith("daemon");
 
         first.apply(state(1, Hosts.address(2), Hosts.address6(2), "no address"));
         assertThat(hosts.fetch(Hosts.host(2), local, 2377)).startsWith("daemon");
         assertThat(hosts.fetch(Hosts.host(2), Hosts.address6(1), 7946)).startsWith("daemon");
-        assertThat(respondsAtOnce(Hosts.client(), local, 2377)).isFalse();
+        assertThat(connectsQuickly(Hosts.client(), local, 2377)).isFalse();
 
-        first.listeners().listens(Purpose.INVITATION, Optional.of(2378));
+        first.listeners().setPort(Purpose.INVITATION, Optional.of(2378));
         assertThat(hosts.fetch(Hosts.client(), local, 2377)).startsWith("daemon");
         assertThat(hosts.fetch(Hosts.client(), local, 2378)).startsWith("daemon");
-        assertThat(respondsAtOnce(Hosts.client(), local, 7946)).isFalse();
+        assertThat(connectsQuickly(Hosts.client(), local, 7946)).isFalse();
 
-        first.listeners().listens(Purpose.INVITATION, Optional.empty());
-        assertThat(respondsAtOnce(Hosts.client(), local, 2377)).isFalse();
-        assertThat(respondsAtOnce(Hosts.client(), local, 2378)).isFalse();
+        first.listeners().setPort(Purpose.INVITATION, Optional.empty());
+        assertThat(connectsQuickly(Hosts.client(), local, 2377)).isFalse();
+        assertThat(connectsQuickly(Hosts.client(), local, 2378)).isFalse();
     }
 
     @ParameterizedTest
@@ -274,8 +274,8 @@ class ForeignFirewallsTest {
         assertThat(arrivesAsVxlan(Hosts.client(), 1, local)).isTrue();
 
         first.close();
-        Hosts.in(1, "nft", "flush ruleset");
-        open(Duration.ofHours(1)).listeners().listens(Purpose.TRANSFER, Optional.of(7946));
+        Hosts.runOn(1, "nft", "flush ruleset");
+        openDataplane(Duration.ofHours(1)).listeners().setPort(Purpose.TRANSFER, Optional.of(7946));
         assertThat(arrivesAsVxlan(Hosts.client(), 1, local)).isTrue();
         assertThat(arrivesAsVxlan(Hosts.host(2), 1, local)).isFalse();
     }
@@ -286,9 +286,9 @@ class ForeignFirewallsTest {
         hosts.serve(Hosts.host(2), "host", 22);
         first.attach(Hosts.task("box", 1));
         String unreported = "192.168.66.150";
-        Hosts.in(2, "ip", "address", "add", unreported + "/24", "dev", "eth0");
-        NetworkNamespace dockers = hosts.behind(1, "docker0", "172.17.0");
-        Hosts.in(1, "iptables", "-t", "nat", "-A", "POSTROUTING", "-s", "172.17.0.0/24", "-j", "MASQUERADE");
+        Hosts.runOn(2, "ip", "address", "add", unreported + "/24", "dev", "eth0");
+        NetworkNamespace dockers = hosts.addNamespaceBehind(1, "docker0", "172.17.0");
+        Hosts.runOn(1, "iptables", "-t", "nat", "-A", "POSTROUTING", "-s", "172.17.0.0/24", "-j", "MASQUERADE");
         first.examine(true);
         NetworkNamespace box = new NetworkNamespace(first.namespace("box"));
         assertThat(arrivesAsVxlan(box, 2, Hosts.address(2))).isFalse();
@@ -298,9 +298,9 @@ class ForeignFirewallsTest {
     }
 
     @Test
-    void aNodesAddressCountsBehindABridgeOfMachinesButNotBehindOneOfContainers() throws IOException {
-        NetworkNamespace dockers = hosts.behind(1, "docker0", "172.17.0");
-        NetworkNamespace machine = hosts.behind(1, "panal-0a080000", "10.8.0");
+    void aNodeAddressIsTrustedOnAMachineBridgeButNotOnAContainerBridge() throws IOException {
+        NetworkNamespace dockers = hosts.addNamespaceBehind(1, "docker0", "172.17.0");
+        NetworkNamespace machine = hosts.addNamespaceBehind(1, "panal-0a080000", "10.8.0");
         first.apply(state(1));
         first.attach(Hosts.task("box", 1));
         hosts.serve(Hosts.host(1), "host", 22);
@@ -313,16 +313,16 @@ class ForeignFirewallsTest {
     }
 
     @Test
-    void vrrpPassesAFirewallFromNodesButNotFromTheirContainersOrStrangers() throws IOException {
+    void vrrpPassesAFirewallFromNodesButNotFromContainersOrUntrustedHosts() throws IOException {
         Dataplane second = hosts.dataplane(2);
         first.apply(state(1, Hosts.address(2)));
         second.apply(state(2, Hosts.address(1)));
         second.attach(Hosts.task("box", 2));
-        Hosts.in(1, "nft", DROPPING);
-        fix();
+        Hosts.runOn(1, "nft", DROPPING);
+        openFirewall();
         hosts.serve(Hosts.host(1), "daemon", 2378);
-        first.listeners().listens(Purpose.INVITATION, Optional.of(2378));
-        Hosts.in(
+        first.listeners().setPort(Purpose.INVITATION, Optional.of(2378));
+        Hosts.runOn(
                 1,
                 "nft",
                 "table inet seen { chain i { type filter hook input priority 2000; ip protocol 112 counter; }; }");
@@ -331,17 +331,17 @@ class ForeignFirewallsTest {
 
         for (NetworkNamespace from :
                 List.of(Hosts.client(), new NetworkNamespace(second.namespace("box")), Hosts.host(2))) {
-            assertThat(Hosts.in(1, "nft", "list table inet seen")).contains("packets 0 ");
-            Hosts.in(2, "nsenter", "--net=" + from.path(), "python3", "-c", send);
+            assertThat(Hosts.runOn(1, "nft", "list table inet seen")).contains("packets 0 ");
+            Hosts.runOn(2, "nsenter", "--net=" + from.path(), "python3", "-c", send);
             assertThat(hosts.fetch(from, Hosts.address(1), 2378)).startsWith("daemon");
         }
 
-        assertThat(Hosts.in(1, "nft", "list table inet seen")).contains("packets 1 ");
+        assertThat(Hosts.runOn(1, "nft", "list table inet seen")).contains("packets 1 ");
     }
 
     /// Whether a datagram of one byte passes a host's input hook. A connection takes the same way after it.
     private boolean arrivesAsVxlan(NetworkNamespace from, int host, String address) throws IOException {
-        Hosts.in(
+        Hosts.runOn(
                 host,
                 "nft",
                 "table inet seen { chain i { type filter hook input priority 2000; udp length 9 counter; }; }");
@@ -349,19 +349,19 @@ class ForeignFirewallsTest {
             channel.send(ByteBuffer.allocate(1), new InetSocketAddress(address, 4789));
         }
         assertThat(hosts.fetch(from, address, 22)).startsWith("host");
-        return Hosts.in(host, "sh", "-c", "nft list table inet seen; nft delete table inet seen")
+        return Hosts.runOn(host, "sh", "-c", "nft list table inet seen; nft delete table inet seen")
                 .contains("packets 1 ");
     }
 
     @Test
-    void theDaemonOpensAFirewallAgainThatWasLoadedAnew() throws Exception {
+    void theDaemonReopensAReloadedFirewall() throws Exception {
         first.close();
-        first = open(Duration.ofMillis(20));
+        first = openDataplane(Duration.ofMillis(20));
         startService();
-        fix();
-        Hosts.in(1, "nft", "flush ruleset; " + DROPPING);
+        openFirewall();
+        Hosts.runOn(1, "nft", "flush ruleset; " + DROPPING);
         long end = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-        while (!respondsAtOnce(Hosts.client(), Hosts.address(1), 8080)) {
+        while (!connectsQuickly(Hosts.client(), Hosts.address(1), 8080)) {
             assertThat(System.nanoTime()).as("the port answers again").isLessThan(end);
             Thread.onSpinWait();
         }

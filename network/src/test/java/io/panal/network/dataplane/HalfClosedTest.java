@@ -39,11 +39,11 @@ class HalfClosedTest {
     @Test
     void aHalfClosedClientOfAPublishedPortMayWaitLongForItsResponse() throws Exception {
         Dataplane dataplane = hosts.dataplane(1);
-        dataplane.apply(Hosts.state(1, 2, List.of(1), Hosts.published("10.0.0.11")));
-        hosts.dataplane(2).apply(Hosts.state(2, 2, List.of(1), Hosts.published("10.0.0.11")));
+        dataplane.apply(Hosts.state(1, 2, List.of(1), Hosts.publishedPorts("10.0.0.11")));
+        hosts.dataplane(2).apply(Hosts.state(2, 2, List.of(1), Hosts.publishedPorts("10.0.0.11")));
         var task = new NetworkNamespace(dataplane.attach(Hosts.task("task", 1)).namespace());
 
-        assertRemembered(task, List.of(Hosts.address(1), Hosts.address(2), Hosts.address6(2)));
+        assertConntrackKeepsHalfClosed(task, List.of(Hosts.address(1), Hosts.address(2), Hosts.address6(2)));
     }
 
     @Test
@@ -52,7 +52,7 @@ class HalfClosedTest {
         var network = new TaskNetwork("task", "task", List.of(), List.of(port), true, TaskNetwork.Names.NONE);
         var task = new NetworkNamespace(hosts.dataplane(1).attach(network).namespace());
 
-        assertRemembered(task, List.of(Hosts.address(1)));
+        assertConntrackKeepsHalfClosed(task, List.of(Hosts.address(1)));
     }
 
     @ParameterizedTest
@@ -61,22 +61,22 @@ class HalfClosedTest {
         Dataplane dataplane = hosts.dataplane(1);
         // The first rules load the module that has the setting.
         hosts.dataplane(2).apply(Hosts.state(2, 2, List.of(), List.of()));
-        Hosts.in(1, "sysctl", "-qw", TIMEOUT + "=" + original);
+        Hosts.runOn(1, "sysctl", "-qw", TIMEOUT + "=" + original);
 
         dataplane.apply(Hosts.state(1, 2, List.of(), List.of()));
-        assertThat(Hosts.in(1, "sysctl", "-n", TIMEOUT).strip()).isEqualTo(expected);
+        assertThat(Hosts.runOn(1, "sysctl", "-n", TIMEOUT).strip()).isEqualTo(expected);
         dataplane.clear();
-        assertThat(Hosts.in(1, "sysctl", "-n", TIMEOUT).strip()).isEqualTo(original);
+        assertThat(Hosts.runOn(1, "sysctl", "-n", TIMEOUT).strip()).isEqualTo(original);
     }
 
     /// Half-closes a connection to each address, and reads the time that its entries have left instead of waiting.
-    private void assertRemembered(NetworkNamespace task, List<String> addresses) throws Exception {
+    private void assertConntrackKeepsHalfClosed(NetworkNamespace task, List<String> addresses) throws Exception {
         try (var listener = task.enter(() -> ServerSocketChannel.open().bind(new InetSocketAddress(80)))) {
             List<SocketChannel> clients = new ArrayList<>();
             for (String address : addresses) {
                 clients.add(hosts.connect(Hosts.client(), address, 8080).shutdownOutput());
             }
-            RoutingMeshTest.until(
+            RoutingMeshTest.await(
                     () -> readSecondsLeft(Hosts.host(1), Hosts.host(2)).size() >= addresses.size());
             assertThat(readSecondsLeft(Hosts.host(1), Hosts.host(2), task)).allMatch(seconds -> seconds > 800);
             for (SocketChannel client : clients) {

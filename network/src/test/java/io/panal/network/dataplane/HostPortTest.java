@@ -55,10 +55,10 @@ class HostPortTest {
 
     @ParameterizedTest(name = "br_netfilter {0}")
     @ValueSource(ints = {0, 1})
-    void aHostPortLeadsToItsTaskOnlyOnThisNode(int bridgedIsFiltered) throws IOException {
+    void aHostPortIsReachableOnlyOnItsTasksNode(int bridgedIsFiltered) throws IOException {
         dataplane.clear();
-        Hosts.in(1, "sysctl", "-qw", "net.bridge.bridge-nf-call-iptables=" + bridgedIsFiltered);
-        Hosts.in(1, "sysctl", "-qw", "net.bridge.bridge-nf-call-ip6tables=" + bridgedIsFiltered);
+        Hosts.runOn(1, "sysctl", "-qw", "net.bridge.bridge-nf-call-iptables=" + bridgedIsFiltered);
+        Hosts.runOn(1, "sysctl", "-qw", "net.bridge.bridge-nf-call-ip6tables=" + bridgedIsFiltered);
         dataplane.apply(Hosts.state(1, 2, List.of(), List.of()));
         NetworkNamespace server =
                 attach("server", new TaskNetwork.HostPort("tcp", 8090, 80), new TaskNetwork.HostPort("udp", 8090, 80));
@@ -98,12 +98,12 @@ class HostPortTest {
     }
 
     @Test
-    void knowsTasksOfTheEarlierDaemonBeforeTheFirstOrders() throws IOException {
+    void recoversThePreviousDaemonsTasksBeforeTheFirstOrders() throws IOException {
         NetworkNamespace _ = attach("server");
-        Sandbox before = dataplane.attached("server").orElseThrow();
+        Sandbox before = dataplane.findSandbox("server").orElseThrow();
         dataplane.close();
 
-        assertThat(hosts.dataplane(1).attached("server").orElseThrow().endpoints())
+        assertThat(hosts.dataplane(1).findSandbox("server").orElseThrow().endpoints())
                 .isEqualTo(before.endpoints())
                 .isNotEmpty();
     }
@@ -146,7 +146,7 @@ class HostPortTest {
 
     @Test
     void publishesAPortOnlyOnTheChosenAddress() throws IOException {
-        Hosts.in(1, "ip", "addr", "add", "198.51.100.7/32", "dev", "lo");
+        Hosts.runOn(1, "ip", "addr", "add", "198.51.100.7/32", "dev", "lo");
         attach("server", new TaskNetwork.HostPort("tcp", 8090, 80, Hosts.address(1)));
         attach("local", new TaskNetwork.HostPort("tcp", 8090, 80, "127.0.0.1"));
         assertThat(hosts.fetch(Hosts.client(), Hosts.address(1), 8090)).isEqualTo("server " + Hosts.CLIENT);
@@ -162,7 +162,7 @@ class HostPortTest {
     }
 
     /// The ports 8080 lead to the tasks on both hosts.
-    private static NetworkState publishedOn(int host, List<String> backends, String... addresses) {
+    private static NetworkState statePublishingOn(int host, List<String> backends, String... addresses) {
         return Hosts.state(
                 host,
                 2,
@@ -182,20 +182,20 @@ class HostPortTest {
         List<String> both = List.of(Hosts.taskAddress(1), Hosts.taskAddress(2));
         String[] addresses = {"127.0.0.1", "::1", Hosts.address(2), Hosts.address6(1), "192.168.66.50"};
         Dataplane second = hosts.dataplane(2);
-        assertThat(dataplane.apply(publishedOn(1, both, addresses))).isEmpty();
-        assertThat(second.apply(publishedOn(2, both, addresses))).isEmpty();
+        assertThat(dataplane.apply(statePublishingOn(1, both, addresses))).isEmpty();
+        assertThat(second.apply(statePublishingOn(2, both, addresses))).isEmpty();
         hosts.serve(new NetworkNamespace(dataplane.attach(Hosts.task("one", 1)).namespace()), "one", 80);
         hosts.serve(new NetworkNamespace(second.attach(Hosts.task("two", 2)).namespace()), "two", 80);
         dataplane.close();
-        assertThat(hosts.tally(Hosts.host(1), "127.0.0.1", 4)).hasSize(2);
+        assertThat(hosts.countResponses(Hosts.host(1), "127.0.0.1", 4)).hasSize(2);
         dataplane = hosts.dataplane(1);
-        assertThat(dataplane.apply(publishedOn(1, both, addresses))).isEmpty();
+        assertThat(dataplane.apply(statePublishingOn(1, both, addresses))).isEmpty();
 
-        assertThat(hosts.tally(Hosts.host(1), "127.0.0.1", 4)).hasSize(2);
-        assertThat(hosts.tally(Hosts.host(1), "::1", 4)).hasSize(2);
-        assertThat(hosts.tally(Hosts.client(), Hosts.address(2), 4))
+        assertThat(hosts.countResponses(Hosts.host(1), "127.0.0.1", 4)).hasSize(2);
+        assertThat(hosts.countResponses(Hosts.host(1), "::1", 4)).hasSize(2);
+        assertThat(hosts.countResponses(Hosts.client(), Hosts.address(2), 4))
                 .containsOnlyKeys("one " + Hosts.CLIENT, "two " + Hosts.CLIENT);
-        assertThat(hosts.tally(Hosts.client(), Hosts.address6(1), 4))
+        assertThat(hosts.countResponses(Hosts.client(), Hosts.address6(1), 4))
                 .containsOnlyKeys("one " + Hosts.CLIENT6, "two " + Hosts.CLIENT6);
         assertThat(Hosts.fetchUdp(Hosts.host(1), "127.0.0.1", 8080)).endsWith(Hosts.address(1));
         assertThat(Hosts.fetchUdp(Hosts.client(), Hosts.address6(1), 8080)).endsWith(Hosts.CLIENT6);
@@ -204,10 +204,10 @@ class HostPortTest {
         assertRefused(Hosts.host(1), "127.0.0.2");
         assertThat(dataplane.examine(false)).isEmpty();
 
-        Hosts.in(1, "ip", "addr", "add", "192.168.66.50/24", "dev", "eth0");
+        Hosts.runOn(1, "ip", "addr", "add", "192.168.66.50/24", "dev", "eth0");
         assertThat(hosts.fetch(Hosts.client(), "192.168.66.50", 8080)).endsWith(Hosts.CLIENT);
 
-        dataplane.apply(publishedOn(1, List.of(), addresses));
+        dataplane.apply(statePublishingOn(1, List.of(), addresses));
         assertRefused(Hosts.host(1), "127.0.0.1");
         assertRefused(Hosts.host(1), "::1");
         assertRefused(Hosts.client(), Hosts.address6(1));
@@ -216,17 +216,17 @@ class HostPortTest {
     @Test
     void aNeighbourDoesNotReachAPortOnTheLoopbackAddress() throws IOException {
         List<String> one = List.of(Hosts.taskAddress(1));
-        dataplane.apply(publishedOn(1, one, ""));
+        dataplane.apply(statePublishingOn(1, one, ""));
         hosts.serve(new NetworkNamespace(dataplane.attach(Hosts.task("one", 1)).namespace()), "one", 80);
         assertThat(hosts.fetch(Hosts.client(), Hosts.address(1), 8080)).startsWith("one");
 
-        assertThat(dataplane.apply(publishedOn(1, one, "127.0.0.1"))).isEmpty();
+        assertThat(dataplane.apply(statePublishingOn(1, one, "127.0.0.1"))).isEmpty();
         // The neighbour sends its packets for 127.0.0.1 to the first host, whose kernel would take them.
-        Hosts.in(2, "ip", "addr", "flush", "dev", "lo");
+        Hosts.runOn(2, "ip", "addr", "flush", "dev", "lo");
         for (int host : List.of(1, 2)) {
-            Hosts.in(host, "sysctl", "-qw", "net.ipv4.conf.all.route_localnet=1");
+            Hosts.runOn(host, "sysctl", "-qw", "net.ipv4.conf.all.route_localnet=1");
         }
-        Hosts.in(2, "ip", "route", "add", "127.0.0.1", "via", Hosts.address(1));
+        Hosts.runOn(2, "ip", "route", "add", "127.0.0.1", "via", Hosts.address(1));
 
         assertThat(hosts.fetch(Hosts.host(1), "127.0.0.1", 8080)).startsWith("one");
         assertRefused(Hosts.client(), Hosts.address(1));
@@ -268,8 +268,8 @@ class HostPortTest {
     void theGatewayBridgeGetsAFreeSubnet() throws IOException {
         dataplane.clear();
         assertThat(dataplane.hostNetworks().gatewayAddress()).isEmpty();
-        Hosts.in(1, "ip", "addr", "add", "172.16.133.1/24", "dev", "lo");
-        Hosts.in(1, "ip", "route", "add", "172.16.136.0/22", "dev", "eth0");
+        Hosts.runOn(1, "ip", "addr", "add", "172.16.133.1/24", "dev", "lo");
+        Hosts.runOn(1, "ip", "route", "add", "172.16.136.0/22", "dev", "eth0");
         Sandbox sandbox = dataplane.attach(task("task"));
         assertThat(sandbox.endpoints())
                 .containsExactly(new Sandbox.Endpoint(
@@ -280,8 +280,8 @@ class HostPortTest {
     @Test
     void aGatewayBridgeWithAChosenSubnetSurvivesTheSwarm() throws IOException {
         dataplane.clear();
-        dataplane.hostNetworks().chooseGateway(Cidr.of("10.11.0.1/16"));
-        assertThat(Hosts.in(1, "ip", "-4", "-o", "addr")).contains("panal_gwbridge    inet 10.11.0.1/16");
+        dataplane.hostNetworks().createGateway(Cidr.of("10.11.0.1/16"));
+        assertThat(Hosts.runOn(1, "ip", "-4", "-o", "addr")).contains("panal_gwbridge    inet 10.11.0.1/16");
         Sandbox sandbox = dataplane.attach(task("task"));
         assertThat(sandbox.endpoints())
                 .containsExactly(new Sandbox.Endpoint(
@@ -292,7 +292,7 @@ class HostPortTest {
 
         assertThat(dataplane.hostNetworks().gatewayAddress()).contains(Cidr.of("10.11.0.1/16"));
         assertThat(dataplane.hostNetworks().removeGateway()).isTrue();
-        assertThat(Hosts.in(1, "ip", "-o", "link")).doesNotContain("panal_gwbridge");
+        assertThat(Hosts.runOn(1, "ip", "-o", "link")).doesNotContain("panal_gwbridge");
     }
 
     @Test

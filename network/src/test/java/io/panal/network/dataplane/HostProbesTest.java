@@ -11,14 +11,14 @@ import org.junit.jupiter.api.io.TempDir;
 /// The limit of connections is the whole kernel's, so no test may lower it.
 class HostProbesTest {
     @Test
-    void aNearlyFullTableOfConnectionsIsNamed(@TempDir Path settings) throws IOException {
-        assertThat(HostProbes.connections(settings)).isEmpty();
+    void aNearlyFullConntrackTableIsReported(@TempDir Path settings) throws IOException {
+        assertThat(HostProbes.checkConntrackUsage(settings)).isEmpty();
         Files.writeString(settings.resolve("nf_conntrack_max"), "1000\n");
         Files.writeString(settings.resolve("nf_conntrack_count"), "800\n");
-        assertThat(HostProbes.connections(settings)).isEmpty();
+        assertThat(HostProbes.checkConntrackUsage(settings)).isEmpty();
 
         Files.writeString(settings.resolve("nf_conntrack_count"), "950\n");
 
-        assertThat(HostProbes.connections(settings).orElseThrow().cure()).contains("nf_conntrack_max=2000");
+        assertThat(HostProbes.checkConntrackUsage(settings).orElseThrow().cure()).contains("nf_conntrack_max=2000");
     }
 }

@@ -44,14 +44,14 @@ final class Hosts implements AutoCloseable {
 
     Hosts(int count) throws IOException {
         directory = Files.createTempDirectory("pdp");
-        namespace(SWITCH);
+        createNamespace(SWITCH);
         run("ip", "-n", SWITCH, "link", "add", "br0", "type", "bridge", "mcast_snooping", "0");
         run("ip", "-n", SWITCH, "link", "set", "br0", "up");
         for (int host = 1; host <= count; host++) {
-            plug(PREFIX + "h" + host, address(host), address6(host));
-            in(host, "sysctl", "-qw", "net.ipv4.ip_forward=0");
+            addNamespaceToSwitch(PREFIX + "h" + host, address(host), address6(host));
+            runOn(host, "sysctl", "-qw", "net.ipv4.ip_forward=0");
         }
-        plug(CLIENT_NAMESPACE, CLIENT, CLIENT6);
+        addNamespaceToSwitch(CLIENT_NAMESPACE, CLIENT, CLIENT6);
     }
 
     static String address(int host) {
@@ -104,8 +104,8 @@ final class Hosts implements AutoCloseable {
         return dataplane;
     }
 
-    private void plug(String name, String address, String address6) {
-        namespace(name);
+    private void addNamespaceToSwitch(String name, String address, String address6) {
+        createNamespace(name);
         String port = "p" + namespaces.size();
         run("ip", "link", "add", port, "netns", SWITCH, "type", "veth", "peer", "name", "eth0", "netns", name);
         run("ip", "-n", SWITCH, "link", "set", port, "master", "br0", "up");
@@ -115,7 +115,7 @@ final class Hosts implements AutoCloseable {
     }
 
     /// Gives a host a second interface on the same switch, `eth1`.
-    static void plugAgain(int host) {
+    static void addSecondInterface(int host) {
         String name = PREFIX + "h" + host;
         run("ip", "link", "add", "more", "netns", SWITCH, "type", "veth", "peer", "name", "eth1", "netns", name);
         run("ip", "-n", SWITCH, "link", "set", "more", "master", "br0", "up");
@@ -123,7 +123,7 @@ final class Hosts implements AutoCloseable {
     }
 
     /// Opens a TAP interface that receives all frames between the hosts, because the switch floods from now on.
-    TapDevice wiretap() throws IOException {
+    TapDevice openCaptureTap() throws IOException {
         run("ip", "-n", SWITCH, "link", "set", "br0", "type", "bridge", "ageing_time", "0");
         TapDevice tap = new NetworkNamespace(Path.of("/run/netns/" + SWITCH)).enter(() -> TapDevice.openHere("wire"));
         run("ip", "-n", SWITCH, "link", "set", "wire", "master", "br0", "up");
@@ -131,7 +131,7 @@ final class Hosts implements AutoCloseable {
         return tap;
     }
 
-    private void namespace(String name) {
+    private void createNamespace(String name) {
         namespaces.add(name);
         if (Files.exists(Path.of("/run/netns/" + name))) {
             run("ip", "netns", "del", name);
@@ -160,7 +160,7 @@ final class Hosts implements AutoCloseable {
         }
     }
 
-    static String in(int host, String... command) {
+    static String runOn(int host, String... command) {
         List<String> all = new ArrayList<>(List.of("ip", "netns", "exec", PREFIX + "h" + host));
         all.addAll(List.of(command));
         return run(all.toArray(String[]::new));
@@ -255,14 +255,14 @@ final class Hosts implements AutoCloseable {
     }
 
     /// Sends the last request, after which the server closes the connection.
-    static String askLast(SocketChannel channel) throws IOException {
+    static String sendLastRequest(SocketChannel channel) throws IOException {
         channel.write(ByteBuffer.wrap(LAST_REQUEST));
         channel.socket().setSoTimeout(DEADLINE_MILLIS);
         return new String(channel.socket().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 
     /// Sends a request and returns the answer.
-    static String ask(SocketChannel channel) throws IOException {
+    static String sendRequest(SocketChannel channel) throws IOException {
         channel.write(ByteBuffer.wrap("hello".getBytes(StandardCharsets.UTF_8)));
         channel.socket().setSoTimeout(DEADLINE_MILLIS);
         byte[] bytes = new byte[200];
@@ -285,8 +285,8 @@ final class Hosts implements AutoCloseable {
     }
 
     /// Creates a host behind the client, which translates its address.
-    NetworkNamespace behindClient() {
-        NetworkNamespace behind = behindClient("192.168.77.2");
+    NetworkNamespace addHostBehindClient() {
+        NetworkNamespace behind = addHostBehindClient("192.168.77.2");
         run(
                 "ip",
                 "netns",
@@ -299,9 +299,9 @@ final class Hosts implements AutoCloseable {
     }
 
     /// Creates a host behind the client, which is its router.
-    NetworkNamespace behindClient(String address) {
+    NetworkNamespace addHostBehindClient(String address) {
         String name = PREFIX + "in";
-        namespace(name);
+        createNamespace(name);
         run("ip", "link", "add", "inner", "netns", CLIENT_NAMESPACE, "type", "veth", "peer", "eth0", "netns", name);
         run("ip", "-n", CLIENT_NAMESPACE, "link", "set", "inner", "up");
         run("ip", "-n", CLIENT_NAMESPACE, "route", "add", address, "dev", "inner");
@@ -314,10 +314,10 @@ final class Hosts implements AutoCloseable {
     }
 
     /// Creates a namespace with the address `<subnet>.2` behind a new interface of a host, which is its router.
-    NetworkNamespace behind(int host, String device, String subnet) {
+    NetworkNamespace addNamespaceBehind(int host, String device, String subnet) {
         String name = PREFIX + device;
-        namespace(name);
-        in(host, "sh", "-ec", """
+        createNamespace(name);
+        runOn(host, "sh", "-ec", """
                 ip link add $1 up type veth peer eth0 netns $2; ip address add $3.1/24 dev $1
                 ip -n $2 link set eth0 up; ip -n $2 address add $3.2/24 dev eth0; ip -n $2 route add default via $3.1
                 """, "sh", device, name, subnet);
@@ -327,12 +327,12 @@ final class Hosts implements AutoCloseable {
     /// Sends one request over a new connection.
     String fetch(NetworkNamespace from, String address, int port) throws IOException {
         try (SocketChannel channel = connect(from, address, port)) {
-            return ask(channel);
+            return sendRequest(channel);
         }
     }
 
     /// Counts the answers of each server at port 8080.
-    Map<String, Integer> tally(NetworkNamespace from, String address, int times) throws IOException {
+    Map<String, Integer> countResponses(NetworkNamespace from, String address, int times) throws IOException {
         Map<String, Integer> responses = new TreeMap<>();
         for (int i = 0; i < times; i++) {
             responses.merge(fetch(from, address, 8080), 1, Integer::sum);
@@ -355,7 +355,7 @@ final class Hosts implements AutoCloseable {
     }
 
     /// The remaining time until conntrack deletes the entry of an idle TCP connection to a port.
-    static int secondsKept(NetworkNamespace namespace, int port) throws IOException {
+    static int conntrackSecondsLeft(NetworkNamespace namespace, int port) throws IOException {
         return namespace.enter(() -> Files.readAllLines(Path.of("/proc/thread-self/net/nf_conntrack")).stream()
                 .filter(line -> line.contains(" ESTABLISHED ") && line.contains(" dport=" + port + " "))
                 .mapToInt(line -> Integer.parseInt(line.split("\\s+")[4]))
@@ -364,7 +364,7 @@ final class Hosts implements AutoCloseable {
     }
 
     /// Port 8080 for TCP and UDP, which leads to port 80 of the backends.
-    static List<OverlayNetwork.Published> published(String... backends) {
+    static List<OverlayNetwork.Published> publishedPorts(String... backends) {
         return List.of(
                 new OverlayNetwork.Published("tcp", 8080, 80, List.of(backends)),
                 new OverlayNetwork.Published("udp", 8080, 80, List.of(backends)));
@@ -418,11 +418,11 @@ final class Hosts implements AutoCloseable {
         try {
             Rulesets.requireLoadable(host(1));
         } finally {
-            remove();
+            deleteNamespacesAndFiles();
         }
     }
 
-    private void remove() {
+    private void deleteNamespacesAndFiles() {
         namespaces.forEach(name -> run("ip", "netns", "del", name));
         run(
                 "sh",

@@ -38,7 +38,7 @@ class InputPathTest {
 
     @AfterEach
     void removeRules() {
-        Hosts.in(1, "nft", "flush ruleset");
+        Hosts.runOn(1, "nft", "flush ruleset");
     }
 
     @AfterAll
@@ -51,19 +51,19 @@ class InputPathTest {
                 Netlink netfilter = Netlink.netfilter(Hosts.host(1))) {
             for (String address : List.of(Hosts.address(1), Hosts.address6(1))) {
                 boolean isBlocked = versions.contains(address.contains(":") ? "6" : "4");
-                var packet = new IncomingSyn(Links.required(route, "eth0"), InetAddress.ofLiteral(address), 443);
+                var packet = new IncomingSyn(Links.require(route, "eth0"), InetAddress.ofLiteral(address), 443);
                 assertThat(InputPath.findBlockingChain(netfilter, packet, _ -> false)
                                 .map(FilterChain.Name::table))
                         .as(address)
                         .isEqualTo(isBlocked ? Optional.of(table) : Optional.empty());
-                assertThat(connects(address, isBlocked ? 50 : 10_000))
+                assertThat(canConnect(address, isBlocked ? 50 : 10_000))
                         .as("a client of " + address)
                         .isNotEqualTo(isBlocked);
             }
         }
     }
 
-    private static boolean connects(String address, int timeoutMillis) throws IOException {
+    private static boolean canConnect(String address, int timeoutMillis) throws IOException {
         SocketChannel channel = Hosts.client().enter(SocketChannel::open);
         try (channel) {
             channel.socket().connect(new InetSocketAddress(address, 443), timeoutMillis);
@@ -92,7 +92,7 @@ class InputPathTest {
             -  | tcp dport vmap { 22 : drop, * : accept }; tcp dport 443 drop
             """)
     void evaluatesRules(String versions, String rules) throws IOException {
-        Hosts.in(
+        Hosts.runOn(
                 1, "nft", "table inet other { chain in { type filter hook input priority 0; %s; }; }".formatted(rules));
         assertBlocked(versions, "other");
     }
@@ -108,7 +108,7 @@ class InputPathTest {
             -  | inet   | input               | chain n { type nat hook prerouting priority 0; tcp dport 443 redirect to 8443; };
             """)
     void followsTheHooks(String versions, String family, String hook, String more) throws IOException {
-        Hosts.in(
+        Hosts.runOn(
                 1,
                 "nft",
                 "table %s other { %s chain in { type filter hook %s priority -300; tcp dport 443 drop; }; }"
@@ -126,7 +126,7 @@ class InputPathTest {
             - | -p tcp --syn --dport 443 -s 192.168.66.200 -j ACCEPT
             """)
     void evaluatesChainsLikeThoseOfUfw(String versions, String rule) throws IOException {
-        Hosts.in(1, "sh", "-ec", """
+        Hosts.runOn(1, "sh", "-ec", """
                 iptables -P INPUT DROP; iptables -N user; iptables -N not-local
                 iptables -A not-local -m addrtype --dst-type LOCAL -j RETURN; iptables -A not-local -j DROP
                 iptables -A INPUT -i lo -j ACCEPT; iptables -A INPUT -p icmp --icmp-type echo-request -j ACCEPT

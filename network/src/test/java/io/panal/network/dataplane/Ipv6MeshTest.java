@@ -52,22 +52,22 @@ class Ipv6MeshTest {
         hosts.close();
     }
 
-    private void start(StandardProtocolFamily family) throws IOException {
+    private void startTasks(StandardProtocolFamily family) throws IOException {
         for (int host = 1; host <= COUNT; host++) {
-            assertThat(of(host).apply(state(host))).isEmpty();
+            assertThat(dataplaneOf(host).apply(state(host))).isEmpty();
         }
         for (int host : TASK_HOSTS) {
-            Sandbox sandbox = of(host).attach(Hosts.task("task" + host, host));
+            Sandbox sandbox = dataplaneOf(host).attach(Hosts.task("task" + host, host));
             hosts.serve(new NetworkNamespace(sandbox.namespace()), "task" + host, 80, family);
         }
     }
 
-    private Dataplane of(int host) {
+    private Dataplane dataplaneOf(int host) {
         return dataplanes.get(host - 1);
     }
 
     private static NetworkState state(int host) {
-        return Hosts.state(host, COUNT, TASK_HOSTS, Hosts.published("10.0.0.11", "10.0.0.12"));
+        return Hosts.state(host, COUNT, TASK_HOSTS, Hosts.publishedPorts("10.0.0.11", "10.0.0.12"));
     }
 
     private NetworkNamespace task(int host) {
@@ -76,50 +76,50 @@ class Ipv6MeshTest {
 
     @Test
     void aPublishedPortWorksOnEveryHostAndShowsTheClientsAddress() throws IOException {
-        start(StandardProtocolFamily.INET6);
+        startTasks(StandardProtocolFamily.INET6);
         for (int host = 1; host <= COUNT; host++) {
-            assertThat(hosts.tally(Hosts.client(), Hosts.address6(host), 6))
+            assertThat(hosts.countResponses(Hosts.client(), Hosts.address6(host), 6))
                     .as("host %d", host)
                     .isEqualTo(Map.of("task1 " + Hosts.CLIENT6, 3, "task2 " + Hosts.CLIENT6, 3));
             assertThat(Hosts.fetchUdp(Hosts.client(), Hosts.address6(host), 8080))
                     .endsWith(" " + Hosts.CLIENT6);
-            assertThat(hosts.tally(Hosts.client(), Hosts.address(host), 2))
+            assertThat(hosts.countResponses(Hosts.client(), Hosts.address(host), 2))
                     .isEqualTo(Map.of("task1 " + Hosts.CLIENT, 1, "task2 " + Hosts.CLIENT, 1));
-            assertThat(of(host).examine(false)).isEmpty();
+            assertThat(dataplaneOf(host).examine(false)).isEmpty();
         }
     }
 
     @Test
     void programsAndTasksOfAHostReachPublishedPorts() throws IOException {
-        start(StandardProtocolFamily.INET6);
+        startTasks(StandardProtocolFamily.INET6);
         for (int host = 1; host <= COUNT; host++) {
-            assertThat(hosts.tally(Hosts.host(host), Hosts.address6(host), 4))
+            assertThat(hosts.countResponses(Hosts.host(host), Hosts.address6(host), 4))
                     .isEqualTo(Map.of("task1 " + Hosts.address6(host), 2, "task2 " + Hosts.address6(host), 2));
             assertThat(Hosts.fetchUdp(Hosts.host(host), Hosts.address6(host), 8080))
                     .endsWith(" " + Hosts.address6(host));
             assertThat(hosts.fetch(Hosts.host(host), "::1", 8080)).endsWith(" " + Hosts.address(host));
-            assertThat(hosts.tally(task(1), Hosts.address6(host), 4)).hasSize(2);
+            assertThat(hosts.countResponses(task(1), Hosts.address6(host), 4)).hasSize(2);
         }
     }
 
     @Test
-    void aServerThatListensOnlyOnIpv4AnswersIpv6Clients() throws IOException {
-        start(StandardProtocolFamily.INET);
+    void aServerThatListensOnlyOnIpv4RespondsToIpv6Clients() throws IOException {
+        startTasks(StandardProtocolFamily.INET);
         for (int host = 1; host <= COUNT; host++) {
-            assertThat(hosts.tally(Hosts.client(), Hosts.address6(host), 4))
+            assertThat(hosts.countResponses(Hosts.client(), Hosts.address6(host), 4))
                     .isEqualTo(Map.of("task1 10.0.0.11", 2, "task2 10.0.0.12", 2));
         }
     }
 
     @Test
-    void theRelayLeadsOnlyToPublishedAddresses() throws IOException {
-        start(StandardProtocolFamily.INET);
+    void theRelayConnectsOnlyToPublishedAddresses() throws IOException {
+        startTasks(StandardProtocolFamily.INET);
         // Port 80 of an address, encoded as the task's table redirects it.
-        assertThat(relayed("a00:b")).isEqualTo("task1 10.0.0.11");
-        assertThat(relayed("7f00:1")).isEqualTo("closed");
+        assertThat(fetchThroughRelay("a00:b")).isEqualTo("task1 10.0.0.11");
+        assertThat(fetchThroughRelay("7f00:1")).isEqualTo("closed");
     }
 
-    private String relayed(String address) {
+    private String fetchThroughRelay(String address) {
         try {
             return hosts.fetch(task(1), ALIASES + ":1:50:0:" + address, 65_535);
         } catch (IOException ended) {
@@ -129,31 +129,31 @@ class Ipv6MeshTest {
 
     @Test
     void aNewDaemonContinuesToRelayToServersWithOnlyIpv4() throws IOException {
-        start(StandardProtocolFamily.INET);
-        of(1).close();
+        startTasks(StandardProtocolFamily.INET);
+        dataplaneOf(1).close();
         Dataplane next = hosts.dataplane(1);
         assertThat(next.apply(state(1))).isEmpty();
-        assertThat(hosts.tally(Hosts.client(), Hosts.address6(3), 4)).hasSize(2);
+        assertThat(hosts.countResponses(Hosts.client(), Hosts.address6(3), 4)).hasSize(2);
         assertThat(next.examine(false)).isEmpty();
     }
 
     @Test
     void endsAConnectionToADeadBackendAtOnce() throws IOException {
-        start(StandardProtocolFamily.INET6);
-        of(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, Hosts.published("10.0.0.11")));
+        startTasks(StandardProtocolFamily.INET6);
+        dataplaneOf(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, Hosts.publishedPorts("10.0.0.11")));
         SocketChannel held = hosts.connect(Hosts.client(), Hosts.address6(3), 8080);
-        assertThat(Hosts.ask(held)).isEqualTo("task1 " + Hosts.CLIENT6);
-        of(1).detach("task1");
-        of(3).apply(Hosts.state(3, COUNT, List.of(2), Hosts.published("10.0.0.12")));
-        assertThatThrownBy(() -> Hosts.ask(held))
+        assertThat(Hosts.sendRequest(held)).isEqualTo("task1 " + Hosts.CLIENT6);
+        dataplaneOf(1).detach("task1");
+        dataplaneOf(3).apply(Hosts.state(3, COUNT, List.of(2), Hosts.publishedPorts("10.0.0.12")));
+        assertThatThrownBy(() -> Hosts.sendRequest(held))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("reset");
-        assertThat(hosts.tally(Hosts.client(), Hosts.address6(3), 2)).isEqualTo(Map.of("task2 " + Hosts.CLIENT6, 2));
+        assertThat(hosts.countResponses(Hosts.client(), Hosts.address6(3), 2)).isEqualTo(Map.of("task2 " + Hosts.CLIENT6, 2));
     }
 
     @Test
-    void onlyPublishedPortsLeadToTasks() throws IOException {
-        start(StandardProtocolFamily.INET6);
+    void tasksAreReachableOnlyThroughPublishedPorts() throws IOException {
+        startTasks(StandardProtocolFamily.INET6);
         Hosts.run("ip", "-n", Hosts.CLIENT_NAMESPACE, "route", "add", ALIASES + "::/96", "via", Hosts.address6(1));
         assertThatThrownBy(() -> hosts.connect(Hosts.client(), ALIASES + "::a00:b", 80))
                 .isInstanceOf(IOException.class);
@@ -163,84 +163,84 @@ class Ipv6MeshTest {
     @Test
     void publishedPortsWorkWithAndWithoutIpv6OnTheHosts() throws IOException {
         for (int host = 1; host <= COUNT; host++) {
-            Hosts.in(host, "sysctl", "-qw", "net.ipv6.conf.default.disable_ipv6=1");
+            Hosts.runOn(host, "sysctl", "-qw", "net.ipv6.conf.default.disable_ipv6=1");
         }
-        start(StandardProtocolFamily.INET6);
-        assertThat(Hosts.in(1, "ip", "-6", "address")).doesNotContain(ALIASES);
-        assertThat(hosts.tally(Hosts.client(), Hosts.address6(3), 2))
+        startTasks(StandardProtocolFamily.INET6);
+        assertThat(Hosts.runOn(1, "ip", "-6", "address")).doesNotContain(ALIASES);
+        assertThat(hosts.countResponses(Hosts.client(), Hosts.address6(3), 2))
                 .isEqualTo(Map.of("task1 " + Hosts.address(3), 1, "task2 " + Hosts.address(3), 1));
 
         for (int host = 1; host <= COUNT; host++) {
-            Hosts.in(host, "sysctl", "-qw", "net.ipv6.conf.default.disable_ipv6=0");
-            of(host).close();
+            Hosts.runOn(host, "sysctl", "-qw", "net.ipv6.conf.default.disable_ipv6=0");
+            dataplaneOf(host).close();
             assertThat(hosts.dataplane(host).apply(state(host))).isEmpty();
         }
-        assertThat(hosts.tally(Hosts.client(), Hosts.address6(3), 2))
+        assertThat(hosts.countResponses(Hosts.client(), Hosts.address6(3), 2))
                 .isEqualTo(Map.of("task1 " + Hosts.CLIENT6, 1, "task2 " + Hosts.CLIENT6, 1));
     }
 
     /// The kernel disables IPv6 on interfaces with an MTU below 1280, such as Tailscale's.
     @Test
     void publishedPortsWorkWithAnMtuThatIsTooSmallForIpv6() throws IOException {
-        mtu(1329);
-        start(StandardProtocolFamily.INET6);
+        setMtu(1329);
+        startTasks(StandardProtocolFamily.INET6);
         Map<String, Integer> relayed = Map.of("task1 " + Hosts.address(3), 1, "task2 " + Hosts.address(3), 1);
         Map<String, Integer> known = Map.of("task1 " + Hosts.CLIENT6, 1, "task2 " + Hosts.CLIENT6, 1);
-        assertThat(hosts.tally(Hosts.client(), Hosts.address6(3), 2)).isEqualTo(relayed);
-        assertThat(hosts.tally(Hosts.client(), Hosts.address(3), 2))
+        assertThat(hosts.countResponses(Hosts.client(), Hosts.address6(3), 2)).isEqualTo(relayed);
+        assertThat(hosts.countResponses(Hosts.client(), Hosts.address(3), 2))
                 .isEqualTo(Map.of("task1 " + Hosts.CLIENT, 1, "task2 " + Hosts.CLIENT, 1));
 
         // The periodic check finds this change, the next orders find the others.
         for (int host = 1; host <= COUNT; host++) {
-            Hosts.in(host, "ip", "link", "set", "eth0", "mtu", "1330");
-            of(host).examine(true);
+            Hosts.runOn(host, "ip", "link", "set", "eth0", "mtu", "1330");
+            dataplaneOf(host).examine(true);
         }
-        mtu(1330);
-        assertThat(hosts.tally(Hosts.client(), Hosts.address6(3), 2)).isEqualTo(known);
-        mtu(1300);
-        assertThat(hosts.tally(Hosts.client(), Hosts.address6(3), 2)).isEqualTo(relayed);
-        mtu(1500);
-        assertThat(hosts.tally(Hosts.client(), Hosts.address6(3), 2)).isEqualTo(known);
+        setMtu(1330);
+        assertThat(hosts.countResponses(Hosts.client(), Hosts.address6(3), 2)).isEqualTo(known);
+        setMtu(1300);
+        assertThat(hosts.countResponses(Hosts.client(), Hosts.address6(3), 2)).isEqualTo(relayed);
+        setMtu(1500);
+        assertThat(hosts.countResponses(Hosts.client(), Hosts.address6(3), 2)).isEqualTo(known);
     }
 
-    private void mtu(int bytes) throws IOException {
+    private void setMtu(int bytes) throws IOException {
         for (int host = 1; host <= COUNT; host++) {
-            Hosts.in(host, "ip", "link", "set", "eth0", "mtu", String.valueOf(bytes));
-            assertThat(of(host).apply(state(host))).isEmpty();
+            Hosts.runOn(host, "ip", "link", "set", "eth0", "mtu", String.valueOf(bytes));
+            assertThat(dataplaneOf(host).apply(state(host))).isEmpty();
         }
     }
 
     @Test
     void aHostKeepsItsDefaultRouteWhenItStartsToForwardIpv6() throws IOException {
-        TapDevice tap = hosts.wiretap();
+        TapDevice tap = hosts.openCaptureTap();
         byte[] frame = HexFormat.of().parseHex(ROUTER);
         try (Arena arena = Arena.ofConfined()) {
             tap.write(arena.allocateFrom(ValueLayout.JAVA_BYTE, frame), frame.length);
         }
         Instant deadline = Instant.now().plus(Duration.ofSeconds(30));
-        while (!Hosts.in(3, "ip", "-6", "route").contains("default via fe80::1")) {
+        while (!Hosts.runOn(3, "ip", "-6", "route").contains("default via fe80::1")) {
             assertThat(Instant.now()).isBefore(deadline);
         }
-        of(3).apply(state(3));
-        assertThat(Hosts.in(3, "ip", "-6", "route")).contains("default via fe80::1");
-        assertThat(Hosts.in(3, "sysctl", "-n", "net.ipv6.conf.all.forwarding")).isEqualTo("1\n");
-        Hosts.in(3, "ip", "link", "add", "late", "type", "veth");
-        of(3).examine(true);
-        assertThat(Hosts.in(3, "sysctl", "-n", "net.ipv6.conf.late.accept_ra")).isEqualTo("2\n");
+        dataplaneOf(3).apply(state(3));
+        assertThat(Hosts.runOn(3, "ip", "-6", "route")).contains("default via fe80::1");
+        assertThat(Hosts.runOn(3, "sysctl", "-n", "net.ipv6.conf.all.forwarding")).isEqualTo("1\n");
+        Hosts.runOn(3, "ip", "link", "add", "late", "type", "veth");
+        dataplaneOf(3).examine(true);
+        assertThat(Hosts.runOn(3, "sysctl", "-n", "net.ipv6.conf.late.accept_ra")).isEqualTo("2\n");
 
         // A bridge network with only IPv4 is no reason to continue forwarding IPv6.
         List<Cidr> gateways = List.of(Cidr.of("10.20.0.1/24"));
-        of(3).hostNetworks()
-                .matchBridges(
+        dataplaneOf(3).hostNetworks()
+                .reconcileBridges(
                         List.of(new BridgeNetwork("own", "own", "br-own", gateways, 0, BridgeNetwork.Traffic.DEFAULT)));
-        of(3).clear();
-        assertThat(Hosts.in(3, "sysctl", "-n", "net.ipv6.conf.all.forwarding", "net.ipv6.conf.eth0.accept_ra"))
+        dataplaneOf(3).clear();
+        assertThat(Hosts.runOn(3, "sysctl", "-n", "net.ipv6.conf.all.forwarding", "net.ipv6.conf.eth0.accept_ra"))
                 .isEqualTo("0\n1\n");
-        assertThat(Hosts.in(3, "ip", "-6", "route"))
+        assertThat(Hosts.runOn(3, "ip", "-6", "route"))
                 .contains("default via fe80::1")
                 .doesNotContain(ALIASES);
-        of(3).hostNetworks().matchBridges(List.of());
-        of(3).clear();
-        assertThat(Hosts.in(3, "nft", "list", "ruleset")).isBlank();
+        dataplaneOf(3).hostNetworks().reconcileBridges(List.of());
+        dataplaneOf(3).clear();
+        assertThat(Hosts.runOn(3, "nft", "list", "ruleset")).isBlank();
     }
 }

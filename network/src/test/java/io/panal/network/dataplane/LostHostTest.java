@@ -45,14 +45,14 @@ class LostHostTest {
         return Hosts.state(host, 2, taskHosts, List.of(new OverlayNetwork.Published("tcp", PUBLISHED, 80, backends)));
     }
 
-    private SocketChannel reader(NetworkNamespace from, String address) throws IOException {
+    private SocketChannel openIdleConnection(NetworkNamespace from, String address) throws IOException {
         SocketChannel channel = hosts.connect(from, address, PUBLISHED);
-        assertThat(Hosts.ask(channel)).startsWith("task ");
+        assertThat(Hosts.sendRequest(channel)).startsWith("task ");
         return channel;
     }
 
     private static void cutPower() {
-        Hosts.in(1, "ip", "link", "set", "eth0", "down");
+        Hosts.runOn(1, "ip", "link", "set", "eth0", "down");
     }
 
     private void removeTheTask() throws IOException {
@@ -62,7 +62,7 @@ class LostHostTest {
     @Test
     void connectionsEndWhenTheTaskIsRemovedAndNotBefore() throws IOException {
         List<SocketChannel> outside =
-                List.of(reader(Hosts.client(), Hosts.address(2)), reader(Hosts.client(), Hosts.address6(2)));
+                List.of(openIdleConnection(Hosts.client(), Hosts.address(2)), openIdleConnection(Hosts.client(), Hosts.address6(2)));
         cutPower();
         for (SocketChannel channel : outside) {
             assertThat(Hosts.read(channel)).isEqualTo("waiting");
@@ -75,7 +75,7 @@ class LostHostTest {
 
     @Test
     void endsConnectionsOfClientsBehindNat() throws IOException {
-        SocketChannel behind = reader(hosts.behindClient(), Hosts.address(2));
+        SocketChannel behind = openIdleConnection(hosts.addHostBehindClient(), Hosts.address(2));
         cutPower();
         removeTheTask();
         assertThat(Hosts.read(behind)).isEqualTo("ended");
@@ -84,9 +84,9 @@ class LostHostTest {
     @Test
     void endsConnectionsOfClientsOnTheEntryHost() throws IOException {
         List<SocketChannel> local = List.of(
-                reader(Hosts.host(2), "127.0.0.1"),
-                reader(Hosts.host(2), Hosts.address(2)),
-                reader(Hosts.host(2), "::1"));
+                openIdleConnection(Hosts.host(2), "127.0.0.1"),
+                openIdleConnection(Hosts.host(2), Hosts.address(2)),
+                openIdleConnection(Hosts.host(2), "::1"));
         cutPower();
         removeTheTask();
         for (SocketChannel channel : local) {
@@ -98,7 +98,7 @@ class LostHostTest {
     void endsConnectionsOfContainersOnTheEntryHost() throws IOException {
         TaskNetwork outside = new TaskNetwork("inside", "inside", List.of(), List.of(), true, TaskNetwork.Names.NONE);
         SocketChannel contained =
-                reader(new NetworkNamespace(entry.attach(outside).namespace()), Hosts.address(2));
+                openIdleConnection(new NetworkNamespace(entry.attach(outside).namespace()), Hosts.address(2));
         cutPower();
         removeTheTask();
         assertThat(Hosts.read(contained)).isEqualTo("ended");
@@ -106,7 +106,7 @@ class LostHostTest {
 
     @Test
     void endsConnectionsWhenAnotherTaskReplacesTheLostOne() throws IOException {
-        SocketChannel outside = reader(Hosts.client(), Hosts.address(2));
+        SocketChannel outside = openIdleConnection(Hosts.client(), Hosts.address(2));
         cutPower();
         Sandbox next = entry.attach(Hosts.task("next", 2));
         hosts.serve(new NetworkNamespace(next.namespace()), "next", 80);
@@ -117,7 +117,7 @@ class LostHostTest {
 
     @Test
     void endsConnectionsToATaskThatDisappearedWithoutARunningDaemon() throws IOException {
-        SocketChannel outside = reader(Hosts.client(), Hosts.address(2));
+        SocketChannel outside = openIdleConnection(Hosts.client(), Hosts.address(2));
         entry.close();
         cutPower();
         entry = hosts.dataplane(2);

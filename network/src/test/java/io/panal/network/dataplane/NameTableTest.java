@@ -70,7 +70,7 @@ class NameTableTest {
             // Zones are created only when a name is looked up, so some versions are
             // skipped.
             if (random.nextBoolean()) {
-                assertThat(answers(updated)).isEqualTo(answers(NameTable.EMPTY.next(overlays, List.of(), List.of())));
+                assertThat(resolveAll(updated)).isEqualTo(resolveAll(NameTable.EMPTY.next(overlays, List.of(), List.of())));
             }
         }
     }
@@ -100,7 +100,7 @@ class NameTableTest {
                 List.of());
     }
 
-    private static Map<String, Object> answers(NameTable table) {
+    private static Map<String, Object> resolveAll(NameTable table) {
         Map<String, Object> answers = new TreeMap<>();
         for (int number = 0; number < 20; number++) {
             for (String name :
@@ -113,7 +113,7 @@ class NameTableTest {
         return answers;
     }
 
-    private static OverlayNetwork.Service ofDeployer(String name, int number, boolean ownsNetwork, String... chosen) {
+    private static OverlayNetwork.Service deployersService(String name, int number, boolean ownsNetwork, String... chosen) {
         List<String> names = new ArrayList<>(List.of(chosen));
         names.addFirst(name + ".1.x");
         return new OverlayNetwork.Service(
@@ -145,7 +145,7 @@ class NameTableTest {
             ''   | back        | blog_db        | ''
             ''   | back        | example.test   | ''
             """)
-    void aDeployersNamesNeverAnswerForAnotherStack(String stack, String networks, String name, String expected) {
+    void aDeployersAliasesNeverResolveForAnotherStack(String stack, String networks, String name, String expected) {
         String[] chosen = {"web", "db", "Blog_DB", "blog_db.shared", "blog_db.1.x", "example.test"};
         NameTable names = NameTable.EMPTY.next(
                 List.of(
@@ -153,9 +153,9 @@ class NameTableTest {
                                 "shared",
                                 "shared",
                                 List.of(
-                                        ofDeployer("blog_db", 1, false, "db"),
-                                        ofDeployer("shop_web", 2, false, chosen))),
-                        Hosts.overlay("back", "back", List.of(ofDeployer("shop_web", 3, true, chosen)))),
+                                        deployersService("blog_db", 1, false, "db"),
+                                        deployersService("shop_web", 2, false, chosen))),
+                        Hosts.overlay("back", "back", List.of(deployersService("shop_web", 3, true, chosen)))),
                 List.of(),
                 List.of());
 
@@ -169,7 +169,7 @@ class NameTableTest {
     @Test
     void aTaskFromBeforeTheUpgradeKeepsTheNamesOfItsStack() {
         NameTable names = NameTable.EMPTY.next(
-                List.of(overlay(List.of(ofDeployer("blog_db", 1, false, "db")))), List.of(), List.of());
+                List.of(overlay(List.of(deployersService("blog_db", 1, false, "db")))), List.of(), List.of());
         var previous = Codec.JSON.read("{}".getBytes(StandardCharsets.UTF_8), TaskNetwork.Names.class);
         var present = Codec.BINARY.read(Codec.BINARY.write(TaskNetwork.Names.NONE), TaskNetwork.Names.class);
 

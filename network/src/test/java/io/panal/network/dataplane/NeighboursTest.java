@@ -138,17 +138,17 @@ class NeighboursTest {
                 .toList();
     }
 
-    private static TaskNetwork.Attachment mesh(int task) {
+    private static TaskNetwork.Attachment ingressAttachment(int task) {
         return task == 21
                 ? new TaskNetwork.Attachment("ingress", "10.0.2.21/24", List.of(), List.of(), List.of("10.0.0.0/24"))
                 : new TaskNetwork.Attachment("ingress", "10.0.0." + task + "/24", List.of());
     }
 
-    private static TaskNetwork.Attachment routed(int task) {
-        return mesh(task).withDevice(TaskNetwork.Attachment.ROUTES_DEVICE);
+    private static TaskNetwork.Attachment routesOnlyAttachment(int task) {
+        return ingressAttachment(task).withDevice(TaskNetwork.Attachment.ROUTES_DEVICE);
     }
 
-    private static TaskNetwork.Attachment app(int task) {
+    private static TaskNetwork.Attachment appAttachment(int task) {
         return new TaskNetwork.Attachment(
                 "app", "10.0.1." + task + "/24", List.of(), List.of("fd00:1::a00:1%02x/64".formatted(task)));
     }
@@ -157,7 +157,7 @@ class NeighboursTest {
         Dataplane plane = planes.get(task / 20);
         Sandbox sandbox = plane.attach(
                 new TaskNetwork("task" + task, "name", List.of(networks), List.of(), leadsOut, TaskNetwork.Names.NONE));
-        plane.describe("task" + task, "web", false);
+        plane.configureTaskFilters("task" + task, "web", false);
         return sandbox;
     }
 
@@ -165,11 +165,11 @@ class NeighboursTest {
         return new NetworkNamespace(planes.get(task / 20).namespace("task" + task));
     }
 
-    private static String in(Path namespace, String script) {
+    private static String runIn(Path namespace, String script) {
         return Hosts.run("nsenter", "--net=" + namespace, "sh", "-ec", script);
     }
 
-    private static void assertNoWay(NetworkNamespace from, String address, int port) throws IOException {
+    private static void assertUnreachable(NetworkNamespace from, String address, int port) throws IOException {
         try (SocketChannel channel = from.enter(SocketChannel::open)) {
             assertThatIOException()
                     .as("%s port %d", address, port)
@@ -178,7 +178,7 @@ class NeighboursTest {
     }
 
     /// @param way the sender's interface, the receiver's, their addresses, and the network's IPv6 prefix
-    private String arriving(int task, NetworkNamespace receiver, String... way) {
+    private String sendSpoofedFrames(int task, NetworkNamespace receiver, String... way) {
         return Hosts.run(
                 "python3",
                 "-c",
@@ -195,136 +195,136 @@ class NeighboursTest {
     @Test
     void inTheIngressNetworkOnlyNodesReachATaskAndOnlyOnItsPorts() throws IOException {
         for (int task : List.of(11, 12, 21)) {
-            attach(task, true, mesh(task));
+            attach(task, true, ingressAttachment(task));
         }
         attach(13, true);
         hosts.serve(task(11), "web", 80);
         hosts.serve(task(11), "admin", 81);
         SocketChannel held = hosts.connect(Hosts.host(2), "127.0.0.1", 8080);
         assertThat(hosts.fetch(Hosts.host(2), ALIASES + "a00:b", 80)).startsWith("web");
-        assertNoWay(Hosts.host(2), "10.0.0.11", 81);
-        assertNoWay(Hosts.host(1), ALIASES + "a00:b", 81);
+        assertUnreachable(Hosts.host(2), "10.0.0.11", 81);
+        assertUnreachable(Hosts.host(1), ALIASES + "a00:b", 81);
 
-        in(
+        runIn(
                 task(11).path(),
                 "nft 'add table inet seen; add chain inet seen syns { type filter hook prerouting priority -500; };"
                         + " add rule inet seen syns tcp flags == syn counter'");
         for (int task : List.of(12, 13, 21)) {
-            assertNoWay(task(task), "10.0.0.11", 80);
-            assertNoWay(task(task), "10.0.0.5", 80);
-            assertNoWay(task(task), ALIASES + "a00:b", 80);
+            assertUnreachable(task(task), "10.0.0.11", 80);
+            assertUnreachable(task(task), "10.0.0.5", 80);
+            assertUnreachable(task(task), ALIASES + "a00:b", 80);
         }
         // What a raw socket can do as well: choose the frame's receiver, the task itself or its node.
         for (int task : List.of(12, 21)) {
             for (String mac : List.of("02:42:0a:00:00:0b", "02:42:0a:00:00:02")) {
-                in(
+                runIn(
                         task(task).path(),
                         "for to in 10.0.0.11 %sa00:b; do ip route replace $to dev eth0; ip neigh replace $to lladdr %s dev eth0; done"
                                 .formatted(ALIASES, mac));
-                assertNoWay(task(task), "10.0.0.11", 80);
-                assertNoWay(task(task), ALIASES + "a00:b", 80);
+                assertUnreachable(task(task), "10.0.0.11", 80);
+                assertUnreachable(task(task), ALIASES + "a00:b", 80);
             }
         }
         for (int task : List.of(12, 13)) {
-            in(
+            runIn(
                     task(task).path(),
                     "sysctl -qw net.ipv4.conf.all.route_localnet=1; ip route flush table local root 127.0.0.0/8");
-            assertNoWay(task(task), "127.0.0.1", 8080);
+            assertUnreachable(task(task), "127.0.0.1", 8080);
         }
-        assertThat(in(task(11).path(), "nft list table inet seen")).contains("packets 0 ");
+        assertThat(runIn(task(11).path(), "nft list table inet seen")).contains("packets 0 ");
 
         hosts.serve(task(12), "stopping", 80);
         planes.getFirst().apply(state(1, 81));
         assertThat(hosts.fetch(Hosts.host(2), "10.0.0.11", 81)).startsWith("admin");
-        assertNoWay(Hosts.host(2), "10.0.0.11", 80);
-        assertThat(Hosts.ask(held)).startsWith("web");
+        assertUnreachable(Hosts.host(2), "10.0.0.11", 80);
+        assertThat(Hosts.sendRequest(held)).startsWith("web");
         assertThat(hosts.fetch(Hosts.host(2), "10.0.0.12", 80)).startsWith("stopping");
     }
 
     @Test
-    void aTaskSendsOnlyUnderItsOwnAddressesAlsoAfterARepairAndAnUpgrade() throws Exception {
-        attach(11, true, mesh(11), app(11));
-        Sandbox.Endpoint gateway = attach(12, true, app(12)).endpoints().getLast();
+    void aTaskCannotSpoofAddressesEvenAfterARepairAndAnUpgrade() throws Exception {
+        attach(11, true, ingressAttachment(11), appAttachment(11));
+        Sandbox.Endpoint gateway = attach(12, true, appAttachment(12)).endpoints().getLast();
         hosts.serve(task(11), "web", 80);
         hosts.serve(task(11), "admin", 81);
         assertFiltered(gateway);
 
         removeFilters();
-        RoutingMeshTest.until(() -> planes.getFirst().examine(false).isEmpty());
+        RoutingMeshTest.await(() -> planes.getFirst().examine(false).isEmpty());
         assertFiltered(gateway);
 
         planes.getFirst().close();
         removeFilters();
-        String all = onApp();
+        String all = spoofOnApp();
         assertThat(all).isEqualTo("mac ip4 vlan ip6 arp arp-mac ndp ndp-options router " + HONEST);
         SocketChannel held = hosts.connect(Hosts.host(2), "10.0.0.11", 80);
         planes.set(0, open(1));
-        planes.getFirst().describe("task11", "web", false);
+        planes.getFirst().configureTaskFilters("task11", "web", false);
         assertThat(planes.getFirst().apply(state(1, 80))).isEmpty();
         assertFiltered(gateway);
-        assertThat(Hosts.ask(held)).startsWith("web");
+        assertThat(Hosts.sendRequest(held)).startsWith("web");
 
-        planes.getFirst().describe("task11", "web", true);
-        assertThat(onApp()).isEqualTo(all);
-        assertThat(onIngress()).isEqualTo(HONEST);
+        planes.getFirst().configureTaskFilters("task11", "web", true);
+        assertThat(spoofOnApp()).isEqualTo(all);
+        assertThat(spoofOnIngress()).isEqualTo(HONEST);
     }
 
     private void removeFilters() throws IOException {
-        in(task(11).path(), "nft delete table inet panal_ports");
-        in(Hosts.host(1).path(), "nft delete table bridge panal");
-        for (Path overlay : Dataplane.files(Dataplane.Environment.overlaysIn(hosts.runDirectory(1)))) {
-            in(overlay, "nft flush ruleset");
+        runIn(task(11).path(), "nft delete table inet panal_ports");
+        runIn(Hosts.host(1).path(), "nft delete table bridge panal");
+        for (Path overlay : Dataplane.listSorted(Dataplane.Environment.overlaysIn(hosts.runDirectory(1)))) {
+            runIn(overlay, "nft flush ruleset");
         }
     }
 
-    private String onApp() {
-        return arriving(11, task(12), "eth1", "eth0", "10.0.1.11", "10.0.1.12", "fd00:1::");
+    private String spoofOnApp() {
+        return sendSpoofedFrames(11, task(12), "eth1", "eth0", "10.0.1.11", "10.0.1.12", "fd00:1::");
     }
 
-    private String onIngress() {
-        return arriving(11, Hosts.host(1), "eth0", HostTable.INGRESS, "10.0.0.11", "10.0.0.2", ALIASES);
+    private String spoofOnIngress() {
+        return sendSpoofedFrames(11, Hosts.host(1), "eth0", HostTable.INGRESS, "10.0.0.11", "10.0.0.2", ALIASES);
     }
 
     private void assertFiltered(Sandbox.Endpoint gateway) throws IOException {
         String address = gateway.addressCidr().replaceAll("/.*", "");
-        assertThat(onApp()).isEqualTo(HONEST);
-        assertThat(onIngress()).isEqualTo(HONEST);
-        assertThat(arriving(12, Hosts.host(1), "eth1", HostTable.GATEWAY, address, gateway.gateway(), ALIASES))
+        assertThat(spoofOnApp()).isEqualTo(HONEST);
+        assertThat(spoofOnIngress()).isEqualTo(HONEST);
+        assertThat(sendSpoofedFrames(12, Hosts.host(1), "eth1", HostTable.GATEWAY, address, gateway.gateway(), ALIASES))
                 .isEqualTo(HONEST);
         assertThat(hosts.fetch(task(12), "fd00:1::a00:10b", 81)).startsWith("admin");
         assertThat(hosts.fetch(task(12), "fe80::42:aff:fe00:10b%2", 81)).startsWith("admin");
         assertThat(hosts.fetch(Hosts.host(2), "10.0.0.11", 80)).startsWith("web");
-        assertNoWay(Hosts.host(2), "10.0.0.11", 81);
+        assertUnreachable(Hosts.host(2), "10.0.0.11", 81);
     }
 
     @Test
-    void aRouteAddsOneInterfaceThatOnlyAnswers() throws IOException {
+    void aRouteAddsOneInterfaceThatOnlyAcceptsInboundConnections() throws IOException {
         hosts.serve(Hosts.client(), "outside", 80);
         hosts.serve(Hosts.host(1), "node", 81);
         for (boolean leadsOut : List.of(true, false)) {
-            String without = seenInside(attach(11, leadsOut, app(11)));
-            assertThat(seenInside(attach(11, leadsOut, routed(11), app(11)))).isEqualTo(without);
+            String without = describeNetworkSetup(attach(11, leadsOut, appAttachment(11)));
+            assertThat(describeNetworkSetup(attach(11, leadsOut, routesOnlyAttachment(11), appAttachment(11)))).isEqualTo(without);
             try (var _ =
                     task(11).enter(() -> ServerSocketChannel.open().bind(new InetSocketAddress("10.0.1.11", 80)))) {
                 hosts.connect(Hosts.host(1), "10.0.0.11", 80).close();
                 hosts.connect(Hosts.host(2), "10.0.0.11", 80).close();
             }
         }
-        assertNoWay(task(11), "10.0.0.2", 81);
+        assertUnreachable(task(11), "10.0.0.2", 81);
         for (String node : List.of("10.0.0.2", "10.0.2.2")) {
-            in(task(11).path(), "ip route replace default via " + node);
-            assertNoWay(task(11), Hosts.CLIENT, 80);
+            runIn(task(11).path(), "ip route replace default via " + node);
+            assertUnreachable(task(11), Hosts.CLIENT, 80);
         }
 
-        attach(12, true, routed(12));
+        attach(12, true, routesOnlyAttachment(12));
         hosts.serve(task(12), "alone", 80);
         assertThat(hosts.fetch(Hosts.host(2), "10.0.0.12", 80)).isEqualTo("alone 10.0.2.2");
         assertThat(hosts.fetch(task(12), Hosts.CLIENT, 80)).isEqualTo("outside " + Hosts.address(1));
     }
 
     /// Each attach gets another address on the gateway bridge.
-    private static String seenInside(Sandbox sandbox) {
-        String kernel = in(sandbox.namespace(), "(ip -o -4 address; ip route; ip -6 route; ip rule) | grep -vw routes");
+    private static String describeNetworkSetup(Sandbox sandbox) {
+        String kernel = runIn(sandbox.namespace(), "(ip -o -4 address; ip route; ip -6 route; ip rule) | grep -vw routes");
         return sandbox.hosts() + sandbox.resolvConf() + kernel.replaceAll("(inet|src) 172\\S+", "");
     }
 }

@@ -24,21 +24,21 @@ final class OrderBench {
 
     private OrderBench() {}
 
-    /// Tasks of one service, `here` of them on the first host.
-    private record Workload(int here, int elsewhere) {
+    /// Tasks of one service, `localTasks` of them on the first host.
+    private record Workload(int localTasks, int remoteTasks) {
         private static String address(int number) {
             return "10.4.%d.%d".formatted(number / 250, 2 + number % 250);
         }
 
         private NetworkState state(int more, int services) {
             List<OverlayNetwork.Peer> peers = new ArrayList<>();
-            IntStream.range(here, here + elsewhere + more + services)
+            IntStream.range(localTasks, localTasks + remoteTasks + more + services)
                     .forEach(number -> peers.add(
                             new OverlayNetwork.Peer(address(number), Hosts.address(2 + number % (HOSTS - 1)))));
             List<OverlayNetwork.Service> all = new ArrayList<>();
-            all.add(service("many", 0, here + elsewhere + more, 0));
+            all.add(service("many", 0, localTasks + remoteTasks + more, 0));
             for (int each = 0; each < services; each++) {
-                all.add(service("one" + each, here + elsewhere + more + each, 1, each + 1));
+                all.add(service("one" + each, localTasks + remoteTasks + more + each, 1, each + 1));
             }
             OverlayNetwork app = new OverlayNetwork(
                     NETWORK,
@@ -86,34 +86,34 @@ final class OrderBench {
                 arguments.length > 1 ? Integer.parseInt(arguments[1]) : 834);
         try (Hosts hosts = new Hosts(HOSTS)) {
             Dataplane dataplane = hosts.dataplane(1);
-            require(dataplane.apply(crowd.state(0, 0)));
+            requireNoProblems(dataplane.apply(crowd.state(0, 0)));
             long begun = System.nanoTime();
-            for (int number = 0; number < crowd.here(); number++) {
+            for (int number = 0; number < crowd.localTasks(); number++) {
                 dataplane.attach(crowd.task(number));
             }
-            System.out.printf("%d tasks attached in %d ms%n", crowd.here(), (System.nanoTime() - begun) / 1_000_000);
+            System.out.printf("%d tasks attached in %d ms%n", crowd.localTasks(), (System.nanoTime() - begun) / 1_000_000);
             for (int pass = 0; pass < 3; pass++) {
-                time("one more task of the large service", dataplane, crowd, true);
-                time("one more service", dataplane, crowd, false);
+                measure("one more task of the large service", dataplane, crowd, true);
+                measure("one more service", dataplane, crowd, false);
             }
         }
         System.exit(0);
     }
 
-    private static void time(String what, Dataplane dataplane, Workload crowd, boolean grows) throws IOException {
+    private static void measure(String what, Dataplane dataplane, Workload crowd, boolean grows) throws IOException {
         var machine = (OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
         List<Long> each = new ArrayList<>();
         long spent = machine.getProcessCpuTime();
         for (int round = 1; round <= ROUNDS; round++) {
             NetworkState next = grows ? crowd.state(round, 0) : crowd.state(0, round);
             long begun = System.nanoTime();
-            require(dataplane.apply(next));
+            requireNoProblems(dataplane.apply(next));
             each.add(System.nanoTime() - begun);
             LockSupport.parkNanos(PAUSE_NANOS);
         }
         LockSupport.parkNanos(20 * PAUSE_NANOS);
         spent = machine.getProcessCpuTime() - spent;
-        require(dataplane.apply(crowd.state(0, 0)));
+        requireNoProblems(dataplane.apply(crowd.state(0, 0)));
         LockSupport.parkNanos(20 * PAUSE_NANOS);
         each.sort(null);
         System.out.printf(
@@ -121,7 +121,7 @@ final class OrderBench {
                 what, each.get(ROUNDS / 2) / 1e6, each.get(ROUNDS * 9 / 10) / 1e6, spent / 1e6 / ROUNDS);
     }
 
-    private static void require(List<String> problems) {
+    private static void requireNoProblems(List<String> problems) {
         if (!problems.isEmpty()) {
             throw new IllegalStateException(String.join("; ", problems));
         }

@@ -32,7 +32,7 @@ class OverlappingRangesTest {
         hosts = new Hosts(2);
         dataplanes = List.of(hosts.dataplane(1), hosts.dataplane(2));
         for (int host = 1; host <= 2; host++) {
-            Hosts.in(host, "ip", "route", "add", "default", "via", Hosts.CLIENT);
+            Hosts.runOn(host, "ip", "route", "add", "default", "via", Hosts.CLIENT);
             assertThat(dataplanes.get(host - 1).apply(state(host))).isEmpty();
         }
     }
@@ -80,17 +80,17 @@ class OverlappingRangesTest {
         return inside;
     }
 
-    private static TaskNetwork.Attachment in(String network, String address) {
+    private static TaskNetwork.Attachment attachmentTo(String network, String address) {
         return new TaskNetwork.Attachment(network + "network", address + "/24", List.of());
     }
 
     @Test
     void separatesTwoNetworksWithTheSameSubnet() throws IOException {
         for (String colour : COLOURS) {
-            attach(2, colour + "web", in(colour, "10.0.1.12"));
+            attach(2, colour + "web", attachmentTo(colour, "10.0.1.12"));
         }
         for (String colour : COLOURS) {
-            NetworkNamespace client = attach(1, colour + "client", in(colour, "10.0.1.11"));
+            NetworkNamespace client = attach(1, colour + "client", attachmentTo(colour, "10.0.1.11"));
             for (String address : List.of("10.0.1.12", "10.0.1.2")) {
                 assertThat(hosts.fetch(client, address, 80)).isEqualTo(colour + "web 10.0.1.11");
             }
@@ -102,9 +102,9 @@ class OverlappingRangesTest {
     @ParameterizedTest
     @ValueSource(strings = {"10.0.0.200", "10.0.1.200"})
     void aClientWithAnAddressInTheSwarmsSubnetsReachesPublishedPorts(String address) throws IOException {
-        attach(1, "one", in("ingress", Hosts.taskAddress(1)), in("red", "10.0.1.11"));
-        attach(2, "two", in("ingress", Hosts.taskAddress(2)), in("red", "10.0.1.12"));
-        NetworkNamespace client = hosts.behindClient(address);
+        attach(1, "one", attachmentTo("ingress", Hosts.taskAddress(1)), attachmentTo("red", "10.0.1.11"));
+        attach(2, "two", attachmentTo("ingress", Hosts.taskAddress(2)), attachmentTo("red", "10.0.1.12"));
+        NetworkNamespace client = hosts.addHostBehindClient(address);
         for (int host = 1; host <= 2; host++) {
             assertThat(Map.of(
                             hosts.fetch(client, Hosts.address(host), 8080), 1,
@@ -116,10 +116,10 @@ class OverlappingRangesTest {
     /// Some hosters give a machine a single address, and a gateway outside its subnet.
     @Test
     void supportsAGatewayThatIsOnlyReachableOnTheLink() throws IOException {
-        attach(1, "one", in("ingress", Hosts.taskAddress(1)));
-        Hosts.in(1, "ip", "route", "replace", "default", "via", "198.51.100.1", "dev", "eth0", "onlink");
+        attach(1, "one", attachmentTo("ingress", Hosts.taskAddress(1)));
+        Hosts.runOn(1, "ip", "route", "replace", "default", "via", "198.51.100.1", "dev", "eth0", "onlink");
         assertThat(dataplanes.getFirst().apply(state(1))).isEmpty();
-        assertThat(Hosts.in(1, "ip", "route", "show", "table", String.valueOf(ReturnRoutes.MARK)))
+        assertThat(Hosts.runOn(1, "ip", "route", "show", "table", String.valueOf(ReturnRoutes.MARK)))
                 .contains("default via 198.51.100.1 dev eth0");
         assertThat(dataplanes.getFirst().attach(Hosts.task("late", 1)).endpoints())
                 .isNotEmpty();
@@ -127,9 +127,9 @@ class OverlappingRangesTest {
 
     @Test
     void clearRemovesTheReturnRoutes() throws IOException {
-        assertThat(Hosts.in(1, "ip", "rule")).contains("fwmark");
+        assertThat(Hosts.runOn(1, "ip", "rule")).contains("fwmark");
         dataplanes.getFirst().clear();
-        assertThat(Hosts.in(1, "ip", "rule")).doesNotContain("fwmark");
-        assertThat(Hosts.in(1, "ip", "route", "show", "table", "all")).doesNotContain("table " + ReturnRoutes.MARK);
+        assertThat(Hosts.runOn(1, "ip", "rule")).doesNotContain("fwmark");
+        assertThat(Hosts.runOn(1, "ip", "route", "show", "table", "all")).doesNotContain("table " + ReturnRoutes.MARK);
     }
 }

@@ -35,7 +35,7 @@ class ParentNetworksTest {
     void startHosts() throws IOException {
         hosts = new Hosts(1);
         dataplane = hosts.dataplane(1);
-        assertThat(dataplane.hostNetworks().matchParents(List.of(LAN, ISOLATED)))
+        assertThat(dataplane.hostNetworks().reconcileParents(List.of(LAN, ISOLATED)))
                 .isEmpty();
     }
 
@@ -65,8 +65,8 @@ class ParentNetworksTest {
 
         assertThat(hosts.fetch(Hosts.client(), "192.168.66.50", 80)).isEqualTo("web " + Hosts.CLIENT);
         assertThat(hosts.fetch(side, "192.168.66.50", 80)).isEqualTo("web 192.168.66.51");
-        assertThat(inside(web, "route")).contains("default via " + Hosts.CLIENT);
-        assertThat(inside(web, "address")).contains("02:42:c0:a8:42:32");
+        assertThat(runIp(web, "route")).contains("default via " + Hosts.CLIENT);
+        assertThat(runIp(web, "address")).contains("02:42:c0:a8:42:32");
     }
 
     /// If the kernel lacks an interface type, the error message says so, and the rest is skipped.
@@ -77,17 +77,17 @@ class ParentNetworksTest {
         Parent parent = vlan == 0 ? new Parent.Present("eth0") : new Parent.Vlan("eth0.50", "eth0", vlan);
         var type = new Links.ChildType(kind, mode, 0);
         var network = new ParentNetwork("tagged-id", "tagged", parent, type, List.of(), List.of());
-        boolean isSupported = isKnown(kind) && (vlan == 0 || isKnown("vlan"));
+        boolean isSupported = kernelSupports(kind) && (vlan == 0 || kernelSupports("vlan"));
         if (!isSupported) {
             assertThatThrownBy(() -> {
-                        assertThat(dataplane.hostNetworks().matchParents(List.of(network)))
+                        assertThat(dataplane.hostNetworks().reconcileParents(List.of(network)))
                                 .isEmpty();
                         attach(dataplane, container("web", network, "10.9.1.2/24"));
                     })
                     .hasMessageContaining("this kernel lacks the interface type");
         }
         assumeTrue(isSupported, "this kernel lacks VLANs or ipvlan");
-        assertThat(dataplane.hostNetworks().matchParents(List.of(network))).isEmpty();
+        assertThat(dataplane.hostNetworks().reconcileParents(List.of(network))).isEmpty();
         if (vlan != 0) {
             Hosts.run("ip", "-n", client, "link", "add", "link", "eth0", "eth0.50", "type", "vlan", "id", "50");
             Hosts.run("ip", "-n", client, "link", "set", "eth0.50", "up");
@@ -98,11 +98,11 @@ class ParentNetworksTest {
         assertThat(hosts.fetch(Hosts.client(), "10.9.1.2", 80)).isEqualTo("web 10.9.1.1");
 
         dataplane.detach("run-web");
-        assertThat(dataplane.hostNetworks().matchParents(List.of())).isEmpty();
-        assertThat(Hosts.in(1, "ip", "link")).doesNotContain("eth0.");
+        assertThat(dataplane.hostNetworks().reconcileParents(List.of())).isEmpty();
+        assertThat(Hosts.runOn(1, "ip", "link")).doesNotContain("eth0.");
     }
 
-    private static boolean isKnown(String kind) {
+    private static boolean kernelSupports(String kind) {
         try {
             Hosts.run("ip", "-n", Hosts.CLIENT_NAMESPACE, "link", "add", "link", "eth0", "probe", "type", kind);
             Hosts.run("ip", "-n", Hosts.CLIENT_NAMESPACE, "link", "delete", "probe");
@@ -113,7 +113,7 @@ class ParentNetworksTest {
         }
     }
 
-    private static String inside(NetworkNamespace namespace, String what) throws IOException {
+    private static String runIp(NetworkNamespace namespace, String what) throws IOException {
         return Hosts.run("nsenter", "--net=" + namespace.path(), "ip", what);
     }
 
@@ -124,7 +124,7 @@ class ParentNetworksTest {
         hosts.serve(one, "one", 80);
 
         assertThat(hosts.fetch(two, "10.9.0.2", 80)).isEqualTo("one 10.9.0.3");
-        assertThat(inside(two, "route")).doesNotContain("default");
+        assertThat(runIp(two, "route")).doesNotContain("default");
     }
 
     @Test
@@ -134,28 +134,28 @@ class ParentNetworksTest {
         dataplane.close();
 
         Dataplane next = hosts.dataplane(1);
-        assertThat(next.hostNetworks().matchParents(List.of(LAN, ISOLATED))).isEmpty();
+        assertThat(next.hostNetworks().reconcileParents(List.of(LAN, ISOLATED))).isEmpty();
         NetworkNamespace two = attach(next, container("two", ISOLATED, "10.9.0.3/24"));
         assertThat(hosts.fetch(two, "10.9.0.2", 80)).isEqualTo("one 10.9.0.3");
         assertThat(next.examine(false)).isEmpty();
 
         // A running container leaves the network, which removes its interface.
         var _ = next.attach(new TaskNetwork("run-two", "two", List.of(), List.of(), false, TaskNetwork.Names.NONE));
-        assertThat(inside(two, "link")).doesNotContain("eth0");
+        assertThat(runIp(two, "link")).doesNotContain("eth0");
         next.detach("run-one");
         next.detach("run-two");
-        assertThat(next.hostNetworks().matchParents(List.of())).isEmpty();
-        assertThat(Hosts.in(1, "ip", "link")).doesNotContain("alone").contains("eth0");
+        assertThat(next.hostNetworks().reconcileParents(List.of())).isEmpty();
+        assertThat(Hosts.runOn(1, "ip", "link")).doesNotContain("alone").contains("eth0");
     }
 
     @Test
     void createsInterfacesAgainThatAnotherProgramRemoved() throws IOException {
         NetworkNamespace one = attach(dataplane, container("one", ISOLATED, "10.9.0.2/24"));
-        Hosts.in(1, "ip", "link", "delete", "panalmalone");
-        assertThat(inside(one, "link")).doesNotContain("eth0");
+        Hosts.runOn(1, "ip", "link", "delete", "panalmalone");
+        assertThat(runIp(one, "link")).doesNotContain("eth0");
 
         assertThat(dataplane.examine(true)).isNotEmpty();
 
-        assertThat(inside(one, "address")).contains("10.9.0.2/24");
+        assertThat(runIp(one, "address")).contains("10.9.0.2/24");
     }
 }

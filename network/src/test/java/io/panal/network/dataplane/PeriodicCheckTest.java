@@ -62,7 +62,7 @@ class PeriodicCheckTest {
     }
 
     private Dataplane start(int host) throws IOException {
-        Dataplane started = hosts.dataplane(host, RepairReports.often());
+        Dataplane started = hosts.dataplane(host, RepairReports.frequentChecks());
         assertThat(started.apply(state(host))).isEmpty();
         return started;
     }
@@ -125,7 +125,7 @@ class PeriodicCheckTest {
     }
 
     /// Runs a command on the first host: in `node`, in an overlay named by VXLAN id, or in a task named by id.
-    private String in(String where, String command) {
+    private String runIn(String where, String command) {
         Path run = hosts.runDirectory(1);
         String path = switch (where) {
             case "node" -> Hosts.host(1).path().toString();
@@ -137,7 +137,7 @@ class PeriodicCheckTest {
     }
 
     /// The answers of both tasks to all kinds of requests.
-    private Set<String> responses() {
+    private Set<String> probeAllPaths() {
         Set<String> heard = new TreeSet<>();
         try {
             // Two requests in a row reach both tasks.
@@ -161,9 +161,9 @@ class PeriodicCheckTest {
     }
 
     /// Waits for all answers, because the kernel may keep conntrack entries of the previous change for a while.
-    private void awaitAll() {
+    private void awaitAllPathsWork() {
         Instant deadline = Instant.now().plus(WITHIN);
-        for (Set<String> responses = responses(); !responses.equals(ALL); responses = responses()) {
+        for (Set<String> responses = probeAllPaths(); !responses.equals(ALL); responses = probeAllPaths()) {
             assertThat(Instant.now()).as("answers %s", responses).isBefore(deadline);
         }
     }
@@ -211,20 +211,20 @@ class PeriodicCheckTest {
             client | ip addr flush dev eth0                                      | interface eth0
             """)
     void repairsAndReportsWhatAnotherProgramChanged(String where, String command, String reported) {
-        awaitAll();
+        awaitAllPathsWork();
         reports.clear();
-        in(where, command);
-        reports.awaitRepair(reported, ALL, this::responses);
+        runIn(where, command);
+        reports.awaitRepair(reported, ALL, this::probeAllPaths);
     }
 
     @Test
     void aNewDaemonRepairsWhatChangedWithoutARunningDaemon() throws IOException {
         first.close();
-        in("web1", "nft flush ruleset");
-        in("client", "nft flush ruleset");
-        in("4096", "ip link del t-web1");
+        runIn("web1", "nft flush ruleset");
+        runIn("client", "nft flush ruleset");
+        runIn("4096", "ip link del t-web1");
         first = start(1);
-        awaitAll();
+        awaitAllPathsWork();
     }
 
     /// Applying orders would also repair the change, but without a report.
@@ -239,9 +239,9 @@ class PeriodicCheckTest {
             LockSupport.parkNanos(Duration.ofMillis(1).toNanos());
         }
         reports.clear();
-        in("node", "ip link del panal_ingress");
+        runIn("node", "ip link del panal_ingress");
         first.apply(state(1));
-        reports.awaitRepair("interface panal_ingress", ALL, this::responses);
+        reports.awaitRepair("interface panal_ingress", ALL, this::probeAllPaths);
         first.close();
         first = start(1);
     }
@@ -252,9 +252,9 @@ class PeriodicCheckTest {
         first = hosts.dataplane(1, new Dataplane.Tuning(ReplyRouting.ofThisKernel(), Duration.ofHours(1)));
         first.apply(state(1));
         first.examine(true);
-        in("node", "ip link del panal_ingress");
-        in("4097", "ip link set t-client nomaster");
-        in("client", "nft flush ruleset");
+        runIn("node", "ip link del panal_ingress");
+        runIn("4097", "ip link set t-client nomaster");
+        runIn("client", "nft flush ruleset");
         List<Deviation> reported = first.examine(false);
         assertThat(reported)
                 .contains(
@@ -266,7 +266,7 @@ class PeriodicCheckTest {
         assertThat(first.examine(false)).isEqualTo(reported);
         assertThat(first.examine(true)).containsAll(reported);
         assertThat(first.examine(false)).isEmpty();
-        assertThat(responses()).isEqualTo(ALL);
+        assertThat(probeAllPaths()).isEqualTo(ALL);
         first.close();
         first = start(1);
     }
@@ -275,32 +275,32 @@ class PeriodicCheckTest {
     @Test
     void theMtuOfTasksFollowsThatOfTheNodesInterface() {
         reports.clear();
-        in("node", "ip link set eth0 mtu 1400");
-        reports.awaitRepair("what=\"interface eth0\" found=\"mtu 1450\" desired=\"mtu 1350\"", ALL, this::responses);
+        runIn("node", "ip link set eth0 mtu 1400");
+        reports.awaitRepair("what=\"interface eth0\" found=\"mtu 1450\" desired=\"mtu 1350\"", ALL, this::probeAllPaths);
         assertThat(Hosts.run("nsenter", "--net=" + client().path(), "ip", "-o", "link", "show", "eth0"))
                 .contains("mtu 1350");
         reports.clear();
-        in("node", "ip link set eth0 mtu 1500");
-        reports.awaitRepair("what=\"interface eth0\" found=\"mtu 1350\" desired=\"mtu 1450\"", ALL, this::responses);
+        runIn("node", "ip link set eth0 mtu 1500");
+        reports.awaitRepair("what=\"interface eth0\" found=\"mtu 1350\" desired=\"mtu 1450\"", ALL, this::probeAllPaths);
     }
 
     /// Firewalls between the nodes then track only few connections.
     @Test
     void tunnelsUseFewSourcePorts() {
-        assertThat(in("4097", "ip -d link show type vxlan")).contains("srcport 49152 49408");
+        assertThat(runIn("4097", "ip -d link show type vxlan")).contains("srcport 49152 49408");
     }
 
     @Test
-    void changesNothingThatIsAsWanted() throws IOException {
+    void changesNothingThatMatchesTheDesiredState() throws IOException {
         SocketChannel held = hosts.connect(Hosts.client(), Hosts.address(1), 8080);
-        String response = Hosts.ask(held);
+        String response = Hosts.sendRequest(held);
         reports.clear();
-        String before = Hosts.in(1, "nft", "-a", "list", "ruleset");
+        String before = Hosts.runOn(1, "nft", "-a", "list", "ruleset");
         assertThat(first.examine(false)).isEmpty();
         assertThat(first.examine(true)).isEmpty();
         assertThat(first.apply(state(1))).isEmpty();
-        assertThat(Hosts.in(1, "nft", "-a", "list", "ruleset")).isEqualTo(before);
-        assertThat(Hosts.ask(held)).isEqualTo(response);
+        assertThat(Hosts.runOn(1, "nft", "-a", "list", "ruleset")).isEqualTo(before);
+        assertThat(Hosts.sendRequest(held)).isEqualTo(response);
         assertThat(reports.isEmpty()).isTrue();
     }
 }

@@ -26,7 +26,7 @@ final class RepairReports extends Handler {
     }
 
     /// For a data plane that checks for changes five times a second.
-    static Dataplane.Tuning often() throws IOException {
+    static Dataplane.Tuning frequentChecks() throws IOException {
         return new Dataplane.Tuning(ReplyRouting.ofThisKernel(), Duration.ofMillis(200));
     }
 

@@ -45,10 +45,10 @@ class RoutingMeshTest {
         dataplanes = new ArrayList<>();
         for (int host = 1; host <= COUNT; host++) {
             dataplanes.add(hosts.dataplane(host));
-            assertThat(of(host).apply(state(host))).isEmpty();
+            assertThat(dataplaneOf(host).apply(state(host))).isEmpty();
         }
         for (int host : TASK_HOSTS) {
-            Sandbox sandbox = of(host).attach(Hosts.task("task" + host, host));
+            Sandbox sandbox = dataplaneOf(host).attach(Hosts.task("task" + host, host));
             hosts.serve(new NetworkNamespace(sandbox.namespace()), "task" + host, 80);
         }
     }
@@ -58,18 +58,18 @@ class RoutingMeshTest {
         hosts.close();
     }
 
-    private Dataplane of(int host) {
+    private Dataplane dataplaneOf(int host) {
         return dataplanes.get(host - 1);
     }
 
     private static NetworkState state(int host) {
-        return Hosts.state(host, COUNT, TASK_HOSTS, Hosts.published("10.0.0.11", "10.0.0.12"));
+        return Hosts.state(host, COUNT, TASK_HOSTS, Hosts.publishedPorts("10.0.0.11", "10.0.0.12"));
     }
 
     @Test
     void aPublishedPortWorksOnEveryHostAndShowsTheClientsAddress() throws IOException {
         for (int host = 1; host <= COUNT; host++) {
-            assertThat(hosts.tally(Hosts.client(), Hosts.address(host), 10))
+            assertThat(hosts.countResponses(Hosts.client(), Hosts.address(host), 10))
                     .as("host %d", host)
                     .isEqualTo(Map.of("task1 " + Hosts.CLIENT, 5, "task2 " + Hosts.CLIENT, 5));
             assertThat(Hosts.fetchUdp(Hosts.client(), Hosts.address(host), 8080))
@@ -81,7 +81,7 @@ class RoutingMeshTest {
     void aPublishedPortWorksOnTheLoopbackAddressOfEveryHost() throws IOException {
         for (int host = 1; host <= COUNT; host++) {
             for (String address : List.of("127.0.0.1", Hosts.address(host))) {
-                assertThat(hosts.tally(Hosts.host(host), address, 4))
+                assertThat(hosts.countResponses(Hosts.host(host), address, 4))
                         .as("host %d %s", host, address)
                         .isEqualTo(Map.of("task1 " + Hosts.address(host), 2, "task2 " + Hosts.address(host), 2));
             }
@@ -91,7 +91,7 @@ class RoutingMeshTest {
 
     @Test
     void conntrackDoesNotTrackTheOverlaysTunnels() throws IOException {
-        hosts.tally(Hosts.client(), Hosts.address(3), 4);
+        hosts.countResponses(Hosts.client(), Hosts.address(3), 4);
 
         List<String> tracked =
                 Hosts.host(3).enter(() -> Files.readAllLines(Path.of("/proc/thread-self/net/nf_conntrack")));
@@ -102,25 +102,25 @@ class RoutingMeshTest {
     @Test
     void anUnresponsiveHostGetsNoNewConnectionsUntilItRespondsAgain() throws Exception {
         // Both other hosts have received replies from it.
-        until(() -> echoesAnsweredBy(2) >= 6);
+        await(() -> echoRepliesSentBy(2) >= 6);
 
-        Hosts.in(2, "ip", "link", "set", "eth0", "down");
-        until(() -> hosts.tally(Hosts.client(), Hosts.address(3), 4).equals(Map.of("task1 " + Hosts.CLIENT, 4)));
+        Hosts.runOn(2, "ip", "link", "set", "eth0", "down");
+        await(() -> hosts.countResponses(Hosts.client(), Hosts.address(3), 4).equals(Map.of("task1 " + Hosts.CLIENT, 4)));
 
-        Hosts.in(2, "ip", "link", "set", "eth0", "up");
-        until(() -> hosts.tally(Hosts.client(), Hosts.address(3), 4)
+        Hosts.runOn(2, "ip", "link", "set", "eth0", "up");
+        await(() -> hosts.countResponses(Hosts.client(), Hosts.address(3), 4)
                 .equals(Map.of("task1 " + Hosts.CLIENT, 2, "task2 " + Hosts.CLIENT, 2)));
     }
 
     @Test
     void aServiceWhoseTasksAreAllOnUnresponsiveHostsKeepsThem() throws Exception {
-        of(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, Hosts.published("10.0.0.12")));
-        until(() -> echoesAnsweredBy(1) >= 6 && echoesAnsweredBy(2) >= 6);
+        dataplaneOf(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, Hosts.publishedPorts("10.0.0.12")));
+        await(() -> echoRepliesSentBy(1) >= 6 && echoRepliesSentBy(2) >= 6);
         // A host that only ignores pings has not failed.
-        drop(1, "icmp");
-        drop(2, "icmp, tcp");
+        dropIncoming(1, "icmp");
+        dropIncoming(2, "icmp, tcp");
 
-        until(() -> of(3).unresponsiveHosts().equals(Set.of(InetAddress.ofLiteral(Hosts.address(2)))));
+        await(() -> dataplaneOf(3).unresponsiveHosts().equals(Set.of(InetAddress.ofLiteral(Hosts.address(2)))));
         assertThat(hosts.fetch(Hosts.client(), Hosts.address(3), 8080)).isEqualTo("task2 " + Hosts.CLIENT);
     }
 
@@ -128,17 +128,17 @@ class RoutingMeshTest {
     /// redirect them.
     @Test
     void aUdpClientThatStartedBeforeThePortWasPublishedReachesTheService() throws Exception {
-        of(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, List.of()));
+        dataplaneOf(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, List.of()));
         try (DatagramChannel sensor = Hosts.client().enter(DatagramChannel::open)) {
             sensor.configureBlocking(false);
             InetSocketAddress port = new InetSocketAddress(Hosts.address(3), 8080);
             ByteBuffer response = ByteBuffer.allocate(100);
             sensor.send(ByteBuffer.wrap(new byte[] {'?'}), port);
-            until(() -> Hosts.host(3)
+            await(() -> Hosts.host(3)
                     .enter(() -> Files.readString(Path.of("/proc/thread-self/net/nf_conntrack")))
                     .contains("dport=8080"));
-            of(3).apply(state(3));
-            until(() -> {
+            dataplaneOf(3).apply(state(3));
+            await(() -> {
                 sensor.send(ByteBuffer.wrap(new byte[] {'?'}), port);
                 return sensor.receive(response) != null;
             });
@@ -150,24 +150,24 @@ class RoutingMeshTest {
     @Test
     void conntrackKeepsIdleConnectionsOfTheMeshForDays() throws Exception {
         try (SocketChannel held = hosts.connect(Hosts.client(), Hosts.address(3), 8080)) {
-            String task = Hosts.ask(held).split(" ", 2)[0];
+            String task = Hosts.sendRequest(held).split(" ", 2)[0];
             Path inside = hosts.runDirectory(task.equals("task1") ? 1 : 2)
                     .resolve("netns")
                     .resolve(task);
-            until(() -> Hosts.secondsKept(Hosts.host(3), 8080) > 4 * 86_400);
-            until(() -> Hosts.secondsKept(new NetworkNamespace(inside), 80) > 4 * 86_400);
+            await(() -> Hosts.conntrackSecondsLeft(Hosts.host(3), 8080) > 4 * 86_400);
+            await(() -> Hosts.conntrackSecondsLeft(new NetworkNamespace(inside), 80) > 4 * 86_400);
         }
     }
 
-    private static void drop(int host, String protocols) {
-        Hosts.in(
+    private static void dropIncoming(int host, String protocols) {
+        Hosts.runOn(
                 host,
                 "nft",
                 "add table ip quiet; add chain ip quiet in { type filter hook input priority 0; }; add rule ip quiet in ip protocol { "
                         + protocols + " } drop");
     }
 
-    private static long echoesAnsweredBy(int host) throws IOException {
+    private static long echoRepliesSentBy(int host) throws IOException {
         List<String> lines = Hosts.host(host)
                 .enter(() -> Files.readAllLines(Path.of("/proc/thread-self/net/snmp")).stream()
                         .filter(line -> line.startsWith("Icmp: "))
@@ -176,7 +176,7 @@ class RoutingMeshTest {
         return Long.parseLong(lines.getLast().split(" ")[column]);
     }
 
-    static void until(Callable<Boolean> condition) throws Exception {
+    static void await(Callable<Boolean> condition) throws Exception {
         Instant deadline = Instant.now().plusSeconds(30);
         boolean isTrue = false;
         while (!isTrue) {
@@ -192,15 +192,15 @@ class RoutingMeshTest {
     @Test
     void withoutTheEgressHookRepliesFollowRoutes() throws IOException {
         for (int host : TASK_HOSTS) {
-            of(host).close();
+            dataplaneOf(host).close();
             dataplanes.set(host - 1, hosts.dataplane(host, ReplyRouting.ROUTES));
-            of(host).apply(state(host));
-            of(host).detach("task" + host);
-            Sandbox sandbox = of(host).attach(Hosts.task("late" + host, host));
+            dataplaneOf(host).apply(state(host));
+            dataplaneOf(host).detach("task" + host);
+            Sandbox sandbox = dataplaneOf(host).attach(Hosts.task("late" + host, host));
             hosts.serve(new NetworkNamespace(sandbox.namespace()), "task" + host, 80);
         }
         for (int host = 1; host <= COUNT; host++) {
-            assertThat(hosts.tally(Hosts.client(), Hosts.address(host), 4))
+            assertThat(hosts.countResponses(Hosts.client(), Hosts.address(host), 4))
                     .isEqualTo(Map.of("task1 " + Hosts.CLIENT, 2, "task2 " + Hosts.CLIENT, 2));
         }
     }
@@ -208,12 +208,12 @@ class RoutingMeshTest {
     @Test
     void connectionsFromOnePortThroughTwoHostsAreSeparate() throws IOException {
         for (int host = 1; host <= COUNT; host++) {
-            of(host).apply(Hosts.state(host, COUNT, TASK_HOSTS, Hosts.published("10.0.0.12")));
+            dataplaneOf(host).apply(Hosts.state(host, COUNT, TASK_HOSTS, Hosts.publishedPorts("10.0.0.12")));
         }
         SocketChannel first = hosts.connect(Hosts.client(), Hosts.address(1), 8080, 40_001);
         SocketChannel second = hosts.connect(Hosts.client(), Hosts.address(3), 8080, 40_001);
-        assertThat(Hosts.ask(first)).isEqualTo("task2 " + Hosts.CLIENT);
-        assertThat(Hosts.ask(second)).isEqualTo("task2 " + Hosts.CLIENT);
+        assertThat(Hosts.sendRequest(first)).isEqualTo("task2 " + Hosts.CLIENT);
+        assertThat(Hosts.sendRequest(second)).isEqualTo("task2 " + Hosts.CLIENT);
     }
 
     /// Load balancers do that. The task's TCP remembers closed connections for a minute, and the timestamps
@@ -221,7 +221,7 @@ class RoutingMeshTest {
     @Test
     void aPortThatIsUsedAgainThroughAnotherHostGetsANewConnection() throws Exception {
         for (int host = 1; host <= COUNT; host++) {
-            of(host).apply(Hosts.state(host, COUNT, TASK_HOSTS, Hosts.published("10.0.0.12")));
+            dataplaneOf(host).apply(Hosts.state(host, COUNT, TASK_HOSTS, Hosts.publishedPorts("10.0.0.12")));
         }
         NetworkNamespace task = new NetworkNamespace(hosts.runDirectory(2).resolve("netns/task2"));
         String inside = "--net=" + task.path();
@@ -229,12 +229,12 @@ class RoutingMeshTest {
         for (int host : List.of(1, 3)) {
             for (int port = 40_100; port < 40_116; port++) {
                 try (SocketChannel client = hosts.connect(Hosts.client(), Hosts.address(host), 8080, port)) {
-                    assertThat(Hosts.askLast(client)).isEqualTo("task2 " + Hosts.CLIENT);
+                    assertThat(Hosts.sendLastRequest(client)).isEqualTo("task2 " + Hosts.CLIENT);
                 }
             }
             // Conntrack, which distinguishes the hosts, has deleted the entries
             // then.
-            until(() -> task.enter(() -> Files.readAllLines(Path.of("/proc/thread-self/net/nf_conntrack"))).stream()
+            await(() -> task.enter(() -> Files.readAllLines(Path.of("/proc/thread-self/net/nf_conntrack"))).stream()
                     .noneMatch(line -> line.contains("dport=80 ")));
         }
         assertThat(Hosts.run("nsenter", inside, "nstat", "-az", "TcpExtPAWSTimewait"))
@@ -243,9 +243,9 @@ class RoutingMeshTest {
 
     @Test
     void aTaskSeesTheClientsPort() throws IOException {
-        of(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, Hosts.published("10.0.0.12")));
+        dataplaneOf(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, Hosts.publishedPorts("10.0.0.12")));
         SocketChannel held = hosts.connect(Hosts.client(), Hosts.address(3), 8080, 40_002);
-        assertThat(Hosts.ask(held)).isEqualTo("task2 " + Hosts.CLIENT);
+        assertThat(Hosts.sendRequest(held)).isEqualTo("task2 " + Hosts.CLIENT);
         String sandbox = hosts.runDirectory(2).resolve("netns/task2").toString();
         assertThat(Hosts.run("nsenter", "--net=" + sandbox, "ss", "-Htn")).contains(Hosts.CLIENT + "]:40002");
     }
@@ -253,8 +253,8 @@ class RoutingMeshTest {
     @Test
     void aTaskReachesPublishedPortsAndTheOutside() throws IOException {
         NetworkNamespace task = new NetworkNamespace(hosts.runDirectory(1).resolve("netns/task1"));
-        assertThat(hosts.tally(task, Hosts.address(1), 4).values()).containsExactly(2, 2);
-        assertThat(hosts.tally(task, Hosts.address(3), 4).values()).containsExactly(2, 2);
+        assertThat(hosts.countResponses(task, Hosts.address(1), 4).values()).containsExactly(2, 2);
+        assertThat(hosts.countResponses(task, Hosts.address(3), 4).values()).containsExactly(2, 2);
         hosts.serve(Hosts.client(), "outside", 80);
         assertThat(hosts.fetch(task, Hosts.CLIENT, 80)).isEqualTo("outside " + Hosts.address(1));
     }
@@ -265,33 +265,33 @@ class RoutingMeshTest {
         for (int i = 0; i < 2; i++) {
             held.add(hosts.connect(Hosts.client(), Hosts.address(3), 8080));
         }
-        of(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, Hosts.published("10.0.0.12")));
-        assertThat(hosts.tally(Hosts.client(), Hosts.address(3), 4)).isEqualTo(Map.of("task2 " + Hosts.CLIENT, 4));
-        assertThat(List.of(Hosts.ask(held.get(0)), Hosts.ask(held.get(1))))
+        dataplaneOf(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, Hosts.publishedPorts("10.0.0.12")));
+        assertThat(hosts.countResponses(Hosts.client(), Hosts.address(3), 4)).isEqualTo(Map.of("task2 " + Hosts.CLIENT, 4));
+        assertThat(List.of(Hosts.sendRequest(held.get(0)), Hosts.sendRequest(held.get(1))))
                 .containsExactlyInAnyOrder("task1 " + Hosts.CLIENT, "task2 " + Hosts.CLIENT);
     }
 
     @Test
     void endsAConnectionToADeadBackendAtOnce() throws IOException {
-        of(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, Hosts.published("10.0.0.11")));
+        dataplaneOf(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, Hosts.publishedPorts("10.0.0.11")));
         SocketChannel held = hosts.connect(Hosts.client(), Hosts.address(3), 8080);
-        assertThat(Hosts.ask(held)).isEqualTo("task1 " + Hosts.CLIENT);
-        of(1).detach("task1");
-        of(3).apply(Hosts.state(3, COUNT, List.of(2), Hosts.published("10.0.0.12")));
-        assertThatThrownBy(() -> Hosts.ask(held))
+        assertThat(Hosts.sendRequest(held)).isEqualTo("task1 " + Hosts.CLIENT);
+        dataplaneOf(1).detach("task1");
+        dataplaneOf(3).apply(Hosts.state(3, COUNT, List.of(2), Hosts.publishedPorts("10.0.0.12")));
+        assertThatThrownBy(() -> Hosts.sendRequest(held))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("reset");
     }
 
     @Test
     void aPortWithoutBackendsRejectsConnectionsAndARemovedPortIsFree() throws IOException {
-        of(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, Hosts.published()));
+        dataplaneOf(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, Hosts.publishedPorts()));
         assertThatThrownBy(() -> hosts.fetch(Hosts.client(), Hosts.address(3), 8080))
                 .isInstanceOf(ConnectException.class);
         for (String local : List.of("127.0.0.1", Hosts.address(3))) {
             assertThatThrownBy(() -> hosts.fetch(Hosts.host(3), local, 8080)).isInstanceOf(ConnectException.class);
         }
-        of(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, List.of()));
+        dataplaneOf(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, List.of()));
         hosts.serve(Hosts.host(3), "other", 8080);
         assertThat(hosts.fetch(Hosts.client(), Hosts.address(3), 8080)).isEqualTo("other " + Hosts.CLIENT);
     }
@@ -299,9 +299,9 @@ class RoutingMeshTest {
     @Test
     void reportsAPortThatAnotherProgramUses() throws IOException {
         hosts.serve(Hosts.host(3), "other", 9090);
-        List<OverlayNetwork.Published> both = new ArrayList<>(Hosts.published("10.0.0.11"));
+        List<OverlayNetwork.Published> both = new ArrayList<>(Hosts.publishedPorts("10.0.0.11"));
         both.add(new OverlayNetwork.Published("tcp", 9090, 80, List.of("10.0.0.11")));
-        assertThat(of(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, both)))
+        assertThat(dataplaneOf(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, both)))
                 .singleElement()
                 .asString()
                 .contains("port 9090/tcp is already in use on this node");
@@ -310,17 +310,17 @@ class RoutingMeshTest {
     }
 
     @Test
-    void takesAPortAsSoonAsItsProgramEnds() throws Exception {
+    void publishesAPortAsSoonAsAnotherProgramReleasesIt() throws Exception {
         List<OverlayNetwork.Published> port =
                 List.of(new OverlayNetwork.Published("tcp", 9090, 80, List.of("10.0.0.11")));
         Process other = new ProcessBuilder(
                         "nsenter", "--net=" + Hosts.host(3).path(), "busybox", "httpd", "-f", "-p", "9090")
                 .start();
         try {
-            while (Hosts.in(3, "ss", "-Hltn", "sport = :9090").isBlank()) {
+            while (Hosts.runOn(3, "ss", "-Hltn", "sport = :9090").isBlank()) {
                 assertThat(other.isAlive()).isTrue();
             }
-            assertThat(of(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, port)))
+            assertThat(dataplaneOf(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, port)))
                     .singleElement()
                     .asString()
                     .contains("in use on this node by busybox (process %d)".formatted(other.pid()));
@@ -328,7 +328,7 @@ class RoutingMeshTest {
             other.destroyForcibly().waitFor();
         }
         Deadline end = Deadline.after(Duration.ofSeconds(30));
-        while (!of(3).problems().isEmpty() && !end.isOver()) {
+        while (!dataplaneOf(3).problems().isEmpty() && !end.isOver()) {
             Thread.sleep(20);
         }
         assertThat(hosts.fetch(Hosts.client(), Hosts.address(3), 9090)).isEqualTo("task1 " + Hosts.CLIENT);
@@ -337,7 +337,7 @@ class RoutingMeshTest {
     @Test
     void aLaterRedirectionOfAnotherProgramDoesNotTakeAPort() throws IOException {
         hosts.serve(Hosts.host(3), "other", 9090);
-        Hosts.in(3, "nft", """
+        Hosts.runOn(3, "nft", """
                 table ip other {
                     chain arriving { type nat hook prerouting priority -100; tcp dport 8080 redirect to :9090; }
                 }""");
@@ -345,60 +345,60 @@ class RoutingMeshTest {
     }
 
     @Test
-    void onlyPublishedPortsLeadToTasks() {
+    void tasksAreReachableOnlyThroughPublishedPorts() {
         Hosts.run("ip", "-n", Hosts.CLIENT_NAMESPACE, "route", "add", "10.0.0.0/24", "via", Hosts.address(1));
         assertThatThrownBy(() -> hosts.connect(Hosts.client(), Hosts.taskAddress(1), 80))
                 .isInstanceOf(IOException.class);
     }
 
     @Test
-    void applyingTheSameStateChangesNothing() throws IOException {
-        String before = kernelOf(1);
-        assertThat(of(1).apply(state(1))).isEmpty();
-        of(1).attach(Hosts.task("task1", 1));
-        assertThat(kernelOf(1)).isEqualTo(before);
+    void applyingTheSameStateIsIdempotent() throws IOException {
+        String before = dumpKernelState(1);
+        assertThat(dataplaneOf(1).apply(state(1))).isEmpty();
+        dataplaneOf(1).attach(Hosts.task("task1", 1));
+        assertThat(dumpKernelState(1)).isEqualTo(before);
     }
 
     @Test
     void applyingAgainRepairsWhatOtherProgramsChanged() throws IOException {
-        Hosts.in(3, "ip", "link", "del", "panal_ingress");
-        of(3).apply(state(3));
+        Hosts.runOn(3, "ip", "link", "del", "panal_ingress");
+        dataplaneOf(3).apply(state(3));
         assertThat(hosts.fetch(Hosts.client(), Hosts.address(3), 8080)).endsWith(" " + Hosts.CLIENT);
     }
 
     @Test
     void aNewDaemonAdoptsTasksWithoutInterruptingConnections() throws IOException {
         SocketChannel held = hosts.connect(Hosts.client(), Hosts.address(1), 8080);
-        String response = Hosts.ask(held);
-        of(1).close();
-        assertThat(Hosts.ask(held)).isEqualTo(response);
+        String response = Hosts.sendRequest(held);
+        dataplaneOf(1).close();
+        assertThat(Hosts.sendRequest(held)).isEqualTo(response);
         Dataplane next = hosts.dataplane(1);
-        assertThat(Hosts.ask(held)).isEqualTo(response);
+        assertThat(Hosts.sendRequest(held)).isEqualTo(response);
         assertThat(next.apply(state(1))).isEmpty();
-        next.sweep(Set.of("task1"));
+        next.detachAllExcept(Set.of("task1"));
         next.attach(Hosts.task("task1", 1));
-        assertThat(Hosts.ask(held)).isEqualTo(response);
-        assertThat(hosts.tally(Hosts.client(), Hosts.address(1), 4).values()).containsExactly(2, 2);
-        next.sweep(Set.of());
+        assertThat(Hosts.sendRequest(held)).isEqualTo(response);
+        assertThat(hosts.countResponses(Hosts.client(), Hosts.address(1), 4).values()).containsExactly(2, 2);
+        next.detachAllExcept(Set.of());
         assertThat(hosts.runDirectory(1).resolve("netns")).isEmptyDirectory();
     }
 
     @Test
     void clearRemovesEverythingFromTheKernel() throws IOException {
-        of(1).clear();
-        assertThat(Hosts.in(1, "ip", "-o", "link")).doesNotContain("panal_gwbridge", "panal_ingress");
-        assertThat(Hosts.in(1, "nft", "list", "ruleset")).isBlank();
-        assertThat(Hosts.in(1, "ip", "route")).doesNotContain("10.0.0.0", "172.");
-        assertThat(Hosts.in(1, "sysctl", "-n", "net.ipv4.ip_forward")).isEqualTo("0\n");
+        dataplaneOf(1).clear();
+        assertThat(Hosts.runOn(1, "ip", "-o", "link")).doesNotContain("panal_gwbridge", "panal_ingress");
+        assertThat(Hosts.runOn(1, "nft", "list", "ruleset")).isBlank();
+        assertThat(Hosts.runOn(1, "ip", "route")).doesNotContain("10.0.0.0", "172.");
+        assertThat(Hosts.runOn(1, "sysctl", "-n", "net.ipv4.ip_forward")).isEqualTo("0\n");
         assertThat(Hosts.run("cat", "/proc/self/mounts"))
                 .doesNotContain(hosts.runDirectory(1).toString());
-        of(1).apply(state(1));
-        of(1).attach(Hosts.task("task1", 1));
+        dataplaneOf(1).apply(state(1));
+        dataplaneOf(1).attach(Hosts.task("task1", 1));
     }
 
-    private static String kernelOf(int host) {
-        return Hosts.in(host, "ip", "-o", "address")
-                + Hosts.in(host, "ip", "route")
-                + Hosts.in(host, "nft", "-a", "list", "ruleset");
+    private static String dumpKernelState(int host) {
+        return Hosts.runOn(host, "ip", "-o", "address")
+                + Hosts.runOn(host, "ip", "route")
+                + Hosts.runOn(host, "nft", "-a", "list", "ruleset");
     }
 }

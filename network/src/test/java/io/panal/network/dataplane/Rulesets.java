@@ -24,7 +24,7 @@ final class Rulesets {
     }
 
     static void load(NetworkNamespace namespace, String ruleset) throws IOException {
-        withFile(ruleset, "nsenter --net=" + namespace.path() + " nft -f $0");
+        runWithFile(ruleset, "nsenter --net=" + namespace.path() + " nft -f $0");
     }
 
     /// Fails unless Panal's tables, as `nft` lists them, can be loaded at boot, when none of its interfaces exists.
@@ -34,12 +34,12 @@ final class Rulesets {
                 .map(MatchResult::group)
                 .collect(Collectors.joining());
         if (CHECKED.add(tables)) {
-            withFile(tables, "unshare --net nft -f $0");
+            runWithFile(tables, "unshare --net nft -f $0");
         }
     }
 
     /// @param script has the ruleset's file as `$0`
-    private static void withFile(String ruleset, String script) throws IOException {
+    private static void runWithFile(String ruleset, String script) throws IOException {
         Path file = Files.writeString(Files.createTempFile("ruleset", ".nft"), ruleset);
         try {
             Hosts.run("sh", "-c", script, file.toString());

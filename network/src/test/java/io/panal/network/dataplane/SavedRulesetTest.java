@@ -58,12 +58,12 @@ class SavedRulesetTest {
     @BeforeEach
     void startHost() throws IOException {
         hosts = new Hosts(1);
-        Hosts.in(
+        Hosts.runOn(
                 1,
                 "nft",
                 "add table inet own; add chain inet own on { type filter hook forward priority 0; policy drop; }");
         Files.createFile(Files.createDirectories(hosts.runDirectory(1)).resolve("open-firewall"));
-        dataplane = hosts.dataplane(1, RepairReports.often());
+        dataplane = hosts.dataplane(1, RepairReports.frequentChecks());
     }
 
     @AfterEach
@@ -109,7 +109,7 @@ class SavedRulesetTest {
     }
 
     private void publish(int port) throws IOException {
-        assertThat(dataplane.hostNetworks().matchBridges(BRIDGES)).isEmpty();
+        assertThat(dataplane.hostNetworks().reconcileBridges(BRIDGES)).isEmpty();
         assertThat(dataplane.apply(state(port))).isEmpty();
         for (int number : List.of(1, 2)) {
             List<TaskNetwork.Attachment> attachments = List.of(
@@ -125,7 +125,7 @@ class SavedRulesetTest {
         return new NetworkNamespace(dataplane.namespace(id));
     }
 
-    private Set<String> responses(int port) {
+    private Set<String> probePort(int port) {
         Set<String> heard = new TreeSet<>();
         try {
             for (String address : List.of(Hosts.address(1), Hosts.address6(1))) {
@@ -144,11 +144,11 @@ class SavedRulesetTest {
     @Test
     void theLoadedCopyWorksWithoutADaemon() throws IOException {
         publish(8080);
-        assertThat(responses(8080)).isEqualTo(ALL);
+        assertThat(probePort(8080)).isEqualTo(ALL);
         dataplane.close();
         Rulesets.load(Hosts.host(1), Rulesets.FLUSH + Rulesets.list(Hosts.host(1)));
-        assertThat(responses(8080)).isEqualTo(ALL);
-        assertThat(responses(8081)).isEqualTo(ALL);
+        assertThat(probePort(8080)).isEqualTo(ALL);
+        assertThat(probePort(8081)).isEqualTo(ALL);
         assertThat(Rulesets.list(Hosts.host(1))).contains("ip6 saddr != fe80::/10");
     }
 
@@ -176,9 +176,9 @@ class SavedRulesetTest {
         dataplane.apply(state(9090));
         reports.clear();
         Rulesets.load(Hosts.host(1), first + saved);
-        reports.awaitRepair("nftables table inet panal", ALL, () -> responses(9090));
+        reports.awaitRepair("nftables table inet panal", ALL, () -> probePort(9090));
         // The periodic check may have been between the tables.
-        reports.awaitRepair("nftables table bridge panal", ALL, () -> responses(9090));
+        reports.awaitRepair("nftables table bridge panal", ALL, () -> probePort(9090));
         reports.awaitRepair(
                 "nftables table inet panal",
                 Set.of(),
@@ -204,7 +204,7 @@ class SavedRulesetTest {
 
     /// Sensors and log senders never change their port, so the kernel would keep its first choice for ever.
     @Test
-    void aUdpClientThatAStaleCopyHasMisledReachesTheService() throws IOException {
+    void aUdpFlowMisroutedByAStaleCopyRecovers() throws IOException {
         publish(8080);
         dataplane.close();
         Rulesets.load(
@@ -216,8 +216,8 @@ class SavedRulesetTest {
             do {
                 assertThat(Instant.now()).as("misled").isBefore(deadline);
                 sensor.send(ByteBuffer.allocate(1), port);
-            } while (!Hosts.in(1, "cat", "/proc/net/nf_conntrack").contains("sport=81 "));
-            dataplane = hosts.dataplane(1, RepairReports.often());
+            } while (!Hosts.runOn(1, "cat", "/proc/net/nf_conntrack").contains("sport=81 "));
+            dataplane = hosts.dataplane(1, RepairReports.frequentChecks());
             dataplane.apply(state(8080));
             do {
                 assertThat(Instant.now()).as("answered").isBefore(deadline);
@@ -234,9 +234,9 @@ class SavedRulesetTest {
         dataplane.clear();
         dataplane.close();
         Rulesets.load(Hosts.host(1), Rulesets.FLUSH + saved);
-        dataplane = hosts.dataplane(1, RepairReports.often());
+        dataplane = hosts.dataplane(1, RepairReports.frequentChecks());
         publish(9090);
-        assertThat(responses(9090)).isEqualTo(ALL);
+        assertThat(probePort(9090)).isEqualTo(ALL);
         assertNothingIsStale();
     }
 
@@ -248,8 +248,8 @@ class SavedRulesetTest {
         dataplane.clear();
         dataplane.close();
         Rulesets.load(Hosts.host(1), Rulesets.FLUSH + saved);
-        dataplane = hosts.dataplane(1, RepairReports.often());
-        dataplane.hostNetworks().matchBridges(List.of());
+        dataplane = hosts.dataplane(1, RepairReports.frequentChecks());
+        dataplane.hostNetworks().reconcileBridges(List.of());
         assertThat(tables()).as("at its start").isEqualTo(panalTables);
 
         reports.clear();
@@ -258,6 +258,6 @@ class SavedRulesetTest {
     }
 
     private static Set<String> tables() {
-        return Hosts.in(1, "nft", "list", "tables").lines().collect(Collectors.toSet());
+        return Hosts.runOn(1, "nft", "list", "tables").lines().collect(Collectors.toSet());
     }
 }

@@ -111,7 +111,7 @@ class ServiceNamesTest {
         return new NetworkNamespace(dataplane.attach(task(id, ip)).namespace());
     }
 
-    private Map<String, Integer> tally(int times) throws IOException {
+    private Map<String, Integer> countResponses(int times) throws IOException {
         Map<String, Integer> responses = new TreeMap<>();
         for (int i = 0; i < times; i++) {
             responses.merge(hosts.fetch(client, VIP, 80), 1, Integer::sum);
@@ -121,7 +121,7 @@ class ServiceNamesTest {
 
     @Test
     void aVirtualAddressReachesAllTasksWithTheClientsAddress() throws IOException {
-        assertThat(tally(10)).isEqualTo(Map.of("web1 10.0.1.20", 5, "web2 10.0.1.20", 5));
+        assertThat(countResponses(10)).isEqualTo(Map.of("web1 10.0.1.20", 5, "web2 10.0.1.20", 5));
     }
 
     @Test
@@ -154,30 +154,30 @@ class ServiceNamesTest {
         SocketChannel held = hosts.connect(client, VIP, 80);
         SocketChannel other = hosts.connect(client, VIP, 80);
         first.apply(state(1, "10.0.1.12"));
-        assertThat(tally(4)).isEqualTo(Map.of("web2 10.0.1.20", 4));
-        assertThat(List.of(Hosts.ask(held), Hosts.ask(other)))
+        assertThat(countResponses(4)).isEqualTo(Map.of("web2 10.0.1.20", 4));
+        assertThat(List.of(Hosts.sendRequest(held), Hosts.sendRequest(other)))
                 .containsExactlyInAnyOrder("web1 10.0.1.20", "web2 10.0.1.20");
         first.apply(state(1));
         assertThatThrownBy(() -> hosts.fetch(client, VIP, 80)).isInstanceOf(ConnectException.class);
         first.apply(state(1, "10.0.1.11", "10.0.1.12"));
-        assertThat(tally(4).values()).containsExactly(2, 2);
+        assertThat(countResponses(4).values()).containsExactly(2, 2);
     }
 
     @Test
     void aNewDaemonKeepsServicesReachable() throws IOException {
         SocketChannel held = hosts.connect(client, VIP, 80);
-        String response = Hosts.ask(held);
+        String response = Hosts.sendRequest(held);
         first.close();
-        assertThat(tally(4).values()).containsExactly(2, 2);
+        assertThat(countResponses(4).values()).containsExactly(2, 2);
         Dataplane next = hosts.dataplane(1);
-        assertThat(tally(4).values()).containsExactly(2, 2);
+        assertThat(countResponses(4).values()).containsExactly(2, 2);
         // The new daemon knows only the services that the earlier one has left to it, so it must not answer
         // that a name does not exist.
         assertThat(resolve("tasks.later", A)).containsExactly("code 2");
         assertThat(resolve("tasks.web", A)).containsExactlyInAnyOrder("10.0.1.11", "10.0.1.12");
         next.apply(state(1, "10.0.1.12"));
-        assertThat(tally(4)).isEqualTo(Map.of("web2 10.0.1.20", 4));
-        assertThat(Hosts.ask(held)).isEqualTo(response);
+        assertThat(countResponses(4)).isEqualTo(Map.of("web2 10.0.1.20", 4));
+        assertThat(Hosts.sendRequest(held)).isEqualTo(response);
         assertThat(resolve("web", A)).containsExactly(VIP);
         assertThat(resolve("tasks.web", A)).containsExactly("10.0.1.12");
     }
@@ -185,7 +185,7 @@ class ServiceNamesTest {
     /// The C library asks while no daemon runs.
     @ParameterizedTest(name = "{0} with {1}, names lost: {2}")
     @CsvSource({"web, udp, false", "web, use-vc, false", "web.app, udp, true", "web, use-vc, true"})
-    void aLookupDuringARestartIsAnsweredByTheNextDaemon(String name, String option, boolean areNamesLost)
+    void aLookupDuringARestartIsResolvedByTheNextDaemon(String name, String option, boolean areNamesLost)
             throws Exception {
         String inside = "--net=" + client.path();
         first.close();
@@ -199,7 +199,7 @@ class ServiceNamesTest {
                         "nsenter", inside, "unshare", "--mount", "sh", "-c", script, resolvConf.toString(), name)
                 .redirectErrorStream(true)
                 .start();
-        while (lookup.isAlive() && !hasRefused(inside)) {
+        while (lookup.isAlive() && !hasKernelRejectedQuery(inside)) {
             Thread.onSpinWait();
         }
 
@@ -216,22 +216,22 @@ class ServiceNamesTest {
     }
 
     /// Whether the kernel has found no socket for a query.
-    private static boolean hasRefused(String inside) {
+    private static boolean hasKernelRejectedQuery(String inside) {
         return Hosts.run("nsenter", inside, "nstat", "--ignore", "--noupdate", "UdpNoPorts", "TcpOutRsts")
                 .matches("(?s).*(UdpNoPorts|TcpOutRsts).*");
     }
 
     /// Many programs use one socket for all their queries.
     @Test
-    void aNewDaemonAnswersQueriesFromTheSameSocket() throws IOException {
+    void aNewDaemonRespondsToQueriesFromTheSameSocket() throws IOException {
         try (DatagramChannel held = resolverClient()) {
-            held.write(ByteBuffer.wrap(question("web", A)));
-            assertThat(read(receive(held))).containsExactly(VIP);
+            held.write(ByteBuffer.wrap(encodeQuery("web", A)));
+            assertThat(parseResponse(receive(held))).containsExactly(VIP);
             first.close();
             Dataplane next = hosts.dataplane(1);
-            held.write(ByteBuffer.wrap(question("web", A)));
+            held.write(ByteBuffer.wrap(encodeQuery("web", A)));
             next.apply(state(1, "10.0.1.12"));
-            assertThat(read(receive(held))).containsExactly(VIP);
+            assertThat(parseResponse(receive(held))).containsExactly(VIP);
         }
     }
 
@@ -251,7 +251,7 @@ class ServiceNamesTest {
     @Test
     void aTaskThatIsNotReadyIsReachedUnderItsServicesNameOnlyByItself() throws IOException {
         NetworkNamespace other = client;
-        var names = TaskNetwork.Names.NONE.withOwn(List.of(
+        var names = TaskNetwork.Names.NONE.withOwnNames(List.of(
                 new TaskNetwork.OwnName("appnetwork", "web", false),
                 new TaskNetwork.OwnName("appnetwork", "site", true)));
         var starting =
@@ -279,12 +279,12 @@ class ServiceNamesTest {
     }
 
     @Test
-    void theResolverAnswersOverTcp() throws IOException {
-        assertThat(read(askByStream("tasks.web", A))).containsExactlyInAnyOrder("10.0.1.11", "10.0.1.12");
+    void theResolverRespondsOverTcp() throws IOException {
+        assertThat(parseResponse(queryOverTcp("tasks.web", A))).containsExactlyInAnyOrder("10.0.1.11", "10.0.1.12");
     }
 
-    private byte[] askByStream(String name, int type) throws IOException {
-        byte[] question = question(name, type);
+    private byte[] queryOverTcp(String name, int type) throws IOException {
+        byte[] question = encodeQuery(name, type);
         ByteBuffer out = ByteBuffer.allocate(2 + question.length);
         try (SocketChannel channel = hosts.connect(client, "127.0.0.11", 53)) {
             channel.write(out.putShort((short) question.length).put(question).flip());
@@ -296,26 +296,26 @@ class ServiceNamesTest {
     }
 
     @Test
-    void aTruncatedAnswerFromOutsideIsCompleteOverTcp() throws IOException {
+    void aTruncatedUpstreamResponseIsCompleteOverTcp() throws IOException {
         Files.writeString(hosts.resolvConf(), "nameserver " + Hosts.CLIENT + "\n");
         List<InetAddress> many = IntStream.rangeClosed(1, 100)
                 .mapToObj(last -> InetAddress.ofLiteral("192.0.2." + last))
                 .toList();
-        try (DatagramChannel datagrams = serverIn(Hosts.client(), Hosts.CLIENT);
+        try (DatagramChannel datagrams = bindDnsPort(Hosts.client(), Hosts.CLIENT);
                 ServerSocketChannel streams = Hosts.client()
                         .enter(() -> ServerSocketChannel.open().bind(new InetSocketAddress(Hosts.CLIENT, 53)))) {
             Thread.ofVirtual().start(() -> {
                 ByteBuffer buffer = ByteBuffer.allocate(512);
                 try {
                     var from = datagrams.receive(buffer);
-                    DnsMessage query = DnsMessage.query(buffer.flip()).orElseThrow();
+                    DnsMessage query = DnsMessage.parseQuery(buffer.flip()).orElseThrow();
                     datagrams.send(query.response(many, true), from);
                     try (SocketChannel stream = streams.accept()) {
                         int length = ByteBuffer.wrap(
                                         stream.socket().getInputStream().readNBytes(2))
                                 .getShort();
                         byte[] question = stream.socket().getInputStream().readNBytes(length);
-                        ByteBuffer response = DnsMessage.query(ByteBuffer.wrap(question))
+                        ByteBuffer response = DnsMessage.parseQuery(ByteBuffer.wrap(question))
                                 .orElseThrow()
                                 .response(many, false);
                         ByteBuffer out = ByteBuffer.allocate(2 + response.remaining());
@@ -327,8 +327,8 @@ class ServiceNamesTest {
                     return;
                 }
             });
-            assertThat(ask("many.example.org", A)[2] & 2).as("truncated").isEqualTo(2);
-            assertThat(read(askByStream("many.example.org", A))).hasSize(100);
+            assertThat(queryOverUdp("many.example.org", A)[2] & 2).as("truncated").isEqualTo(2);
+            assertThat(parseResponse(queryOverTcp("many.example.org", A))).hasSize(100);
         }
     }
 
@@ -336,8 +336,8 @@ class ServiceNamesTest {
     @Test
     void conntrackKeepsIdleConnectionsToAVirtualAddressForDays() throws IOException {
         try (SocketChannel held = hosts.connect(client, VIP, 80)) {
-            assertThat(Hosts.ask(held)).isNotEmpty();
-            assertThat(Hosts.secondsKept(client, 80)).isGreaterThan(4 * 86_400);
+            assertThat(Hosts.sendRequest(held)).isNotEmpty();
+            assertThat(Hosts.conntrackSecondsLeft(client, 80)).isGreaterThan(4 * 86_400);
         }
     }
 
@@ -350,7 +350,7 @@ class ServiceNamesTest {
                 ByteBuffer buffer = ByteBuffer.allocate(512);
                 try {
                     var from = server.receive(buffer);
-                    DnsMessage query = DnsMessage.query(buffer.flip()).orElseThrow();
+                    DnsMessage query = DnsMessage.parseQuery(buffer.flip()).orElseThrow();
                     server.send(query.response(List.of(InetAddress.ofLiteral("192.0.2.7")), true), from);
                 } catch (IOException closed) {
                     return;
@@ -361,13 +361,13 @@ class ServiceNamesTest {
     }
 
     /// Answers all queries at a server with one address, or with an error code.
-    private static void respond(DatagramChannel server, String address, int code) {
+    private static void startFakeDnsServer(DatagramChannel server, String address, int code) {
         Thread.ofVirtual().start(() -> {
             ByteBuffer buffer = ByteBuffer.allocate(512);
             try {
                 while (server.isOpen()) {
                     var from = server.receive(buffer.clear());
-                    ByteBuffer response = DnsMessage.query(buffer.flip())
+                    ByteBuffer response = DnsMessage.parseQuery(buffer.flip())
                             .orElseThrow()
                             .response(List.of(InetAddress.ofLiteral(address)), true);
                     server.send(response.put(3, (byte) (response.get(3) | code)), from);
@@ -378,12 +378,12 @@ class ServiceNamesTest {
         });
     }
 
-    private static DatagramChannel serverIn(NetworkNamespace namespace, String address) throws IOException {
+    private static DatagramChannel bindDnsPort(NetworkNamespace namespace, String address) throws IOException {
         return namespace.enter(
                 () -> DatagramChannel.open(StandardProtocolFamily.INET).bind(new InetSocketAddress(address, 53)));
     }
 
-    private static TaskNetwork withServers(String id, String ip, boolean gateway, String... servers) {
+    private static TaskNetwork taskWithDnsServers(String id, String ip, boolean gateway, String... servers) {
         return new TaskNetwork(
                 id,
                 id,
@@ -394,12 +394,12 @@ class ServiceNamesTest {
     }
 
     @Test
-    void asksTheNextServerAfterAFailure() throws IOException {
+    void queriesTheNextServerAfterAFailure() throws IOException {
         Files.writeString(hosts.resolvConf(), "nameserver " + Hosts.CLIENT + "\nnameserver " + Hosts.address(1) + "\n");
-        try (DatagramChannel failing = serverIn(Hosts.client(), Hosts.CLIENT);
-                DatagramChannel good = serverIn(Hosts.host(1), Hosts.address(1))) {
-            respond(failing, "192.0.2.66", 2);
-            respond(good, "192.0.2.7", 0);
+        try (DatagramChannel failing = bindDnsPort(Hosts.client(), Hosts.CLIENT);
+                DatagramChannel good = bindDnsPort(Hosts.host(1), Hosts.address(1))) {
+            startFakeDnsServer(failing, "192.0.2.66", 2);
+            startFakeDnsServer(good, "192.0.2.7", 0);
             assertThat(resolve("example.org", A)).containsExactly("192.0.2.7");
             good.close();
             assertThat(resolve("example.org", A)).containsExactly("code 2");
@@ -408,7 +408,7 @@ class ServiceNamesTest {
 
     @Test
     void aTaskWhoseOnlyServerIsTheResolverGetsAnErrorAtOnce() throws IOException {
-        client = new NetworkNamespace(first.attach(withServers("asker", "10.0.1.20", true, "127.0.0.11"))
+        client = new NetworkNamespace(first.attach(taskWithDnsServers("asker", "10.0.1.20", true, "127.0.0.11"))
                 .namespace());
 
         assertThat(resolve("example.org", A)).containsExactly("code 2");
@@ -419,13 +419,13 @@ class ServiceNamesTest {
         // It has the same address, and would keep receiving the responses.
         first.detach("client");
         client = new NetworkNamespace(
-                first.attach(withServers("asker", "10.0.1.20", true, VIP)).namespace());
+                first.attach(taskWithDnsServers("asker", "10.0.1.20", true, VIP)).namespace());
         try (DatagramChannel one =
-                        serverIn(new NetworkNamespace(hosts.runDirectory(1).resolve("netns/web.1")), "10.0.1.11");
+                        bindDnsPort(new NetworkNamespace(hosts.runDirectory(1).resolve("netns/web.1")), "10.0.1.11");
                 DatagramChannel two =
-                        serverIn(new NetworkNamespace(hosts.runDirectory(2).resolve("netns/web.2")), "10.0.1.12")) {
-            respond(one, "192.0.2.7", 0);
-            respond(two, "192.0.2.7", 0);
+                        bindDnsPort(new NetworkNamespace(hosts.runDirectory(2).resolve("netns/web.2")), "10.0.1.12")) {
+            startFakeDnsServer(one, "192.0.2.7", 0);
+            startFakeDnsServer(two, "192.0.2.7", 0);
             assertThat(resolve("tasks.example.org", A)).containsExactly("192.0.2.7");
         }
     }
@@ -434,9 +434,9 @@ class ServiceNamesTest {
     void aTaskOnAnInternalNetworkCannotUseTheHostsServers() throws IOException {
         Files.writeString(hosts.resolvConf(), "nameserver " + Hosts.CLIENT + "\n");
         client = new NetworkNamespace(
-                first.attach(withServers("asker", "10.0.1.20", false)).namespace());
-        try (DatagramChannel server = serverIn(Hosts.client(), Hosts.CLIENT)) {
-            respond(server, "192.0.2.7", 0);
+                first.attach(taskWithDnsServers("asker", "10.0.1.20", false)).namespace());
+        try (DatagramChannel server = bindDnsPort(Hosts.client(), Hosts.CLIENT)) {
+            startFakeDnsServer(server, "192.0.2.7", 0);
             assertThat(resolve("example.org", A)).containsExactly("code 2");
             assertThat(resolve("web", A)).containsExactly(VIP);
         }
@@ -444,7 +444,7 @@ class ServiceNamesTest {
 
     @Test
     void detachingATaskRemovesItsNamespace() throws IOException {
-        first.sweep(Set.of("web.1"));
+        first.detachAllExcept(Set.of("web.1"));
         assertThat(hosts.runDirectory(1).resolve("netns").toFile().list()).containsExactly("web.1");
         assertThatThrownBy(() -> client.enter(() -> "")).isInstanceOf(IOException.class);
     }
@@ -465,12 +465,12 @@ class ServiceNamesTest {
     }
 
     private List<String> resolve(String name, int type) throws IOException {
-        return read(ask(name, type));
+        return parseResponse(queryOverUdp(name, type));
     }
 
-    private byte[] ask(String name, int type) throws IOException {
+    private byte[] queryOverUdp(String name, int type) throws IOException {
         try (DatagramChannel channel = resolverClient()) {
-            channel.write(ByteBuffer.wrap(question(name, type)));
+            channel.write(ByteBuffer.wrap(encodeQuery(name, type)));
             return receive(channel);
         }
     }
@@ -487,7 +487,7 @@ class ServiceNamesTest {
         return Arrays.copyOf(packet.getData(), packet.getLength());
     }
 
-    private static byte[] question(String name, int type) throws IOException {
+    private static byte[] encodeQuery(String name, int type) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         DataOutputStream out = new DataOutputStream(bytes);
         out.writeShort(77);
@@ -505,7 +505,7 @@ class ServiceNamesTest {
         return bytes.toByteArray();
     }
 
-    private static List<String> read(byte[] response) throws IOException {
+    private static List<String> parseResponse(byte[] response) throws IOException {
         ByteBuffer in = ByteBuffer.wrap(response);
         int code = in.getShort(2) & 15;
         if (code != 0) {
@@ -513,7 +513,7 @@ class ServiceNamesTest {
         }
         int count = in.getShort(6);
         in.position(12);
-        name(in);
+        readName(in);
         in.getInt();
         List<String> found = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -524,13 +524,13 @@ class ServiceNamesTest {
             in.get(data);
             found.add(
                     type == PTR
-                            ? name(ByteBuffer.wrap(data))
+                            ? readName(ByteBuffer.wrap(data))
                             : InetAddress.getByAddress(data).getHostAddress());
         }
         return found;
     }
 
-    private static String name(ByteBuffer in) {
+    private static String readName(ByteBuffer in) {
         List<String> labels = new ArrayList<>();
         for (int length = in.get(); length > 0; length = in.get()) {
             byte[] label = new byte[length];

@@ -48,12 +48,12 @@ class ServiceTableTest {
     private static List<ServiceBackends> backends(VirtualAddresses addresses, int tasks) {
         OverlayNetwork overlay = Hosts.overlay("net", "net", List.of(service(tasks)));
         return List.of(addresses
-                .of(new NetworkState("192.168.0.1", 4789, List.of(overlay)))
+                .backendsByNetwork(new NetworkState("192.168.0.1", 4789, List.of(overlay)))
                 .get("net"));
     }
 
     /// Counts the connections that each address gets.
-    private Map<InetAddress, Integer> connections(Selector servers, int times) throws IOException {
+    private Map<InetAddress, Integer> countConnections(Selector servers, int times) throws IOException {
         Map<InetAddress, Integer> counts = new HashMap<>();
         for (int time = 0; time < times; time++) {
             // A new port for each connection, because conntrack remembers the old
@@ -72,8 +72,8 @@ class ServiceTableTest {
         return counts;
     }
 
-    private Collection<Integer> shares(Selector servers, int tasks) throws IOException {
-        Map<InetAddress, Integer> counts = connections(servers, tasks * TURNS);
+    private Collection<Integer> connectionsPerTask(Selector servers, int tasks) throws IOException {
+        Map<InetAddress, Integer> counts = countConnections(servers, tasks * TURNS);
         assertThat(counts).hasSize(tasks);
         return counts.values();
     }
@@ -95,8 +95,8 @@ class ServiceTableTest {
                 VirtualAddresses addresses = new VirtualAddresses();
                 ServiceTable table = new ServiceTable(netfilter, 7, false);
                 for (int now : new int[] {tasks, tasks + 1, tasks, tasks - 1}) {
-                    table.match(backends(addresses, now), new BackendChains.DifferenceCache());
-                    assertThat(shares(servers, now))
+                    table.reconcile(backends(addresses, now), new BackendChains.DifferenceCache());
+                    assertThat(connectionsPerTask(servers, now))
                             .allSatisfy(share -> assertThat(share).isBetween(TURNS * 3 / 4, TURNS * 5 / 4));
                 }
                 for (SelectionKey key : servers.keys()) {

@@ -31,10 +31,10 @@ class SharedAddressTest {
     void startPredecessor() throws IOException {
         hosts = new Hosts(2);
         dataplanes = List.of(hosts.dataplane(1), hosts.dataplane(2));
-        order(1, "old");
+        applyOrders(1, "old");
         clients = List.of(attach(1, "client1", 2), attach(2, "client2", 3));
         hosts.serve(attach(1, "old", SLOT), "old", 80);
-        order(1, "old");
+        applyOrders(1, "old");
         connections = List.of(hosts.connect(clients.getFirst(), VIP, 80), hosts.connect(clients.getLast(), VIP, 80));
     }
 
@@ -47,7 +47,7 @@ class SharedAddressTest {
         return List.of("10.0.1." + number, "fd01::a00:10" + number);
     }
 
-    private void order(int slotHost, String slotTask) throws IOException {
+    private void applyOrders(int slotHost, String slotTask) throws IOException {
         for (int host = 1; host <= 2; host++) {
             int other = 3 - host;
             List<OverlayNetwork.Peer> peers = Stream.concat(
@@ -118,15 +118,15 @@ class SharedAddressTest {
     void aPredecessorOnTheSameNodeServesUntilItIsDetached() throws IOException {
         hosts.serve(attach(1, "withdrawn", SLOT), "withdrawn", 80);
         hosts.serve(attach(1, "new", SLOT), "new", 80);
-        order(1, "old");
+        applyOrders(1, "old");
         dataplanes.getFirst().detach("withdrawn");
         assertServedBy("old");
         for (SocketChannel connection : connections) {
-            assertThat(Hosts.ask(connection)).startsWith("old");
+            assertThat(Hosts.sendRequest(connection)).startsWith("old");
         }
 
         dataplanes.getFirst().detach("old");
-        order(1, "new");
+        applyOrders(1, "new");
 
         assertConnectionsEnd();
         assertServedBy("new");
@@ -135,7 +135,7 @@ class SharedAddressTest {
     @Test
     void aSuccessorOnAnotherNodeTakesTheAddressFromAPredecessorThatStillRuns() throws IOException {
         hosts.serve(attach(2, "new", SLOT), "new", 80);
-        order(2, "new");
+        applyOrders(2, "new");
 
         assertConnectionsEnd();
         assertServedBy("new");

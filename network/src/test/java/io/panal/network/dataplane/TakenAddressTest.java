@@ -43,17 +43,17 @@ class TakenAddressTest {
 
     /// A dockerd in a swarm has such interfaces.
     @Test
-    void reportsATunnelOfAnotherProgramAndWaitsForItsEnd() throws IOException {
+    void reportsAnotherProgramsVxlanTunnelUntilItIsRemoved() throws IOException {
         NetworkState desired = Hosts.state(1, 2, List.of(2), List.of());
         dataplane.clear();
-        Hosts.in(1, "ip", "link", "add", "theirs", "type", "vxlan", "id", "4096", "dstport", "4789");
+        Hosts.runOn(1, "ip", "link", "add", "theirs", "type", "vxlan", "id", "4096", "dstport", "4789");
         assertThat(dataplane.apply(desired))
                 .singleElement()
                 .asString()
                 .contains(
                         "network ingress is not usable on this node: another program", "`ip -d link show type vxlan`");
         try (DatagramSocket _ = Hosts.host(1).enter(() -> new DatagramSocket(4789))) {
-            Hosts.in(1, "ip", "link", "delete", "theirs");
+            Hosts.runOn(1, "ip", "link", "delete", "theirs");
             assertThat(dataplane.apply(desired)).singleElement().asString().contains("another program");
         }
         assertThat(dataplane.apply(desired)).isEmpty();
@@ -71,16 +71,16 @@ class TakenAddressTest {
 
     @Test
     void repliesOfOtherInterfacesOfThisNodeAreNoConflict() throws IOException {
-        Hosts.plugAgain(1);
+        Hosts.addSecondInterface(1);
         hosts.serve(Hosts.host(2), "neighbour", 9999);
         try (DuplicateAddressCheck check = new DuplicateAddressCheck(Hosts.host(1))) {
             check.watch(InetAddress.ofLiteral(Hosts.address(1)));
             for (int round = 0; round < 6; round++) {
-                check.begin();
+                check.beginRound();
                 // When this answer arrives, the replies to the earlier
                 // probe have arrived, too.
                 assertThat(hosts.fetch(Hosts.host(1), Hosts.address(2), 9999)).isNotEmpty();
-                check.end();
+                check.endRound();
                 assertThat(check.problem()).isEmpty();
             }
         }
@@ -91,17 +91,17 @@ class TakenAddressTest {
         Hosts.run("ip", "-n", Hosts.CLIENT_NAMESPACE, "addr", "add", Hosts.address(1) + "/24", "dev", "eth0");
         try (DuplicateAddressCheck check = new DuplicateAddressCheck(Hosts.host(1))) {
             check.watch(InetAddress.ofLiteral(Hosts.address(1)));
-            Hosts.in(1, "ip", "link", "set", "eth0", "down");
+            Hosts.runOn(1, "ip", "link", "set", "eth0", "down");
             for (int round = 0; round < 6; round++) {
-                check.begin();
-                assertThat(check.end()).isFalse();
+                check.beginRound();
+                assertThat(check.endRound()).isFalse();
             }
-            Hosts.in(1, "ip", "link", "set", "eth0", "up");
+            Hosts.runOn(1, "ip", "link", "set", "eth0", "up");
             Instant deadline = Instant.now().plusSeconds(SECONDS);
             while (check.problem().isEmpty()) {
                 assertThat(Instant.now()).isBefore(deadline);
-                check.begin();
-                check.end();
+                check.beginRound();
+                check.endRound();
             }
         }
     }
@@ -109,13 +109,13 @@ class TakenAddressTest {
     @Test
     void reportsAddressesAndRoutesThatOverlapPanalsSubnets() {
         // It has no interface.
-        Hosts.in(1, "ip", "route", "add", "blackhole", "198.51.100.0/24");
-        Hosts.in(1, "ip", "address", "add", "10.0.0.99/24", "dev", "eth0");
-        Hosts.in(1, "ip", "route", "add", "172.16.135.0/24", "dev", "eth0");
+        Hosts.runOn(1, "ip", "route", "add", "blackhole", "198.51.100.0/24");
+        Hosts.runOn(1, "ip", "address", "add", "10.0.0.99/24", "dev", "eth0");
+        Hosts.runOn(1, "ip", "route", "add", "172.16.135.0/24", "dev", "eth0");
         awaitProblems(2);
         for (String problem : dataplane.problems()) {
             assertThat(problem).contains(" of eth0 on this node takes packets away from ");
-            Hosts.in(1, "sh", "-c", problem.substring(problem.indexOf('`') + 1, problem.lastIndexOf('`')));
+            Hosts.runOn(1, "sh", "-c", problem.substring(problem.indexOf('`') + 1, problem.lastIndexOf('`')));
         }
         awaitProblems(0);
     }

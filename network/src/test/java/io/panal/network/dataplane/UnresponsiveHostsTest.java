@@ -15,51 +15,51 @@ class UnresponsiveHostsTest {
 
     @Test
     void aHostIsUnresponsiveAfterThreeMissingRepliesUntilTheNextReply() {
-        unresponsive.round(BOTH, BOTH);
-        assertThat(unresponsive.isUncertain()).isFalse();
-        unresponsive.round(BOTH, Set.of(SECOND));
-        assertThat(unresponsive.isUncertain()).isTrue();
-        unresponsive.round(BOTH, Set.of(SECOND));
+        unresponsive.recordRound(BOTH, BOTH);
+        assertThat(unresponsive.hasSuspects()).isFalse();
+        unresponsive.recordRound(BOTH, Set.of(SECOND));
+        assertThat(unresponsive.hasSuspects()).isTrue();
+        unresponsive.recordRound(BOTH, Set.of(SECOND));
         assertThat(unresponsive.hosts()).isEmpty();
-        unresponsive.round(BOTH, Set.of(SECOND));
+        unresponsive.recordRound(BOTH, Set.of(SECOND));
         assertThat(unresponsive.hosts()).containsExactly(FIRST);
-        assertThat(unresponsive.isUncertain()).isFalse();
-        unresponsive.round(BOTH, BOTH);
+        assertThat(unresponsive.hasSuspects()).isFalse();
+        unresponsive.recordRound(BOTH, BOTH);
         assertThat(unresponsive.hosts()).isEmpty();
     }
 
     @Test
     void aHostThatNeverRepliedIsNotUnresponsive() {
         for (int round = 0; round < 10; round++) {
-            unresponsive.round(BOTH, Set.of(SECOND));
+            unresponsive.recordRound(BOTH, Set.of(SECOND));
         }
         assertThat(unresponsive.hosts()).isEmpty();
     }
 
     @Test
     void forgetsHostsThatAreNoLongerMonitored() {
-        unresponsive.round(BOTH, BOTH);
-        unresponsive.round(Set.of(SECOND), Set.of());
-        unresponsive.round(BOTH, Set.of());
-        unresponsive.round(BOTH, Set.of());
+        unresponsive.recordRound(BOTH, BOTH);
+        unresponsive.recordRound(Set.of(SECOND), Set.of());
+        unresponsive.recordRound(BOTH, Set.of());
+        unresponsive.recordRound(BOTH, Set.of());
         assertThat(unresponsive.hosts()).containsExactly(SECOND);
     }
 
     @Test
     void aForgottenHostMustReplyBeforeItCanBecomeUnresponsive() {
-        unresponsive.round(BOTH, BOTH);
+        unresponsive.recordRound(BOTH, BOTH);
         unresponsive.forget(FIRST);
         for (int round = 0; round < 3; round++) {
-            unresponsive.round(BOTH, Set.of());
+            unresponsive.recordRound(BOTH, Set.of());
         }
         assertThat(unresponsive.hosts()).containsExactly(SECOND);
     }
 
     @Test
     void ignoresRepliesOfOtherHosts() {
-        unresponsive.round(Set.of(FIRST), BOTH);
+        unresponsive.recordRound(Set.of(FIRST), BOTH);
         for (int round = 0; round < 3; round++) {
-            unresponsive.round(Set.of(FIRST), Set.of(SECOND));
+            unresponsive.recordRound(Set.of(FIRST), Set.of(SECOND));
         }
         assertThat(unresponsive.hosts()).containsExactly(FIRST);
     }

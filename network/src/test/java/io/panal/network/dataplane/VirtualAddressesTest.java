@@ -39,22 +39,22 @@ class VirtualAddressesTest {
         List<ServiceBackends> last = List.of();
         for (int step = 0; step < 2_000; step++) {
             for (int change = random.nextInt(4); change > 0; change--) {
-                change(services);
+                changeRandomService(services);
             }
-            List<ServiceBackends> next = List.of(addresses.of(state(services)).get("net"));
+            List<ServiceBackends> next = List.of(addresses.backendsByNetwork(state(services)).get("net"));
             // A reader may skip versions.
             if (random.nextInt(10) == 0) {
                 continue;
             }
-            for (InetAddress address : ServiceBackends.changed(last, next)) {
-                held.put(address, ServiceBackends.tasks(next, address));
+            for (InetAddress address : ServiceBackends.changedVips(last, next)) {
+                held.put(address, ServiceBackends.backendsOf(next, address));
             }
             last = next;
 
             held.values().removeIf(Optional::isEmpty);
             Map<InetAddress, Optional<List<InetAddress>>> desired = new HashMap<>();
             new VirtualAddresses()
-                    .of(state(services))
+                    .backendsByNetwork(state(services))
                     .get("net")
                     .tasks()
                     .forEach((address, tasks) -> desired.put(address, Optional.of(tasks)));
@@ -63,7 +63,7 @@ class VirtualAddressesTest {
     }
 
     /// Adds, removes or changes a random service.
-    private void change(List<OverlayNetwork.Service> services) {
+    private void changeRandomService(List<OverlayNetwork.Service> services) {
         OverlayNetwork.Service other = service(random.nextInt(200), random.nextInt(3));
         int at = 0;
         while (at < services.size()
@@ -84,12 +84,12 @@ class VirtualAddressesTest {
         for (int number = 0; number < 250; number++) {
             services.add(service(number, 1));
         }
-        List<ServiceBackends> before = List.of(addresses.of(state(services)).get("net"));
+        List<ServiceBackends> before = List.of(addresses.backendsByNetwork(state(services)).get("net"));
         services.set(100, service(100, 2));
 
-        List<ServiceBackends> after = List.of(addresses.of(state(services)).get("net"));
+        List<ServiceBackends> after = List.of(addresses.backendsByNetwork(state(services)).get("net"));
 
-        assertThat(ServiceBackends.changed(before, after)).containsExactly(InetAddress.ofLiteral("10.0.0.100"));
-        assertThat(ServiceBackends.changed(after, after)).isEmpty();
+        assertThat(ServiceBackends.changedVips(before, after)).containsExactly(InetAddress.ofLiteral("10.0.0.100"));
+        assertThat(ServiceBackends.changedVips(after, after)).isEmpty();
     }
 }

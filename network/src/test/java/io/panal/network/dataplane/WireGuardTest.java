@@ -25,8 +25,8 @@ class WireGuardTest {
     void theMeshCarriesFullPacketsOverWireGuardAlone(@TempDir Path keys) throws Exception {
         Hosts.run("sh", "-ec", "cd $0; umask 077; wg genkey >1; wg genkey >2", keys.toString());
         try (Hosts hosts = new Hosts(2);
-                AutoCloseable _ = tunnel(1, keys);
-                AutoCloseable _ = tunnel(2, keys)) {
+                AutoCloseable _ = openTunnel(1, keys);
+                AutoCloseable _ = openTunnel(2, keys)) {
             Dataplane second = hosts.dataplane(2);
             assertThat(hosts.dataplane(1).apply(state(1, Hosts.taskAddress(2)))).isEmpty();
             assertThat(second.apply(state(2, Hosts.ingressAddress(1)))).isEmpty();
@@ -49,8 +49,8 @@ class WireGuardTest {
     }
 
     /// Also drops all else that the other host sends. wireguard-go ends with its interface.
-    private static AutoCloseable tunnel(int host, Path keys) {
-        Hosts.in(
+    private static AutoCloseable openTunnel(int host, Path keys) {
+        Hosts.runOn(
                 host,
                 "sh",
                 "-ec",
@@ -67,7 +67,7 @@ class WireGuardTest {
                 "" + host,
                 "" + (3 - host),
                 Hosts.address(3 - host));
-        return () -> Hosts.in(host, "ip", "link", "del", DEVICE + host);
+        return () -> Hosts.runOn(host, "ip", "link", "del", DEVICE + host);
     }
 
     private static NetworkState state(int host, String peer) {
@@ -83,7 +83,7 @@ class WireGuardTest {
                 Optional.empty(),
                 List.of(new OverlayNetwork.Peer(peer, "192.168.99." + (3 - host))),
                 List.of(),
-                Hosts.published(Hosts.taskAddress(2)));
+                Hosts.publishedPorts(Hosts.taskAddress(2)));
         return new NetworkState("192.168.99." + host, 4789, List.of(ingress));
     }
 }

@@ -20,7 +20,7 @@ class FramesTest {
 
     private final byte[] packet = new byte[2000];
     private final byte[] decrypted = new byte[2000];
-    private final byte[] key = KeyDerivation.frames(SECRET, "net", 1, 2);
+    private final byte[] key = KeyDerivation.frameKey(SECRET, "net", 1, 2);
     private final Frames.Decryptor decryptor = new Frames.Decryptor(key);
 
     private int encrypt(long number) {
@@ -32,7 +32,7 @@ class FramesTest {
     }
 
     @Test
-    void aFrameIsDecryptedOnlyOnce() {
+    void aFrameIsDecryptedOnceAndItsReplayIsRejected() {
         int length = encrypt(7);
 
         assertThat(Frames.Header.read(packet, length)).contains(new Frames.Header(4097, 3, 1, 7));
@@ -63,17 +63,17 @@ class FramesTest {
         Set<String> keys = new HashSet<>();
         for (byte[] each : new byte[][] {
             key,
-            KeyDerivation.frames(SECRET, "net", 2, 1),
-            KeyDerivation.frames(SECRET, "net", 1, 3),
-            KeyDerivation.frames(SECRET, "net", 3, 2),
-            KeyDerivation.frames(SECRET, "other", 1, 2),
-            KeyDerivation.frames(other, "net", 1, 2),
-            KeyDerivation.handshakes(SECRET, "net"),
-            KeyDerivation.associations(SECRET, "net", 1, 2),
-            KeyDerivation.associations(SECRET, "net", 2, 1),
-            KeyDerivation.associations(SECRET, "net", 1, 3),
-            KeyDerivation.associations(SECRET, "other", 1, 2),
-            KeyDerivation.associations(other, "net", 1, 2)
+            KeyDerivation.frameKey(SECRET, "net", 2, 1),
+            KeyDerivation.frameKey(SECRET, "net", 1, 3),
+            KeyDerivation.frameKey(SECRET, "net", 3, 2),
+            KeyDerivation.frameKey(SECRET, "other", 1, 2),
+            KeyDerivation.frameKey(other, "net", 1, 2),
+            KeyDerivation.handshakeKey(SECRET, "net"),
+            KeyDerivation.ipsecKeyMaterial(SECRET, "net", 1, 2),
+            KeyDerivation.ipsecKeyMaterial(SECRET, "net", 2, 1),
+            KeyDerivation.ipsecKeyMaterial(SECRET, "net", 1, 3),
+            KeyDerivation.ipsecKeyMaterial(SECRET, "other", 1, 2),
+            KeyDerivation.ipsecKeyMaterial(other, "net", 1, 2)
         }) {
             keys.add(HexFormat.of().formatHex(each, 0, 32));
         }
@@ -82,7 +82,7 @@ class FramesTest {
 
     /// RFC 5869, A.1: the first 32 bytes.
     @Test
-    void derivesTheKeyOfTheRfcsExample() {
+    void hkdfMatchesTheRfcTestVector() {
         byte[] secret = HexFormat.of().parseHex("0b".repeat(22));
         byte[] salt = HexFormat.of().parseHex("000102030405060708090a0b0c");
         byte[] info = HexFormat.of().parseHex("f0f1f2f3f4f5f6f7f8f9");
@@ -97,7 +97,7 @@ class FramesTest {
         Set<Long> numbers = new HashSet<>();
         for (int round = 0; round < 4; round++) {
             long challenge = peer.challenge(() -> 5);
-            assertThat(peer.learnRun(handshake(7 + round % 2, challenge))).isTrue();
+            assertThat(peer.acceptResponse(handshake(7 + round % 2, challenge))).isTrue();
             OverlayKeys keys = new OverlayKeys(1 + round % 2, new TreeMap<>(Map.of(1, SECRET, 2, SECRET)));
             for (int i = 0; i < 10; i++) {
                 assertThat(numbers.add(peer.nextHeader(keys).number())).isTrue();
@@ -113,24 +113,24 @@ class FramesTest {
     void trustsARunIdOnlyWithTheResponseToTheLastChallenge() throws Exception {
         Peer peer = new Peer(ADDRESS, new Peer.Context("net", 4097, 99), 0);
         long first = peer.challenge(() -> 5);
-        assertThat(peer.learnRun(handshake(7, 0))).isFalse();
-        assertThat(peer.learnRun(handshake(7, 6))).isFalse();
-        assertThat(peer.learnRun(handshake(7, first))).isTrue();
+        assertThat(peer.acceptResponse(handshake(7, 0))).isFalse();
+        assertThat(peer.acceptResponse(handshake(7, 6))).isFalse();
+        assertThat(peer.acceptResponse(handshake(7, first))).isTrue();
         assertThat(peer.isCurrentRun(7)).isTrue();
-        assertThat(peer.learnRun(handshake(8, first))).isFalse();
+        assertThat(peer.acceptResponse(handshake(8, first))).isFalse();
         assertThat(peer.isCurrentRun(7)).isTrue();
     }
 
     @Test
-    void aHandshakeIsGenuineOnlyUnchangedAndForItsReceiver() throws Exception {
-        byte[] key = KeyDerivation.handshakes(SECRET, "net");
+    void aHandshakeAuthenticatesOnlyUnmodifiedAndForItsReceiver() throws Exception {
+        byte[] key = KeyDerivation.handshakeKey(SECRET, "net");
         byte[] receiver = {10, 0, 0, 2};
         byte[] written = handshake(7, 5).encode(key, receiver);
         assertThat(PeerHandshake.read(written, written.length)).contains(handshake(7, 5));
-        assertThat(PeerHandshake.isGenuine(written, key, receiver)).isTrue();
-        assertThat(PeerHandshake.isGenuine(written, key, ADDRESS)).isFalse();
-        assertThat(PeerHandshake.isGenuine(written, SECRET, receiver)).isFalse();
+        assertThat(PeerHandshake.isAuthentic(written, key, receiver)).isTrue();
+        assertThat(PeerHandshake.isAuthentic(written, key, ADDRESS)).isFalse();
+        assertThat(PeerHandshake.isAuthentic(written, SECRET, receiver)).isFalse();
         written[20] ^= 1;
-        assertThat(PeerHandshake.isGenuine(written, key, receiver)).isFalse();
+        assertThat(PeerHandshake.isAuthentic(written, key, receiver)).isFalse();
     }
 }

@@ -12,8 +12,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReplayWindowTest {
     private final ReplayWindow window = new ReplayWindow();
 
-    private boolean accepts(long number) {
-        boolean admitted = window.admits(number);
+    private boolean tryAccept(long number) {
+        boolean admitted = window.isAcceptable(number);
         if (admitted) {
             window.mark(number);
         }
@@ -23,26 +23,26 @@ class ReplayWindowTest {
     @Test
     void acceptsEachNumberOnceInAnyOrder() {
         for (long number : new long[] {1, 5, 3, 2, 4, 700, 699, 701}) {
-            assertThat(accepts(number)).isTrue();
-            assertThat(accepts(number)).isFalse();
+            assertThat(tryAccept(number)).isTrue();
+            assertThat(tryAccept(number)).isFalse();
         }
-        assertThat(accepts(0)).isFalse();
-        assertThat(accepts(-1)).isFalse();
+        assertThat(tryAccept(0)).isFalse();
+        assertThat(tryAccept(-1)).isFalse();
     }
 
     @Test
     void aCheckDoesNotMarkANumber() {
-        assertThat(window.admits(9)).isTrue();
-        assertThat(window.admits(9)).isTrue();
+        assertThat(window.isAcceptable(9)).isTrue();
+        assertThat(window.isAcceptable(9)).isTrue();
     }
 
     @Test
     void rejectsNumbersThatAreTooLow() {
-        assertThat(accepts(100_000)).isTrue();
-        assertThat(accepts(100_000 - ReplayWindow.WIDTH)).isFalse();
-        assertThat(accepts(100_000 - ReplayWindow.WIDTH + 65)).isTrue();
-        assertThat(accepts(Long.MAX_VALUE)).isTrue();
-        assertThat(accepts(100_001)).isFalse();
+        assertThat(tryAccept(100_000)).isTrue();
+        assertThat(tryAccept(100_000 - ReplayWindow.WIDTH)).isFalse();
+        assertThat(tryAccept(100_000 - ReplayWindow.WIDTH + 65)).isTrue();
+        assertThat(tryAccept(Long.MAX_VALUE)).isTrue();
+        assertThat(tryAccept(100_001)).isFalse();
     }
 
     @ParameterizedTest
@@ -55,7 +55,7 @@ class ReplayWindowTest {
             at += random.nextInt(100) == 0 ? random.nextInt(10_000) : random.nextInt(3);
             long number = Math.max(1, at - random.nextInt(2 * ReplayWindow.WIDTH));
             boolean expected = at == number && !seen.contains(number);
-            boolean admitted = accepts(number);
+            boolean admitted = tryAccept(number);
             assertThat(admitted && seen.contains(number)).as("%d twice", number).isFalse();
             assertThat(!expected || admitted).as("%d refused", number).isTrue();
             if (admitted) {

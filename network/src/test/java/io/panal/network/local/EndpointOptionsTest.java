@@ -12,7 +12,7 @@ class EndpointOptionsTest {
     private static final String BEGIN = "com.docker.network.endpoint.";
 
     @Test
-    void aNameAndSettingsAreRead() throws Exception {
+    void theInterfaceNameAndSysctlsAreParsed() throws Exception {
         EndpointOptions options = EndpointOptions.of(Map.of(
                 BEGIN + "ifname",
                 "front0",

@@ -30,7 +30,7 @@ class LocalLeasesTest {
                 true);
     }
 
-    private static RequestedAddresses at(String address) {
+    private static RequestedAddresses requestFor(String address) {
         return new RequestedAddresses(address, "", List.of());
     }
 
@@ -50,11 +50,11 @@ class LocalLeasesTest {
     @Test
     void assignsARequestedAddressOnceFromTheWholeSubnet() throws Exception {
         LocalNetwork net = network("10.1.6.0/24", "10.1.6.128/25", "10.1.6.128");
-        assertThat(leases.assign("a", net, at("10.1.6.50"))).containsExactly(Cidr.of("10.1.6.50/24"));
+        assertThat(leases.assign("a", net, requestFor("10.1.6.50"))).containsExactly(Cidr.of("10.1.6.50/24"));
         for (String taken : List.of("10.1.6.50", "10.1.6.128", "10.1.6.130", "10.1.6.0", "10.1.6.255")) {
-            assertThatThrownBy(() -> leases.assign("b", net, at(taken))).hasMessage("Address already in use");
+            assertThatThrownBy(() -> leases.assign("b", net, requestFor(taken))).hasMessage("Address already in use");
         }
-        assertThatThrownBy(() -> leases.assign("b", net, at("10.9.6.50")))
+        assertThatThrownBy(() -> leases.assign("b", net, requestFor("10.9.6.50")))
                 .hasMessage("Invalid address 10.9.6.50: It does not belong to any of this network's subnets");
         assertThat(leases.owners("id")).containsExactly("a");
     }
@@ -68,9 +68,9 @@ class LocalLeasesTest {
     }
 
     @Test
-    void containersChooseAddressesOnlyInChosenSubnets() throws Exception {
+    void aStaticAddressRequiresAUserConfiguredSubnet() throws Exception {
         LocalNetwork net = network("10.1.6.0/24", "10.1.6.0/24", "10.1.6.1");
-        at("10.1.6.9").check(net);
+        requestFor("10.1.6.9").check(net);
         assertThatThrownBy(() -> new RequestedAddresses("", "fd00::9", List.of()).check(net))
                 .hasMessageContaining("only when connecting to networks with user configured subnets");
     }

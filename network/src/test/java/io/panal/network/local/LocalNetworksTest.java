@@ -16,19 +16,19 @@ class LocalNetworksTest {
     @TempDir
     Path directory;
 
-    private static NetworkRequest named(String name, Map<String, String> options) {
+    private static NetworkRequest networkRequest(String name, Map<String, String> options) {
         return new NetworkRequest(name, options, Map.of(), new NetworkRequest.Kind(false, false, false), List.of());
     }
 
-    private static LocalNetworks.LeaseRequest request(LocalNetwork network, String address) {
+    private static LocalNetworks.LeaseRequest leaseRequest(LocalNetwork network, String address) {
         return new LocalNetworks.LeaseRequest(network, new RequestedAddresses(address, "", List.of()));
     }
 
     @Test
     void networksSurviveARestart() throws IOException {
         LocalNetworks before = LocalNetworks.withoutDataplane(directory);
-        LocalNetwork made = before.create(named("one", Map.of("com.docker.network.driver.mtu", "1400")));
-        LocalNetwork gone = before.create(named("two", Map.of()));
+        LocalNetwork made = before.create(networkRequest("one", Map.of("com.docker.network.driver.mtu", "1400")));
+        LocalNetwork gone = before.create(networkRequest("two", Map.of()));
         before.remove(gone);
 
         LocalNetworks after = LocalNetworks.withoutDataplane(directory);
@@ -43,12 +43,12 @@ class LocalNetworksTest {
         assertThat(after.find("one")).contains(made);
         assertThat(after.find(made.id().substring(0, 12))).contains(made);
         assertThat(after.find("two")).isEmpty();
-        assertThat(made.bridge().mtu()).isEqualTo(1400);
+        assertThat(made.toBridgeNetwork().mtu()).isEqualTo(1400);
     }
 
     @Test
-    void nobodyIsToldToCreateTheDefaultNetworkAgain() throws IOException {
-        assertThat(LocalNetworks.withoutDataplane(directory).defaultNetwork().idleOptions())
+    void theDefaultNetworkHasNoIneffectiveOptionsToWarnAbout() throws IOException {
+        assertThat(LocalNetworks.withoutDataplane(directory).defaultNetwork().ineffectiveOptions())
                 .isEmpty();
     }
 
@@ -58,16 +58,16 @@ class LocalNetworksTest {
         var desired = new NetworkRequest.Subnet("10.201.0.0/24", "", "10.201.0.1", Map.of());
         var defaults = new NetworkDefaults(
                 new AddressPools(List.of(new AddressPools.Pool(Cidr.of("10.200.0.0/16"), 24))),
-                NetworkDefaults.single(NetworkDefaults.Traffic.DOCKER, false, List.of(desired)),
+                NetworkDefaults.defaultNetworkRequest(NetworkDefaults.Traffic.DOCKER, false, List.of(desired)),
                 Map.of("com.docker.network.driver.mtu", "1400"));
 
         LocalNetworks networks = LocalNetworks.withoutDataplane(directory, defaults);
-        LocalNetwork other = networks.create(named("other", Map.of()));
+        LocalNetwork other = networks.create(networkRequest("other", Map.of()));
 
         assertThat(before.subnets().getFirst().cidr()).isEqualTo("172.16.128.0/22");
         assertThat(networks.defaultNetwork().subnets().getFirst().cidr()).isEqualTo("10.201.0.0/24");
         assertThat(other.subnets().getFirst().cidr()).isEqualTo("10.200.0.0/24");
-        assertThat(other.bridge().mtu()).isEqualTo(1400);
+        assertThat(other.toBridgeNetwork().mtu()).isEqualTo(1400);
         assertThat(LocalNetworks.withoutDataplane(directory, defaults).defaultNetwork())
                 .isEqualTo(networks.defaultNetwork());
     }
@@ -75,8 +75,8 @@ class LocalNetworksTest {
     @Test
     void aNetworkInUseCannotBeRemoved() throws IOException {
         LocalNetworks networks = LocalNetworks.withoutDataplane(directory);
-        LocalNetwork one = networks.create(named("one", Map.of()));
-        var _ = networks.lease("run-1", List.of(request(one, "")));
+        LocalNetwork one = networks.create(networkRequest("one", Map.of()));
+        var _ = networks.lease("run-1", List.of(leaseRequest(one, "")));
         assertThatThrownBy(() -> networks.remove(one))
                 .hasMessage("error while removing network: network one id %s has active endpoints".formatted(one.id()));
         networks.release("run-1");
@@ -87,9 +87,9 @@ class LocalNetworksTest {
     @Test
     void aFailedLeaseReleasesAllNewAddresses() throws IOException {
         LocalNetworks networks = LocalNetworks.withoutDataplane(directory);
-        LocalNetwork one = networks.create(named("one", Map.of()));
-        LocalNetwork two = networks.create(named("two", Map.of()));
-        assertThatThrownBy(() -> networks.lease("run-1", List.of(request(one, ""), request(two, "172.16.136.9"))))
+        LocalNetwork one = networks.create(networkRequest("one", Map.of()));
+        LocalNetwork two = networks.create(networkRequest("two", Map.of()));
+        assertThatThrownBy(() -> networks.lease("run-1", List.of(leaseRequest(one, ""), leaseRequest(two, "172.16.136.9"))))
                 .hasMessageContaining("user configured subnets");
         assertThat(networks.isUsed(one)).isFalse();
     }
@@ -102,12 +102,12 @@ class LocalNetworksTest {
                 "com.docker.network.bridge.name", "docker_gwbridge",
                 "com.docker.network.bridge.enable_icc", "false",
                 "com.docker.network.bridge.enable_ip_masquerade", "true");
-        assertThatThrownBy(() -> networks.create(gateway(Map.of("com.docker.network.driver.mtu", "1400"))))
+        assertThatThrownBy(() -> networks.create(gatewayRequest(Map.of("com.docker.network.driver.mtu", "1400"))))
                 .hasMessageContaining("accepts only one IPv4 subnet");
         assertThat(networks.gatewayAddress()).isEmpty();
-        var _ = networks.create(gateway(options));
+        var _ = networks.create(gatewayRequest(options));
         assertThat(LocalNetworks.withoutDataplane(directory).gatewayAddress()).contains(Cidr.of("10.11.0.1/16"));
-        assertThatThrownBy(() -> networks.create(gateway(options)))
+        assertThatThrownBy(() -> networks.create(gatewayRequest(options)))
                 .hasMessage("network with name docker_gwbridge already exists");
         var within = new NetworkRequest.Subnet("10.11.5.0/24", "", "", Map.of());
         var kind = new NetworkRequest.Kind(false, false, false);
@@ -118,7 +118,7 @@ class LocalNetworksTest {
         assertThat(LocalNetworks.withoutDataplane(directory).gatewayAddress()).isEmpty();
     }
 
-    private static NetworkRequest gateway(Map<String, String> options) {
+    private static NetworkRequest gatewayRequest(Map<String, String> options) {
         return new NetworkRequest(
                 "docker_gwbridge",
                 options,
@@ -131,16 +131,16 @@ class LocalNetworksTest {
     void namesAndBridgesAreUnique() throws IOException {
         LocalNetworks networks = LocalNetworks.withoutDataplane(directory);
         Map<String, String> device = Map.of("com.docker.network.bridge.name", "mybridge");
-        var _ = networks.create(named("one", device));
-        assertThatThrownBy(() -> networks.create(named("one", Map.of())))
+        var _ = networks.create(networkRequest("one", device));
+        assertThatThrownBy(() -> networks.create(networkRequest("one", Map.of())))
                 .hasMessage("network with name one already exists");
-        assertThatThrownBy(() -> networks.create(named("two", device)))
+        assertThatThrownBy(() -> networks.create(networkRequest("two", device)))
                 .hasMessageEndingWith("networks have same bridge name");
-        assertThatThrownBy(() -> networks.create(named("two", Map.of("com.docker.network.bridge.enable_icc", "maybe"))))
+        assertThatThrownBy(() -> networks.create(networkRequest("two", Map.of("com.docker.network.bridge.enable_icc", "maybe"))))
                 .hasMessage(
                         "failed to parse com.docker.network.bridge.enable_icc value: maybe (strconv.ParseBool: parsing \"maybe\": invalid syntax)");
         for (String mtu : List.of("-5", "70000")) {
-            assertThatThrownBy(() -> networks.create(named("two", Map.of("com.docker.network.driver.mtu", mtu))))
+            assertThatThrownBy(() -> networks.create(networkRequest("two", Map.of("com.docker.network.driver.mtu", mtu))))
                     .hasMessage("invalid MTU number: " + mtu);
         }
     }

@@ -43,7 +43,7 @@ class SubnetsTest {
             '',                172.16.128.0/24 fe80::1/64,     172.16.132.0/22
             """)
     void choosesTheFirstSubnetThatTheHostDoesNotUse(String networks, String host, String chosen) throws Exception {
-        var subnets = new Subnets(cidrs(networks), cidrs(host), AddressPools.DEFAULT).choose(request(false), ID);
+        var subnets = new Subnets(cidrs(networks), cidrs(host), AddressPools.DEFAULT).allocate(request(false), ID);
         assertThat(subnets)
                 .singleElement()
                 .satisfies(subnet -> assertThat(subnet.cidr()).isEqualTo(chosen))
@@ -54,7 +54,7 @@ class SubnetsTest {
     @Test
     void reportsThatNoSubnetIsFree() {
         Subnets full = new Subnets(cidrs("172.16.0.0/12"), cidrs("10.0.0.0/8"), AddressPools.DEFAULT);
-        assertThatThrownBy(() -> full.choose(request(false), ID))
+        assertThatThrownBy(() -> full.allocate(request(false), ID))
                 .hasMessage(
                         "could not find an available, non-overlapping IPv4 address pool among the defaults to assign to the network");
     }
@@ -66,11 +66,11 @@ class SubnetsTest {
             10.1.6.0/24,  10.1.6.128/25, '',          '',         10.1.6.128
             10.1.6.0/24,  '',            '',          10.1.6.1,   10.1.6.2
             """)
-    void aChosenSubnetGetsAGateway(String cidr, String range, String gateway, String auxiliary, String expected)
+    void aRequestedSubnetGetsAGateway(String cidr, String range, String gateway, String auxiliary, String expected)
             throws Exception {
         // A user may choose a subnet that the host itself uses.
         var chosen = new Subnets(List.of(), cidrs("10.0.0.0/8"), AddressPools.DEFAULT)
-                .choose(request(false, subnet(cidr, range, gateway, auxiliary)), ID);
+                .allocate(request(false, subnet(cidr, range, gateway, auxiliary)), ID);
         assertThat(chosen.getFirst().gateway()).isEqualTo(expected);
         assertThat(chosen.getFirst().cidr()).isEqualTo("10.1.6.0/24");
     }
@@ -91,7 +91,7 @@ class SubnetsTest {
             10.1.3.0/24   | 10.1.0.0/16  | ''        | ''         | invalid ip-range 10.1.0.0/16: CIDR block is bigger than its parent subnet 10.1.3.0/24
             10.1.3.0/24   | ''           | ''        | 10.2.2.2   | auxiliary address: (a:10.2.2.2) must belong to the master pool: 10.1.3.0/24
             """)
-    void rejectsInvalidSubnetsInDockersWords(
+    void rejectsInvalidSubnetsWithDockersMessages(
             String cidr, String range, String gateway, String auxiliary, String reason) {
         Subnets others = new Subnets(cidrs("10.77.0.0/24"), List.of(), AddressPools.DEFAULT);
         var asked = subnet(
@@ -99,21 +99,21 @@ class SubnetsTest {
                 range.replace("''", ""),
                 gateway.replace("''", ""),
                 auxiliary.replace("''", ""));
-        assertThatThrownBy(() -> others.choose(request(false, asked), ID))
+        assertThatThrownBy(() -> others.allocate(request(false, asked), ID))
                 .isInstanceOf(InvalidNetworkException.class)
                 .hasMessageStartingWith(reason);
     }
 
     @Test
-    void ipv6NeedsNoChosenSubnet() throws Exception {
+    void anIpv6SubnetIsAllocatedIfNoneIsRequested() throws Exception {
         Subnets subnets = new Subnets(List.of(), List.of(), AddressPools.DEFAULT);
-        assertThat(subnets.choose(request(true, subnet("fd00:1::/64", "", "", "")), ID))
+        assertThat(subnets.allocate(request(true, subnet("fd00:1::/64", "", "", "")), ID))
                 .extracting(LocalNetwork.Subnet::gateway)
                 .containsExactly("172.16.128.1", "fd00:1::1");
-        assertThat(subnets.choose(request(true), ID))
+        assertThat(subnets.allocate(request(true), ID))
                 .extracting(LocalNetwork.Subnet::cidr)
                 .containsExactly("172.16.128.0/22", "fd01:2345:6789:abcd::/64");
-        assertThatThrownBy(() -> subnets.choose(
+        assertThatThrownBy(() -> subnets.allocate(
                         request(false, subnet("10.1.7.0/24", "", "", ""), subnet("10.1.8.0/24", "", "", "")), ID))
                 .hasMessage("bridge driver doesn't support multiple subnets");
     }

@@ -17,7 +17,7 @@ class DnsMessageTest {
     private static final String WEB_A = "037765620000010001";
 
     private static DnsMessage query(String hex) {
-        return DnsMessage.query(ByteBuffer.wrap(HexFormat.of().parseHex(hex))).orElseThrow();
+        return DnsMessage.parseQuery(ByteBuffer.wrap(HexFormat.of().parseHex(hex))).orElseThrow();
     }
 
     @ParameterizedTest(name = "{0}")
@@ -32,13 +32,13 @@ class DnsMessageTest {
             a type without a class,      004d010000010000000000000377656200000100
             """)
     void ignoresMessagesThatAreNoQueries(String what, String hex) {
-        assertThat(DnsMessage.query(ByteBuffer.wrap(HexFormat.of().parseHex(hex))))
+        assertThat(DnsMessage.parseQuery(ByteBuffer.wrap(HexFormat.of().parseHex(hex))))
                 .as(what)
                 .isEmpty();
     }
 
     @Test
-    void truncatesAndMarksAnAnswerThatIsTooLongForADatagram() {
+    void truncatesAndMarksAResponseThatIsTooLongForADatagram() {
         List<InetAddress> many = IntStream.range(0, 100)
                 .mapToObj(i -> InetAddress.ofLiteral("10.0.1." + i))
                 .toList();
@@ -52,7 +52,7 @@ class DnsMessageTest {
     }
 
     @Test
-    void aNameWithoutAddressesOfTheFamilyHasAnEmptyAnswer() {
+    void aNameWithoutAddressesOfTheFamilyGetsAnEmptyResponse() {
         ByteBuffer response =
                 query(HEADER + "0377656200001c0001").response(List.of(InetAddress.ofLiteral("10.0.1.2")), true);
         assertThat(response.getShort(2) & 15).isZero();
@@ -60,10 +60,10 @@ class DnsMessageTest {
     }
 
     @Test
-    void answersOtherOperationsWithNotImplemented() {
+    void respondsToOtherOpcodesWithNotImplemented() {
         DnsMessage notice = query(HEADER.replaceFirst("0100", "2100") + WEB_A);
-        assertThat(notice.isQuery()).isFalse();
+        assertThat(notice.isStandardQuery()).isFalse();
         assertThat(notice.notImplemented().getShort(2)).isEqualTo((short) 0xa184);
-        assertThat(query(HEADER + WEB_A).isQuery()).isTrue();
+        assertThat(query(HEADER + WEB_A).isStandardQuery()).isTrue();
     }
 }

@@ -42,7 +42,7 @@ class ResolverTest {
         resolver.close();
     }
 
-    private Resolver.Sockets task(String id) throws IOException {
+    private Resolver.Sockets registerTask(String id) throws IOException {
         Resolver.Sockets sockets = Resolver.Sockets.openHere();
         resolver.serve(
                 id,
@@ -58,15 +58,15 @@ class ResolverTest {
         return sockets;
     }
 
-    private InputStream connected(Resolver.Sockets task) throws IOException {
+    private InputStream connectAndQuery(Resolver.Sockets task) throws IOException {
         Socket client = new Socket(Resolver.ADDRESS, task.tcpPort());
         clients.add(client);
         client.setSoTimeout(TIMEOUT_MILLIS);
-        client.getOutputStream().write(framed());
+        client.getOutputStream().write(lengthPrefixedQuery());
         return client.getInputStream();
     }
 
-    private static byte[] framed() {
+    private static byte[] lengthPrefixedQuery() {
         return ByteBuffer.allocate(2 + QUERY.length)
                 .putShort((short) QUERY.length)
                 .put(QUERY)
@@ -75,40 +75,40 @@ class ResolverTest {
 
     @Test
     void limitsTheConnectionsOfOneTask() throws IOException {
-        Resolver.Sockets hostile = task("hostile");
+        Resolver.Sockets hostile = registerTask("hostile");
         int answered = 0;
         for (int i = 0; i < 100; i++) {
-            answered += isAnswered(connected(hostile)) ? 1 : 0;
+            answered += hasResponse(connectAndQuery(hostile)) ? 1 : 0;
         }
 
         assertThat(answered).isEqualTo(64);
-        assertThat(isAnswered(connected(task("other")))).isTrue();
+        assertThat(hasResponse(connectAndQuery(registerTask("other")))).isTrue();
     }
 
     @Test
-    void manyTasksTogetherKeepNoOtherOut() throws IOException {
+    void manyHostileTasksCannotBlockAnotherTask() throws IOException {
         // Each connection sends the longest query.
         byte[] query = ByteBuffer.allocate(2 + 65_535)
                 .putShort((short) 65_535)
                 .put(QUERY)
                 .array();
         long fitting = MemoryAccount.OF_DAEMON.capacityBytes() / 2 / (4 * 65_535);
-        InputStream early = connected(task("early"));
-        assertThat(isAnswered(early)).isTrue();
+        InputStream early = connectAndQuery(registerTask("early"));
+        assertThat(hasResponse(early)).isTrue();
         List<Socket> hostile = new ArrayList<>();
         for (int task = 0; hostile.size() <= fitting; task++) {
             // The resolver closes a connection that stays silent.
-            clients.getFirst().getOutputStream().write(framed());
-            int port = task("hostile-" + task).tcpPort();
+            clients.getFirst().getOutputStream().write(lengthPrefixedQuery());
+            int port = registerTask("hostile-" + task).tcpPort();
             for (int i = 0; i < 64; i++) {
                 hostile.add(new Socket(Resolver.ADDRESS, port));
                 clients.add(hostile.getLast());
                 hostile.getLast().getOutputStream().write(query);
-                boolean _ = isAnswered(hostile.getLast().getInputStream());
+                boolean _ = hasResponse(hostile.getLast().getInputStream());
             }
         }
 
-        assertThat(isAnswered(connected(task("late")))).isTrue();
+        assertThat(hasResponse(connectAndQuery(registerTask("late")))).isTrue();
         assertThat(hostile).anyMatch(ResolverTest::isClosed);
         assertThat(isClosed(clients.getFirst())).isFalse();
     }
@@ -123,7 +123,7 @@ class ResolverTest {
         }
     }
 
-    private static boolean isAnswered(InputStream from) {
+    private static boolean hasResponse(InputStream from) {
         try {
             return from.read() >= 0;
         } catch (IOException reset) {

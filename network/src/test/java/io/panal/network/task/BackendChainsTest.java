@@ -17,7 +17,7 @@ class BackendChainsTest {
     }
 
     private static BackendChains.Order next(List<InetAddress> before, List<InetAddress> backends, long seed) {
-        return BackendChains.next(before, BackendChains.Difference.between(before, backends), seed);
+        return BackendChains.updateOrder(before, BackendChains.Difference.between(before, backends), seed);
     }
 
     @Test

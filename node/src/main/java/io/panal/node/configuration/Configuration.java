@@ -36,7 +36,7 @@ public record Configuration(ObjectNode values) {
         }
 
         /// Path of the file to read.
-        public Path place() {
+        public Path configFile() {
             return file.orElse(FILE);
         }
 
@@ -45,11 +45,11 @@ public record Configuration(ObjectNode values) {
         /// @throws IOException for a key that is unknown, misspelt, refused or set twice, with a message for
         ///   the user
         public Configuration read() throws IOException {
-            ObjectNode said = said();
-            ObjectNode joined = ConfigurationFile.read(place(), file.isPresent());
+            ObjectNode said = parseFlags();
+            ObjectNode joined = ConfigurationFile.read(configFile(), file.isPresent());
             if (said.get(RUNTIMES) instanceof ObjectNode flagged
                     && joined.get(RUNTIMES) instanceof ObjectNode written
-                    && isAlike(flagged, written)) {
+                    && areRuntimesConsistent(flagged, written)) {
                 flagged.setAll(written);
                 joined.remove(RUNTIMES);
             }
@@ -60,8 +60,8 @@ public record Configuration(ObjectNode values) {
                     twice.add("%s: (from flag: %s, from file: %s)"
                             .formatted(
                                     flag.getKey(),
-                                    Keys.shown(flag.getKey(), flag.getValue()),
-                                    Keys.shown(flag.getKey(), there)));
+                                    Keys.formatValue(flag.getKey(), flag.getValue()),
+                                    Keys.formatValue(flag.getKey(), there)));
                 }
                 joined.set(flag.getKey(), flag.getValue());
             }
@@ -69,15 +69,15 @@ public record Configuration(ObjectNode values) {
                 throw new IOException(
                         ("unable to configure the daemon with file %s: the following directives are specified both as a flag"
                                         + " and in the configuration file: %s")
-                                .formatted(place(), String.join(", ", twice)));
+                                .formatted(configFile(), String.join(", ", twice)));
             }
             var read = new Configuration(joined);
-            read.refuse();
+            read.rejectUnsupported();
             return read;
         }
 
         /// Whether runtimes of the same name are the same program in both.
-        private static boolean isAlike(ObjectNode flagged, ObjectNode written) {
+        private static boolean areRuntimesConsistent(ObjectNode flagged, ObjectNode written) {
             return flagged.properties().stream()
                     .allMatch(each -> !written.has(each.getKey())
                             || written.path(each.getKey())
@@ -85,13 +85,13 @@ public record Configuration(ObjectNode values) {
                                     .equals(each.getValue().path("path")));
         }
 
-        private ObjectNode said() throws IOException {
+        private ObjectNode parseFlags() throws IOException {
             ObjectNode said = JsonMapper.shared().createObjectNode();
             for (Key key : Keys.ALL) {
                 List<String> words = flags.getOrDefault(key.flag(), List.of());
                 if (!words.isEmpty()) {
                     try {
-                        said.set(key.name(), key.form().ofFlags(words));
+                        said.set(key.name(), key.form().parseFlags(words));
                     } catch (IllegalArgumentException wrong) {
                         throw new IOException(
                                 "invalid argument %s for --%s: %s"
@@ -109,9 +109,9 @@ public record Configuration(ObjectNode values) {
         return new Configuration(JsonNodeFactory.instance.objectNode());
     }
 
-    private void refuse() throws IOException {
+    private void rejectUnsupported() throws IOException {
         for (Map.Entry<String, JsonNode> value : values.properties()) {
-            Key key = Keys.named(value.getKey()).orElseThrow();
+            Key key = Keys.find(value.getKey()).orElseThrow();
             if (key.treatment() == Treatment.REFUSED && !key.isHarmless(value.getValue())) {
                 throw new IOException(
                         "%s %s is not supported: %s".formatted(key.name(), value.getValue(), key.about()));
@@ -120,9 +120,9 @@ public record Configuration(ObjectNode values) {
     }
 
     /// Warnings for the log about settings that have no effect here.
-    public List<String> withoutMeaning() {
+    public List<String> ignoredSettingWarnings() {
         return values.properties().stream()
-                .map(value -> Map.entry(Keys.named(value.getKey()).orElseThrow(), value.getValue()))
+                .map(value -> Map.entry(Keys.find(value.getKey()).orElseThrow(), value.getValue()))
                 .filter(value -> value.getKey().treatment() == Treatment.IGNORED)
                 .map(value -> "setting ignored %s=%s reason=%s"
                         .formatted(
@@ -166,11 +166,11 @@ public record Configuration(ObjectNode values) {
     }
 
     public Map<String, String> map(String key) {
-        return texts(values.path(key));
+        return toStringMap(values.path(key));
     }
 
     /// Converts an object with text values to a map.
-    public static Map<String, String> texts(JsonNode named) {
+    public static Map<String, String> toStringMap(JsonNode named) {
         Map<String, String> texts = new TreeMap<>();
         named.properties()
                 .forEach(each -> texts.put(each.getKey(), each.getValue().asString("")));

@@ -33,18 +33,18 @@ final class ConfigurationFile {
             text = Files.readString(file, StandardCharsets.UTF_8);
         } catch (NoSuchFileException _) {
             if (isAsked) {
-                throw refused(file, "there is no such file");
+                throw configurationError(file, "there is no such file");
             }
             text = "";
         } catch (IOException unreadable) {
-            throw refused(file, String.valueOf(unreadable.getMessage()));
+            throw configurationError(file, String.valueOf(unreadable.getMessage()));
         }
-        ObjectNode values = flat(parse(file, text));
-        check(file, values);
+        ObjectNode values = normalize(parse(file, text));
+        validateKeys(file, values);
         return values;
     }
 
-    private static IOException refused(Path file, String reason) {
+    private static IOException configurationError(Path file, String reason) {
         return new IOException("unable to configure the daemon with file %s: %s".formatted(file, reason));
     }
 
@@ -59,10 +59,10 @@ final class ConfigurationFile {
             if (whole instanceof ObjectNode values) {
                 return values;
             }
-            throw refused(file, "invalid JSON: the file must contain an object");
+            throw configurationError(file, "invalid JSON: the file must contain an object");
         } catch (JacksonException broken) {
             TokenStreamLocation place = broken.getLocation();
-            throw refused(
+            throw configurationError(
                     file,
                     "invalid JSON in line %d, column %d: %s"
                             .formatted(
@@ -76,7 +76,7 @@ final class ConfigurationFile {
         return text.lines().findFirst().orElse("");
     }
 
-    private static ObjectNode flat(ObjectNode values) {
+    private static ObjectNode normalize(ObjectNode values) {
         if (values.get(PROXIES) instanceof ObjectNode proxies) {
             values.remove(PROXIES);
             proxies.properties().forEach(proxy -> values.set(proxy.getKey(), proxy.getValue()));
@@ -89,22 +89,22 @@ final class ConfigurationFile {
         return values;
     }
 
-    private static void check(Path file, ObjectNode values) throws IOException {
+    private static void validateKeys(Path file, ObjectNode values) throws IOException {
         List<String> unknown = new ArrayList<>();
         for (Map.Entry<String, JsonNode> value : values.properties()) {
-            Optional<Key> key = Keys.named(value.getKey());
+            Optional<Key> key = Keys.find(value.getKey());
             if (key.isEmpty()) {
                 unknown.add(value.getKey() + Suggestions.of(value.getKey(), Keys.names()));
-            } else if (!key.get().form().fits(value.getValue())) {
-                String shown = Keys.shown(value.getKey(), value.getValue());
-                throw refused(
+            } else if (!key.get().form().accepts(value.getValue())) {
+                String shown = Keys.formatValue(value.getKey(), value.getValue());
+                throw configurationError(
                         file,
                         "%s is %s, not %s"
-                                .formatted(value.getKey(), key.get().form().told(), shown));
+                                .formatted(value.getKey(), key.get().form().description(), shown));
             }
         }
         if (!unknown.isEmpty()) {
-            throw refused(
+            throw configurationError(
                     file,
                     "the following directives don't match any configuration option: " + String.join(", ", unknown));
         }

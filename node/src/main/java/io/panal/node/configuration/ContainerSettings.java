@@ -34,7 +34,7 @@ final class ContainerSettings {
     static ContainerDefaults defaults(Configuration configuration, Path resolvers) throws IOException {
         long sharedMemory = configuration.bytes("default-shm-size");
         return new ContainerDefaults(
-                log(configuration),
+                parseLogOptions(configuration),
                 ulimits(configuration.value("default-ulimits")),
                 sharedMemory > 0 ? sharedMemory : ContainerDefaults.USUAL.sharedMemoryBytes(),
                 new ContainerDefaults.Flags(
@@ -56,19 +56,19 @@ final class ContainerSettings {
         Map<String, String> programs = new TreeMap<>();
         for (Map.Entry<String, JsonNode> runtime :
                 configuration.value("runtimes").properties()) {
-            programs.put(runtime.getKey(), program(runtime.getKey(), runtime.getValue()));
+            programs.put(runtime.getKey(), parseRuntime(runtime.getKey(), runtime.getValue()));
         }
         var runtimes = new Runtimes(
-                programs, configuration.text("default-runtime").orElseGet(() -> Runtimes.quickest(programs)));
-        if (!runtimes.knows(runtimes.usual())) {
+                programs, configuration.text("default-runtime").orElseGet(() -> Runtimes.chooseDefault(programs)));
+        if (!runtimes.isKnown(runtimes.defaultName())) {
             throw new IOException("default-runtime: this host has no runtime %s; name its program with runtimes"
-                    .formatted(runtimes.usual()));
+                    .formatted(runtimes.defaultName()));
         }
         return runtimes;
     }
 
     /// A runtime is the path of a program or the name of a containerd shim.
-    private static String program(String name, JsonNode runtime) throws IOException {
+    private static String parseRuntime(String name, JsonNode runtime) throws IOException {
         String path = runtime.path(PATH).asString("");
         String shim = runtime.path(SHIM).asString("");
         if (name.equals(Runtimes.RUNC)) {
@@ -93,7 +93,7 @@ final class ContainerSettings {
 
     /// Checks the log options at the start, so that a mistake does not first appear when a user creates a
     /// container.
-    private static LogDriverOptions log(Configuration configuration) throws IOException {
+    private static LogDriverOptions parseLogOptions(Configuration configuration) throws IOException {
         var wish = new LogDriverOptions(configuration.text("log-driver").orElse(""), configuration.map("log-opts"));
         try {
             var _ = wish.plan(SAMPLE);
@@ -117,10 +117,10 @@ final class ContainerSettings {
         return ulimits;
     }
 
-    static NamesPlan names(Configuration configuration) throws IOException {
+    static NamesPlan parseDnsSettings(Configuration configuration) throws IOException {
         for (String server : configuration.list("dns")) {
             try {
-                var _ = Cidr.literal(server);
+                var _ = Cidr.parseAddress(server);
             } catch (IllegalArgumentException wrong) {
                 throw new IOException("dns: %s is not an IP address".formatted(server), wrong);
             }
@@ -130,12 +130,12 @@ final class ContainerSettings {
                 throw new IOException("dns-search: %s is not a valid domain".formatted(domain));
             }
         }
-        return OF_HOST.asking(
+        return OF_HOST.withDns(
                 configuration.list("dns"), configuration.list("dns-search"), configuration.list("dns-opts"));
     }
 
     /// Returns the path below the root of the control groups.
-    static Optional<String> controlGroup(Configuration configuration) throws IOException {
+    static Optional<String> cgroupParent(Configuration configuration) throws IOException {
         Optional<String> group = configuration.text("cgroup-parent").map(text -> "/" + text.replaceAll("^/+|/+$", ""));
         if (group.isPresent() && List.of(group.get().split("/")).contains("..")) {
             throw new IOException("cgroup-parent: %s must be a path without ..".formatted(group.get()));

@@ -73,14 +73,14 @@ public record DaemonLog(Level level, boolean isJson) {
         }
     }
 
-    private static String word(Level level) {
+    private static String levelName(Level level) {
         int value = level.intValue();
         return value >= Level.SEVERE.intValue()
                 ? "error"
                 : value >= Level.WARNING.intValue() ? "warn" : value >= Level.INFO.intValue() ? "info" : "debug";
     }
 
-    private static String text(LogRecord record, Formatter formatter) {
+    private static String messageWithStackTrace(LogRecord record, Formatter formatter) {
         String message = formatter.formatMessage(record);
         if (record.getThrown() == null) {
             return message;
@@ -95,7 +95,7 @@ public record DaemonLog(Level level, boolean isJson) {
         @Override
         public String format(LogRecord record) {
             Instant time = record.getInstant().truncatedTo(ChronoUnit.MILLIS);
-            return "%-24s %-5s %s%n".formatted(time, word(record.getLevel()), text(record, this));
+            return "%-24s %-5s %s%n".formatted(time, levelName(record.getLevel()), messageWithStackTrace(record, this));
         }
     }
 
@@ -103,14 +103,14 @@ public record DaemonLog(Level level, boolean isJson) {
     private static final class JournalFormatter extends Formatter {
         @Override
         public String format(LogRecord record) {
-            int priority = switch (word(record.getLevel())) {
+            int priority = switch (levelName(record.getLevel())) {
                 case "error" -> 3;
                 case "warn" -> 4;
                 case "info" -> 6;
                 default -> 7;
             };
             String begin = "<" + priority + ">";
-            return begin + text(record, this).replace("\n", "\n" + begin) + "\n";
+            return begin + messageWithStackTrace(record, this).replace("\n", "\n" + begin) + "\n";
         }
     }
 
@@ -118,8 +118,8 @@ public record DaemonLog(Level level, boolean isJson) {
         @Override
         public String format(LogRecord record) {
             ObjectNode line = JsonMapper.shared().createObjectNode();
-            line.put("level", word(record.getLevel()));
-            line.put("msg", text(record, this));
+            line.put("level", levelName(record.getLevel()));
+            line.put("msg", messageWithStackTrace(record, this));
             line.put("time", record.getInstant().toString());
             return line + "\n";
         }

@@ -34,13 +34,13 @@ public record DaemonOptions(
     /// @throws IOException naming the invalid setting, with a message for the user
     static DaemonOptions of(Configuration configuration) throws IOException {
         Path run = Path.of(configuration.text("exec-root").orElse("/run/panal"));
-        NamesPlan names = ContainerSettings.names(configuration);
+        NamesPlan names = ContainerSettings.parseDnsSettings(configuration);
         return new DaemonOptions(
                 new Directories(
                         Path.of(configuration.text("data-root").orElse("/var/lib/panal")),
                         run,
                         configuration.text("pidfile").map(Path::of),
-                        ContainerSettings.controlGroup(configuration).orElse(ContainersSettings.CGROUP)),
+                        ContainerSettings.cgroupParent(configuration).orElse(ContainersSettings.CGROUP)),
                 ListenerSettings.sockets(configuration, run),
                 RegistrySettings.registries(configuration),
                 names,
@@ -58,8 +58,8 @@ public record DaemonOptions(
     /// @param data directory that must survive a reboot; not on an overlay file system
     /// @param run directory for sockets and files that need not survive a reboot
     /// @param pidFile file for the process id, if wanted
-    /// @param controlGroup parent of the containers' control groups
-    public record Directories(Path data, Path run, Optional<Path> pidFile, String controlGroup) {}
+    /// @param cgroupParent parent of the containers' control groups
+    public record Directories(Path data, Path run, Optional<Path> pidFile, String cgroupParent) {}
 
     /// @param hosts addresses of the API: `unix:///run/panal/docker.sock`, `tcp://0.0.0.0:2376`, `fd://`
     /// @param tls the TLS settings for the TCP sockets; without it they are unencrypted, as with dockerd

@@ -119,20 +119,20 @@ public final class Keys {
             """;
 
     /// Sorted by name.
-    public static final List<Key> ALL = all();
+    public static final List<Key> ALL = parseTables();
 
     private Keys() {}
 
-    private static List<Key> all() {
+    private static List<Key> parseTables() {
         List<Key> keys = new ArrayList<>();
-        HONOURED.lines().forEach(line -> keys.add(read(line, Treatment.HONOURED)));
-        IGNORED.lines().forEach(line -> keys.add(read(line, Treatment.IGNORED)));
-        REFUSED.lines().forEach(line -> keys.add(read(line, Treatment.REFUSED)));
+        HONOURED.lines().forEach(line -> keys.add(parseRow(line, Treatment.HONOURED)));
+        IGNORED.lines().forEach(line -> keys.add(parseRow(line, Treatment.IGNORED)));
+        REFUSED.lines().forEach(line -> keys.add(parseRow(line, Treatment.REFUSED)));
         keys.sort(Comparator.comparing(Key::name));
         return List.copyOf(keys);
     }
 
-    private static Key read(String line, Treatment treatment) {
+    private static Key parseRow(String line, Treatment treatment) {
         String[] cells = line.split("\\s*\\|\\s*", -1);
         String[] names = cells[0].split("/", -1);
         String name = names[0].replace("*", "");
@@ -147,7 +147,7 @@ public final class Keys {
     }
 
     /// Finds a key by its name in the file.
-    public static Optional<Key> named(String name) {
+    public static Optional<Key> find(String name) {
         return ALL.stream().filter(key -> key.name().equals(name)).findFirst();
     }
 
@@ -156,7 +156,7 @@ public final class Keys {
     }
 
     /// A key's value for a message: a proxy's address may contain a password.
-    static String shown(String key, JsonNode value) {
-        return key.endsWith("-proxy") ? Proxies.masked(value.toString()) : value.toString();
+    static String formatValue(String key, JsonNode value) {
+        return key.endsWith("-proxy") ? Proxies.maskCredentials(value.toString()) : value.toString();
     }
 }

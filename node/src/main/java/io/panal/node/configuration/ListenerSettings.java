@@ -21,10 +21,10 @@ final class ListenerSettings {
         Optional<DaemonOptions.TlsFiles> tls = tls(configuration);
         List<String> hosts = new ArrayList<>();
         for (String host : configuration.list("hosts")) {
-            hosts.add(host(host, run, tls.isPresent()));
+            hosts.add(normalizeHost(host, run, tls.isPresent()));
         }
         return new DaemonOptions.Sockets(
-                hosts.isEmpty() ? List.of(usual(run)) : hosts,
+                hosts.isEmpty() ? List.of(defaultSocket(run)) : hosts,
                 tls,
                 configuration.text("group").orElse("docker"),
                 metrics(configuration));
@@ -44,12 +44,12 @@ final class ListenerSettings {
         return Optional.of(new InetSocketAddress(name, Integer.parseInt(address.group(2))));
     }
 
-    private static String usual(Path run) {
+    private static String defaultSocket(Path run) {
         return "unix://" + run.resolve("docker.sock");
     }
 
     /// Completes an address like dockerd: with the default socket, and with port 2376, or 2375 without TLS.
-    private static String host(String text, Path run, boolean isSafe) throws IOException {
+    private static String normalizeHost(String text, Path run, boolean isSafe) throws IOException {
         Matcher address = ADDRESS.matcher(text);
         if (!address.matches()) {
             throw new IOException(
@@ -57,7 +57,7 @@ final class ListenerSettings {
         }
         String where = address.group(2);
         return switch (address.group(1)) {
-            case "unix" -> where.isEmpty() ? usual(run) : text;
+            case "unix" -> where.isEmpty() ? defaultSocket(run) : text;
             case "tcp" -> {
                 String complete = where.matches(".*:[0-9]{1,5}") ? where : where + ":" + (isSafe ? 2376 : 2375);
                 yield "tcp://" + (complete.startsWith(":") ? "0.0.0.0" + complete : complete);

@@ -21,14 +21,14 @@ final class NetworkSettings {
     static NetworkDefaults defaults(Configuration configuration) throws IOException {
         Optional<Cidr> ipv6 = cidr(configuration, "fixed-cidr-v6", true);
         List<NetworkRequest.Subnet> subnets = new ArrayList<>();
-        ipv4(configuration).ifPresent(subnets::add);
+        parseIpv4Subnet(configuration).ifPresent(subnets::add);
         ipv6.map(range -> new NetworkRequest.Subnet(range.network().toString(), "", "", Map.of()))
                 .ifPresent(subnets::add);
         return new NetworkDefaults(
                 pools(configuration.value("default-address-pools")),
-                NetworkDefaults.single(
+                NetworkDefaults.defaultNetworkRequest(
                         traffic(configuration), ipv6.isPresent() || configuration.isOn("ipv6", false), subnets),
-                options(configuration.value("default-network-opts")));
+                parseBridgeOptions(configuration.value("default-network-opts")));
     }
 
     private static AddressPools pools(JsonNode listed) throws IOException {
@@ -62,7 +62,7 @@ final class NetworkSettings {
     }
 
     /// Reads the bridge's address with its subnet, and the range for containers; either may be set alone.
-    private static Optional<NetworkRequest.Subnet> ipv4(Configuration configuration) throws IOException {
+    private static Optional<NetworkRequest.Subnet> parseIpv4Subnet(Configuration configuration) throws IOException {
         Optional<Cidr> bridge = cidr(configuration, "bip", false);
         Optional<Cidr> part = cidr(configuration, "fixed-cidr", false);
         if (bridge.isPresent()
@@ -76,7 +76,7 @@ final class NetworkSettings {
                         bridge.isPresent() && part.isPresent()
                                 ? part.get().network().toString()
                                 : "",
-                        bridge.map(address -> Cidr.shown(address.address())).orElse(""),
+                        bridge.map(address -> Cidr.formatAddress(address.address())).orElse(""),
                         Map.of()));
     }
 
@@ -97,13 +97,13 @@ final class NetworkSettings {
         throw new IOException("%s: %s has the wrong IP version".formatted(key, text.get()));
     }
 
-    private static Map<String, String> options(JsonNode byDriver) throws IOException {
+    private static Map<String, String> parseBridgeOptions(JsonNode byDriver) throws IOException {
         for (String driver : byDriver.propertyNames()) {
             if (!driver.equals("bridge")) {
                 throw new IOException(
                         "default-network-opts: %s: only the driver bridge has defaults".formatted(driver));
             }
         }
-        return Configuration.texts(byDriver.path("bridge"));
+        return Configuration.toStringMap(byDriver.path("bridge"));
     }
 }

@@ -34,7 +34,7 @@ final class NodeSettings {
     private static Map<String, String> labels(List<String> texts) throws IOException {
         Map<String, String> labels = new TreeMap<>();
         for (String text : texts) {
-            String[] pair = pair("labels", text);
+            String[] pair = splitNameValue("labels", text);
             String before = labels.put(pair[0], pair[1]);
             if (before != null && !before.equals(pair[1])) {
                 throw new IOException(
@@ -44,7 +44,7 @@ final class NodeSettings {
         return labels;
     }
 
-    private static String[] pair(String key, String text) throws IOException {
+    private static String[] splitNameValue(String key, String text) throws IOException {
         String[] pair = text.split("=", 2);
         if (pair.length < 2 || pair[0].isEmpty()) {
             throw new IOException("%s: bad attribute format: %s: use name=value".formatted(key, text));
@@ -56,7 +56,7 @@ final class NodeSettings {
     private static List<GenericResource> resources(List<String> texts) throws IOException {
         Map<String, List<String>> kinds = new LinkedHashMap<>();
         for (String text : texts) {
-            String[] pair = pair("node-generic-resources", text);
+            String[] pair = splitNameValue("node-generic-resources", text);
             kinds.computeIfAbsent(pair[0], _ -> new ArrayList<>()).add(pair[1]);
         }
         List<GenericResource> resources = new ArrayList<>();

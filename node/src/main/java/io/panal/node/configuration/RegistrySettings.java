@@ -22,14 +22,14 @@ final class RegistrySettings {
 
     static DaemonOptions.Registries registries(Configuration configuration) throws IOException {
         return new DaemonOptions.Registries(
-                insecure(configuration),
+                parseInsecureRegistries(configuration),
                 mirrors(configuration),
                 configuration.isOn("made-images", true),
                 proxies(configuration),
-                budget(configuration));
+                parseImageBudget(configuration));
     }
 
-    private static ImageBudget budget(Configuration configuration) throws IOException {
+    private static ImageBudget parseImageBudget(Configuration configuration) throws IOException {
         ImageBudget usual = ImageBudget.DEFAULT;
         long percent = configuration.value("image-gc-disk-percent").asLong(usual.diskPercent());
         if (percent < 1 || percent > 100) {
@@ -49,7 +49,7 @@ final class RegistrySettings {
                 minimumAge.orElseThrow());
     }
 
-    private static List<String> insecure(Configuration configuration) throws IOException {
+    private static List<String> parseInsecureRegistries(Configuration configuration) throws IOException {
         List<String> named = new ArrayList<>();
         for (String text : configuration.list("insecure-registries")) {
             String name = text.replaceFirst("^https?://", "");

@@ -54,15 +54,15 @@ public final class ReloadableSettings {
         options = others;
         log = otherLog;
         return new Changes(
-                changed.stream().filter(ReloadableSettings::isReloaded).toList(),
-                changed.stream().filter(name -> !isReloaded(name)).toList());
+                changed.stream().filter(ReloadableSettings::isReloadable).toList(),
+                changed.stream().filter(name -> !isReloadable(name)).toList());
     }
 
-    private static boolean isReloaded(String name) {
+    private static boolean isReloadable(String name) {
         return treatment(name).filter(Key.Treatment.RELOADED::equals).isPresent();
     }
 
     private static Optional<Key.Treatment> treatment(String name) {
-        return Keys.named(name).map(Key::treatment);
+        return Keys.find(name).map(Key::treatment);
     }
 }

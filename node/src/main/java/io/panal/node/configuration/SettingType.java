@@ -48,11 +48,11 @@ public enum SettingType {
     }
 
     /// Description for an error message.
-    String told() {
+    String description() {
         return told;
     }
 
-    boolean fits(JsonNode value) {
+    boolean accepts(JsonNode value) {
         return switch (this) {
             case SWITCH -> value.isBoolean();
             case NUMBER -> value.isIntegralNumber();
@@ -62,8 +62,8 @@ public enum SettingType {
             case MAP -> value.isObject() && all(value, JsonNode::isString);
             case SWITCHES -> value.isObject() && all(value, JsonNode::isBoolean);
             case POOLS -> value.isArray() && all(value, SettingType::isPool);
-            case ULIMITS -> value.isObject() && all(value, SettingType::isLimit);
-            case DRIVER_OPTIONS -> value.isObject() && all(value, MAP::fits);
+            case ULIMITS -> value.isObject() && all(value, SettingType::isUlimit);
+            case DRIVER_OPTIONS -> value.isObject() && all(value, MAP::accepts);
             case OBJECT -> value.isObject();
         };
     }
@@ -78,7 +78,7 @@ public enum SettingType {
                 && value.path("size").isIntegralNumber();
     }
 
-    private static boolean isLimit(JsonNode value) {
+    private static boolean isUlimit(JsonNode value) {
         return value.path("Soft").isIntegralNumber() && value.path("Hard").isIntegralNumber();
     }
 
@@ -86,7 +86,7 @@ public enum SettingType {
     ///
     /// @param words values in their order on the command line; at least one
     /// @throws IllegalArgumentException if a value does not have this form
-    JsonNode ofFlags(List<String> words) {
+    JsonNode parseFlags(List<String> words) {
         JsonNodeFactory nodes = JsonNodeFactory.instance;
         return switch (this) {
             case SWITCH -> nodes.booleanNode(Booleans.isTrue(words.getLast()));
@@ -99,18 +99,18 @@ public enum SettingType {
             }
             case POOLS -> {
                 ArrayNode list = nodes.arrayNode();
-                words.forEach(word -> list.add(pool(word)));
+                words.forEach(word -> list.add(parsePool(word)));
                 yield list;
             }
             case MAP, SWITCHES, ULIMITS, DRIVER_OPTIONS, OBJECT -> {
                 ObjectNode named = nodes.objectNode();
-                words.forEach(word -> put(named, word));
+                words.forEach(word -> putEntry(named, word));
                 yield named;
             }
         };
     }
 
-    private static ObjectNode pool(String text) {
+    private static ObjectNode parsePool(String text) {
         ObjectNode pool = JsonMapper.shared().createObjectNode();
         for (String part : text.split(",", -1)) {
             String[] pair = part.split("=", 2);
@@ -125,13 +125,13 @@ public enum SettingType {
         return pool;
     }
 
-    private void put(ObjectNode named, String word) {
+    private void putEntry(ObjectNode named, String word) {
         int equals = word.indexOf('=');
         String name = equals < 0 ? word : word.substring(0, equals);
         String value = equals < 0 ? "" : word.substring(equals + 1);
         switch (this) {
             case SWITCHES -> named.put(name, value.isEmpty() || Booleans.isTrue(value));
-            case ULIMITS -> named.set(name, limit(name, value));
+            case ULIMITS -> named.set(name, parseUlimit(name, value));
             case DRIVER_OPTIONS -> {
                 String[] option = value.split("=", 2);
                 if (option.length < 2) {
@@ -144,7 +144,7 @@ public enum SettingType {
         }
     }
 
-    private static ObjectNode limit(String name, String value) {
+    private static ObjectNode parseUlimit(String name, String value) {
         if (!value.matches("-?[0-9]{1,18}(:-?[0-9]{1,18})?")) {
             throw new IllegalArgumentException("use NAME=SOFT:HARD, such as nofile=1024:2048");
         }

@@ -164,7 +164,7 @@ public final class Engine implements Handler, AutoCloseable {
                 new BuiltImages(
                         host.images(),
                         host.taskImages(),
-                        registries::has,
+                        registries::isInRegistry,
                         parts.facts().dataRoot().resolve("archives")));
         new RestoreCalls(parts.swarm(), host.restic()).routes(router);
         new CarryCalls(host.carrier(), parts.swarm()).routes(router);
@@ -207,9 +207,9 @@ public final class Engine implements Handler, AutoCloseable {
                         parts.facts().engineId(),
                         parts.facts().version(),
                         parts.facts().dataRoot().resolve("build-contexts")));
-        router.on("POST", "/grpc", buildkit::respond)
-                .on("POST", "/session", buildkit::ask)
-                .on("PRI", "*", buildkit::respondAtOnce);
+        router.on("POST", "/grpc", buildkit::serveGrpc)
+                .on("POST", "/session", buildkit::serveSession)
+                .on("PRI", "*", buildkit::servePriorKnowledge);
         new BuildCalls(shared, host.images(), uploads, buildkit).routes(router);
         new ArchiveCalls(shared).routes(router);
         cluster.routes(router);
@@ -220,15 +220,15 @@ public final class Engine implements Handler, AutoCloseable {
                 parts.swarm(),
                 new UserPort.Host(
                         () -> new HttpServer(
-                                through(gate::admitUser, this::dispatch),
+                                createHandler(gate::admitUser, this::dispatch),
                                 ClientLimits.standard(),
                                 headers(parts.facts().version())),
                         () -> List.of(parts.swarm().membership().nodeAddress()),
-                        port -> shared.networks().listeners().listens(NodeListeners.Purpose.USERS, port)));
+                        port -> shared.networks().listeners().setPort(NodeListeners.Purpose.USERS, port)));
         new AccessCalls(parts.swarm(), parts.engines(), users, audit).routes(router);
-        router.on("GET", "/panal/api", call -> JsonBodies.json(call, 200, router.routes()));
+        router.on("GET", "/panal/api", call -> JsonBodies.respondJson(call, 200, router.routes()));
         containers = shared.containers();
-        shared.watch().follow(containers, shared.networks().local());
+        shared.watch().start(containers, shared.networks().local());
         containers.supervise(starts);
     }
 
@@ -247,12 +247,12 @@ public final class Engine implements Handler, AutoCloseable {
 
     /// Answers only `/metrics` and `/healthz`.
     public Handler metricsHandler() {
-        return metrics.handler();
+        return metrics.publicHandler();
     }
 
     /// Answers managers' requests about this node's tasks.
     public Handler tasksHandler() {
-        return through(gate::admitRelayed, (route, call, endpoint) -> {
+        return createHandler(gate::admitRelayed, (route, call, endpoint) -> {
             if (!remote.isAboutTask(call) && !Operation.of(route).equals(Optional.of(Operation.AUDIT_OF_NODE))) {
                 throw new HttpRefusal(403, "a node responds to managers only about containers of tasks");
             }
@@ -267,11 +267,11 @@ public final class Engine implements Handler, AutoCloseable {
 
     /// What keeps this node from serving users, or from recording requests.
     public List<Condition> conditions() {
-        boolean _ = users.follow();
+        boolean _ = users.reconcile();
         Optional<Condition> ofPort = users.problem()
                 .map(reason -> Condition.warning(Condition.Kind.PORTS, reason, Remedy.FREE_PORT.text())
                         .withSubject("users"));
-        Optional<Condition> ofDisk = audit.problem()
+        Optional<Condition> ofDisk = audit.flush()
                 .map(reason -> Condition.warning(Condition.Kind.DISK, reason, Remedy.FREE_AUDIT_DISK.text())
                         .withSubject("audit"));
         return Stream.concat(ofPort.stream(), ofDisk.stream()).toList();
@@ -289,18 +289,18 @@ public final class Engine implements Handler, AutoCloseable {
 
     @Override
     public void handle(Exchange exchange) throws IOException {
-        through(gate::admitAdministrator, this::dispatch).handle(exchange);
+        createHandler(gate::admitAdministrator, this::dispatch).handle(exchange);
     }
 
-    private Handler through(Router.Interceptor door, Router.Interceptor inside) {
+    private Handler createHandler(Router.Interceptor door, Router.Interceptor inside) {
         return exchange -> router.handle(
                 exchange,
-                (route, call, endpoint) -> door.pass(
-                        route, call, allowed -> respond(allowed, admitted -> inside.pass(route, admitted, endpoint))));
+                (route, call, endpoint) -> door.intercept(
+                        route, call, allowed -> respond(allowed, admitted -> inside.intercept(route, admitted, endpoint))));
     }
 
     private void dispatch(String route, Call call, Endpoint endpoint) throws IOException {
-        if (Caller.current().limited().isPresent()
+        if (Caller.current().nonAdminUser().isPresent()
                 && Operation.of(route).orElseThrow().place() == Operation.Place.BOTH) {
             cluster.respond(call);
         } else if (!remote.respond(call)) {

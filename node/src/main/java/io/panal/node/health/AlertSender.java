@@ -30,7 +30,7 @@ final class AlertSender {
     private final long term;
     private final Id<Secret> secret;
     private final Supplier<List<Problem>> problems;
-    private final Stopwatch uptime = Stopwatch.started();
+    private final Stopwatch uptime = Stopwatch.start();
     private final AlertPlan plan;
 
     AlertSender(ManagerRole role, long term, Secret secret, Supplier<List<Problem>> problems) {
@@ -45,7 +45,7 @@ final class AlertSender {
     void run() {
         try {
             for (Optional<Receiver> receiver = receiver(); receiver.isPresent(); receiver = receiver()) {
-                look(receiver.get());
+                sendDueAlerts(receiver.get());
                 Thread.sleep(POLL_INTERVAL);
             }
         } catch (InterruptedException _) {
@@ -60,7 +60,7 @@ final class AlertSender {
                 .map(Receiver::new);
     }
 
-    private synchronized void look(Receiver receiver) throws InterruptedException {
+    private synchronized void sendDueAlerts(Receiver receiver) throws InterruptedException {
         List<Problem> listed = problems.get();
         // Slack takes one message a second.
         for (int count = 0; count < POLL_INTERVAL.toSeconds(); count++) {
@@ -69,18 +69,18 @@ final class AlertSender {
                 break;
             }
         }
-        store();
+        storeDeliveryState();
     }
 
     /// @return why it has not arrived
-    synchronized Optional<String> test() {
+    synchronized Optional<String> sendTest() {
         Optional<Receiver> receiver = receiver();
         AlertMessage test = AlertMessage.test(Instant.now());
         try {
             Optional<String> failure = receiver.isEmpty()
                     ? Optional.of("the leader has just changed")
-                    : deliver(receiver.get(), test, test.ended());
-            store();
+                    : deliver(receiver.get(), test, test.asResolved());
+            storeDeliveryState();
             return failure;
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -95,20 +95,20 @@ final class AlertSender {
                 receiver.format(), role.view().cluster().orElseThrow().id(), Instant.now());
         Optional<AlertPlan.Failure> failure = Webhooks.send(receiver, body);
         if (failure.isEmpty()) {
-            plan.sent(remembered, Instant.now(), uptime.elapsed());
+            plan.onDelivered(remembered, Instant.now(), uptime.elapsed());
             return Optional.empty();
         }
-        plan.failed(message, failure.get(), uptime.elapsed());
+        plan.onDeliveryFailed(message, failure.get(), uptime.elapsed());
         String reason = failure.get().reason();
-        if (!reason.equals(receiver.sent().error())) {
+        if (!reason.equals(receiver.sentAlerts().error())) {
             LOG.log(WARNING, () -> "could not send an alert receiver=%s reason=%s".formatted(receiver.name(), reason));
         }
         return Optional.of(reason);
     }
 
     /// If this fails, the next look tries again; meanwhile only another leader would send something twice.
-    private void store() throws InterruptedException {
-        Optional<Receiver> stale = receiver().filter(stored -> !stored.sent().equals(plan.state()));
+    private void storeDeliveryState() throws InterruptedException {
+        Optional<Receiver> stale = receiver().filter(stored -> !stored.sentAlerts().equals(plan.state()));
         if (stale.isPresent()) {
             Secret stored = stale.get().secret();
             var update = new Command.UpdateSecret(

@@ -42,7 +42,7 @@ public record Diagnosis(String scope, Problem.Subject node, List<Problem> proble
     }
 
     /// Whether this node itself works. A problem elsewhere must not make a load balancer drop every node.
-    public boolean isNodeWell() {
+    public boolean isNodeHealthy() {
         return problems.stream()
                 .noneMatch(problem -> problem.severity() == Severity.CRITICAL
                         && problem.object().type().equals(node.type())

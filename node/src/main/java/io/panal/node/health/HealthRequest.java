@@ -43,26 +43,26 @@ sealed interface HealthRequest {
 
     interface LeaderTransport {
         /// @return empty if there is no leader
-        Optional<byte[]> ask(byte[] question) throws IOException, InterruptedException;
+        Optional<byte[]> send(byte[] question) throws IOException, InterruptedException;
     }
 
     /// @return empty if there is no leader
-    default Optional<Reply> askOf(LeaderTransport leader) throws IOException, InterruptedException {
-        Optional<Reply> reply = read(leader.ask(Codec.BINARY.write(this)));
+    default Optional<Reply> sendTo(LeaderTransport leader) throws IOException, InterruptedException {
+        Optional<Reply> reply = parseReply(leader.send(Codec.BINARY.write(this)));
         if (reply.isEmpty() || reply.get().readsRecords()) {
             return reply;
         }
         return switch (this) {
-            case ListProblems _ -> read(leader.ask(new byte[0]));
+            case ListProblems _ -> parseReply(leader.send(new byte[0]));
             case ShowTraffic _ -> reply;
-            case TestReceiver(String name) -> read(leader.ask(name.getBytes(UTF_8)));
+            case TestReceiver(String name) -> parseReply(leader.send(name.getBytes(UTF_8)));
             case ShowScaling(Id<Service> service) ->
-                leader.ask(("/" + service).getBytes(UTF_8))
+                leader.send(("/" + service).getBytes(UTF_8))
                         .map(json -> new Reply(List.of(), new String(json, UTF_8), ""));
         };
     }
 
-    private static Optional<Reply> read(Optional<byte[]> response) throws IOException {
+    private static Optional<Reply> parseReply(Optional<byte[]> response) throws IOException {
         try {
             return response.map(bytes -> Codec.BINARY.read(bytes, Reply.class));
         } catch (Codec.Malformed starting) {

@@ -38,18 +38,18 @@ final class HostChecks implements AutoCloseable {
 
     /// A look at one thing; it may block.
     interface Check {
-        List<Condition> look() throws IOException;
+        List<Condition> run() throws IOException;
     }
 
     private final ConditionHistory history = new ConditionHistory();
-    private final Stopwatch uptime = Stopwatch.started();
+    private final Stopwatch uptime = Stopwatch.start();
     private final Semaphore asked = new Semaphore(0);
     private final ChangeSignal looked = new ChangeSignal();
     private final Set<Kind> failing = EnumSet.noneOf(Kind.class);
     private final Map<Kind, Check> checks;
     private final Runnable changed;
     private final Thread thread = LastingThreads.platform("checks").unstarted(this::run);
-    private final Thread carriers = LastingThreads.platform("carriers").unstarted(SpareCarriers::provide);
+    private final Thread carriers = LastingThreads.platform("carriers").unstarted(SpareCarriers::monitor);
     private volatile List<Condition> conditions = List.of();
 
     HostChecks(Map<Kind, Check> checks, Runnable changed) {
@@ -67,14 +67,14 @@ final class HostChecks implements AutoCloseable {
         return conditions;
     }
 
-    void lookSoon() {
+    void requestCheck() {
         asked.release();
     }
 
     /// Waits some seconds for the end of the next look.
-    void awaitLook() throws InterruptedException {
+    void checkAndWait() throws InterruptedException {
         long seen = looked.count();
-        lookSoon();
+        requestCheck();
         boolean _ = looked.await(seen, REFRESH_TIMEOUT);
     }
 
@@ -83,14 +83,14 @@ final class HostChecks implements AutoCloseable {
             while (true) {
                 asked.drainPermits();
                 List<Condition> found = new ArrayList<>();
-                checks.forEach((kind, check) -> found.addAll(look(kind, check)));
+                checks.forEach((kind, check) -> found.addAll(runCheck(kind, check)));
                 if (Thread.currentThread().isInterrupted()) {
                     return;
                 }
-                keep(
+                publishConditions(
                         found.isEmpty() && history.isEmpty()
                                 ? List.of()
-                                : history.after(found, Instant.now(), uptime.elapsed()));
+                                : history.update(found, Instant.now(), uptime.elapsed()));
                 boolean isWell = found.stream().allMatch(condition -> condition.severity() == Severity.NOTE);
                 boolean _ = asked.tryAcquire(
                         (isWell ? HEALTHY_INTERVAL : FAULTY_INTERVAL).toMillis(), TimeUnit.MILLISECONDS);
@@ -101,9 +101,9 @@ final class HostChecks implements AutoCloseable {
     }
 
     /// What cannot be checked twice in a row is not ok.
-    private List<Condition> look(Kind kind, Check check) {
+    private List<Condition> runCheck(Kind kind, Check check) {
         try (var _ = StallMonitor.begin("checks", "the check of " + kind.word(), CHECK_LIMIT)) {
-            List<Condition> found = check.look();
+            List<Condition> found = check.run();
             failing.remove(kind);
             return found;
         } catch (IOException | RuntimeException failed) {
@@ -118,7 +118,7 @@ final class HostChecks implements AutoCloseable {
         }
     }
 
-    private void keep(List<Condition> next) {
+    private void publishConditions(List<Condition> next) {
         List<Condition> before = conditions;
         conditions = next;
         if (!next.equals(before)) {

@@ -47,11 +47,11 @@ final class LeaderHealth {
 
     Reply reply(HealthRequest question) {
         return switch (question) {
-            case HealthRequest.ListProblems _ -> new Reply(Problems.limited(problems()), "", "");
+            case HealthRequest.ListProblems _ -> new Reply(Problems.truncate(problems()), "", "");
             case HealthRequest.ShowScaling(Id<Service> service) -> new Reply(List.of(), scaling(service), "");
             case HealthRequest.ShowTraffic(String service) ->
                 new Reply(List.of(), "", "", true, true, TrafficStatus.all(service, role.observe()));
-            case HealthRequest.TestReceiver(String name) -> new Reply(List.of(), "", test(name));
+            case HealthRequest.TestReceiver(String name) -> new Reply(List.of(), "", sendTestAlert(name));
         };
     }
 
@@ -60,12 +60,12 @@ final class LeaderHealth {
     }
 
     /// @return the error; empty if the receiver has taken the message
-    private String test(String name) {
+    private String sendTestAlert(String name) {
         return role.view().alertSecrets().stream()
                 .filter(secret -> secret.spec().name().equals(name))
                 .findFirst()
-                .map(secret -> sender(new SenderKey(role.term(), secret.id()), secret)
-                        .test()
+                .map(secret -> ensureSender(new SenderKey(role.term(), secret.id()), secret)
+                        .sendTest()
                         .map(reason -> "the test did not reach %s: %s".formatted(name, reason))
                         .orElse(""))
                 .orElse("there is no receiver %s: see `panal alert ls`".formatted(name));
@@ -74,7 +74,7 @@ final class LeaderHealth {
     private synchronized List<Problem> problems() {
         Observation seen = role.observe();
         if (reused.isOver()) {
-            Stopwatch took = Stopwatch.started();
+            Stopwatch took = Stopwatch.start();
             listed = Problems.of(seen);
             boolean isCostly = took.hasReached(CACHE_THRESHOLD)
                     && (seen.view().tasks().size() > LARGE_SWARM
@@ -84,27 +84,27 @@ final class LeaderHealth {
         return seen.view()
                 .nodes()
                 .find(seen.leader())
-                .map(self -> Problems.with(listed, Problem.Subject.of(self), leaderConditions.get()))
+                .map(self -> Problems.withLocalConditions(listed, Problem.Subject.of(self), leaderConditions.get()))
                 .orElse(listed);
     }
 
     /// Does not block.
-    void followReceivers() {
+    void startMissingSenders() {
         long term = role.term();
         if (term > 0) {
             for (Secret secret : role.view().alertSecrets()) {
-                AlertSender _ = sender(new SenderKey(term, secret.id()), secret);
+                AlertSender _ = ensureSender(new SenderKey(term, secret.id()), secret);
             }
         }
     }
 
-    private AlertSender sender(SenderKey duty, Secret secret) {
+    private AlertSender ensureSender(SenderKey duty, Secret secret) {
         return senders.computeIfAbsent(duty, _ -> {
             var sender = new AlertSender(role, duty.term(), secret, this::problems);
             LastingThreads.virtual("alerts").start(() -> {
                 sender.run();
                 senders.remove(duty);
-                followReceivers();
+                startMissingSenders();
             });
             return sender;
         });

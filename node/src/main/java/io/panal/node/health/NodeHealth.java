@@ -63,14 +63,14 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     private final MovingAddresses addresses;
     private final Consumer<String> broken;
     private final ConditionHistory standing = new ConditionHistory();
-    private final Stopwatch uptime = Stopwatch.started();
+    private final Stopwatch uptime = Stopwatch.start();
     private volatile Optional<Monitors> running = Optional.empty();
     private volatile Surroundings around = Surroundings.NONE;
 
     private volatile Supplier<List<Condition>> ofEngine = List::of;
     private volatile Runnable usersChanged = () -> {};
 
-    private record Monitors(SwarmNode node, HostChecks checks, DiskWatch disks, CpuWatch processors) {}
+    private record Monitors(SwarmNode node, HostChecks checks, DiskWatch disks, CpuWatch cpus) {}
 
     /// @param broken ends the process
     public NodeHealth(MovingAddresses addresses, Consumer<String> broken) {
@@ -79,10 +79,10 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     }
 
     public void start(WatchedHost host, SwarmNode node) {
-        host.proxy().watch(node::session, () -> around);
+        host.proxy().watchSwarmContact(node::session, () -> around);
         var directories = host.options().directories();
         var disks = new DiskWatch(host.containers(), directories.data(), directories.run());
-        var processors = new CpuWatch(host.containers(), directories.controlGroup());
+        var processors = new CpuWatch(host.containers(), directories.cgroupParent());
         var all = host.checks(node, () -> around, disks, processors);
         all.put(Kind.DAEMON, () -> ofEngine.get());
         var checks = new HostChecks(all, node::reportConditions);
@@ -97,14 +97,14 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     }
 
     @Override
-    public void removed() {
-        addresses.order(List.of(), false);
+    public void onNodeRemoved() {
+        addresses.submitOrders(List.of(), false);
     }
 
     /// The engine is made after the checks have begun.
     ///
     /// @param changed called when the users of a manager's state may have changed; must not block
-    public void watch(Supplier<List<Condition>> conditions, Runnable changed) {
+    public void watchEngine(Supplier<List<Condition>> conditions, Runnable changed) {
         ofEngine = conditions;
         usersChanged = changed;
     }
@@ -112,12 +112,12 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     @Override
     public List<Condition> conditions() {
         List<Condition> found = new ArrayList<>();
-        List<StallMonitor.Stall> late = StallMonitor.late();
+        List<StallMonitor.Stall> late = StallMonitor.findStalls();
         running.ifPresent(started -> {
-            started.disks().stall().ifPresent(found::add);
+            started.disks().findStall().ifPresent(found::add);
             found.addAll(started.checks().conditions());
             if (!late.isEmpty() && found.stream().map(Condition::subject).noneMatch(Condition.STALL::equals)) {
-                started.processors().causeOfDelays().ifPresent(found::add);
+                started.cpus().causeOfDelays().ifPresent(found::add);
             }
         });
         late.forEach(work -> found.add(conditionOf(work)));
@@ -127,7 +127,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     private Condition conditionOf(StallMonitor.Stall late) {
         if (late.longest().compareTo(FATAL_STALL) > 0
                 && !List.of("membership", "checks").contains(late.worker())) {
-            broken.accept("%s: %s has taken %s".formatted(late.worker(), late.what(), late.longest()));
+            broken.accept("%s: %s has taken %s".formatted(late.worker(), late.operation(), late.longest()));
         }
         long seconds = late.limit().toSeconds();
         Condition found = switch (late.worker()) {
@@ -145,25 +145,25 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
             default ->
                 Condition.critical(
                         Kind.DAEMON,
-                        "in its daemon, %s takes more than %d s (%s)".formatted(late.what(), seconds, late.worker()),
+                        "in its daemon, %s takes more than %d s (%s)".formatted(late.operation(), seconds, late.worker()),
                         Remedy.CHECK_LOAD.text());
         };
         return found.withSubject(late.worker()).withSince(late.since());
     }
 
     @Override
-    public void surroundingsChanged(Surroundings next) {
+    public void onSurroundingsChanged(Surroundings next) {
         around = next;
-        running.ifPresent(started -> started.checks().lookSoon());
+        running.ifPresent(started -> started.checks().requestCheck());
     }
 
     @Override
-    public void managerStarted(ManagerRole role) {
+    public void onManagerStarted(ManagerRole role) {
         var leader = new LeaderHealth(role, this::conditions);
-        role.respondBy(request -> HealthRequest.respond(request, leader::reply));
+        role.setHealthResponder(request -> HealthRequest.respond(request, leader::reply));
         Runnable follow = () -> {
-            leader.followReceivers();
-            role.view().userAuthority().ifPresent(_ -> usersChanged.run());
+            leader.startMissingSenders();
+            role.view().userCa().ifPresent(_ -> usersChanged.run());
         };
         role.onLeaderChange(follow);
         Runnable _ = role.state().watch((_, _, _) -> follow.run());
@@ -173,22 +173,22 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     public Diagnosis diagnose(boolean isFresh) throws IOException, InterruptedException {
         Monitors started = running.orElseThrow();
         if (isFresh) {
-            started.checks().awaitLook();
+            started.checks().checkAndWait();
         }
         SwarmStanding _ = started.node().standing();
         var self = new Problem.Subject("node", started.node().membership().nodeId(), NodeDescription.hostname());
-        Optional<ManagerRole> asked = voter(started.node());
-        Optional<List<Problem>> ofSwarm = asked.isEmpty() ? Optional.empty() : ofSwarm(asked.get());
+        Optional<ManagerRole> asked = votingManager(started.node());
+        Optional<List<Problem>> ofSwarm = asked.isEmpty() ? Optional.empty() : fetchSwarmProblems(asked.get());
         List<Condition> ofRole = List.of();
         if (ofSwarm.isEmpty()) {
-            ofRole = ofRole(
-                    started.node(), asked.isPresent() && voter(started.node()).isPresent() ? asked : Optional.empty());
+            ofRole = membershipConditions(
+                    started.node(), asked.isPresent() && votingManager(started.node()).isPresent() ? asked : Optional.empty());
         }
         synchronized (standing) {
-            ofRole = standing.after(ofRole, Instant.now(), uptime.elapsed());
+            ofRole = standing.update(ofRole, Instant.now(), uptime.elapsed());
         }
         return ofSwarm.isPresent()
-                ? new Diagnosis("swarm", self, Problems.with(ofSwarm.get(), self, conditions()))
+                ? new Diagnosis("swarm", self, Problems.withLocalConditions(ofSwarm.get(), self, conditions()))
                 : new Diagnosis(
                         "node",
                         self,
@@ -198,15 +198,15 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
                                         .toList()));
     }
 
-    private static Optional<ManagerRole> voter(SwarmNode node) {
-        return node.manager().filter(role -> role.condition() == NodeFacts.Member.LISTED);
+    private static Optional<ManagerRole> votingManager(SwarmNode node) {
+        return node.manager().filter(role -> role.memberStatus() == NodeFacts.Member.LISTED);
     }
 
-    private static Optional<List<Problem>> ofSwarm(ManagerRole role) throws InterruptedException {
+    private static Optional<List<Problem>> fetchSwarmProblems(ManagerRole role) throws InterruptedException {
         for (Deadline end = Deadline.after(LEADER_TIMEOUT); !end.isOver(); Thread.sleep(100)) {
             try {
                 return new HealthRequest.ListProblems()
-                        .askOf(request -> role.askLeader(request, end.left()))
+                        .sendTo(request -> role.queryLeaderHealth(request, end.remaining()))
                         .map(HealthRequest.Reply::problems);
             } catch (IOException lost) {
                 LOG.log(DEBUG, () -> "the leader did not list the problems reason=" + lost.getMessage());
@@ -216,7 +216,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
     }
 
     /// Why this node has no list of the swarm, if that is not its role.
-    private static List<Condition> ofRole(SwarmNode node, Optional<ManagerRole> voter) {
+    private static List<Condition> membershipConditions(SwarmNode node, Optional<ManagerRole> voter) {
         if (voter.isPresent()) {
             ManagerRole role = voter.get();
             return List.of(role.leader()
@@ -226,7 +226,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
                             "the leader %s does not respond, so nothing is known of the swarm"
                                     .formatted(leader.hostname()),
                             "run `panal doctor` there"))
-                    .orElseGet(() -> lostLeader(role)));
+                    .orElseGet(() -> diagnoseLostLeader(role)));
         }
         Swarm.Membership membership = node.membership();
         Optional<Halt> halt = node.manager().flatMap(ManagerRole::halt);
@@ -248,7 +248,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
                 .orElse(List.of());
     }
 
-    private static Condition lostLeader(ManagerRole role) {
+    private static Condition diagnoseLostLeader(ManagerRole role) {
         View view = role.view();
         Map<String, Candidacy.ProbeResult> managers = new ConcurrentSkipListMap<>();
 
@@ -263,7 +263,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
                 if (!member.id().equals(role.consensus().self().id())) {
                     scope.execute(() -> managers.put(
                             name,
-                            PeerProbes.knock(
+                            PeerProbes.probeTcpPort(
                                     address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)))));
                 }
             }
@@ -291,7 +291,7 @@ public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoClose
         Optional<ManagerRole> role = node.manager();
         Optional<HealthRequest.Reply> given = role.isEmpty()
                 ? Optional.empty()
-                : question.askOf(request -> role.get().askLeader(request, timeout));
+                : question.sendTo(request -> role.get().queryLeaderHealth(request, timeout));
         return given.orElseThrow(() -> new HttpRefusal(503, Responses.NO_LEADER.why()));
     }
 

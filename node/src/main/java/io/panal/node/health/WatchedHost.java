@@ -37,33 +37,33 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
     Map<Kind, HostChecks.Check> checks(
             SwarmNode node, Supplier<Surroundings> around, DiskWatch disks, CpuWatch processors) {
         var reserve = new HostReserve(
-                new CgroupShares(), options.directories().controlGroup(), options.reservedMemoryBytes(), this::tenants);
+                new CgroupShares(), options.directories().cgroupParent(), options.reservedMemoryBytes(), this::tenants);
         Map<Kind, HostChecks.Check> checks = new LinkedHashMap<>();
         // First, because the other checks may wait for a disk that stands still.
-        checks.put(Kind.DISK, disks::dataRoot);
+        checks.put(Kind.DISK, disks::checkDataRoot);
         checks.put(
                 Kind.MEMORY,
-                () -> Stream.concat(reserve.memory().stream(), MemoryRefusals.findCondition().stream())
+                () -> Stream.concat(reserve.reconcileMemoryLimit().stream(), MemoryRefusals.findCondition().stream())
                         .toList());
         checks.put(
                 Kind.PROCESSES,
-                () -> Stream.concat(reserve.processes().stream(), processors.look().stream())
+                () -> Stream.concat(reserve.reconcilePidLimit().stream(), processors.check().stream())
                         .toList());
-        HostChecks.Check runtime = containers.runtimeWatch()::look;
+        HostChecks.Check runtime = containers.runtimeWatch()::check;
         Map<String, Deadline> pauses = new HashMap<>();
         checks.put(
                 Kind.RUNTIME,
                 () -> Stream.of(
-                                runtime.look(),
-                                paused(pauses).toList(),
+                                runtime.run(),
+                                checkPausedTasks(pauses).toList(),
                                 containers.fences().conditions(),
                                 containers.findAppArmorConditions(),
                                 containers.forwarders().conditions())
                         .flatMap(List::stream)
                         .toList());
-        checks.put(Kind.VOLUMES, disks::mounts);
-        checks.put(Kind.CLOCK, () -> clock(around.get().clockAhead()));
-        checks.put(Kind.CERTIFICATES, () -> certificates(node));
+        checks.put(Kind.VOLUMES, disks::checkMounts);
+        checks.put(Kind.CLOCK, () -> checkClockSkew(around.get().clockAhead()));
+        checks.put(Kind.CERTIFICATES, () -> checkCertificates(node));
         checks.put(
                 Kind.PORTS,
                 () -> node.portProblem()
@@ -71,19 +71,19 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
                         .orElse(List.of()));
         checks.put(
                 Kind.NETWORKS,
-                () -> Stream.concat(networks().stream(), dataplane.probes().look())
+                () -> Stream.concat(checkNetworks().stream(), dataplane.probes().check())
                         .toList());
         checks.put(Kind.SERVICES, proxy::closedPublishedPorts);
-        checks.put(Kind.ROUTES, this::routes);
+        checks.put(Kind.ROUTES, this::checkRoutes);
         var probes = new PeerProbes();
-        checks.put(Kind.PEERS, () -> probes.look(around.get()));
+        checks.put(Kind.PEERS, () -> probes.check(around.get()));
         return checks;
     }
 
     /// A paused task counts as running, and its health is not checked.
     ///
     /// @param known when each pause becomes a problem, by the container's name
-    private Stream<Condition> paused(Map<String, Deadline> known) {
+    private Stream<Condition> checkPausedTasks(Map<String, Deadline> known) {
         List<String> names = containers.list().stream()
                 .filter(container -> container.isOfTask()
                         && container.state() instanceof ContainerState.Running running
@@ -111,7 +111,7 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
                 .toList();
     }
 
-    private static List<Condition> clock(Duration ahead) {
+    private static List<Condition> checkClockSkew(Duration ahead) {
         return ahead.isZero()
                 ? List.of()
                 : List.of(Condition.warning(
@@ -124,10 +124,10 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
     }
 
     /// A certificate lasts at least an hour, and is renewed after at most four fifths of its time.
-    private static List<Condition> certificates(SwarmNode node) {
+    private static List<Condition> checkCertificates(SwarmNode node) {
         List<Condition> found = new ArrayList<>();
         Instant now = Instant.now();
-        node.measures().ifPresent(measures -> {
+        node.metrics().ifPresent(measures -> {
             if (measures.certificateEnd().isBefore(now.plus(Duration.ofMinutes(10)))
                     && measures.certificateEnd().isAfter(now)) {
                 found.add(Condition.warning(
@@ -137,20 +137,20 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
             }
             node.manager()
                     .filter(role -> role.term() > 0)
-                    .flatMap(_ -> Problems.ofRoot(measures.rootEnd(), now))
+                    .flatMap(_ -> Problems.checkRootExpiry(measures.rootEnd(), now))
                     .ifPresent(found::add);
         });
         return found;
     }
 
-    private List<Condition> networks() {
+    private List<Condition> checkNetworks() {
         return dataplane.problems().stream()
                 .map(reason -> Condition.warning(Kind.NETWORKS, reason, Remedy.REMOVE_NETWORK_CAUSE.text())
                         .withSubject(Integer.toHexString(reason.hashCode())))
                 .toList();
     }
 
-    private List<Condition> routes() {
+    private List<Condition> checkRoutes() {
         List<Condition> found = new ArrayList<>();
         proxy.problem()
                 .ifPresent(

@@ -50,7 +50,7 @@ public final class BuildCaches {
             this.name = name;
         }
 
-        Path files() {
+        Path directory() {
             return root.resolve(name);
         }
 
@@ -65,13 +65,13 @@ public final class BuildCaches {
     }
 
     /// Waits until the cache is free for the requested kind of sharing.
-    Handle use(Build.Mount.Cache requested) throws IOException, InterruptedException {
-        Handle use = new Handle(claimed(Hashes.hex(requested.id()), requested.sharing()));
+    Handle acquire(Build.Mount.Cache requested) throws IOException, InterruptedException {
+        Handle use = new Handle(claim(Hashes.hex(requested.id()), requested.sharing()));
         try {
-            if (!Files.exists(use.files())) {
-                make(requested, use.files());
+            if (!Files.exists(use.directory())) {
+                createCache(requested, use.directory());
             }
-            Files.setLastModifiedTime(use.files(), FileTime.from(Instant.now()));
+            Files.setLastModifiedTime(use.directory(), FileTime.from(Instant.now()));
             return use;
         } catch (IOException | RuntimeException failed) {
             use.close();
@@ -79,7 +79,7 @@ public final class BuildCaches {
         }
     }
 
-    private String claimed(String name, Build.Sharing sharing) throws InterruptedException {
+    private String claim(String name, Build.Sharing sharing) throws InterruptedException {
         try (var _ = HeldLock.lockInterruptibly(lock)) {
             String claimed = name;
             if (sharing == Build.Sharing.PRIVATE) {
@@ -97,10 +97,10 @@ public final class BuildCaches {
         }
     }
 
-    private void make(Build.Mount.Cache requested, Path place) throws IOException {
+    private void createCache(Build.Mount.Cache requested, Path place) throws IOException {
         Path begun = Files.createDirectories(root.resolve(NEW + UUID.randomUUID()));
         try {
-            requested.fill().into(begun);
+            requested.fill().populate(begun);
             Files.setAttribute(begun, "unix:uid", (int) requested.access().user());
             Files.setAttribute(begun, "unix:gid", (int) requested.access().group());
             Files.setAttribute(begun, "unix:mode", requested.access().mode());
@@ -121,7 +121,7 @@ public final class BuildCaches {
 
     public List<Cache> list() throws IOException {
         List<Cache> caches = new ArrayList<>();
-        for (Path place : places()) {
+        for (Path place : listDirectories()) {
             String name = String.valueOf(place.getFileName());
             if (!name.startsWith(NEW)) {
                 caches.add(new Cache(
@@ -148,14 +148,14 @@ public final class BuildCaches {
 
     /// Deletes incomplete caches that a killed daemon left. Call it before the first use.
     void clearLeftovers() throws IOException {
-        for (Path place : places()) {
+        for (Path place : listDirectories()) {
             if (String.valueOf(place.getFileName()).startsWith(NEW)) {
                 FileTrees.delete(place);
             }
         }
     }
 
-    private List<Path> places() throws IOException {
+    private List<Path> listDirectories() throws IOException {
         List<Path> places = new ArrayList<>();
         if (Files.isDirectory(root)) {
             try (DirectoryStream<Path> all = Files.newDirectoryStream(root)) {

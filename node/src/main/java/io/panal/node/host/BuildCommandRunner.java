@@ -57,7 +57,7 @@ public final class BuildCommandRunner implements Build.CommandRunner {
     }
 
     /// Call it before the first command.
-    public BuildCommandRunner keeping(Retention containers) {
+    public BuildCommandRunner retainContainers(Retention containers) {
         kept = containers;
         return this;
     }
@@ -72,14 +72,14 @@ public final class BuildCommandRunner implements Build.CommandRunner {
             throws IOException, InterruptedException {
         String id = ContainerCreation.newId();
         String brief = id.substring(0, 12);
-        Path secrets = secrets(host).resolve(brief);
+        Path secrets = secretsRoot(host).resolve(brief);
         try (BuildMounts mounts = BuildMounts.of(command.mounts(), host.caches(), secrets);
                 var name = creation.reserveName(id)) {
             boolean stays = false;
             try {
                 create(id, name.name(), command, mounts.plans());
                 step.note(" ---> Running in " + brief);
-                int code = runs(id, step.output());
+                int code = runUntilExit(id, step.output());
                 stays = code == 0 ? kept == Retention.ALL : kept != Retention.NONE;
                 if (code != 0) {
                     throw new BuildException(
@@ -87,7 +87,7 @@ public final class BuildCommandRunner implements Build.CommandRunner {
                                     .formatted(String.join(" ", command.arguments()), code),
                             code);
                 }
-                T seen = after.look(id);
+                T seen = after.read(id);
                 if (!stays) {
                     step.note(" ---> Removed intermediate container " + brief);
                 }
@@ -99,7 +99,7 @@ public final class BuildCommandRunner implements Build.CommandRunner {
     }
 
     /// Returns the parent of the directories that hold secrets while a build's command runs.
-    public static Path secrets(ContainerServices host) {
+    public static Path secretsRoot(ContainerServices host) {
         return host.caches().root().resolveSibling("build-secrets");
     }
 
@@ -112,9 +112,9 @@ public final class BuildCommandRunner implements Build.CommandRunner {
         }
         try {
             host.caches().clearLeftovers();
-            try (DirectoryStream<Path> left = Files.newDirectoryStream(Files.createDirectories(secrets(host)))) {
+            try (DirectoryStream<Path> left = Files.newDirectoryStream(Files.createDirectories(secretsRoot(host)))) {
                 for (Path each : left) {
-                    BuildMounts.remove(each);
+                    BuildMounts.removeSecrets(each);
                 }
             }
         } catch (IOException failed) {
@@ -135,7 +135,7 @@ public final class BuildCommandRunner implements Build.CommandRunner {
                 yield Optional.empty();
             }
             case "", "default", "bridge", "sandbox" ->
-                Optional.of(host.networks().attachByDefault(id, id.substring(0, 12)));
+                Optional.of(host.networks().attachToDefaultNetwork(id, id.substring(0, 12)));
             default -> Optional.empty();
         };
         ContainerCreation.Created created = creation.create(
@@ -143,11 +143,11 @@ public final class BuildCommandRunner implements Build.CommandRunner {
                 new ContainerCreation.Prepared(
                         id, name, new Owner.Build(), command.image(), attached, Optional.empty(), mounts));
         if (attached.isEmpty() && !List.of("none", "host").contains(asked)) {
-            new ContainerStarts(host).connectStep(created.container());
+            new ContainerStarts(host).connectBuildContainer(created.container());
         }
     }
 
-    private int runs(String id, OutputReceiver output) throws IOException, InterruptedException {
+    private int runUntilExit(String id, OutputReceiver output) throws IOException, InterruptedException {
         try (Attachment attachment = containers.attach(id)) {
             Thread reader = Thread.ofVirtual().name("build-output").start(() -> forward(attachment, output));
             boolean _ = containers.start(id);

@@ -27,7 +27,7 @@ public final class BuildMounts implements AutoCloseable {
             throws IOException, InterruptedException {
         BuildMounts mounts = new BuildMounts(secrets);
         try {
-            mounts.take(requested, caches);
+            mounts.acquireCaches(requested, caches);
             for (Build.Mount each : requested) {
                 mounts.plans.add(mounts.plan(each));
             }
@@ -47,7 +47,7 @@ public final class BuildMounts implements AutoCloseable {
     }
 
     /// All builds lock caches in the same order, which prevents deadlocks.
-    private void take(List<Build.Mount> requested, BuildCaches caches) throws IOException, InterruptedException {
+    private void acquireCaches(List<Build.Mount> requested, BuildCaches caches) throws IOException, InterruptedException {
         List<Build.Mount.Cache> sorted = new ArrayList<>();
         for (Build.Mount each : requested) {
             if (each instanceof Build.Mount.Cache cache) {
@@ -59,7 +59,7 @@ public final class BuildMounts implements AutoCloseable {
                 .thenComparing(Build.Mount.Cache::sharing, Comparator.reverseOrder()));
         for (Build.Mount.Cache cache : sorted) {
             if (!this.caches.containsKey(cache.id())) {
-                this.caches.put(cache.id(), caches.use(cache));
+                this.caches.put(cache.id(), caches.acquire(cache));
             }
         }
     }
@@ -74,13 +74,13 @@ public final class BuildMounts implements AutoCloseable {
                 if (use == null) {
                     throw new IllegalStateException("not taken: " + cache.id());
                 }
-                yield new MountPlan.Bind(use.files().toString(), cache.target(), cache.readOnly(), "");
+                yield new MountPlan.Bind(use.directory().toString(), cache.target(), cache.readOnly(), "");
             }
-            case Build.Mount.Secret secret -> new MountPlan.Bind(write(secret).toString(), secret.target(), true, "");
+            case Build.Mount.Secret secret -> new MountPlan.Bind(writeSecret(secret).toString(), secret.target(), true, "");
         };
     }
 
-    private Path write(Build.Mount.Secret secret) throws IOException {
+    private Path writeSecret(Build.Mount.Secret secret) throws IOException {
         if (!Files.exists(secrets)) {
             // Secrets must never be written to a disk, and all users may write to /dev/shm.
             HostMounts.mount(
@@ -102,11 +102,11 @@ public final class BuildMounts implements AutoCloseable {
     @Override
     public void close() throws IOException {
         caches.values().forEach(BuildCaches.Handle::close);
-        remove(secrets);
+        removeSecrets(secrets);
     }
 
     /// Removes the secrets of one command, if it had any.
-    static void remove(Path secrets) throws IOException {
+    static void removeSecrets(Path secrets) throws IOException {
         if (Files.exists(secrets)) {
             HostMounts.unmount(secrets.toRealPath());
             FileTrees.delete(secrets);

@@ -53,7 +53,7 @@ public final class BuildOptions {
     static CreateContainer request(HostConfig options, Build.Command command, String networkMode) {
         ObjectNode request = JsonNodeFactory.instance
                 .objectNode()
-                .put("Image", ImageNames.brief(command.image()))
+                .put("Image", ImageNames.shortName(command.image()))
                 .put("WorkingDir", command.directory().isEmpty() ? "/" : command.directory())
                 .put("User", command.user().isEmpty() ? "0" : command.user());
         request.putArray("Entrypoint").add("");

@@ -22,10 +22,10 @@ public final class BuiltInNetworks {
     /// One of these networks, other than the default bridge.
     public record BuiltInNetwork(String name, String driver) {
         public String id() {
-            return NetworkIds.derived(name);
+            return NetworkIds.fromName(name);
         }
 
-        private boolean isCalled(String text) {
+        private boolean matchesNameOrId(String text) {
             return name.equals(text) || (text.length() > 3 && id().startsWith(text));
         }
     }
@@ -39,19 +39,19 @@ public final class BuiltInNetworks {
                 .toList();
     }
 
-    public Optional<BuiltInNetwork> called(String text) throws IOException {
-        return all().stream().filter(network -> network.isCalled(text)).findFirst();
+    public Optional<BuiltInNetwork> find(String text) throws IOException {
+        return all().stream().filter(network -> network.matchesNameOrId(text)).findFirst();
     }
 
     /// Returns the name of a network that users can neither create nor remove, including the default bridge.
-    public static Optional<String> predefined(String text) {
+    public static Optional<String> findPredefinedName(String text) {
         boolean isDefault = text.equals(LocalNetwork.DEFAULT)
                 || (text.length() > 3
-                        && NetworkIds.derived(LocalNetwork.DEFAULT).startsWith(text));
+                        && NetworkIds.fromName(LocalNetwork.DEFAULT).startsWith(text));
         return isDefault
                 ? Optional.of(LocalNetwork.DEFAULT)
                 : ALL.stream()
-                        .filter(network -> network.isCalled(text))
+                        .filter(network -> network.matchesNameOrId(text))
                         .map(BuiltInNetwork::name)
                         .findFirst();
     }

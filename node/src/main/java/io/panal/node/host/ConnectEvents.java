@@ -33,7 +33,7 @@ public final class ConnectEvents {
     /// Registers a container that already runs since an earlier daemon.
     void register(Container container, LocalNetworks local) {
         ContainerDetails details = ContainerDetails.of(container);
-        ofTask(details).forEach(network -> add(container.id(), network));
+        taskNetworks(details).forEach(network -> add(container.id(), network));
         for (EndpointSettings endpoint : details.endpoints()) {
             local.find(endpoint.network())
                     .ifPresent(network -> add(container.id(), new ConnectedNetwork(network.id(), network.name(), "bridge")));
@@ -41,14 +41,14 @@ public final class ConnectEvents {
     }
 
     /// Handles a container's start. For a user's container, connect events were published before.
-    void started(Container container, Instant at) {
-        for (ConnectedNetwork network : ofTask(ContainerDetails.of(container))) {
+    void onContainerStarted(Container container, Instant at) {
+        for (ConnectedNetwork network : taskNetworks(ContainerDetails.of(container))) {
             add(container.id(), network);
             feed.publish(event(network, "connect", container.id(), at));
         }
     }
 
-    private static List<ConnectedNetwork> ofTask(ContainerDetails details) {
+    private static List<ConnectedNetwork> taskNetworks(ContainerDetails details) {
         if (!details.isOfTask() || details.networkMode().equals("host")) {
             return List.of();
         }
@@ -56,12 +56,12 @@ public final class ConnectEvents {
                 .map(network -> new ConnectedNetwork(network.id(), network.name(), "overlay"))
                 .toList();
         // The default network may not exist yet; its name and id are always the same.
-        var bridge = new ConnectedNetwork(NetworkIds.derived(LocalNetwork.DEFAULT), LocalNetwork.DEFAULT, "bridge");
+        var bridge = new ConnectedNetwork(NetworkIds.fromName(LocalNetwork.DEFAULT), LocalNetwork.DEFAULT, "bridge");
         return overlays.isEmpty() ? List.of(bridge) : overlays;
     }
 
     /// Handles a published network event.
-    void published(EngineEvent event) {
+    void onEventPublished(EngineEvent event) {
         String container = event.details().getOrDefault("container", "");
         if (!event.type().equals("network") || container.isEmpty()) {
             return;
@@ -82,7 +82,7 @@ public final class ConnectEvents {
     }
 
     /// Publishes disconnect events for all networks of a container.
-    void ended(String container, Instant at) {
+    void publishDisconnects(String container, Instant at) {
         Map<String, ConnectedNetwork> left = joined.remove(container);
         if (left != null) {
             left.values().forEach(network -> feed.publish(event(network, "disconnect", container, at)));

@@ -68,7 +68,7 @@ public final class ContainerCreation {
     }
 
     /// Uses dockerd's message.
-    public static void refuseNoName(String name, String shown) throws ContainersException {
+    public static void validateName(String name, String shown) throws ContainersException {
         if (!NAME.matcher(name).matches()) {
             throw ContainersException.invalid(
                     "Invalid container name (%s), only [a-zA-Z0-9][a-zA-Z0-9_.-] are allowed".formatted(shown));
@@ -95,7 +95,7 @@ public final class ContainerCreation {
 
     /// A new container's id: 64 random hexadecimal digits.
     public static String newId() {
-        return Volumes.freshName();
+        return Volumes.randomName();
     }
 
     /// Reserves a random name for the container with this id.
@@ -110,14 +110,14 @@ public final class ContainerCreation {
     public Created create(CreateContainer body, String name) throws IOException {
         String id = newId();
         if (!name.isEmpty()) {
-            return create(body, ofUser(body, id, name));
+            return create(body, prepareForUser(body, id, name));
         }
         try (var generated = reserveName(id)) {
-            return create(body, ofUser(body, id, generated.name()));
+            return create(body, prepareForUser(body, id, generated.name()));
         }
     }
 
-    private static Prepared ofUser(CreateContainer body, String id, String name) {
+    private static Prepared prepareForUser(CreateContainer body, String id, String name) {
         return new Prepared(
                 id, name, new Owner.User(), body.config().image(), Optional.empty(), Optional.empty(), List.of());
     }
@@ -126,20 +126,20 @@ public final class ContainerCreation {
     ///
     /// @throws ContainersException if the request is invalid, or names something that is missing
     public Created create(CreateContainer body, Prepared prepared) throws IOException {
-        refuseNoName(prepared.name(), prepared.name());
+        validateName(prepared.name(), prepared.name());
         if (body.config().image().isEmpty()) {
             throw ContainersException.invalid("config cannot be empty in order to create a container");
         }
         RequestRules.check(body, prepared.owner(), networks.local());
-        refuseRuntime(body.hostConfig().namespaces().runtime());
-        Cgroups.DiskWeights weights = weights(body.hostConfig());
+        rejectUnknownRuntime(body.hostConfig().namespaces().runtime());
+        Cgroups.DiskWeights weights = blkioWeightSupport(body.hostConfig());
         Optional<StoredImage> stored = containers.images().find(prepared.image());
-        StoredImage image = stored.isPresent() ? stored.get() : image(prepared.image());
+        StoredImage image = stored.isPresent() ? stored.get() : requireImage(prepared.image());
         if (image.configuration().labels().size() > MOST_IMAGE_LABELS) {
             throw ContainersException.invalid("the image has %d labels, and may have at most %d"
                     .formatted(image.configuration().labels().size(), MOST_IMAGE_LABELS));
         }
-        ContainerDetails details = details(body, prepared.owner(), weights);
+        ContainerDetails details = normalizeRequest(body, prepared.owner(), weights);
         var mounts = new ContainerMounts(volumes, lookup, names);
         try {
             ContainerPlan plan = new ContainerPlan(
@@ -151,13 +151,13 @@ public final class ContainerCreation {
                                     .filter(image.names()::contains)
                                     .or(() -> image.names().stream().findFirst())
                                     .orElse(image.digest()),
-                    process(body.config(), details.hostConfig(), image),
-                    host(prepared, details, image),
-                    mounts.of(details, prepared.mounts(), image.configuration()),
+                    processPlan(body.config(), details.hostConfig(), image),
+                    hostPlan(prepared, details, image),
+                    mounts.plan(details, prepared.mounts(), image.configuration()),
                     body.config().labels(),
                     details.origin());
             List<String> warnings = new ArrayList<>(UnsupportedCombinations.warnings(details.hostConfig()));
-            warnings.addAll(UnsupportedCombinations.unweighted(body.hostConfig(), weights));
+            warnings.addAll(UnsupportedCombinations.blkioWeightWarnings(body.hostConfig(), weights));
             details.networks()
                     .values()
                     .forEach(endpoint -> warnings.addAll(OptionKeys.ENDPOINT.warnings(endpoint.driverOpts())));
@@ -169,7 +169,7 @@ public final class ContainerCreation {
     }
 
     /// A text that cannot be an image's name is invalid, not missing: no client shall try to pull it.
-    private StoredImage image(String text) throws ContainersException {
+    private StoredImage requireImage(String text) throws ContainersException {
         try {
             if (!text.matches("(sha256:)?[0-9a-f]+")) {
                 Reference _ = Reference.parse(text);
@@ -181,7 +181,7 @@ public final class ContainerCreation {
     }
 
     /// Asks the kernel only if the request has weights.
-    private Cgroups.DiskWeights weights(HostConfig host) throws IOException {
+    private Cgroups.DiskWeights blkioWeightSupport(HostConfig host) throws IOException {
         return host.resources().blkioWeight() == 0
                         && host.diskRates().blkioWeightDevice().isEmpty()
                 ? new Cgroups.DiskWeights(false, false)
@@ -189,62 +189,62 @@ public final class ContainerCreation {
     }
 
     /// Networks are stored by name; a missing network is reported only at the start, as dockerd does.
-    private ContainerDetails details(CreateContainer body, Owner owner, Cgroups.DiskWeights weights)
+    private ContainerDetails normalizeRequest(CreateContainer body, Owner owner, Cgroups.DiskWeights weights)
             throws ContainersException {
         HostConfig.Namespaces spaces = body.hostConfig().namespaces();
         HostConfig host = body.hostConfig()
-                .weighted(weights.whole(), weights.byDevice())
-                .sharing(
-                        byId(spaces.pidMode()),
-                        byId(spaces.ipcMode()),
-                        containers.defaults().runtimes().usual());
-        host = host.linking(new DefaultLinks(lookup, networks).byIds(host));
+                .withSupportedIoWeights(weights.whole(), weights.byDevice())
+                .withNamespaceModes(
+                        resolveContainerMode(spaces.pidMode()),
+                        resolveContainerMode(spaces.ipcMode()),
+                        containers.defaults().runtimes().defaultName());
+        host = host.withLinks(new DefaultLinks(lookup, networks).resolveToIds(host));
         var named = new ContainerDetails(new ContainerOrigin(owner, body.config(), host, Map.of()));
-        if (!named.isOnBridges()) {
+        if (!named.canJoinNetworks()) {
             return named;
         }
         Map<String, EndpointConfig> asked = body.networkingConfig().endpointsConfig();
         // If the request names networks, the container does not also join the default one.
         if (asked.isEmpty() || !named.network().equals(LocalNetwork.DEFAULT)) {
-            named = named.connected(name(named.network()), EndpointConfig.USUAL);
+            named = named.withNetwork(resolveNetworkName(named.network()), EndpointConfig.USUAL);
         }
         for (Map.Entry<String, EndpointConfig> entry : asked.entrySet()) {
-            named = named.connected(name(entry.getKey()), entry.getValue());
+            named = named.withNetwork(resolveNetworkName(entry.getKey()), entry.getValue());
         }
         String mac = body.config().macAddress();
         for (EndpointSettings endpoint : named.endpoints()) {
             if (!mac.isEmpty()
-                    && endpoint.network().equals(name(named.networkMode()))
+                    && endpoint.network().equals(resolveNetworkName(named.networkMode()))
                     && endpoint.asked().macAddress().isEmpty()) {
-                named = named.connected(endpoint.network(), endpoint.asked().reachedBy(mac));
+                named = named.withNetwork(endpoint.network(), endpoint.asked().withMacAddress(mac));
             }
         }
         return named;
     }
 
-    private void refuseRuntime(String name) throws ContainersException {
-        if (!name.isEmpty() && !containers.defaults().runtimes().knows(name)) {
+    private void rejectUnknownRuntime(String name) throws ContainersException {
+        if (!name.isEmpty() && !containers.defaults().runtimes().isKnown(name)) {
             throw ContainersException.invalid("unknown or invalid runtime name: " + name);
         }
     }
 
     /// Converts `container:NAME` to `container:ID`; returns other modes unchanged.
-    private String byId(String mode) throws ContainersException {
+    private String resolveContainerMode(String mode) throws ContainersException {
         String name = mode.startsWith(IsolationOptions.OF_CONTAINER)
                 ? mode.substring(IsolationOptions.OF_CONTAINER.length())
                 : "";
         return name.isEmpty()
                 ? mode
-                : IsolationOptions.OF_CONTAINER + lookup.beside(name).id();
+                : IsolationOptions.OF_CONTAINER + lookup.requireReferenced(name).id();
     }
 
-    private String name(String network) {
+    private String resolveNetworkName(String network) {
         String known = network.equals("default") ? LocalNetwork.DEFAULT : network;
         return networks.local().find(known).map(LocalNetwork::name).orElse(known);
     }
 
     /// Facts about the container that its log may contain.
-    private static LogDriverOptions.ContainerMetadata subject(Prepared prepared, ContainerDetails details, StoredImage image) {
+    private static LogDriverOptions.ContainerMetadata logSubject(Prepared prepared, ContainerDetails details, StoredImage image) {
         Map<String, String> labels = new TreeMap<>(image.configuration().labels());
         labels.putAll(details.config().labels());
         List<String> environment =
@@ -259,7 +259,7 @@ public final class ContainerCreation {
                 environment);
     }
 
-    private static ProcessPlan process(ContainerConfig config, HostConfig host, StoredImage image) {
+    private static ProcessPlan processPlan(ContainerConfig config, HostConfig host, StoredImage image) {
         ContainerConfig.Command process = config.command();
         boolean keepsCommand = process.cmd().isEmpty() && process.entrypoint().equals(Optional.of(List.of()));
         List<String> command = keepsCommand ? image.configuration().process().command() : process.cmd();
@@ -267,71 +267,71 @@ public final class ContainerCreation {
                 process.entrypoint().map(words -> words.equals(List.of("")) ? List.of() : words),
                 Optional.of(command).filter(words -> !words.isEmpty()),
                 process.env(),
-                text(process.workingDir()).map(path -> Path.of(path).normalize().toString()),
-                text(process.user()),
-                text(process.stopSignal()),
+                nonEmpty(process.workingDir()).map(path -> Path.of(path).normalize().toString()),
+                nonEmpty(process.user()),
+                nonEmpty(process.stopSignal()),
                 config.streams().tty(),
                 config.streams().openStdin(),
                 TerminalSize.of(host.consoleSize()));
     }
 
-    private static Optional<String> text(String said) {
+    private static Optional<String> nonEmpty(String said) {
         return said.isEmpty() ? Optional.empty() : Optional.of(said);
     }
 
-    private LogDriverOptions log(HostConfig host) {
+    private LogDriverOptions logOptions(HostConfig host) {
         LogDriverOptions asked = host.logConfig()
                 .map(log -> new LogDriverOptions(log.type(), log.config()))
                 .orElse(new LogDriverOptions("", Map.of()));
-        return containers.defaults().log(asked);
+        return containers.defaults().applyLogDefaults(asked);
     }
 
-    private HostPlan host(Prepared prepared, ContainerDetails details, StoredImage image) throws IOException {
+    private HostPlan hostPlan(Prepared prepared, ContainerDetails details, StoredImage image) throws IOException {
         String id = prepared.id();
         HostConfig host = details.hostConfig();
         ContainerConfig config = details.config();
         boolean isOnHost = details.networkMode().equals("host");
         boolean hasItsName = isOnHost || host.namespaces().utsMode().equals("host");
         String hostname =
-                text(config.hostname()).orElse(hasItsName ? HostFacts.read().hostname() : id.substring(0, 12));
+                nonEmpty(config.hostname()).orElse(hasItsName ? HostFacts.read().hostname() : id.substring(0, 12));
         // On other networks the host's address is known only at each start.
         Optional<String> here = isOnHost ? Optional.of(HostGateway.ON_HOST) : Optional.empty();
         NamesPlan resolver = new NamesPlan(
                 hostname,
                 config.domainname(),
-                HostGateway.at(here, details.hosts()),
+                HostGateway.substitute(here, details.hosts()),
                 host.names().dns(),
                 host.names().dnsSearch(),
                 host.names().dnsOptions());
         SecurityOptions options = SecurityOptions.of(securityOptions(host));
-        refuseAppArmor(options);
+        requireAppArmorSupport(options);
         return new HostPlan(
                 prepared.names().orElse(resolver),
-                prepared.network().isPresent() ? prepared.network().get() : network(id, details),
-                security(host, options),
-                containers.defaults().limits(limits(host), host.files().shmSize() > 0),
-                log(host).plan(subject(prepared, details, image)),
+                prepared.network().isPresent() ? prepared.network().get() : networkPlan(id, details),
+                securityPlan(host, options),
+                containers.defaults().applyLimitDefaults(limits(host), host.files().shmSize() > 0),
+                logOptions(host).plan(logSubject(prepared, details, image)),
                 host.init().orElse(containers.defaults().flags().init()),
                 config.healthcheck().isPresent()
-                        ? Optional.of(health(config.healthcheck().get()))
+                        ? Optional.of(healthPlan(config.healthcheck().get()))
                         : Optional.empty(),
                 IsolationOptions.of(host, options));
     }
 
-    private static HealthPlan health(ContainerSpec.HealthConfig asked) throws ContainersException {
+    private static HealthPlan healthPlan(ContainerSpec.HealthConfig asked) throws ContainersException {
         if (asked.retries() < 0) {
             throw ContainersException.invalid("Retries in Healthcheck cannot be negative");
         }
         return new HealthPlan(
                 asked.test(),
-                span("Interval", asked.interval()),
-                span("Timeout", asked.timeout()),
-                span("StartPeriod", asked.startPeriod()),
-                span("StartInterval", asked.startInterval()),
+                validateHealthDuration("Interval", asked.interval()),
+                validateHealthDuration("Timeout", asked.timeout()),
+                validateHealthDuration("StartPeriod", asked.startPeriod()),
+                validateHealthDuration("StartInterval", asked.startInterval()),
                 asked.retries());
     }
 
-    private static Duration span(String name, Optional<Duration> asked) throws ContainersException {
+    private static Duration validateHealthDuration(String name, Optional<Duration> asked) throws ContainersException {
         Duration span = asked.orElse(Duration.ZERO);
         if (!span.isZero() && span.compareTo(Duration.ofMillis(1)) < 0) {
             throw ContainersException.invalid(name + " in Healthcheck cannot be less than 1ms");
@@ -349,7 +349,7 @@ public final class ContainerCreation {
         return options;
     }
 
-    private void refuseAppArmor(SecurityOptions options) throws ContainersException {
+    private void requireAppArmorSupport(SecurityOptions options) throws ContainersException {
         Optional<String> requested = options.appArmor().filter(name -> !name.equals(IsolationPlan.UNCONFINED));
         if (requested.isPresent() && !containers.hasAppArmor()) {
             throw ContainersException.invalid(
@@ -358,36 +358,36 @@ public final class ContainerCreation {
         }
     }
 
-    private Container sharing(String name) throws ContainersException {
+    private Container requireNetworkOwner(String name) throws ContainersException {
         try {
-            return lookup.beside(name);
+            return lookup.requireReferenced(name);
         } catch (ContainersException missing) {
-            throw missing.within("joining network namespace of container");
+            throw missing.withContext("joining network namespace of container");
         }
     }
 
-    private NetworkPlan network(String id, ContainerDetails details) throws IOException {
+    private NetworkPlan networkPlan(String id, ContainerDetails details) throws IOException {
         String mode = details.networkMode();
         if (mode.startsWith("container:")) {
             // The other container need not run yet: compose creates all containers before it starts one.
-            Container other = sharing(mode.substring("container:".length()));
+            Container other = requireNetworkOwner(mode.substring("container:".length()));
             NetworkPlan shared = other.plan().host().network();
             if (!(shared instanceof NetworkPlan.Isolated)) {
                 return shared;
             }
             if (!(other.state() instanceof ContainerState.Running running)) {
-                throw ContainerStarts.unjoinable(other);
+                throw ContainerStarts.cannotJoinError(other);
             }
             return new NetworkPlan.Joined("/proc/%d/ns/net".formatted(running.pid()));
         }
         return switch (mode) {
             case "none" -> new NetworkPlan.Isolated();
             case "host" -> new NetworkPlan.Host();
-            default -> networks.planned(id);
+            default -> networks.namespacePlan(id);
         };
     }
 
-    private static SecurityPlan security(HostConfig host, SecurityOptions options) {
+    private static SecurityPlan securityPlan(HostConfig host, SecurityOptions options) {
         HostConfig.Rights rights = host.rights();
         return new SecurityPlan(
                 rights.privileged(),
@@ -402,7 +402,7 @@ public final class ContainerCreation {
 
     /// All limits of a new container.
     static ContainerLimits limits(HostConfig host) throws ContainersException {
-        ContainerLimits share = share(host.resources(), 0);
+        ContainerLimits share = updatableLimits(host.resources(), 0);
         return new ContainerLimits(
                 share.nanoCpus(),
                 share.memoryBytes(),
@@ -411,14 +411,14 @@ public final class ContainerCreation {
                 host.rights().ulimits().stream()
                         .map(each -> new ContainerLimits.Ulimit(each.name(), each.soft(), each.hard()))
                         .toList(),
-                Optional.of(IsolationOptions.lasting(host, share.fine())));
+                Optional.of(IsolationOptions.withFixedLimits(host, share.extraLimits())));
     }
 
     /// The limits that can be changed later.
     ///
     /// @param memoryNow memory limit of an existing container, which the request may leave unchanged; 0 for a
     ///   new one
-    public static ContainerLimits share(Resources requested, long memoryNow) throws ContainersException {
+    public static ContainerLimits updatableLimits(Resources requested, long memoryNow) throws ContainersException {
         long memory = requested.memory();
         if (memory != 0 && memory < 6L << 20) {
             throw ContainersException.invalid("Minimum memory limit allowed is 6MB");

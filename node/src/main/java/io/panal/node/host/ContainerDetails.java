@@ -46,7 +46,7 @@ public record ContainerDetails(ContainerOrigin origin) {
         return origin.task().isPresent();
     }
 
-    private ContainerDetails changed(HostConfig hostConfig, Map<String, EndpointConfig> networks) {
+    private ContainerDetails withSettings(HostConfig hostConfig, Map<String, EndpointConfig> networks) {
         return new ContainerDetails(
                 new ContainerOrigin(origin.owner(), config(), hostConfig, networks, origin.chosenPorts()));
     }
@@ -68,7 +68,7 @@ public record ContainerDetails(ContainerOrigin origin) {
     }
 
     /// Whether the container can join networks of this host: false if it shares a namespace or has no network.
-    public boolean isOnBridges() {
+    public boolean canJoinNetworks() {
         String mode = networkMode();
         boolean isChosen = isOfUser() || (origin.owner() instanceof Owner.Build && !mode.equals("default"));
         return isChosen && !mode.equals("host") && !mode.equals("none") && !mode.startsWith("container:");
@@ -81,20 +81,20 @@ public record ContainerDetails(ContainerOrigin origin) {
     }
 
     /// Adds a network, or changes the settings of one.
-    public ContainerDetails connected(String network, EndpointConfig settings) {
+    public ContainerDetails withNetwork(String network, EndpointConfig settings) {
         var next = new LinkedHashMap<String, EndpointConfig>(networks());
         next.put(network, settings);
-        return changed(hostConfig(), next);
+        return withSettings(hostConfig(), next);
     }
 
-    public ContainerDetails disconnected(String network) {
+    public ContainerDetails withoutNetwork(String network) {
         var next = new LinkedHashMap<String, EndpointConfig>(networks());
         next.remove(network);
-        return changed(hostConfig(), next);
+        return withSettings(hostConfig(), next);
     }
 
     /// Sets the host's ports, by the container's ports.
-    ContainerDetails publishing(Map<String, List<HostConfig.PortBinding>> bindings) {
+    ContainerDetails withChosenPorts(Map<String, List<HostConfig.PortBinding>> bindings) {
         return new ContainerDetails(
                 new ContainerOrigin(origin.owner(), config(), hostConfig(), networks(), Optional.of(bindings)));
     }
@@ -105,13 +105,13 @@ public record ContainerDetails(ContainerOrigin origin) {
     }
 
     /// Replaces the links on the default network.
-    ContainerDetails linking(List<String> links) {
-        return changed(hostConfig().linking(links), networks());
+    ContainerDetails withLinks(List<String> links) {
+        return withSettings(hostConfig().withLinks(links), networks());
     }
 
     /// Applies `docker update`; an empty policy and a quota of zero change nothing.
-    public ContainerDetails updated(Optional<RestartPolicy> policy, long cpuQuota) {
-        return changed(hostConfig().updated(policy, cpuQuota), networks());
+    public ContainerDetails withUpdate(Optional<RestartPolicy> policy, long cpuQuota) {
+        return withSettings(hostConfig().withRestartPolicyAndQuota(policy, cpuQuota), networks());
     }
 
     /// Adds the user's own name settings.
@@ -138,7 +138,7 @@ public record ContainerDetails(ContainerOrigin origin) {
     }
 
     /// The mode in `-v SOURCE:TARGET[:MODE]`; empty for mounts given in another form.
-    public Optional<String> modeOf(String target) {
+    public Optional<String> mountModeOf(String target) {
         return hostConfig().files().binds().stream()
                 .map(bind -> bind.split(":", 3))
                 .filter(parts -> parts.length > 1 && parts[1].equals(target))
@@ -147,7 +147,7 @@ public record ContainerDetails(ContainerOrigin origin) {
     }
 
     /// The network mode as the API shows it: the default network by its name, except for tasks.
-    public String shownMode() {
+    public String displayNetworkMode() {
         return isOfUser() && networkMode().equals("default") ? LocalNetwork.DEFAULT : networkMode();
     }
 

@@ -33,25 +33,25 @@ public final class ContainerEventPublisher implements ContainerListener {
     }
 
     /// From now on, events published for a container come after those that it has caused so far.
-    public void follow(Containers containers, LocalNetworks networks) {
-        afterEvents = containers::inTurn;
-        containers.inTurn(() -> containers.list().stream()
+    public void start(Containers containers, LocalNetworks networks) {
+        afterEvents = containers::runOnListenerThread;
+        containers.runOnListenerThread(() -> containers.list().stream()
                 .filter(container -> container.state().isRunning())
                 .forEach(container -> connections.register(container, networks)));
     }
 
     @Override
-    public void happened(ContainerEvent event, Container container) {
+    public void onEvent(ContainerEvent event, Container container) {
         switch (event) {
             case ContainerEvent.Created created -> publish(container, "create", Map.of(), created.at());
             case ContainerEvent.Started started -> {
-                connections.started(container, started.at());
+                connections.onContainerStarted(container, started.at());
                 publishMounts(container, "mount", started.at());
                 publish(container, "start", Map.of(), started.at());
             }
             case ContainerEvent.Exited exited -> {
                 publish(container, "die", exitAttributes(container, exited), exited.at());
-                connections.ended(container.id(), exited.at());
+                connections.publishDisconnects(container.id(), exited.at());
                 publishMounts(container, "unmount", exited.at());
             }
             case ContainerEvent.Signalled signalled ->
@@ -59,12 +59,12 @@ public final class ContainerEventPublisher implements ContainerListener {
             case ContainerEvent.Stopped stopped -> publish(container, "stop", Map.of(), stopped.at());
             case ContainerEvent.Removed removed -> {
                 publish(container, "destroy", Map.of(), removed.at());
-                connections.ended(container.id(), removed.at());
+                connections.publishDisconnects(container.id(), removed.at());
             }
             case ContainerEvent.OutOfMemory memory -> publish(container, "oom", Map.of(), memory.at());
             case ContainerEvent.Paused paused -> publish(container, "pause", Map.of(), paused.at());
             case ContainerEvent.HealthChanged changed ->
-                publish(container, "health_status: " + changed.status().word(), Map.of(), changed.at());
+                publish(container, "health_status: " + changed.status().apiName(), Map.of(), changed.at());
             case ContainerEvent.Resumed resumed -> publish(container, "unpause", Map.of(), resumed.at());
         }
     }
@@ -117,7 +117,7 @@ public final class ContainerEventPublisher implements ContainerListener {
     private void publishLater(EngineEvent event) {
         afterEvents.accept(() -> {
             feed.publish(event);
-            connections.published(event);
+            connections.onEventPublished(event);
         });
     }
 
@@ -128,7 +128,7 @@ public final class ContainerEventPublisher implements ContainerListener {
 
     /// Publishes a prune event, after all earlier events of containers.
     public void publishPruned(String type, long bytes) {
-        publishLater(EngineEvent.pruned(type, bytes));
+        publishLater(EngineEvent.ofPrune(type, bytes));
     }
 
     /// Publishes that a container joined or left a network.
@@ -137,7 +137,7 @@ public final class ContainerEventPublisher implements ContainerListener {
     }
 
     /// Publishes that a container has left the networks that it was still on, as after a failed start.
-    void publishLeft(String container) {
-        afterEvents.accept(() -> connections.ended(container, Instant.now()));
+    void publishDisconnects(String container) {
+        afterEvents.accept(() -> connections.publishDisconnects(container, Instant.now()));
     }
 }

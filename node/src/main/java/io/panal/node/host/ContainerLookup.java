@@ -20,7 +20,7 @@ public final class ContainerLookup {
 
     /// Finds a container by its whole id or name.
     public Optional<Container> find(String name) {
-        return containers.find(name).or(() -> containers.named(name));
+        return containers.find(name).or(() -> containers.findByName(name));
     }
 
     /// Whether a name, an id or the beginning of an id is that of a container on this host.
@@ -55,7 +55,7 @@ public final class ContainerLookup {
     ///
     /// @throws ContainersException as invalid if there is none: after a 404 Docker's client assumes that the image
     ///   is missing, and pulls it
-    Container beside(String name) throws ContainersException {
+    Container requireReferenced(String name) throws ContainersException {
         try {
             return require(name);
         } catch (ContainersException missing) {

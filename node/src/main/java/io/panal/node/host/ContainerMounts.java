@@ -45,7 +45,7 @@ final class ContainerMounts {
     }
 
     /// @param prepared the mounts prepared by the daemon; they replace mounts of the request at the same place
-    List<MountPlan> of(ContainerDetails details, List<MountPlan> prepared, ImageConfiguration image)
+    List<MountPlan> plan(ContainerDetails details, List<MountPlan> prepared, ImageConfiguration image)
             throws IOException {
         boolean isOfBuild = details.origin().owner() instanceof Owner.Build;
         int asked = Math.max(
@@ -54,29 +54,29 @@ final class ContainerMounts {
             throw ContainersException.invalid(
                     "the image asks for %d volumes, and may ask for at most %d".formatted(asked, MOST_IMAGE_VOLUMES));
         }
-        refuseOtherDriver(details, image);
+        rejectNonLocalDriver(details, image);
         Map<String, MountPlan> mounts = new LinkedHashMap<>();
         HostConfig.Files files = details.hostConfig().files();
         for (String bind : files.binds()) {
-            add(mounts, mount(MountRules.parse(bind)));
+            add(mounts, planMount(MountRules.parse(bind)));
         }
         for (ContainerSpec.Mount mount : files.mounts()) {
-            add(mounts, mount(mount));
+            add(mounts, planMount(mount));
         }
         for (var entry : files.tmpfs().entrySet()) {
-            add(mounts, memory(entry.getKey(), entry.getValue()));
+            add(mounts, planTmpfs(entry.getKey(), entry.getValue()));
         }
         for (String from : files.volumesFrom()) {
-            others(from).forEach(mount -> mounts.putIfAbsent(place(mount.target()), mount));
+            volumesFrom(from).forEach(mount -> mounts.putIfAbsent(normalizeTarget(mount.target()), mount));
         }
-        prepared.forEach(mount -> mounts.put(place(mount.target()), mount));
+        prepared.forEach(mount -> mounts.put(normalizeTarget(mount.target()), mount));
         for (String target : details.config().volumes().keySet()) {
-            anonymous(mounts, target);
+            addAnonymousIfAbsent(mounts, target);
         }
         // The builder decides which volumes its commands get.
         for (String target : isOfBuild ? List.<String>of() : image.volumes()) {
-            if (!(details.origin().owner().isOfService() && isInNamedVolume(place(target), mounts))) {
-                anonymous(mounts, target);
+            if (!(details.origin().owner().isOfService() && isInNamedVolume(normalizeTarget(target), mounts))) {
+                addAnonymousIfAbsent(mounts, target);
             }
         }
         return List.copyOf(mounts.values());
@@ -94,7 +94,7 @@ final class ContainerMounts {
     }
 
     /// `--volume-driver` matters only if `-v` or the image asks for a volume.
-    private static void refuseOtherDriver(ContainerDetails details, ImageConfiguration image)
+    private static void rejectNonLocalDriver(ContainerDetails details, ImageConfiguration image)
             throws ContainersException {
         HostConfig.Files files = details.hostConfig().files();
         boolean hasAnonymous =
@@ -107,15 +107,15 @@ final class ContainerMounts {
                 .map(name -> new Volumes.RequestedVolume(name, files.volumeDriver(), Map.of(), ""))
                 .filter(first -> !first.isLocal());
         if (wish.isPresent()) {
-            throw ContainersException.missing(wish.get().refusal().orElseThrow());
+            throw ContainersException.missing(wish.get().findError().orElseThrow());
         }
     }
 
-    /// Removes the anonymous volumes that [#of] has created, unless one of these containers uses them.
+    /// Removes the anonymous volumes that [#plan] has created, unless one of these containers uses them.
     void discard(List<Container> existing) throws IOException {
         for (Volumes.Volume volume : anonymous) {
             String data = volume.data().toString();
-            if (existing.stream().noneMatch(container -> Volumes.uses(container, data))) {
+            if (existing.stream().noneMatch(container -> Volumes.isUsedBy(container, data))) {
                 volumes.remove(volume.name());
             }
         }
@@ -124,9 +124,9 @@ final class ContainerMounts {
     /// Returns the volumes and bind mounts of another container.
     ///
     /// @param from its name or id, optionally followed by `:ro` to mount them read-only, or by `:rw`
-    private List<MountPlan> others(String from) throws ContainersException {
-        boolean readOnly = MountRules.isReadOnlyFrom(from);
-        return lookup.beside(from.split(":", 2)[0]).plan().mounts().stream()
+    private List<MountPlan> volumesFrom(String from) throws ContainersException {
+        boolean readOnly = MountRules.isReadOnlyVolumesFrom(from);
+        return lookup.requireReferenced(from.split(":", 2)[0]).plan().mounts().stream()
                 .<MountPlan>flatMap(mount -> switch (mount) {
                     case MountPlan.Volume volume ->
                         Stream.of(new MountPlan.Volume(
@@ -136,7 +136,7 @@ final class ContainerMounts {
                                 volume.copy(),
                                 volume.subpath(),
                                 volume.anonymous()));
-                    case MountPlan.Bind bind -> Stream.of(readOnly ? bind.madeReadOnly() : bind);
+                    case MountPlan.Bind bind -> Stream.of(readOnly ? bind.asReadOnly() : bind);
                     case MountPlan.Image image -> Stream.of(image);
                     case MountPlan.Memory _ -> Stream.empty();
                 })
@@ -144,33 +144,33 @@ final class ContainerMounts {
     }
 
     /// @param options mount(8) options, separated by commas
-    private static MountPlan memory(String target, String options) {
+    private static MountPlan planTmpfs(String target, String options) {
         return new MountPlan.Memory(target, 0, 0, options.isEmpty() ? List.of() : List.of(options.split(",")));
     }
 
     private static void add(Map<String, MountPlan> mounts, MountPlan mount) throws ContainersException {
         MountRules.checkTarget(mount.target());
-        if (mounts.putIfAbsent(place(mount.target()), mount) != null) {
+        if (mounts.putIfAbsent(normalizeTarget(mount.target()), mount) != null) {
             throw ContainersException.invalid("Duplicate mount point: " + mount.target());
         }
     }
 
     /// A target in one spelling: `/data/` must hide an image's `VOLUME /data`, or the data would land in an
     /// anonymous volume. An image may also name a relative path.
-    private static String place(String target) {
+    private static String normalizeTarget(String target) {
         return target.indexOf(0) >= 0
                 ? target
                 : Path.of("/").resolve(target).normalize().toString();
     }
 
-    private void anonymous(Map<String, MountPlan> mounts, String target) throws IOException {
-        if (!mounts.containsKey(place(target))) {
-            add(mounts, fresh(place(target)));
+    private void addAnonymousIfAbsent(Map<String, MountPlan> mounts, String target) throws IOException {
+        if (!mounts.containsKey(normalizeTarget(target))) {
+            add(mounts, createAnonymousVolume(normalizeTarget(target)));
         }
     }
 
-    private MountPlan fresh(String target) throws IOException {
-        Volumes.Volume volume = volumes.ensure(Volumes.RequestedVolume.of(Volumes.freshName()), Map.of());
+    private MountPlan createAnonymousVolume(String target) throws IOException {
+        Volumes.Volume volume = volumes.ensure(Volumes.RequestedVolume.of(Volumes.randomName()), Map.of());
         anonymous.add(volume);
         return new MountPlan.Volume(volume.data().toString(), target, false, true, Optional.empty(), true);
     }
@@ -182,7 +182,7 @@ final class ContainerMounts {
         return Files.exists(source);
     }
 
-    private static MountPlan.Submounts below(ContainerSpec.Mount.BindOptions options) throws ContainersException {
+    private static MountPlan.Submounts submountMode(ContainerSpec.Mount.BindOptions options) throws ContainersException {
         if (options.readOnlyForceRecursive() && !KernelVersion.ofHost().hasRecursiveReadOnly()) {
             throw ContainersException.invalid(
                     "ReadOnlyForceRecursive needs Linux 5.12 or later: this kernel would leave submounts writable");
@@ -193,7 +193,7 @@ final class ContainerMounts {
         return options.readOnlyNonRecursive() ? MountPlan.Submounts.WRITABLE : MountPlan.Submounts.SAME;
     }
 
-    private MountPlan image(ContainerSpec.Mount mount) throws IOException {
+    private MountPlan planImageMount(ContainerSpec.Mount mount) throws IOException {
         String subpath = mount.imageOptions()
                 .map(ContainerSpec.Mount.ImageOptions::subpath)
                 .orElse("");
@@ -207,17 +207,17 @@ final class ContainerMounts {
     }
 
     /// @param mount has passed [MountRules]
-    private MountPlan mount(ContainerSpec.Mount mount) throws IOException {
+    private MountPlan planMount(ContainerSpec.Mount mount) throws IOException {
         return switch (mount.type()) {
-            case "bind" -> bind(mount, mount.bindOptions().orElse(USUAL));
-            case "volume" -> volume(mount);
-            case "image" -> image(mount);
-            case "tmpfs" -> memory(mount);
+            case "bind" -> planBindMount(mount, mount.bindOptions().orElse(USUAL));
+            case "volume" -> planVolumeMount(mount);
+            case "image" -> planImageMount(mount);
+            case "tmpfs" -> planTmpfs(mount);
             default -> throw new IllegalStateException("unchecked type of mount: " + mount.type());
         };
     }
 
-    private static MountPlan memory(ContainerSpec.Mount mount) {
+    private static MountPlan planTmpfs(ContainerSpec.Mount mount) {
         var options = mount.tmpfsOptions().orElse(new ContainerSpec.Mount.TmpfsOptions(0, 0, List.of()));
         List<String> words = new ArrayList<>();
         options.options().forEach(pair -> words.add(String.join("=", pair)));
@@ -227,8 +227,8 @@ final class ContainerMounts {
         return new MountPlan.Memory(mount.target(), options.sizeBytes(), options.mode(), words);
     }
 
-    private MountPlan bind(ContainerSpec.Mount mount, ContainerSpec.Mount.BindOptions options) throws IOException {
-        Path source = volumes.found(mount.source());
+    private MountPlan planBindMount(ContainerSpec.Mount mount, ContainerSpec.Mount.BindOptions options) throws IOException {
+        Path source = volumes.resolveBindSource(mount.source());
         Path root = volumes.dataRoot();
         boolean overlaps = source.normalize().startsWith(root) || root.startsWith(source.normalize());
         if (overlaps && !List.of("", "rslave", "rshared").contains(options.propagation())) {
@@ -236,7 +236,7 @@ final class ContainerMounts {
                     "invalid mount config: must use either propagation mode \"rslave\" or \"rshared\" when mount source is within the daemon root, daemon root: \"%s\", bind mount source: \"%s\", propagation: \"%s\""
                             .formatted(root, mount.source(), options.propagation()));
         }
-        MountProbes.require(source);
+        MountProbes.requireResponsive(source);
         if (!SingleUseThread.run(() -> exists(source, options.createMountpoint()))) {
             throw ContainersException.invalid(
                     "invalid mount config for type \"bind\": bind source path does not exist: " + mount.source());
@@ -246,11 +246,11 @@ final class ContainerMounts {
                 mount.target(),
                 mount.readOnly(),
                 options.propagation(),
-                Optional.of(below(options)),
+                Optional.of(submountMode(options)),
                 Optional.of(overlaps));
     }
 
-    private MountPlan volume(ContainerSpec.Mount mount) throws IOException {
+    private MountPlan planVolumeMount(ContainerSpec.Mount mount) throws IOException {
         var wish = Volumes.RequestedVolume.of(mount.source(), mount.volumeOptions());
         Map<String, String> labels = mount.volumeOptions()
                 .map(ContainerSpec.Mount.VolumeOptions::labels)
@@ -259,6 +259,6 @@ final class ContainerMounts {
         if (mount.source().isEmpty()) {
             anonymous.add(volume);
         }
-        return wish.mounted(volume, mount);
+        return wish.toMountPlan(volume, mount);
     }
 }

@@ -43,11 +43,11 @@ public final class ContainerNames {
 
     /// An endless sequence of names to try. All but the first end with a number, because there are few pairs.
     public static Iterator<String> candidates(RandomGenerator random) {
-        return Stream.iterate(pair(random), _ -> pair(random) + random.nextInt(10_000))
+        return Stream.iterate(randomName(random), _ -> randomName(random) + random.nextInt(10_000))
                 .iterator();
     }
 
-    private static String pair(RandomGenerator random) {
+    private static String randomName(RandomGenerator random) {
         return ADJECTIVES.get(random.nextInt(ADJECTIVES.size())) + "_" + NOUNS.get(random.nextInt(NOUNS.size()));
     }
 }

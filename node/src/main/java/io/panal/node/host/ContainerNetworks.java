@@ -46,7 +46,7 @@ public final class ContainerNetworks {
 
     /// For a host without a data plane: containers get only a loopback device.
     public static ContainerNetworks none(LocalNetworks local) {
-        return new ContainerNetworks(Optional.empty(), local, SwarmAttachments.none(local));
+        return new ContainerNetworks(Optional.empty(), local, SwarmAttachments.withoutDataplane(local));
     }
 
     public LocalNetworks local() {
@@ -57,32 +57,32 @@ public final class ContainerNetworks {
         return attachments;
     }
 
-    private static String name(String containerId) {
+    private static String sandboxName(String containerId) {
         return TaskNetwork.standaloneId(containerId);
     }
 
     /// 64 digits; stays the same while the container is on the network.
     public static String endpointId(String containerId, String network) {
-        return NetworkIds.derived("endpoint " + containerId + " " + network);
+        return NetworkIds.fromName("endpoint " + containerId + " " + network);
     }
 
     /// The path that a container's network namespace will have once it is attached.
-    NetworkPlan planned(String containerId) {
+    NetworkPlan namespacePlan(String containerId) {
         return dataplane
                 .<NetworkPlan>map(plane -> new NetworkPlan.Joined(
-                        plane.namespace(name(containerId)).toString()))
+                        plane.namespace(sandboxName(containerId)).toString()))
                 .orElse(new NetworkPlan.Isolated());
     }
 
     /// Attaches a container without a user's settings to the default network. Safe to repeat.
-    NetworkPlan attachByDefault(String containerId, String hostname) throws IOException {
+    NetworkPlan attachToDefaultNetwork(String containerId, String hostname) throws IOException {
         if (dataplane.isPresent()) {
             LocalNetwork network = local.defaultNetwork();
             var settings = new EndpointSettings(network.name(), EndpointConfig.USUAL);
             var _ = attach(
                     containerId, new SandboxOptions(hostname, NamesPlan.of(hostname), List.of(), false), List.of(settings));
         }
-        return planned(containerId);
+        return namespacePlan(containerId);
     }
 
     /// Attaches a container to its networks and detaches it from all others, before its start or while it runs.
@@ -97,22 +97,22 @@ public final class ContainerNetworks {
         }
         List<EndpointSettings> endpoints = details.endpoints();
         for (EndpointSettings endpoint : dataplane.isEmpty() ? endpoints : List.<EndpointSettings>of()) {
-            if (here(endpoint.network()).isEmpty()) {
+            if (findLocal(endpoint.network()).isEmpty()) {
                 throw ContainersException.missing("network %s not found".formatted(endpoint.network()));
             }
         }
-        if (dataplane.isEmpty() || !details.isOnBridges()) {
+        if (dataplane.isEmpty() || !details.canJoinNetworks()) {
             return Optional.empty();
         }
         NamesPlan asked = details.names(container.plan().host().names());
-        NamesPlan names = asked.knowing(
+        NamesPlan names = asked.withHosts(
                 Stream.concat(asked.hosts().stream(), linked.stream()).toList());
         boolean disablesIpv6 = container.plan().host().security().disablesIpv6();
         var wishes = new SandboxOptions(container.plan().name(), names, ports(details), disablesIpv6);
         Sandbox sandbox = attach(container.id(), wishes, endpoints);
-        describe(dataplane.get(), container);
+        registerWorkload(dataplane.get(), container);
         for (EndpointSettings endpoint : endpoints) {
-            String id = here(endpoint.network()).map(LocalNetwork::id).orElse("");
+            String id = findLocal(endpoint.network()).map(LocalNetwork::id).orElse("");
             for (Sandbox.Endpoint made : sandbox.endpoints()) {
                 if (made.networkId().equals(id)) {
                     endpoint.options().apply(sandbox.namespace(), made.device());
@@ -120,7 +120,7 @@ public final class ContainerNetworks {
             }
         }
         boolean named = endpoints.stream().anyMatch(each -> !each.network().equals(LocalNetwork.DEFAULT));
-        return Optional.of(named ? resolving(names, sandbox) : listed(names, sandbox));
+        return Optional.of(named ? withNetworkDns(names, sandbox) : withSandboxHosts(names, sandbox));
     }
 
     /// Refuses to start a container that an interrupted compose has left without its network and its aliases.
@@ -128,14 +128,14 @@ public final class ContainerNetworks {
     /// Docker refuses each container whose network mode names a removed network, even if it has joined another.
     private void refuseWithoutComposeNetwork(ContainerDetails details) throws IOException {
         boolean isOfCompose =
-                details.isOnBridges() && details.config().labels().containsKey("com.docker.compose.config-hash");
+                details.canJoinNetworks() && details.config().labels().containsKey("com.docker.compose.config-hash");
         boolean hasLeftNetwork = !details.networks().containsKey(details.network());
         boolean hasNoAlias = details.networks().values().stream()
                 .allMatch(settings -> settings.aliases().isEmpty());
         if (isOfCompose
                 && hasLeftNetwork
                 && hasNoAlias
-                && joined(details.network()).isEmpty()) {
+                && findForEvents(details.network()).isEmpty()) {
             throw ContainersException.missing(
                     "network %s not found: recreate the container with `docker compose up --force-recreate`"
                             .formatted(details.network()));
@@ -143,10 +143,10 @@ public final class ContainerNetworks {
     }
 
     /// Tells the data plane what runs in a container's network.
-    public static void describe(Dataplane dataplane, Container container) throws IOException {
+    public static void registerWorkload(Dataplane dataplane, Container container) throws IOException {
         Optional<Owner.OfTask> task = container.plan().origin().task();
-        dataplane.describe(
-                task.map(owner -> owner.task().value()).orElseGet(() -> name(container.id())),
+        dataplane.configureTaskFilters(
+                task.map(owner -> owner.task().value()).orElseGet(() -> sandboxName(container.id())),
                 task.map(owner -> owner.service().value()).orElse(""),
                 Capabilities.of(container.plan().host().security(), -1).contains("CAP_NET_ADMIN"));
     }
@@ -159,18 +159,18 @@ public final class ContainerNetworks {
         Dataplane plane = dataplane.orElseThrow();
         int asked = 0;
         try {
-            Map<String, List<Cidr>> leases = lease(id, endpoints);
+            Map<String, List<Cidr>> leases = leaseLocalAddresses(id, endpoints);
             List<TaskNetwork.Attachment> attachments = new ArrayList<>();
             List<TaskNetwork.Link> links = new ArrayList<>();
             boolean leadsOut = false;
             for (EndpointSettings endpoint : endpoints) {
-                List<String> called = endpoint.names(id, wishes.name(), wished.hostname());
+                List<String> called = endpoint.dnsNames(id, wishes.name(), wished.hostname());
                 boolean hasIpv6 = !wishes.disablesIpv6() && !endpoint.options().disablesIpv6();
-                Optional<LocalNetwork> here = here(endpoint.network());
+                Optional<LocalNetwork> here = findLocal(endpoint.network());
                 if (here.isPresent()) {
-                    refuseMac(endpoint, here.get());
+                    rejectIpvlanMac(endpoint, here.get());
                     List<String> addresses =
-                            here.get().usable(leases.getOrDefault(here.get().id(), List.of()), hasIpv6);
+                            here.get().usableAddresses(leases.getOrDefault(here.get().id(), List.of()), hasIpv6);
                     attachments.add(new TaskNetwork.Attachment(
                             here.get().id(),
                             addresses.getFirst(),
@@ -182,10 +182,10 @@ public final class ContainerNetworks {
                             endpoint.options().device()));
                 } else {
                     asked++;
-                    refuseMac(endpoint);
-                    refuseForSwarm(endpoint);
+                    rejectSwarmMac(endpoint);
+                    rejectLocalOnlyOptions(endpoint);
                     SwarmAttachments.Lease lease =
-                            this.attachments.lease(name(id), endpoint.network(), endpoint.addresses(), called, hasIpv6);
+                            this.attachments.lease(sandboxName(id), endpoint.network(), endpoint.addresses(), called, hasIpv6);
                     leadsOut |= !lease.internal();
                     List<String> addresses = lease.addresses();
                     attachments.add(new TaskNetwork.Attachment(
@@ -200,22 +200,22 @@ public final class ContainerNetworks {
             var names = new TaskNetwork.Names(
                     wished.nameservers(), wished.searches(), wished.options(), wished.hosts(), links);
             return plane.attach(
-                    new TaskNetwork(name(id), wished.wholeName(), attachments, wishes.ports(), leadsOut, names));
+                    new TaskNetwork(sandboxName(id), wished.fullyQualifiedName(), attachments, wishes.ports(), leadsOut, names));
         } finally {
             // Even after a failure, the container keeps the addresses of exactly the networks that it is on.
-            Set<String> kept = plane.attached(name(id)).stream()
+            Set<String> kept = plane.findSandbox(sandboxName(id)).stream()
                     .flatMap(sandbox -> sandbox.endpoints().stream())
                     .map(Sandbox.Endpoint::networkId)
                     .collect(Collectors.toSet());
-            local.releaseOthers(name(id), kept);
+            local.releaseOthers(sandboxName(id), kept);
             for (; asked > 0; asked--) {
-                attachments.attached(name(id));
+                attachments.onAttachFinished(sandboxName(id));
             }
-            attachments.release(name(id), kept);
+            attachments.release(sandboxName(id), kept);
         }
     }
 
-    private static void refuseMac(EndpointSettings endpoint, LocalNetwork network) throws ContainersException {
+    private static void rejectIpvlanMac(EndpointSettings endpoint, LocalNetwork network) throws ContainersException {
         if (!endpoint.mac().isEmpty() && network.driver().equals("ipvlan")) {
             throw ContainersException.invalid(
                     "failed to create endpoint on network %s: ipvlan interfaces do not support custom mac address assignment"
@@ -224,7 +224,7 @@ public final class ContainerNetworks {
     }
 
     /// All nodes derive an endpoint's MAC address in a swarm's network from its IP address.
-    private static void refuseMac(EndpointSettings endpoint) throws ContainersException {
+    private static void rejectSwarmMac(EndpointSettings endpoint) throws ContainersException {
         String mac = endpoint.mac();
         if (!mac.isEmpty() && !mac.startsWith("02:42:")) {
             throw ContainersException.invalid(
@@ -233,7 +233,7 @@ public final class ContainerNetworks {
     }
 
     /// Traffic from the swarm's networks to the outside uses one bridge that all of them share.
-    private static void refuseForSwarm(EndpointSettings endpoint) throws ContainersException {
+    private static void rejectLocalOnlyOptions(EndpointSettings endpoint) throws ContainersException {
         if (!endpoint.asked().driverOpts().isEmpty()) {
             throw ContainersException.invalid(
                     "driver options are for networks of this host, and %s is a swarm network: leave them out"
@@ -246,23 +246,23 @@ public final class ContainerNetworks {
         }
     }
 
-    private Map<String, List<Cidr>> lease(String id, List<EndpointSettings> endpoints) throws IOException {
+    private Map<String, List<Cidr>> leaseLocalAddresses(String id, List<EndpointSettings> endpoints) throws IOException {
         List<LocalNetworks.LeaseRequest> wishes = new ArrayList<>();
         for (EndpointSettings endpoint : endpoints) {
-            here(endpoint.network())
+            findLocal(endpoint.network())
                     .ifPresent(network -> wishes.add(new LocalNetworks.LeaseRequest(network, endpoint.addresses())));
         }
-        return local.lease(name(id), wishes);
+        return local.lease(sandboxName(id), wishes);
     }
 
     /// Finds a network of this host, not of the swarm, by its name or id.
-    public Optional<LocalNetwork> here(String text) throws IOException {
+    public Optional<LocalNetwork> findLocal(String text) throws IOException {
         return text.equals(LocalNetwork.DEFAULT) ? Optional.of(local.defaultNetwork()) : local.find(text);
     }
 
     /// A container's network as events show it; empty if the network does not exist here now.
-    public Optional<ConnectEvents.ConnectedNetwork> joined(String text) throws IOException {
-        return here(text)
+    public Optional<ConnectEvents.ConnectedNetwork> findForEvents(String text) throws IOException {
+        return findLocal(text)
                 .map(network -> new ConnectEvents.ConnectedNetwork(network.id(), network.name(), network.driver()))
                 .or(() -> attachments
                         .network(text)
@@ -270,7 +270,7 @@ public final class ContainerNetworks {
     }
 
     /// Replaces ids of networks of this host by their names.
-    public Filters byNames(Filters filters) {
+    public Filters resolveNetworkIds(Filters filters) {
         Map<String, List<String>> values = new TreeMap<>(filters.values());
         values.computeIfPresent(
                 "network",
@@ -282,7 +282,7 @@ public final class ContainerNetworks {
 
     /// The network to which published ports lead: the one with the container's default route, among those that
     /// lead outside.
-    private Optional<LocalNetwork> published(List<EndpointSettings> endpoints) {
+    private Optional<LocalNetwork> publishingNetwork(List<EndpointSettings> endpoints) {
         return endpoints.stream()
                 .flatMap(endpoint -> local
                         .find(endpoint.network())
@@ -298,45 +298,45 @@ public final class ContainerNetworks {
     ///
     /// @return empty if the host publishes no port, because no network leads outside or that network is routed
     public Optional<String> publishedOn(ContainerDetails details) {
-        Optional<LocalNetwork> network = published(details.endpoints());
+        Optional<LocalNetwork> network = publishingNetwork(details.endpoints());
         if (network.isPresent()) {
-            return network.get().publishedOn();
+            return network.get().defaultBindingAddress();
         }
-        return isOfSwarm(details) ? Optional.of("") : Optional.empty();
+        return isOnSwarmNetwork(details) ? Optional.of("") : Optional.empty();
     }
 
     /// Whether the network that leads outside routes a family of addresses, so that the host has no port in it.
     public boolean isRouted(ContainerDetails details, boolean ipv6) {
-        return published(details.endpoints())
+        return publishingNetwork(details.endpoints())
                 .filter(network -> network.isRouted(ipv6))
                 .isPresent();
     }
 
-    private boolean isOfSwarm(ContainerDetails details) {
+    private boolean isOnSwarmNetwork(ContainerDetails details) {
         return details.endpoints().stream()
                 .anyMatch(endpoint -> local.find(endpoint.network()).isEmpty());
     }
 
     /// Without a network that leads outside, published ports have no target.
     private List<TaskNetwork.HostPort> ports(ContainerDetails details) throws IOException {
-        Optional<LocalNetwork> network = published(details.endpoints());
+        Optional<LocalNetwork> network = publishingNetwork(details.endpoints());
         if (network.isEmpty()) {
-            return isOfSwarm(details) ? HostPortAllocator.ports(details) : List.of();
+            return isOnSwarmNetwork(details) ? HostPortAllocator.ports(details) : List.of();
         }
         return HostPortAllocator.ports(details).stream()
-                .map(network.get()::published)
+                .map(network.get()::resolveHostPort)
                 .toList();
     }
 
     /// The network's DNS server resolves names; the files contain only the container's own addresses and that
     /// server.
-    private static NamesPlan resolving(NamesPlan names, Sandbox sandbox) {
-        return listed(names, sandbox)
-                .asking(sandbox.words("nameserver"), sandbox.words("search"), sandbox.words("options"));
+    private static NamesPlan withNetworkDns(NamesPlan names, Sandbox sandbox) {
+        return withSandboxHosts(names, sandbox)
+                .withDns(sandbox.resolvConfValues("nameserver"), sandbox.resolvConfValues("search"), sandbox.resolvConfValues("options"));
     }
 
-    private static NamesPlan listed(NamesPlan names, Sandbox sandbox) {
-        return names.knowing(sandbox.hosts());
+    private static NamesPlan withSandboxHosts(NamesPlan names, Sandbox sandbox) {
+        return names.withHosts(sandbox.hosts());
     }
 
     /// A container's present addresses; none if it has stopped.
@@ -346,9 +346,9 @@ public final class ContainerNetworks {
                 .origin()
                 .task()
                 .map(task -> task.task().value())
-                .orElseGet(() -> name(container.id()));
+                .orElseGet(() -> sandboxName(container.id()));
         return dataplane
-                .flatMap(network -> network.attached(owner))
+                .flatMap(network -> network.findSandbox(owner))
                 .map(Sandbox::endpoints)
                 .orElse(List.of());
     }
@@ -378,11 +378,11 @@ public final class ContainerNetworks {
     void detach(String containerId) throws IOException {
         try {
             if (dataplane.isPresent()) {
-                dataplane.get().detach(name(containerId));
+                dataplane.get().detach(sandboxName(containerId));
             }
         } finally {
-            local.release(name(containerId));
-            attachments.release(name(containerId), Set.of());
+            local.release(sandboxName(containerId));
+            attachments.release(sandboxName(containerId), Set.of());
         }
     }
 }

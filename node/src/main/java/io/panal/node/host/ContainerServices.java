@@ -30,11 +30,11 @@ public record ContainerServices(
     }
 
     /// Finds a container; if it is just being started, waits for its process, as dockerd does.
-    public Container settled(String name) throws IOException {
+    public Container requireSettled(String name) throws IOException {
         Container seen = lookup.require(name);
         return seen.state().isRunning()
                 ? seen
-                : containers.betweenSteps(
+                : containers.runLocked(
                         seen.id(), () -> containers.find(seen.id()).orElse(seen));
     }
 }

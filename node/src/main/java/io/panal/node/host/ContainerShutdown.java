@@ -23,25 +23,25 @@ public final class ContainerShutdown {
     /// Returns when all containers have ended. Nothing may start containers afterwards.
     ///
     /// @param announce first receives the longest of the grace periods
-    public static void of(Containers containers, Consumer<Duration> announce) {
+    public static void stopAll(Containers containers, Consumer<Duration> announce) {
         List<Container> running = containers.list().stream()
                 .filter(container ->
                         container.state().isRunning() || container.restarts().pending())
                 .toList();
-        forAll(running, announce, container -> end(containers, container));
+        runInParallel(running, announce, container -> stop(containers, container));
     }
 
     /// Runs the tasks' `pre_stop` hooks. Call it while the swarm still counts on this node: afterwards no other
     /// task reaches them.
-    public static void handOver(Containers containers, Consumer<Duration> announce) {
+    public static void runPreStopHooks(Containers containers, Consumer<Duration> announce) {
         List<Container> hooked = containers.list().stream()
                 .filter(container -> !ContainerHooks.of(container).preStop().isEmpty())
                 .toList();
         var hooks = new ContainerHooks(containers);
-        forAll(hooked, announce, task -> Interrupts.runOrReturn(() -> hooks.beforeStop(task.id(), grace(task))));
+        runInParallel(hooked, announce, task -> Interrupts.runOrReturn(() -> hooks.runPreStop(task.id(), grace(task))));
     }
 
-    private static void forAll(List<Container> all, Consumer<Duration> announce, Consumer<Container> action) {
+    private static void runInParallel(List<Container> all, Consumer<Duration> announce, Consumer<Container> action) {
         all.stream().map(ContainerShutdown::grace).max(Duration::compareTo).ifPresent(announce);
         try (ExecutorService each = Executors.newVirtualThreadPerTaskExecutor()) {
             all.forEach(container -> each.execute(() -> action.accept(container)));
@@ -53,9 +53,9 @@ public final class ContainerShutdown {
         return grace.isNegative() || grace.compareTo(LONGEST_GRACE) > 0 ? LONGEST_GRACE : grace;
     }
 
-    private static void end(Containers containers, Container container) {
+    private static void stop(Containers containers, Container container) {
         try {
-            containers.endWithHost(
+            containers.stopForHostShutdown(
                     container.id(), ContainerDetails.of(container).stopGrace());
         } catch (IOException refused) {
             LOG.log(

@@ -42,12 +42,12 @@ public final class ContainerStarts implements Supervisor {
     /// @return false if it already ran
     public boolean start(Container container) throws IOException {
         if (!container.state().isRunning()) {
-            refuseOfTask(container);
+            rejectTaskContainer(container);
         }
         try {
             return containers.start(container.id());
         } catch (ContainersException failure) {
-            throw CommandExit.isCommandsFault(failure) ? ContainersException.invalid(failure.text()) : failure;
+            throw CommandExit.isCausedByCommand(failure) ? ContainersException.invalid(failure.text()) : failure;
         }
     }
 
@@ -56,11 +56,11 @@ public final class ContainerStarts implements Supervisor {
         try {
             containers.restart(container.id(), signal, grace);
         } catch (ContainersException failure) {
-            throw CommandExit.isCommandsFault(failure) ? ContainersException.invalid(failure.text()) : failure;
+            throw CommandExit.isCausedByCommand(failure) ? ContainersException.invalid(failure.text()) : failure;
         }
     }
 
-    private static void refuseOfTask(Container container) throws ContainersException {
+    private static void rejectTaskContainer(Container container) throws ContainersException {
         if (container.isOfTask()) {
             throw ContainersException.conflict(
                     "container %s belongs to a swarm task and cannot be started again: scale or update its service instead"
@@ -79,12 +79,12 @@ public final class ContainerStarts implements Supervisor {
         if (!ContainerDetails.of(container).isOfUser()) {
             return;
         }
-        join(container);
+        prepareSharedNamespaces(container);
         connectEndpoints(container);
         // The container may have another address than before.
-        for (Container other : links.leadingTo(container)) {
+        for (Container other : links.containersLinkingTo(container)) {
             try {
-                refresh(other.id());
+                refreshNetworks(other.id());
             } catch (IOException failed) {
                 LOG.log(Level.WARNING, () -> "could not renew a link id=%s reason=%s".formatted(other.id(), failed));
             }
@@ -92,8 +92,8 @@ public final class ContainerStarts implements Supervisor {
     }
 
     /// Joins a build's container to the network that its request names, before its only start.
-    void connectStep(Container container) throws IOException {
-        join(container);
+    void connectBuildContainer(Container container) throws IOException {
+        prepareSharedNamespaces(container);
         var _ = attach(container);
     }
 
@@ -101,7 +101,7 @@ public final class ContainerStarts implements Supervisor {
     public void disconnect(Container container) throws IOException {
         if (ContainerDetails.of(container).isOfUser()) {
             networks.detach(container.id());
-            watch.publishLeft(container.id());
+            watch.publishDisconnects(container.id());
         }
     }
 
@@ -111,10 +111,10 @@ public final class ContainerStarts implements Supervisor {
     }
 
     /// A container with private shared memory cannot share it.
-    private void refuseUnshared(String mode) throws IOException {
+    private void requireShareableIpc(String mode) throws IOException {
         if (mode.startsWith(IsolationOptions.OF_CONTAINER)) {
             Container other =
-                    new ContainerLookup(containers).beside(mode.substring(IsolationOptions.OF_CONTAINER.length()));
+                    new ContainerLookup(containers).requireReferenced(mode.substring(IsolationOptions.OF_CONTAINER.length()));
             String theirs = ContainerDetails.of(other).hostConfig().namespaces().ipcMode();
             if (!List.of("shareable", "host").contains(theirs) && !theirs.startsWith(IsolationOptions.OF_CONTAINER)) {
                 throw ContainersException.invalid(
@@ -125,21 +125,21 @@ public final class ContainerStarts implements Supervisor {
     }
 
     /// A container that shares another's network needs that one to run, and resolves names like it.
-    private void join(Container container) throws IOException {
-        refuseUnshared(ContainerDetails.of(container).hostConfig().namespaces().ipcMode());
-        links.require(container);
+    private void prepareSharedNamespaces(Container container) throws IOException {
+        requireShareableIpc(ContainerDetails.of(container).hostConfig().namespaces().ipcMode());
+        links.requireTargetsRunning(container);
         String mode = ContainerDetails.of(container).networkMode();
         if (mode.startsWith("container:")) {
             Container other = new ContainerLookup(containers).require(mode.substring("container:".length()));
             if (!other.state().isRunning()) {
-                throw unjoinable(other);
+                throw cannotJoinError(other);
             }
-            containers.name(container.id(), other.plan().host().names());
+            containers.updateHostFiles(container.id(), other.plan().host().names());
         }
     }
 
     /// Says in dockerd's words that a container's network cannot be shared, because it does not run.
-    static ContainersException unjoinable(Container other) {
+    static ContainersException cannotJoinError(Container other) {
         return ContainersException.conflict(
                 "cannot join network namespace of a non running container: container %s is %s"
                         .formatted(
@@ -151,34 +151,34 @@ public final class ContainerStarts implements Supervisor {
     private void connectEndpoints(Container container) throws IOException {
         List<EndpointSettings> endpoints;
         try {
-            endpoints = attach(withPorts(container));
+            endpoints = attach(allocateHostPorts(container));
         } catch (InvalidNetworkException refused) {
-            throw refused.within(UNCONNECTED);
+            throw refused.withContext(UNCONNECTED);
         } catch (ContainersException refused) {
-            throw refused.within(UNCONNECTED);
+            throw refused.withContext(UNCONNECTED);
         } finally {
-            ports.forget(container.id());
+            ports.releaseReservation(container.id());
         }
         for (EndpointSettings endpoint : endpoints) {
-            networks.joined(endpoint.network())
+            networks.findForEvents(endpoint.network())
                     .ifPresent(network -> watch.publishNetwork(network, "connect", container.id()));
         }
     }
 
     /// Chooses and stores the host's ports that the request leaves open.
-    private Container withPorts(Container container) throws IOException {
+    private Container allocateHostPorts(Container container) throws IOException {
         ContainerDetails details = ContainerDetails.of(container);
         HostConfig asked = details.hostConfig();
         boolean holdsThem = details.origin().chosenPorts().isPresent()
                 && !networks.endpoints(container).isEmpty();
-        if (holdsThem || !details.isOnBridges() || (asked.portBindings().isEmpty() && !asked.publishAllPorts())) {
+        if (holdsThem || !details.canJoinNetworks() || (asked.portBindings().isEmpty() && !asked.publishAllPorts())) {
             return container;
         }
-        var chosen = ports.choose(container, portsOfImage(container));
+        var chosen = ports.allocate(container, portsOfImage(container));
         if (chosen.equals(details.ports())) {
             return container;
         }
-        containers.describe(container.id(), details.publishing(chosen).origin());
+        containers.updateOrigin(container.id(), details.withChosenPorts(chosen).origin());
         return containers.find(container.id()).orElse(container);
     }
 
@@ -189,7 +189,7 @@ public final class ContainerStarts implements Supervisor {
                 .orElse(container.plan().image());
         return containers
                 .images()
-                .findWhole(image)
+                .findIntact(image)
                 .map(stored -> stored.configuration().ports())
                 .orElse(List.of());
     }
@@ -197,10 +197,10 @@ public final class ContainerStarts implements Supervisor {
     @Override
     public List<Link> links(Container container) throws IOException {
         List<Link> all = new ArrayList<>();
-        for (LinkNames.ResolvedLink link : new LinkNames(new ContainerLookup(containers)).of(container)) {
+        for (LinkNames.ResolvedLink link : new LinkNames(new ContainerLookup(containers)).linksOf(container)) {
             Container other = link.other();
             List<String> exposed = ContainerDetails.of(other).config().ports(portsOfImage(other));
-            links.address(other)
+            links.defaultNetworkAddress(other)
                     .ifPresent(address ->
                             all.add(new Link(LinkNames.name(container, link), other.id(), address, exposed)));
         }
@@ -213,18 +213,18 @@ public final class ContainerStarts implements Supervisor {
     public void unlink(String name) throws IOException {
         var lookup = new ContainerLookup(containers);
         String id = lookup.require(LinkNames.owner(name)).id();
-        boolean _ = containers.betweenSteps(id, () -> {
+        boolean _ = containers.runLocked(id, () -> {
             ContainerDetails details = ContainerDetails.of(lookup.require(id));
-            containers.describe(
-                    id, details.linking(LinkNames.without(details, name)).origin());
+            containers.updateOrigin(
+                    id, details.withLinks(LinkNames.linksWithout(details, name)).origin());
             return true;
         });
-        refresh(id);
+        refreshNetworks(id);
     }
 
     /// Publishes a running container's new name on its networks.
-    public void refresh(String id) throws IOException {
-        var _ = containers.betweenSteps(id, () -> {
+    public void refreshNetworks(String id) throws IOException {
+        var _ = containers.runLocked(id, () -> {
             Optional<Container> running =
                     containers.find(id).filter(container -> container.state().isRunning());
             return running.isPresent() ? attach(running.get()) : List.of();
@@ -236,18 +236,18 @@ public final class ContainerStarts implements Supervisor {
     /// @return the networks that it is on
     public List<EndpointSettings> attach(Container container) throws IOException {
         try {
-            Optional<NamesPlan> names = networks.attach(container, links.lines(container));
+            Optional<NamesPlan> names = networks.attach(container, links.hostsLines(container));
             if (names.isPresent() && !names.get().equals(container.plan().host().names())) {
-                containers.name(container.id(), names.get());
+                containers.updateHostFiles(container.id(), names.get());
             }
             return names.isPresent() ? ContainerDetails.of(container).endpoints() : List.of();
         } catch (PortTakenException taken) {
-            throw ContainersException.failed("driver failed programming external connectivity on endpoint %s (%s): %s"
+            throw ContainersException.failure("driver failed programming external connectivity on endpoint %s (%s): %s"
                     .formatted(
                             container.plan().name(),
                             ContainerNetworks.endpointId(
                                     container.id(),
-                                    ContainerDetails.of(container).shownMode()),
+                                    ContainerDetails.of(container).displayNetworkMode()),
                             taken.dockerMessage()));
         }
     }

@@ -27,39 +27,39 @@ public final class ContainerVolumes {
     /// The swarm's part in this host's volumes.
     public interface PinnedVolumeHooks {
         /// Why a user may not remove a volume; empty if they may.
-        Optional<String> refusal(String name) throws IOException;
+        Optional<String> removalBlocker(String name) throws IOException;
 
         /// A user removes a volume on purpose.
-        void removing(String name) throws IOException;
+        void onUserRemoval(String name) throws IOException;
 
         /// A named volume was created or removed. Must not block.
-        void changed();
+        void onVolumesChanged();
     }
 
     /// @param swarm empty while this node is in no swarm
-    public void pinnedBy(Optional<PinnedVolumeHooks> swarm) {
+    public void setPinHooks(Optional<PinnedVolumeHooks> swarm) {
         pins = swarm;
     }
 
     /// Why a user may not remove a volume that no container uses; empty if they may.
-    public Optional<String> refusal(String name) throws IOException {
+    public Optional<String> removalBlocker(String name) throws IOException {
         Optional<PinnedVolumeHooks> swarm = pins;
-        return swarm.isEmpty() ? Optional.empty() : swarm.get().refusal(name);
+        return swarm.isEmpty() ? Optional.empty() : swarm.get().removalBlocker(name);
     }
 
     /// As [#remove], for a user: the swarm then forgets the volume too.
-    public void removeOnPurpose(String name) throws IOException {
+    public void removeByUser(String name) throws IOException {
         Optional<PinnedVolumeHooks> swarm = pins;
         if (swarm.isPresent()) {
-            swarm.get().removing(name);
+            swarm.get().onUserRemoval(name);
         }
         remove(name);
     }
 
     private void publish(String action, String name) {
         events.publishVolume(action, name);
-        if (!Volumes.isUnnamed(name)) {
-            pins.ifPresent(PinnedVolumeHooks::changed);
+        if (!Volumes.isAnonymous(name)) {
+            pins.ifPresent(PinnedVolumeHooks::onVolumesChanged);
         }
     }
 
@@ -69,22 +69,22 @@ public final class ContainerVolumes {
     }
 
     /// Finds the source of a bind mount on this host.
-    Path found(String source) throws IOException {
-        return volumes.found(source);
+    Path resolveBindSource(String source) throws IOException {
+        return volumes.resolveBindSource(source);
     }
 
     Path dataRoot() {
         return volumes.dataRoot();
     }
 
-    /// See [KnownMounts#admit].
+    /// See [KnownMounts#checkAndRecord].
     public boolean requireMounted(List<ContainerSpec.Mount> mounts) throws IOException {
-        return new KnownMounts(volumes).admit(mounts);
+        return new KnownMounts(volumes).checkAndRecord(mounts);
     }
 
     /// See [KnownMounts#requireSource].
     public void requireSource(String path) throws IOException {
-        new KnownMounts(volumes).requireSource(found(path));
+        new KnownMounts(volumes).requireSource(resolveBindSource(path));
     }
 
     /// See [KnownMounts#hasDriverOptions].
@@ -94,7 +94,7 @@ public final class ContainerVolumes {
 
     /// Creates the volume that a deployer's task mounts as its stack's, or checks the one that this host has:
     /// options can make that a directory of the host.
-    public void requireOwn(ContainerSpec.Mount mount) throws IOException {
+    public void requireStackVolume(ContainerSpec.Mount mount) throws IOException {
         Map<String, String> labels = mount.volumeOptions()
                 .map(ContainerSpec.Mount.VolumeOptions::labels)
                 .orElse(Map.of());
@@ -105,14 +105,14 @@ public final class ContainerVolumes {
                             .formatted(mount.source()));
         }
         var wish = Volumes.RequestedVolume.of(mount.source(), mount.volumeOptions());
-        if (Volumes.isName(mount.source())
+        if (Volumes.isValidName(mount.source())
                 && !Stacks.of(labels).isEmpty()
                 && wish.isLocal()
                 && wish.options().isEmpty()) {
             Volumes.Volume found = ensure(wish, labels);
             if (!Stacks.of(found.labels()).equals(Stacks.of(labels))
                     || !found.options().isEmpty()
-                    || found.isElsewhere()) {
+                    || found.hasOwnFileSystem()) {
                 throw ContainersException.invalid(
                         "volume %s of this node is no plain volume of stack %s: only an administrator's service may mount it"
                                 .formatted(mount.source(), Stacks.of(labels)));
@@ -123,7 +123,7 @@ public final class ContainerVolumes {
     /// Returns the volume with this name. Creates it and publishes an event if it is missing; an existing volume
     /// keeps its labels.
     public Volumes.Volume ensure(Volumes.RequestedVolume wish, Map<String, String> labels) throws IOException {
-        Optional<String> reason = wish.refusal();
+        Optional<String> reason = wish.findError();
         if (reason.isPresent()) {
             throw wish.isLocal()
                     ? ContainersException.invalid(reason.get())
@@ -132,7 +132,7 @@ public final class ContainerVolumes {
         String name = wish.name();
         boolean known = volumes.find(name).isPresent();
         Map<String, String> all = new TreeMap<>(labels);
-        if (Volumes.isUnnamed(name)) {
+        if (Volumes.isAnonymous(name)) {
             all.put("com.docker.volume.anonymous", "");
         }
         Volumes.Volume volume = volumes.ensure(wish, all);
@@ -155,7 +155,7 @@ public final class ContainerVolumes {
         for (MountPlan mount : gone.plan().mounts()) {
             if (mount instanceof MountPlan.Volume volume
                     && volume.anonymous()
-                    && others.get().stream().noneMatch(other -> Volumes.uses(other, volume.source()))) {
+                    && others.get().stream().noneMatch(other -> Volumes.isUsedBy(other, volume.source()))) {
                 remove(Volumes.nameOf(Path.of(volume.source())));
             }
         }

@@ -18,23 +18,23 @@ final class CpuLists {
     ///
     /// @param kind `cpuset cpus` or `cpuset mems`
     /// @throws ContainersException with dockerd's message
-    static String checked(String list, String kind) throws ContainersException {
+    static String validate(String list, String kind) throws ContainersException {
         if (list.isEmpty()) {
             return list;
         }
         if (!LIST.matcher(list).matches()) {
-            throw unreadable(list, kind);
+            throw invalidFormatError(list, kind);
         }
         for (String range : list.split(",", -1)) {
             String[] ends = range.split("-", 2);
             if (Integer.parseInt(ends[0]) > Integer.parseInt(ends[ends.length - 1])) {
-                throw unreadable(list, kind);
+                throw invalidFormatError(list, kind);
             }
         }
         boolean ofCores = kind.endsWith("cpus");
-        String here = online(ofCores ? "cpu" : "node");
-        BitSet missing = numbers(list);
-        missing.andNot(numbers(here));
+        String here = readOnlineList(ofCores ? "cpu" : "node");
+        BitSet missing = parse(list);
+        missing.andNot(parse(here));
         if (!missing.isEmpty()) {
             throw ContainersException.invalid("Requested %s are not available - requested %s, available: %s"
                     .formatted(ofCores ? "CPUs" : "memory nodes", list, here));
@@ -42,12 +42,12 @@ final class CpuLists {
         return list;
     }
 
-    private static ContainersException unreadable(String list, String kind) {
+    private static ContainersException invalidFormatError(String list, String kind) {
         return ContainersException.invalid("Invalid value %s for %s: invalid format: %s".formatted(list, kind, list));
     }
 
     /// A kernel without support for memory nodes has one.
-    private static String online(String kind) {
+    private static String readOnlineList(String kind) {
         Path file = Path.of("/sys/devices/system", kind, "online");
         try {
             return Files.exists(file) ? Files.readString(file).strip() : "0";
@@ -56,7 +56,7 @@ final class CpuLists {
         }
     }
 
-    private static BitSet numbers(String list) {
+    private static BitSet parse(String list) {
         var numbers = new BitSet();
         for (String range : list.split(",", -1)) {
             String[] ends = range.split("-", 2);

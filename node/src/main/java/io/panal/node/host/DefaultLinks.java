@@ -27,14 +27,14 @@ final class DefaultLinks {
     /// Replaces the names in a request's links by ids, so that a link survives a rename.
     ///
     /// @throws ContainersException if a linked container does not exist, or has no address of its own
-    List<String> byIds(HostConfig host) throws ContainersException {
+    List<String> resolveToIds(HostConfig host) throws ContainersException {
         List<String> links = new ArrayList<>();
         for (Link link : Link.of(host)) {
             Container other;
             try {
-                other = lookup.beside(link.target());
+                other = lookup.requireReferenced(link.target());
             } catch (ContainersException missing) {
-                throw missing.within("could not get container for " + link.target());
+                throw missing.withContext("could not get container for " + link.target());
             }
             if (ContainerDetails.of(other).networkMode().equals("host")) {
                 throw ContainersException.invalid(
@@ -46,15 +46,15 @@ final class DefaultLinks {
     }
 
     /// @throws ContainersException unless all linked containers run on the default network
-    void require(Container container) throws ContainersException {
-        for (LinkNames.ResolvedLink link : new LinkNames(lookup).of(container)) {
+    void requireTargetsRunning(Container container) throws ContainersException {
+        for (LinkNames.ResolvedLink link : new LinkNames(lookup).linksOf(container)) {
             Container other = link.other();
             String name = other.plan().name();
             if (!other.state().isRunning()) {
                 throw ContainersException.invalid("Cannot link to a non running container: /%s AS /%s/%s"
                         .formatted(name, container.plan().name(), link.alias()));
             }
-            if (address(other).isEmpty()) {
+            if (defaultNetworkAddress(other).isEmpty()) {
                 throw ContainersException.invalid(
                         "Cannot link to /%s, as it does not belong to the default network".formatted(name));
             }
@@ -62,13 +62,13 @@ final class DefaultLinks {
     }
 
     /// Returns lines `address name...` in dockerd's format; none for a container that has ended meanwhile.
-    List<String> lines(Container container) {
+    List<String> hostsLines(Container container) {
         List<String> lines = new ArrayList<>();
-        for (LinkNames.ResolvedLink link : new LinkNames(lookup).of(container)) {
+        for (LinkNames.ResolvedLink link : new LinkNames(lookup).linksOf(container)) {
             Container other = link.other();
             String name = other.plan().name();
             String suffix = link.alias().equals(name) ? "" : " " + name;
-            address(other)
+            defaultNetworkAddress(other)
                     .ifPresent(address -> lines.add("%s %s %s%s"
                             .formatted(
                                     address,
@@ -79,7 +79,7 @@ final class DefaultLinks {
         return lines;
     }
 
-    Optional<String> address(Container container) {
+    Optional<String> defaultNetworkAddress(Container container) {
         String network = networks.local()
                 .find(LocalNetwork.DEFAULT)
                 .map(LocalNetwork::id)
@@ -92,7 +92,7 @@ final class DefaultLinks {
     }
 
     /// Returns running containers that link to this one.
-    List<Container> leadingTo(Container container) {
+    List<Container> containersLinkingTo(Container container) {
         return lookup.all().stream()
                 .filter(each -> each.state().isRunning())
                 .filter(each -> Link.of(ContainerDetails.of(each).hostConfig()).stream()

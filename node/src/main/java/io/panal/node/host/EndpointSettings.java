@@ -65,7 +65,7 @@ public record EndpointSettings(String network, EndpointConfig asked) {
     }
 
     /// The container's names on the network, its own first.
-    public List<String> names(String containerId, String name, String hostname) {
+    public List<String> dnsNames(String containerId, String name, String hostname) {
         if (isDefault()) {
             return List.of();
         }

@@ -54,7 +54,7 @@ public record EngineEvent(
     /// A prune event.
     ///
     /// @param bytes size of the removed files
-    static EngineEvent pruned(String type, long bytes) {
+    static EngineEvent ofPrune(String type, long bytes) {
         return new EngineEvent(type, "prune", "", Map.of("reclaimed", String.valueOf(bytes)), "local", Instant.now());
     }
 

@@ -52,7 +52,7 @@ public final class EventFeed {
     ///
     /// @param bytes size of the removed files
     public void publishPruned(String type, long bytes) {
-        publish(EngineEvent.pruned(type, bytes));
+        publish(EngineEvent.ofPrune(type, bytes));
     }
 
     synchronized void publish(EngineEvent event) {
@@ -70,7 +70,7 @@ public final class EventFeed {
     }
 
     /// The number of present listeners.
-    public synchronized int listening() {
+    public synchronized int listenerCount() {
         return listeners.size();
     }
 
@@ -115,7 +115,7 @@ public final class EventFeed {
             return waiting.poll(millis, TimeUnit.MILLISECONDS);
         }
 
-        public boolean isBehind() {
+        public boolean hasOverflowed() {
             return behind;
         }
 

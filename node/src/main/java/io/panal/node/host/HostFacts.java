@@ -11,10 +11,10 @@ public record HostFacts(
         String hostname, String kernel, String system, String systemVersion, int cpus, long memoryBytes) {
     public static HostFacts read() throws IOException {
         return new HostFacts(
-                line("/proc/sys/kernel/hostname"),
-                line("/proc/sys/kernel/osrelease"),
-                release("PRETTY_NAME", "Linux"),
-                release("VERSION_ID", ""),
+                readLine("/proc/sys/kernel/hostname"),
+                readLine("/proc/sys/kernel/osrelease"),
+                readOsRelease("PRETTY_NAME", "Linux"),
+                readOsRelease("VERSION_ID", ""),
                 Runtime.getRuntime().availableProcessors(),
                 CgroupLimits.memoryBytes());
     }
@@ -27,18 +27,18 @@ public record HostFacts(
 
     /// Go's and OCI's name: amd64 or arm64.
     public static String architecture() {
-        return Architectures.inGo(machine());
+        return Architectures.toGoName(machine());
     }
 
     public static boolean isCgroupUnified() {
         return Files.exists(Path.of("/sys/fs/cgroup/cgroup.controllers"));
     }
 
-    private static String line(String path) throws IOException {
+    private static String readLine(String path) throws IOException {
         return Files.readString(Path.of(path)).strip();
     }
 
-    private static String release(String key, String otherwise) throws IOException {
+    private static String readOsRelease(String key, String otherwise) throws IOException {
         Path file = Path.of("/etc/os-release");
         if (!Files.exists(file)) {
             return otherwise;

@@ -34,28 +34,28 @@ final class HostPortAllocator {
     private final Map<String, Set<Integer>> starting = new HashMap<>();
 
     /// Returns the requested bindings, each with a host port. No other container gets these ports before
-    /// [#forget].
+    /// [#releaseReservation].
     ///
     /// @param ofImage exposed ports, `port/protocol`
-    synchronized Map<String, List<PortBinding>> choose(Container container, List<String> ofImage) throws IOException {
+    synchronized Map<String, List<PortBinding>> allocate(Container container, List<String> ofImage) throws IOException {
         ContainerDetails details = ContainerDetails.of(container);
         Map<String, List<PortBinding>> asked = new LinkedHashMap<>();
         details.hostConfig()
                 .portBindings()
-                .forEach((port, bindings) -> asked.computeIfAbsent(ExposedPorts.usual(port), _ -> new ArrayList<>())
+                .forEach((port, bindings) -> asked.computeIfAbsent(ExposedPorts.normalize(port), _ -> new ArrayList<>())
                         .addAll(bindings));
         if (details.hostConfig().publishAllPorts()) {
             details.config().ports(ofImage).forEach(port -> asked.putIfAbsent(port, List.of()));
         }
         Set<Integer> reserved = new HashSet<>();
         starting.put(container.id(), reserved);
-        asked.values().forEach(bindings -> reserved.addAll(numbers(bindings)));
+        asked.values().forEach(bindings -> reserved.addAll(fixedHostPorts(bindings)));
         Map<String, List<PortBinding>> chosen = new LinkedHashMap<>();
         for (var entry : asked.entrySet()) {
-            List<Integer> previous = numbers(details.ports().getOrDefault(entry.getKey(), List.of()));
+            List<Integer> previous = fixedHostPorts(details.ports().getOrDefault(entry.getKey(), List.of()));
             List<PortBinding> bindings = new ArrayList<>();
             for (PortBinding binding : entry.getValue().isEmpty() ? List.of(ANY) : entry.getValue()) {
-                int port = port(binding.hostPort(), protocol(entry.getKey()), previous);
+                int port = selectPort(binding.hostPort(), protocol(entry.getKey()), previous);
                 reserved.add(port);
                 bindings.add(new PortBinding(binding.hostIp(), String.valueOf(port)));
             }
@@ -65,11 +65,11 @@ final class HostPortAllocator {
     }
 
     /// The container now holds its ports, or has failed to.
-    synchronized void forget(String id) {
+    synchronized void releaseReservation(String id) {
         starting.remove(id);
     }
 
-    private static List<Integer> numbers(List<PortBinding> bindings) {
+    private static List<Integer> fixedHostPorts(List<PortBinding> bindings) {
         return bindings.stream()
                 .map(PortBinding::hostPort)
                 .filter(HostPortAllocator::isFixed)
@@ -81,17 +81,17 @@ final class HostPortAllocator {
         return published.matches(NUMBER) && Integer.parseInt(published) > 0;
     }
 
-    private boolean isPromised(int port) {
+    private boolean isReserved(int port) {
         return starting.values().stream().anyMatch(ports -> ports.contains(port));
     }
 
     /// @param published empty, 0, a number or a range
     /// @param previous the ports of the last start, which clients may have noted
-    private int port(String published, String protocol, List<Integer> previous) throws IOException {
+    private int selectPort(String published, String protocol, List<Integer> previous) throws IOException {
         if (isFixed(published)) {
             return Integer.parseInt(published);
         }
-        IntPredicate isFree = port -> !isPromised(port) && FreePort.isFree(port, protocol);
+        IntPredicate isFree = port -> !isReserved(port) && FreePort.isFree(port, protocol);
         if (!published.contains("-")) {
             Optional<Integer> again = previous.stream().filter(isFree::test).findFirst();
             return again.isPresent() ? again.get() : anyPort(protocol);
@@ -103,7 +103,7 @@ final class HostPortAllocator {
         return IntStream.concat(again, IntStream.rangeClosed(first, last))
                 .filter(isFree)
                 .findFirst()
-                .orElseThrow(() -> ContainersException.failed(
+                .orElseThrow(() -> ContainersException.failure(
                         "failed to bind host port range %s: all ports are allocated".formatted(published)));
     }
 
@@ -111,20 +111,20 @@ final class HostPortAllocator {
         try {
             for (int attempt = 0; attempt < LAST_PORT; attempt++) {
                 int port = FreePort.of(protocol);
-                if (!isPromised(port)) {
+                if (!isReserved(port)) {
                     return port;
                 }
             }
         } catch (IOException none) {
-            throw ContainersException.failed("no port of the host is free: " + none.getMessage());
+            throw ContainersException.failure("no port of the host is free: " + none.getMessage());
         }
-        throw ContainersException.failed("no port of the host is free: other containers are taking the last ones");
+        throw ContainersException.failure("no port of the host is free: other containers are taking the last ones");
     }
 
     /// The binding's address of this host; empty for all.
     ///
     /// @throws ContainersException if ports cannot be published on this address
-    private static String address(PortBinding binding) throws ContainersException {
+    private static String hostAddress(PortBinding binding) throws ContainersException {
         String text = binding.hostIp();
         try {
             InetAddress address = InetAddress.ofLiteral(text.isEmpty() ? "0.0.0.0" : text);
@@ -132,7 +132,7 @@ final class HostPortAllocator {
                 return address.isAnyLocalAddress() ? "" : address.getHostAddress();
             }
             if (!address.isAnyLocalAddress() && !address.isLinkLocalAddress()) {
-                return Cidr.shown(address);
+                return Cidr.formatAddress(address);
             }
         } catch (IllegalArgumentException _) {
             throw ContainersException.invalid("invalid IP address: " + text);
@@ -146,10 +146,10 @@ final class HostPortAllocator {
     static void check(Map<String, List<PortBinding>> bindings) throws ContainersException {
         for (var entry : bindings.entrySet()) {
             String target = entry.getKey().split("/", 2)[0];
-            refuse(!isFixed(target) || Integer.parseInt(target) > LAST_PORT, target);
+            rejectPortIf(!isFixed(target) || Integer.parseInt(target) > LAST_PORT, target);
             for (PortBinding binding : entry.getValue()) {
-                refuse(!binding.hostPort().isEmpty() && !isRange(binding.hostPort()), binding.hostPort());
-                if (address(binding).equals("::1") && protocol(entry.getKey()).equals("udp")) {
+                rejectPortIf(!binding.hostPort().isEmpty() && !isRange(binding.hostPort()), binding.hostPort());
+                if (hostAddress(binding).equals("::1") && protocol(entry.getKey()).equals("udp")) {
                     throw ContainersException.invalid("UDP ports cannot be published on ::1: use 127.0.0.1");
                 }
             }
@@ -161,20 +161,20 @@ final class HostPortAllocator {
         return !text.contains("/") && ExposedPorts.range(text).isPresent();
     }
 
-    private static void refuse(boolean wrong, String port) throws ContainersException {
+    private static void rejectPortIf(boolean wrong, String port) throws ContainersException {
         if (wrong) {
             throw ContainersException.invalid("invalid port specification: \"%s\"".formatted(port));
         }
     }
 
-    /// The ports of a container for which [#choose] has run.
+    /// The ports of a container for which [#allocate] has run.
     static List<TaskNetwork.HostPort> ports(ContainerDetails details) throws ContainersException {
         List<TaskNetwork.HostPort> ports = new ArrayList<>();
         for (var entry : details.ports().entrySet()) {
             int target = Integer.parseInt(entry.getKey().split("/", 2)[0]);
             for (PortBinding binding : entry.getValue()) {
                 ports.add(new TaskNetwork.HostPort(
-                        protocol(entry.getKey()), Integer.parseInt(binding.hostPort()), target, address(binding)));
+                        protocol(entry.getKey()), Integer.parseInt(binding.hostPort()), target, hostAddress(binding)));
             }
         }
         return ports;

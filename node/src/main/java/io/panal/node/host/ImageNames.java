@@ -25,14 +25,14 @@ public final class ImageNames {
     /// Returns the complete familiar name: `busybox:latest` for `busybox`.
     public static String familiar(String text) {
         try {
-            return Reference.parse(text).taggedByDefault().familiar();
+            return Reference.parse(text).withDefaultTag().familiar();
         } catch (InvalidReferenceException noName) {
             return text;
         }
     }
 
     /// The image as a user would write it.
-    public static String brief(String image) {
+    public static String shortName(String image) {
         try {
             Reference reference = Reference.parse(image);
             return reference.familiar();
@@ -42,12 +42,12 @@ public final class ImageNames {
     }
 
     public Optional<StoredImage> find(String text) throws ContainersException {
-        Optional<StoredImage> named = named(text);
+        Optional<StoredImage> named = findByName(text);
         if (named.isPresent()) {
             return named;
         }
         if (text.contains("@")) {
-            return pinned(text);
+            return findByDigest(text);
         }
         String digits = text.startsWith("sha256:") ? text.substring("sha256:".length()) : text;
         if (!digits.matches("[0-9a-f]{2,64}")) {
@@ -67,7 +67,7 @@ public final class ImageNames {
     }
 
     /// An image that was loaded or built has no name with its digest, and may have no name at all.
-    private Optional<StoredImage> pinned(String text) throws ContainersException {
+    private Optional<StoredImage> findByDigest(String text) throws ContainersException {
         Reference requested;
         try {
             requested = Reference.parse(text);
@@ -80,7 +80,7 @@ public final class ImageNames {
                 : store.find(name.get()).filter(image -> image.mayBelongTo(requested.name()));
     }
 
-    private Optional<StoredImage> named(String text) throws ContainersException {
+    private Optional<StoredImage> findByName(String text) throws ContainersException {
         Optional<String> name = storedName(text);
         return name.isEmpty() ? Optional.empty() : store.find(name.get());
     }
@@ -105,7 +105,7 @@ public final class ImageNames {
     public Optional<Map.Entry<String, List<String>>> findDamaged(String text) throws ContainersException {
         Optional<String> name = storedName(text).filter(store::has);
         String digits = text.replaceFirst("^sha256:", "");
-        return store.damaged().entrySet().stream()
+        return store.listDamaged().entrySet().stream()
                 .filter(image -> name.map(image.getValue()::contains)
                         .orElseGet(() -> digits.length() >= 12 && image.getKey().startsWith("sha256:" + digits)))
                 .findFirst();
@@ -120,12 +120,12 @@ public final class ImageNames {
                 .map(name -> name.substring(beginning.length()))
                 .filter(Reference::isTag)
                 .sorted()
-                .map(repository::tagged)
+                .map(repository::withTag)
                 .toList();
     }
 
     /// Whether the text is an image's name, not an id.
     public boolean isName(String text) throws ContainersException {
-        return named(text).isPresent();
+        return findByName(text).isPresent();
     }
 }

@@ -38,41 +38,41 @@ final class IsolationOptions {
             return new IsolationPlan(
                     options.seccomp(),
                     options.appArmor(),
-                    paths(host.rights()),
+                    protectedPaths(host.rights()),
                     Optional.of(namespaces(host.namespaces())),
-                    parent(host.namespaces().cgroupParent()),
-                    HostDevices.nodes(host.rights().devices()),
-                    HostDevices.rules(host.rights().deviceCgroupRules()),
+                    parseCgroupParent(host.namespaces().cgroupParent()),
+                    HostDevices.parseDevices(host.rights().devices()),
+                    HostDevices.parseCgroupRules(host.rights().deviceCgroupRules()),
                     score,
-                    further(host, options));
+                    extraOptions(host, options));
         } catch (ContainersException wrong) {
             throw ContainersException.invalid(wrong.text());
         }
     }
 
-    private static Optional<IsolationPlan.ExtraSettings> further(HostConfig host, SecurityOptions options) {
+    private static Optional<IsolationPlan.ExtraSettings> extraOptions(HostConfig host, SecurityOptions options) {
         HostConfig.DiskRates rates = host.diskRates();
         List<IsolationPlan.DiskRate> limits = new ArrayList<>();
         rates.blkioWeightDevice()
                 .forEach(each -> limits.add(
                         new IsolationPlan.DiskRate(IsolationPlan.DiskRate.WEIGHT, each.path(), each.weight())));
-        limit(limits, "throttleReadBpsDevice", rates.blkioDeviceReadBps());
-        limit(limits, "throttleWriteBpsDevice", rates.blkioDeviceWriteBps());
-        limit(limits, "throttleReadIOPSDevice", rates.blkioDeviceReadIops());
-        limit(limits, "throttleWriteIOPSDevice", rates.blkioDeviceWriteIops());
-        Optional<List<CdiRequest>> devices = HostDevices.ofVendors(host.rights().deviceRequests());
+        addDiskRates(limits, "throttleReadBpsDevice", rates.blkioDeviceReadBps());
+        addDiskRates(limits, "throttleWriteBpsDevice", rates.blkioDeviceWriteBps());
+        addDiskRates(limits, "throttleReadIOPSDevice", rates.blkioDeviceReadIops());
+        addDiskRates(limits, "throttleWriteIOPSDevice", rates.blkioDeviceWriteIops());
+        Optional<List<CdiRequest>> devices = HostDevices.toCdiRequests(host.rights().deviceRequests());
         Optional<String> runtime = Optional.of(host.namespaces().runtime())
                 .filter(name -> !List.of("", Runtimes.RUNC).contains(name));
-        var further = new IsolationPlan.ExtraSettings(host.annotations(), limits, devices, runtime, options.writableGroups());
+        var further = new IsolationPlan.ExtraSettings(host.annotations(), limits, devices, runtime, options.writableCgroups());
         return Optional.of(further).filter(given -> !given.equals(IsolationPlan.ExtraSettings.NONE));
     }
 
-    private static void limit(List<IsolationPlan.DiskRate> limits, String limit, List<HostConfig.DiskRate> requested) {
+    private static void addDiskRates(List<IsolationPlan.DiskRate> limits, String limit, List<HostConfig.DiskRate> requested) {
         requested.forEach(each -> limits.add(new IsolationPlan.DiskRate(limit, each.path(), each.rate())));
     }
 
     /// The client sends `--security-opt systempaths=unconfined` as two empty lists; null means the default.
-    private static Optional<IsolationPlan.Paths> paths(HostConfig.Rights rights) {
+    private static Optional<IsolationPlan.Paths> protectedPaths(HostConfig.Rights rights) {
         return rights.maskedPaths().isPresent() || rights.readonlyPaths().isPresent()
                 ? Optional.of(new IsolationPlan.Paths(
                         rights.maskedPaths().orElse(SecurityPlan.MASKED),
@@ -87,17 +87,17 @@ final class IsolationOptions {
                 new NamespaceMode("pid", requested.pidMode(), List.of("", "private")),
                 new NamespaceMode("ipc", requested.ipcMode(), List.of("", "private", "shareable", "none")),
                 new NamespaceMode("uts", requested.utsMode(), List.of("", "private")))) {
-            if (mode.said().equals("host")) {
+            if (mode.value().equals("host")) {
                 ofHost.add(mode.kind());
-            } else if (mode.other().isPresent() && !mode.kind().equals("uts")) {
-                ofOthers.put(mode.kind(), mode.other().get());
-            } else if (!mode.privateModes().contains(mode.said())) {
+            } else if (mode.sharedContainer().isPresent() && !mode.kind().equals("uts")) {
+                ofOthers.put(mode.kind(), mode.sharedContainer().get());
+            } else if (!mode.privateModes().contains(mode.value())) {
                 throw ContainersException.invalid(
-                        "invalid %s mode: %s".formatted(mode.kind().toUpperCase(Locale.ROOT), mode.said()));
+                        "invalid %s mode: %s".formatted(mode.kind().toUpperCase(Locale.ROOT), mode.value()));
             }
         }
         return new IsolationPlan.Namespaces(
-                ownGroups(requested.cgroupnsMode()),
+                parseCgroupnsMode(requested.cgroupnsMode()),
                 ofHost,
                 ofOthers.isEmpty() ? Optional.empty() : Optional.of(ofOthers),
                 requested.ipcMode().equals("shareable") ? Optional.of(true) : Optional.empty(),
@@ -107,17 +107,17 @@ final class IsolationOptions {
     /// The mode of a namespace.
     ///
     /// @param privateModes values that mean a new namespace
-    private record NamespaceMode(String kind, String said, List<String> privateModes) {
+    private record NamespaceMode(String kind, String value, List<String> privateModes) {
         /// The container whose namespace is to be shared.
-        Optional<String> other() {
-            return Optional.of(said)
+        Optional<String> sharedContainer() {
+            return Optional.of(value)
                     .filter(text -> text.startsWith(OF_CONTAINER))
                     .map(text -> text.substring(OF_CONTAINER.length()))
                     .filter(name -> !name.isEmpty());
         }
     }
 
-    private static Optional<Boolean> ownGroups(String mode) throws ContainersException {
+    private static Optional<Boolean> parseCgroupnsMode(String mode) throws ContainersException {
         return switch (mode) {
             case "" -> Optional.empty();
             case "private" -> Optional.of(true);
@@ -127,7 +127,7 @@ final class IsolationOptions {
     }
 
     /// Returns the path below the root of the control groups, as in dockerd without systemd.
-    private static Optional<String> parent(String group) throws ContainersException {
+    private static Optional<String> parseCgroupParent(String group) throws ContainersException {
         if (List.of(group.split("/")).contains("..")) {
             throw ContainersException.invalid(
                     "invalid cgroup parent: %s: it must be a path without ..".formatted(group));
@@ -137,12 +137,12 @@ final class IsolationOptions {
     }
 
     /// The limits that cannot be changed later.
-    static ExtraLimits lasting(HostConfig host, ExtraLimits share) throws ContainersException {
+    static ExtraLimits withFixedLimits(HostConfig host, ExtraLimits share) throws ContainersException {
         long swappiness = host.memorySwappiness().orElse(-1L);
-        refuse(
+        rejectIf(
                 swappiness < -1 || swappiness > 100,
                 "Invalid value: %d, valid memory swappiness range is 0-100".formatted(swappiness));
-        return share.enduring(
+        return share.withCreationSettings(
                 swappiness < 0 ? Optional.empty() : Optional.of(swappiness),
                 host.oomKillDisable().orElse(false));
     }
@@ -155,33 +155,33 @@ final class IsolationOptions {
         long shares = share.cpuShares();
         long period = share.cpuPeriod();
         long quota = share.cpuQuota();
-        refuse(
+        rejectIf(
                 swap > 0 && memoryBytes == 0,
                 "You should always set the Memory limit when using Memoryswap limit, see usage");
-        refuse(
+        rejectIf(
                 swap > 0 && swap < memoryBytes,
                 "Minimum memoryswap limit should be larger than memory limit, see usage");
-        refuse(reserved != 0 && reserved < LEAST_MEMORY, "Minimum memory reservation allowed is 6MB");
-        refuse(
+        rejectIf(reserved != 0 && reserved < LEAST_MEMORY, "Minimum memory reservation allowed is 6MB");
+        rejectIf(
                 memoryBytes > 0 && reserved > memoryBytes,
                 "Minimum memory limit can not be less than memory reservation limit, see usage");
-        refuse(shares < 0, "invalid CPU shares (%d): value must be a positive integer".formatted(shares));
-        refuse(
+        rejectIf(shares < 0, "invalid CPU shares (%d): value must be a positive integer".formatted(shares));
+        rejectIf(
                 period != 0 && (period < 1000 || period > 1_000_000),
                 "CPU cfs period can not be less than 1ms (i.e. 1000) or larger than 1s (i.e. 1000000)");
-        refuse(quota > 0 && quota < 1000, "CPU cfs quota can not be less than 1ms (i.e. 1000)");
+        rejectIf(quota > 0 && quota < 1000, "CPU cfs quota can not be less than 1ms (i.e. 1000)");
         int weight = share.blkioWeight();
-        refuse(
+        rejectIf(
                 weight != 0 && (weight < LEAST_WEIGHT || weight > MOST_WEIGHT),
                 "Range of blkio weight is from 10 to 1000");
         boolean isWeighed = share.nanoCpus() > 0;
-        refuse(isWeighed && period > 0, "Conflicting options: Nano CPUs and CPU Period cannot both be set");
-        refuse(isWeighed && quota > 0, "Conflicting options: Nano CPUs and CPU Quota cannot both be set");
+        rejectIf(isWeighed && period > 0, "Conflicting options: Nano CPUs and CPU Period cannot both be set");
+        rejectIf(isWeighed && quota > 0, "Conflicting options: Nano CPUs and CPU Quota cannot both be set");
         return new ExtraLimits(
                 shares,
                 period,
-                CpuLists.checked(share.cpusetCpus(), "cpuset cpus"),
-                CpuLists.checked(share.cpusetMems(), "cpuset mems"),
+                CpuLists.validate(share.cpusetCpus(), "cpuset cpus"),
+                CpuLists.validate(share.cpusetMems(), "cpuset mems"),
                 swap,
                 reserved,
                 Optional.empty(),
@@ -189,7 +189,7 @@ final class IsolationOptions {
                 weight == 0 ? Optional.empty() : Optional.of(weight));
     }
 
-    private static void refuse(boolean wrong, String reason) throws ContainersException {
+    private static void rejectIf(boolean wrong, String reason) throws ContainersException {
         if (wrong) {
             throw ContainersException.invalid(reason);
         }

@@ -30,7 +30,7 @@ public final class LinkNames {
         /// Reads `TARGET:ALIAS`, where the alias may be a path of names, or `TARGET`.
         private static Link parse(String text) {
             String[] parts = text.split(":", 2);
-            return new Link(parts[0], last(parts[parts.length - 1]));
+            return new Link(parts[0], lastSegment(parts[parts.length - 1]));
         }
 
         String text() {
@@ -40,12 +40,12 @@ public final class LinkNames {
 
     record ResolvedLink(Container other, String alias) {}
 
-    private static String last(String path) {
+    private static String lastSegment(String path) {
         return path.substring(path.lastIndexOf('/') + 1);
     }
 
     /// A link ends when its target is removed.
-    List<ResolvedLink> of(Container container) {
+    List<ResolvedLink> linksOf(Container container) {
         return Link.of(ContainerDetails.of(container).hostConfig()).stream()
                 .flatMap(link -> lookup.find(link.target()).map(other -> new ResolvedLink(other, link.alias())).stream())
                 .toList();
@@ -56,19 +56,19 @@ public final class LinkNames {
     }
 
     /// A container's links as `inspect` shows them; empty if it never had any on the default network.
-    public Optional<List<String>> shown(Container container) {
+    public Optional<List<String>> formatLinks(Container container) {
         return Link.of(ContainerDetails.of(container).hostConfig()).isEmpty()
                 ? Optional.empty()
-                : Optional.of(of(container).stream()
+                : Optional.of(linksOf(container).stream()
                         .map(link -> "/%s:%s".formatted(link.other().plan().name(), name(container, link)))
                         .toList());
     }
 
     /// The names that these containers give to others, by the others' ids.
-    public Map<String, List<String>> givenBy(List<Container> containers) {
+    public Map<String, List<String>> namesByTargetId(List<Container> containers) {
         Map<String, List<String>> names = new HashMap<>();
         for (Container container : containers) {
-            for (ResolvedLink link : of(container)) {
+            for (ResolvedLink link : linksOf(container)) {
                 names.computeIfAbsent(link.other().id(), _ -> new ArrayList<>()).add(name(container, link));
             }
         }
@@ -86,9 +86,9 @@ public final class LinkNames {
     }
 
     /// A container's stored links but the one with this name.
-    static List<String> without(ContainerDetails details, String name) {
+    static List<String> linksWithout(ContainerDetails details, String name) {
         return Link.of(details.hostConfig()).stream()
-                .filter(link -> !link.alias().equals(last(name)))
+                .filter(link -> !link.alias().equals(lastSegment(name)))
                 .map(Link::text)
                 .toList();
     }
@@ -97,8 +97,8 @@ public final class LinkNames {
     public Container require(String name) throws ContainersException {
         Optional<Container> linked = isLink(name)
                 ? lookup.find(owner(name)).stream()
-                        .flatMap(owner -> of(owner).stream())
-                        .filter(link -> link.alias().equals(last(name)))
+                        .flatMap(owner -> linksOf(owner).stream())
+                        .filter(link -> link.alias().equals(lastSegment(name)))
                         .map(ResolvedLink::other)
                         .findFirst()
                 : Optional.empty();

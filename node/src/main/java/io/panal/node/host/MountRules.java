@@ -29,7 +29,7 @@ final class MountRules {
             Mount _ = parse(bind);
         }
         for (String from : files.volumesFrom()) {
-            boolean _ = isReadOnlyFrom(from);
+            boolean _ = isReadOnlyVolumesFrom(from);
         }
     }
 
@@ -37,18 +37,18 @@ final class MountRules {
     static Mount parse(String text) throws ContainersException {
         List<String> parts = List.of(text.split(":", -1));
         String unreadable = "invalid volume specification: '%s'".formatted(text);
-        if (parts.getFirst().isEmpty() || parts.size() > 3 || (parts.size() == 2 && isMode(parts.get(1)))) {
-            throw ContainersException.failed(unreadable);
+        if (parts.getFirst().isEmpty() || parts.size() > 3 || (parts.size() == 2 && isValidMode(parts.get(1)))) {
+            throw ContainersException.failure(unreadable);
         }
         String mode = parts.size() == 3 ? parts.get(2) : "";
-        if (!isMode(mode)) {
-            throw ContainersException.failed("invalid mode: " + mode);
+        if (!isValidMode(mode)) {
+            throw ContainersException.failure("invalid mode: " + mode);
         }
         Mount mount = parts.size() == 1 ? mount("", text, "") : mount(parts.get(0), parts.get(1), mode);
         try {
             check(mount);
         } catch (ContainersException wrong) {
-            throw ContainersException.failed(unreadable + ": " + wrong.text());
+            throw ContainersException.failure(unreadable + ": " + wrong.text());
         }
         return mount;
     }
@@ -63,32 +63,32 @@ final class MountRules {
                 isBind ? "bind" : "volume",
                 source,
                 target,
-                has(mode, "ro"),
+                hasOption(mode, "ro"),
                 "",
                 isBind || !propagation.isEmpty() ? Optional.of(bind) : Optional.empty(),
-                has(mode, "nocopy") ? Optional.of(uncopied) : Optional.empty(),
+                hasOption(mode, "nocopy") ? Optional.of(uncopied) : Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
     }
 
     /// @param from a container, optionally followed by a colon and options
-    static boolean isReadOnlyFrom(String from) throws ContainersException {
+    static boolean isReadOnlyVolumesFrom(String from) throws ContainersException {
         if (from.isEmpty()) {
             throw ContainersException.invalid("volumes-from specification cannot be an empty string");
         }
         String mode = from.contains(":") ? from.substring(from.indexOf(':') + 1) : "";
-        if (!isMode(mode) || has(mode, "nocopy|" + PROPAGATION)) {
+        if (!isValidMode(mode) || hasOption(mode, "nocopy|" + PROPAGATION)) {
             throw ContainersException.invalid("invalid mode: " + mode);
         }
-        return has(mode, "ro");
+        return hasOption(mode, "ro");
     }
 
-    private static boolean isMode(String mode) {
-        long kinds = KINDS.stream().filter(kind -> has(mode, kind)).count();
+    private static boolean isValidMode(String mode) {
+        long kinds = KINDS.stream().filter(kind -> hasOption(mode, kind)).count();
         return mode.isEmpty() || kinds == mode.split(",", -1).length;
     }
 
-    private static boolean has(String mode, String kind) {
+    private static boolean hasOption(String mode, String kind) {
         return !options(mode, kind).isEmpty();
     }
 
@@ -100,30 +100,30 @@ final class MountRules {
 
     static void checkTarget(String target) throws ContainersException {
         checkPath(target);
-        refuse(Path.of(target).normalize().getNameCount() == 0, "invalid specification: destination can't be '/'");
+        rejectIf(Path.of(target).normalize().getNameCount() == 0, "invalid specification: destination can't be '/'");
     }
 
     private static void checkPath(String path) throws ContainersException {
-        refuse(!path.startsWith("/"), "invalid mount path: '%s' mount path must be absolute".formatted(path));
-        refuse(
+        rejectIf(!path.startsWith("/"), "invalid mount path: '%s' mount path must be absolute".formatted(path));
+        rejectIf(
                 path.indexOf(0) >= 0 || path.length() >= 4096,
                 "invalid mount path: it contains a zero byte, or has more than 4095 characters");
     }
 
     private static void check(Mount mount) throws ContainersException {
         try {
-            refuse(mount.target().isEmpty(), "field Target must not be empty");
+            rejectIf(mount.target().isEmpty(), "field Target must not be empty");
             checkTarget(mount.target());
-            refuse(!List.of("bind", "volume", "tmpfs", "image").contains(mount.type()), "mount type unknown");
-            refuseForeign(mount, mount.bindOptions(), "bind", "BindOptions");
-            refuseForeign(mount, mount.volumeOptions(), "volume", "VolumeOptions");
-            refuseForeign(mount, mount.imageOptions(), "image", "ImageOptions");
+            rejectIf(!List.of("bind", "volume", "tmpfs", "image").contains(mount.type()), "mount type unknown");
+            rejectOptionsOfOtherType(mount, mount.bindOptions(), "bind", "BindOptions");
+            rejectOptionsOfOtherType(mount, mount.volumeOptions(), "volume", "VolumeOptions");
+            rejectOptionsOfOtherType(mount, mount.imageOptions(), "image", "ImageOptions");
             checkSource(mount);
             String mode =
                     mount.bindOptions().map(Mount.BindOptions::propagation).orElse("");
-            refuse(!mode.isEmpty() && !mode.matches(PROPAGATION), "invalid propagation mode: " + mode);
+            rejectIf(!mode.isEmpty() && !mode.matches(PROPAGATION), "invalid propagation mode: " + mode);
         } catch (ContainersException wrong) {
-            throw wrong.within("invalid mount config for type \"%s\"".formatted(mount.type()));
+            throw wrong.withContext("invalid mount config for type \"%s\"".formatted(mount.type()));
         }
     }
 
@@ -134,17 +134,17 @@ final class MountRules {
                 .or(() -> mount.imageOptions().map(Mount.ImageOptions::subpath))
                 .orElse("");
         switch (mount.type()) {
-            case "tmpfs" -> refuse(isNamed, "field Source must not be specified");
+            case "tmpfs" -> rejectIf(isNamed, "field Source must not be specified");
             case "volume" -> {
-                refuse(!isNamed && !part.isEmpty(), "must not set Subpath when using anonymous volumes");
-                refuse(!isNamed && mount.readOnly(), "must not set ReadOnly mode when using anonymous volumes");
+                rejectIf(!isNamed && !part.isEmpty(), "must not set Subpath when using anonymous volumes");
+                rejectIf(!isNamed && mount.readOnly(), "must not set ReadOnly mode when using anonymous volumes");
             }
-            default -> refuse(!isNamed, "field Source must not be empty");
+            default -> rejectIf(!isNamed, "field Source must not be empty");
         }
         if (mount.type().equals("bind")) {
             checkPath(mount.source());
         }
-        refuse(
+        rejectIf(
                 part.indexOf(0) >= 0
                         || part.startsWith("/")
                         || Path.of(part).normalize().startsWith(".."),
@@ -152,23 +152,23 @@ final class MountRules {
     }
 
     /// A service may have all options of mount(8), because it has nothing like `--tmpfs`.
-    static void checkMemoryOptions(HostConfig.Files files) throws ContainersException {
+    static void checkTmpfsOptions(HostConfig.Files files) throws ContainersException {
         String wrong = "invalid mount config for type \"tmpfs\": invalid option";
         for (Mount mount : files.mounts()) {
             for (List<String> pair :
                     mount.tmpfsOptions().map(Mount.TmpfsOptions::options).orElse(List.of())) {
-                refuse(pair.isEmpty() || pair.size() > 2, wrong + " array length");
-                refuse(!pair.getFirst().matches("(no)?exec"), wrong + ": " + pair.getFirst());
+                rejectIf(pair.isEmpty() || pair.size() > 2, wrong + " array length");
+                rejectIf(!pair.getFirst().matches("(no)?exec"), wrong + ": " + pair.getFirst());
             }
         }
     }
 
-    private static void refuseForeign(Mount mount, Optional<?> options, String type, String field)
+    private static void rejectOptionsOfOtherType(Mount mount, Optional<?> options, String type, String field)
             throws ContainersException {
-        refuse(options.isPresent() && !mount.type().equals(type), "field %s must not be specified".formatted(field));
+        rejectIf(options.isPresent() && !mount.type().equals(type), "field %s must not be specified".formatted(field));
     }
 
-    private static void refuse(boolean wrong, String reason) throws ContainersException {
+    private static void rejectIf(boolean wrong, String reason) throws ContainersException {
         if (wrong) {
             throw ContainersException.invalid(reason);
         }

@@ -12,12 +12,12 @@ public record PreviousSwarmNetworks(Containers containers, ContainerNetworks net
             ContainerDetails now = ContainerDetails.of(container);
             ContainerDetails left = now;
             for (EndpointSettings endpoint : now.endpoints()) {
-                if (networks.here(endpoint.network()).isEmpty()) {
-                    left = left.disconnected(endpoint.network());
+                if (networks.findLocal(endpoint.network()).isEmpty()) {
+                    left = left.withoutNetwork(endpoint.network());
                 }
             }
             if (!left.equals(now)) {
-                containers.describe(container.id(), left.origin());
+                containers.updateOrigin(container.id(), left.origin());
             }
         }
     }

@@ -28,55 +28,55 @@ final class RequestRules {
 
     static void check(CreateContainer body, Owner owner, LocalNetworks networks) throws IOException {
         HostConfig host = body.hostConfig();
-        refuse(
+        rejectIf(
                 host.namespaces().networkMode().matches("container:?"),
                 "invalid network mode: invalid container format container:<name|id>");
-        UnsupportedCombinations.refuse(body);
+        UnsupportedCombinations.validate(body);
         checkProcess(body.config().command());
         RestartPolicy policy = host.restartPolicy().orElse(new RestartPolicy("", 0));
-        refuse(
-                host.autoRemove() && RestartPolicies.restarts(policy),
+        rejectIf(
+                host.autoRemove() && RestartPolicies.isEnabled(policy),
                 "can't create 'AutoRemove' container with restart policy");
         RestartPolicies.check(policy);
         MountRules.check(host.files());
         if (owner instanceof Owner.User) {
-            MountRules.checkMemoryOptions(host.files());
+            MountRules.checkTmpfsOptions(host.files());
         }
         for (String pair : host.names().extraHosts()) {
-            checkHost(pair);
+            checkExtraHost(pair);
         }
         HostPortAllocator.check(host.portBindings());
-        refuse(
+        rejectIf(
                 host.annotations().containsKey(""),
                 "invalid Annotations: the empty string is not permitted as an annotation key");
-        refuse(host.files().shmSize() < 0, "SHM size can not be less than 0");
+        rejectIf(host.files().shmSize() < 0, "SHM size can not be less than 0");
         var _ = ContainerCreation.limits(host);
         for (Map.Entry<String, EndpointConfig> entry :
                 body.networkingConfig().endpointsConfig().entrySet()) {
             try {
                 checkEndpoint(new EndpointSettings(entry.getKey(), entry.getValue()), networks);
             } catch (ContainersException wrong) {
-                throw wrong.within("invalid config for network " + entry.getKey());
+                throw wrong.withContext("invalid config for network " + entry.getKey());
             }
         }
     }
 
     private static void checkProcess(ContainerConfig.Command process) throws ContainersException {
         String directory = process.workingDir();
-        refuse(
+        rejectIf(
                 !directory.isEmpty() && (!directory.startsWith("/") || directory.indexOf(0) >= 0),
                 "the working directory '%s' is invalid, it needs to be an absolute path".formatted(directory));
         for (String variable : process.env()) {
-            refuse(variable.isEmpty() || variable.startsWith("="), "invalid environment variable: " + variable);
+            rejectIf(variable.isEmpty() || variable.startsWith("="), "invalid environment variable: " + variable);
         }
     }
 
-    private static void checkHost(String pair) throws ContainersException {
+    private static void checkExtraHost(String pair) throws ContainersException {
         int colon = pair.indexOf(':');
-        refuse(colon <= 0, "bad format for add-host: \"%s\"".formatted(pair));
+        rejectIf(colon <= 0, "bad format for add-host: \"%s\"".formatted(pair));
         String address = pair.substring(colon + 1).strip();
-        refuse(
-                !address.equals("host-gateway") && address(address).isEmpty(),
+        rejectIf(
+                !address.equals("host-gateway") && parseAddress(address).isEmpty(),
                 "invalid IP address in add-host: \"%s\"".formatted(address));
     }
 
@@ -84,18 +84,18 @@ final class RequestRules {
         String wrong = "invalid endpoint settings:\n";
         var wish = endpoint.addresses();
         if (BUILT_IN.contains(endpoint.network())) {
-            refuse(
+            rejectIf(
                     !(wish.ipv4() + wish.ipv6()).isEmpty(),
                     wrong + "user specified IP address is supported on user defined networks only");
-            refuse(
+            rejectIf(
                     !endpoint.asked().aliases().isEmpty(),
                     wrong + "network-scoped alias is supported only for containers in user defined networks");
         }
-        refuse(!isHost(wish.ipv4(), Inet4Address.class), wrong + "invalid IPv4 address: " + wish.ipv4());
-        refuse(!isHost(wish.ipv6(), Inet6Address.class), wrong + "invalid IPv6 address: " + wish.ipv6());
+        rejectIf(!isEmptyOrHostAddress(wish.ipv4(), Inet4Address.class), wrong + "invalid IPv4 address: " + wish.ipv4());
+        rejectIf(!isEmptyOrHostAddress(wish.ipv6(), Inet6Address.class), wrong + "invalid IPv6 address: " + wish.ipv6());
         for (String linkLocal : wish.linkLocal()) {
-            refuse(
-                    linkLocal.isEmpty() || !isHost(linkLocal, InetAddress.class),
+            rejectIf(
+                    linkLocal.isEmpty() || !isEmptyOrHostAddress(linkLocal, InetAddress.class),
                     wrong + "invalid link-local IP address: " + linkLocal);
         }
         Optional<LocalNetwork> network = networks.find(endpoint.network());
@@ -109,15 +109,15 @@ final class RequestRules {
     }
 
     /// Whether a text is empty, or the address of one host.
-    private static boolean isHost(String text, Class<? extends InetAddress> family) {
+    private static boolean isEmptyOrHostAddress(String text, Class<? extends InetAddress> family) {
         return text.isEmpty()
-                || address(text)
+                || parseAddress(text)
                         .filter(address -> family.isInstance(address) && !address.isAnyLocalAddress())
                         .isPresent();
     }
 
     /// Java also reads short forms such as `10.1`, and brackets; Go does not.
-    private static Optional<InetAddress> address(String text) {
+    private static Optional<InetAddress> parseAddress(String text) {
         try {
             return text.matches("([0-9]+\\.){3}[0-9]+|[0-9a-fA-F.]*:[0-9a-fA-F:.]+")
                     ? Optional.of(InetAddress.ofLiteral(text))
@@ -127,7 +127,7 @@ final class RequestRules {
         }
     }
 
-    private static void refuse(boolean wrong, String reason) throws ContainersException {
+    private static void rejectIf(boolean wrong, String reason) throws ContainersException {
         if (wrong) {
             throw ContainersException.invalid(reason);
         }

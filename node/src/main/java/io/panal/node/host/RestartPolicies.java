@@ -27,7 +27,7 @@ public final class RestartPolicies {
         }
     }
 
-    public static boolean restarts(RestartPolicy policy) {
+    public static boolean isEnabled(RestartPolicy policy) {
         return !policy.name().isEmpty() && !policy.name().equals("no");
     }
 }

@@ -14,13 +14,13 @@ import java.util.Optional;
 /// @param filtered        whether system calls are filtered
 /// @param seccomp         profile of the filter, if it is not the default one
 /// @param appArmor        name of a profile, if it is not the default one
-/// @param writableGroups  whether it may change its control groups; by default only a privileged container may
+/// @param writableCgroups  whether it may change its control groups; by default only a privileged container may
 record SecurityOptions(
         boolean noNewPrivileges,
         boolean filtered,
         Optional<String> seccomp,
         Optional<String> appArmor,
-        Optional<Boolean> writableGroups) {
+        Optional<Boolean> writableCgroups) {
     /// Docker's name for its default profile; compose files that use it get ours.
     private static final String DOCKERS_PROFILE = "docker-default";
 
@@ -28,34 +28,34 @@ record SecurityOptions(
     static SecurityOptions of(List<String> options) throws ContainersException {
         var read = new SecurityOptions(false, true, Optional.empty(), Optional.empty(), Optional.empty());
         for (String option : options) {
-            read = read.and(option);
+            read = read.withOption(option);
         }
         return read;
     }
 
-    private SecurityOptions and(String option) throws ContainersException {
+    private SecurityOptions withOption(String option) throws ContainersException {
         if (option.equals("no-new-privileges") || option.equals("writable-cgroups")) {
-            return and(option + "=true");
+            return withOption(option + "=true");
         }
         if (option.equals("disable")) {
-            return and("label=disable");
+            return withOption("label=disable");
         }
         // Like Docker, looks for the equals sign first: a profile contains many colons.
         String[] parts = option.split(option.contains("=") ? "=" : ":", 2);
         if (parts.length == 1) {
-            throw ContainersException.failed("invalid --security-opt 1: \"%s\"".formatted(option));
+            throw ContainersException.failure("invalid --security-opt 1: \"%s\"".formatted(option));
         }
         String value = parts[1];
         return switch (parts[0]) {
             case "no-new-privileges" ->
-                new SecurityOptions(isYes(option, value), filtered, seccomp, appArmor, writableGroups);
+                new SecurityOptions(parseBoolean(option, value), filtered, seccomp, appArmor, writableCgroups);
             case "seccomp" ->
                 switch (value) {
                     case "unconfined" ->
-                        new SecurityOptions(noNewPrivileges, false, Optional.empty(), appArmor, writableGroups);
+                        new SecurityOptions(noNewPrivileges, false, Optional.empty(), appArmor, writableCgroups);
                     case "builtin", "" ->
-                        new SecurityOptions(noNewPrivileges, true, Optional.empty(), appArmor, writableGroups);
-                    default -> new SecurityOptions(noNewPrivileges, true, Optional.of(value), appArmor, writableGroups);
+                        new SecurityOptions(noNewPrivileges, true, Optional.empty(), appArmor, writableCgroups);
+                    default -> new SecurityOptions(noNewPrivileges, true, Optional.of(value), appArmor, writableCgroups);
                 };
             case "apparmor" ->
                 new SecurityOptions(
@@ -63,9 +63,9 @@ record SecurityOptions(
                         filtered,
                         seccomp,
                         Optional.of(value).filter(name -> !name.isEmpty() && !name.equals(DOCKERS_PROFILE)),
-                        writableGroups);
+                        writableCgroups);
             case "label" -> {
-                if (!value.equals("disable") && hasLabels()) {
+                if (!value.equals("disable") && hasSelinux()) {
                     throw ContainersException.invalid(
                             "--security-opt %s is not supported: containers have no SELinux labels here; run the container without it"
                                     .formatted(option));
@@ -73,13 +73,13 @@ record SecurityOptions(
                 yield this;
             }
             case "writable-cgroups" ->
-                new SecurityOptions(noNewPrivileges, filtered, seccomp, appArmor, Optional.of(isYes(option, value)));
-            default -> throw unknown(option);
+                new SecurityOptions(noNewPrivileges, filtered, seccomp, appArmor, Optional.of(parseBoolean(option, value)));
+            default -> throw invalidOptionError(option);
         };
     }
 
     /// Whether this host has SELinux; without it, dockerd accepts labels and ignores them.
-    static boolean hasLabels() {
+    static boolean hasSelinux() {
         return Files.exists(Path.of("/sys/fs/selinux/enforce"));
     }
 
@@ -88,11 +88,11 @@ record SecurityOptions(
         return option.matches("label[=:](?!disable$).*");
     }
 
-    private static ContainersException unknown(String option) {
-        return ContainersException.failed("invalid --security-opt 2: \"%s\"".formatted(option));
+    private static ContainersException invalidOptionError(String option) {
+        return ContainersException.failure("invalid --security-opt 2: \"%s\"".formatted(option));
     }
 
-    private static boolean isYes(String option, String value) throws ContainersException {
-        return Booleans.parse(value).orElseThrow(() -> unknown(option));
+    private static boolean parseBoolean(String option, String value) throws ContainersException {
+        return Booleans.parse(value).orElseThrow(() -> invalidOptionError(option));
     }
 }

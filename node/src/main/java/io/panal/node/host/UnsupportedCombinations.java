@@ -27,20 +27,20 @@ public final class UnsupportedCombinations {
 
     /// @throws ContainersException naming the option
     /// @throws ContainersException for an unknown stop signal
-    static void refuse(CreateContainer body) throws IOException {
+    static void validate(CreateContainer body) throws IOException {
         HostConfig host = body.hostConfig();
         String network = host.namespaces().networkMode();
         boolean isNamed = !body.config().hostname().isEmpty();
-        refuse(host.namespaces().utsMode().equals("host") && isNamed, "hostname and the UTS mode");
-        refuse(
+        rejectConflictIf(host.namespaces().utsMode().equals("host") && isNamed, "hostname and the UTS mode");
+        rejectConflictIf(
                 network.equals("host") && !host.names().links().isEmpty(),
                 "host type networking can't be used with links. This would result in undefined behavior");
         if (network.startsWith("container:")) {
-            refuseBesideContainer(body.config(), host);
+            rejectOwnNetworkOptions(body.config(), host);
         }
         Map<String, EndpointConfig> endpoints = body.networkingConfig().endpointsConfig();
         for (EndpointConfig endpoint : endpoints.values()) {
-            refuseMac(endpoint.macAddress());
+            validateMac(endpoint.macAddress());
             var _ = EndpointOptions.of(endpoint.driverOpts());
         }
         for (String alone : List.of("host", "none")) {
@@ -49,7 +49,7 @@ public final class UnsupportedCombinations {
                         "user specified IP address is supported on user defined networks only");
             }
         }
-        refuseMac(body.config(), network);
+        validateMac(body.config(), network);
         String signal = body.config().command().stopSignal();
         if (!signal.isEmpty()) {
             Signals.parse(signal);
@@ -57,21 +57,21 @@ public final class UnsupportedCombinations {
     }
 
     /// If a container shares another's network, only that one can have network options.
-    private static void refuseBesideContainer(ContainerConfig config, HostConfig host) throws ContainersException {
+    private static void rejectOwnNetworkOptions(ContainerConfig config, HostConfig host) throws ContainersException {
         HostConfig.Names names = host.names();
-        refuse(!config.hostname().isEmpty(), "hostname and the network mode");
-        refuse(
+        rejectConflictIf(!config.hostname().isEmpty(), "hostname and the network mode");
+        rejectConflictIf(
                 !names.links().isEmpty(),
                 "container type network can't be used with links. This would result in undefined behavior");
-        refuse(!names.dns().isEmpty(), "dns and the network mode");
-        refuse(!names.extraHosts().isEmpty(), "custom host-to-IP mapping and the network mode");
-        refuse(
+        rejectConflictIf(!names.dns().isEmpty(), "dns and the network mode");
+        rejectConflictIf(!names.extraHosts().isEmpty(), "custom host-to-IP mapping and the network mode");
+        rejectConflictIf(
                 !host.portBindings().isEmpty() || host.publishAllPorts(),
                 "port publishing and the container type network mode");
-        refuse(!config.exposedPorts().isEmpty(), "port exposing and the container type network mode");
+        rejectConflictIf(!config.exposedPorts().isEmpty(), "port exposing and the container type network mode");
     }
 
-    private static void refuse(boolean conflicts, String what) throws ContainersException {
+    private static void rejectConflictIf(boolean conflicts, String what) throws ContainersException {
         if (conflicts) {
             throw ContainersException.invalid("conflicting options: " + what);
         }
@@ -83,15 +83,15 @@ public final class UnsupportedCombinations {
                 .isPresent();
     }
 
-    private static void refuseMac(ContainerConfig config, String network) throws ContainersException {
-        refuseMac(config.macAddress());
+    private static void validateMac(ContainerConfig config, String network) throws ContainersException {
+        validateMac(config.macAddress());
         if (!config.macAddress().isEmpty() && (network.equals("host") || network.startsWith("container:"))) {
             throw ContainersException.invalid("conflicting options: mac-address and the network mode");
         }
     }
 
     /// Refuses text that is no MAC address, and multicast addresses.
-    public static void refuseMac(String mac) throws ContainersException {
+    public static void validateMac(String mac) throws ContainersException {
         if (!mac.isEmpty() && !MAC.matcher(mac).matches()) {
             throw ContainersException.invalid(
                     "invalid MAC address %s: it must be six bytes, such as 02:42:0a:00:00:02".formatted(mac));
@@ -99,7 +99,7 @@ public final class UnsupportedCombinations {
     }
 
     /// Returns dockerd's warnings for disk weights that this host's kernel does not support.
-    static List<String> unweighted(HostConfig host, Cgroups.DiskWeights there) {
+    static List<String> blkioWeightWarnings(HostConfig host, Cgroups.DiskWeights there) {
         List<String> warnings = new ArrayList<>();
         if (host.resources().blkioWeight() != 0 && !there.whole()) {
             warnings.add(NO_WEIGHT);
@@ -114,7 +114,7 @@ public final class UnsupportedCombinations {
     /// Returns what the client prints after `WARNING: `.
     static List<String> warnings(HostConfig host) {
         List<String> warnings = new ArrayList<>();
-        if (!SecurityOptions.hasLabels() && host.rights().securityOpt().stream().anyMatch(SecurityOptions::isLabel)) {
+        if (!SecurityOptions.hasSelinux() && host.rights().securityOpt().stream().anyMatch(SecurityOptions::isLabel)) {
             warnings.add("this host has no SELinux: --security-opt label is ignored.");
         }
         boolean isUnified = HostFacts.isCgroupUnified();

@@ -36,7 +36,7 @@ public record ImageUsers(Map<String, List<Container>> byId) {
         return new ImageUsers(users);
     }
 
-    public List<Container> of(StoredImage image) {
+    public List<Container> containersUsing(StoredImage image) {
         return byId.getOrDefault(image.configuration().id(), List.of());
     }
 }

@@ -37,6 +37,6 @@ public final class RegistryAuth {
     }
 
     private static String field(JsonNode tree, String name) {
-        return FieldNames.caseless(tree).path(name).asString("");
+        return FieldNames.caseInsensitive(tree).path(name).asString("");
     }
 }

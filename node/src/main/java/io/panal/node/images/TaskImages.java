@@ -35,7 +35,7 @@ public final class TaskImages implements ImageSource {
     private final Map<String, ReentrantLock> pulling = new ConcurrentHashMap<>();
     private final Map<String, PullResult> responses = new ConcurrentHashMap<>();
 
-    private record PullResult(Stopwatch age, Optional<String> refusal) {
+    private record PullResult(Stopwatch age, Optional<String> failure) {
         boolean isFresh() {
             return !age.hasReached(CACHE_VALIDITY);
         }
@@ -55,11 +55,11 @@ public final class TaskImages implements ImageSource {
             return ensure(requested.reference(), requested);
         }
         Reference tag = reference(requested.reference());
-        if (obtain(tag, requested).isEmpty()) {
+        if (pullIfNeeded(tag, requested).isEmpty()) {
             return tag.storeName();
         }
         String pinned = tag.name() + "@" + requested.managerDigest();
-        Optional<StoredImage> local = store.findWhole(tag.storeName());
+        Optional<StoredImage> local = store.findIntact(tag.storeName());
         if (local.isEmpty()) {
             return ensure(pinned, requested);
         }
@@ -69,7 +69,7 @@ public final class TaskImages implements ImageSource {
             return tag.storeName();
         }
         Reference managers = reference(pinned);
-        boolean isUsable = obtain(managers, requested).isEmpty()
+        boolean isUsable = pullIfNeeded(managers, requested).isEmpty()
                 && store.find(managers.storeName())
                         .filter(other -> architecture(other).equals(architecture(local.get())))
                         .isPresent();
@@ -77,8 +77,8 @@ public final class TaskImages implements ImageSource {
     }
 
     @Override
-    public void forgetRefusals() {
-        responses.values().removeIf(response -> response.refusal().isPresent());
+    public void clearCachedFailures() {
+        responses.values().removeIf(response -> response.failure().isPresent());
     }
 
     private static String architecture(StoredImage image) {
@@ -94,10 +94,10 @@ public final class TaskImages implements ImageSource {
                     .filter(image -> image.configuration().id().equals(text))
                     .findFirst()
                     .orElseThrow(() -> new IOException("No such image: " + text))
-                    .lastingName();
+                    .stableName();
         }
         Reference name = reference(text);
-        Optional<String> refusal = obtain(name, requested);
+        Optional<String> refusal = pullIfNeeded(name, requested);
         if (refusal.isPresent() && !store.has(name.storeName())) {
             throw new IOException("No such image: %s (%s)".formatted(name.familiar(), refusal.get()));
         }
@@ -106,7 +106,7 @@ public final class TaskImages implements ImageSource {
 
     private static Reference reference(String text) throws IOException {
         try {
-            return Reference.parse(text).taggedByDefault();
+            return Reference.parse(text).withDefaultTag();
         } catch (InvalidReferenceException invalid) {
             throw new IOException(invalid.getMessage(), invalid);
         }
@@ -115,9 +115,9 @@ public final class TaskImages implements ImageSource {
     /// Pulls an image, unless its digest is here.
     ///
     /// @return why that failed; empty if it did not
-    private Optional<String> obtain(Reference name, TaskImage requested) throws IOException, InterruptedException {
+    private Optional<String> pullIfNeeded(Reference name, TaskImage requested) throws IOException, InterruptedException {
         String key = name.storeName();
-        if (name.digest().isPresent() && isHere(name.digest().get(), key)) {
+        if (name.digest().isPresent() && aliasIfStored(name.digest().get(), key)) {
             return Optional.empty();
         }
         ReentrantLock lock = pulling.computeIfAbsent(key, _ -> new ReentrantLock());
@@ -125,13 +125,13 @@ public final class TaskImages implements ImageSource {
         try {
             PullResult response = responses.get(key);
             if (response == null || !response.isFresh()) {
-                Stopwatch asked = Stopwatch.started();
-                Optional<String> refusal = refusal(name, requested);
+                Stopwatch asked = Stopwatch.start();
+                Optional<String> refusal = tryPull(name, requested);
                 // A slow failure counts from its end, or each task that has waited for it would wait for its own.
-                response = new PullResult(refusal.isPresent() ? Stopwatch.started() : asked, refusal);
+                response = new PullResult(refusal.isPresent() ? Stopwatch.start() : asked, refusal);
                 responses.put(key, response);
             }
-            return response.refusal();
+            return response.failure();
         } finally {
             lock.unlock();
             responses.values().removeIf(old -> !old.isFresh());
@@ -140,7 +140,7 @@ public final class TaskImages implements ImageSource {
 
     /// An image that was built here has no name with its digest. It gets one, so that a later build with the same
     /// tag does not remove it.
-    private boolean isHere(Digest digest, String key) throws IOException {
+    private boolean aliasIfStored(Digest digest, String key) throws IOException {
         if (store.has(key)) {
             return true;
         }
@@ -151,7 +151,7 @@ public final class TaskImages implements ImageSource {
         return other.isPresent();
     }
 
-    private Optional<String> refusal(Reference name, TaskImage requested) {
+    private Optional<String> tryPull(Reference name, TaskImage requested) {
         try {
             Puller.Order order = new Puller.Order(
                     name, RegistryAuth.read(requested.registryAuth()).confinedIf(requested.isConfined()));

@@ -34,13 +34,13 @@ final class InstalledPackage {
     record Metadata(String version, String architecture) {}
 
     /// @throws HttpRefusal if Panal was not installed from a package
-    Metadata build() throws IOException {
+    Metadata readMetadata() throws IOException {
         if (!Files.isExecutable(packer)) {
             throw new HttpRefusal(409, NOT_INSTALLED);
         }
-        Result ran = run(List.of());
+        Result ran = runPacker(List.of());
         String[] words = ran.output().split(" ", -1);
-        if (!ran.isWell() || words.length != 3) {
+        if (!ran.isSuccess() || words.length != 3) {
             throw new HttpRefusal(409, NOT_INSTALLED);
         }
         return new Metadata(words[1], words[2]);
@@ -65,8 +65,8 @@ final class InstalledPackage {
             throw Interrupts.failure("the host has stopped waiting");
         }
         try {
-            Result ran = run(List.of(directory.toString()));
-            if (!ran.isWell()) {
+            Result ran = runPacker(List.of(directory.toString()));
+            if (!ran.isSuccess()) {
                 throw new HttpRefusal(500, "the manager cannot make its package: " + ran.output());
             }
             return Path.of(ran.output().lines().toList().getLast());
@@ -76,9 +76,9 @@ final class InstalledPackage {
     }
 
     /// @param output the program's output
-    private record Result(boolean isWell, String output) {}
+    private record Result(boolean isSuccess, String output) {}
 
-    private Result run(List<String> arguments) throws IOException {
+    private Result runPacker(List<String> arguments) throws IOException {
         List<String> command =
                 Stream.concat(Stream.of(packer.toString()), arguments.stream()).toList();
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();

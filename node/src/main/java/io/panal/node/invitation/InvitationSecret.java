@@ -43,12 +43,12 @@ final class InvitationSecret {
         return ticket;
     }
 
-    Deadline end() {
+    Deadline expiry() {
         return end;
     }
 
     /// Compares in constant time.
-    boolean isShown(String shown) {
+    boolean matches(String shown) {
         return MessageDigest.isEqual(
                 text.getBytes(StandardCharsets.US_ASCII), shown.getBytes(StandardCharsets.US_ASCII));
     }

@@ -66,10 +66,10 @@ public final class Invitations implements Closeable {
     /// @throws HttpRefusal if no invitation is possible, with what to do
     public Invitation open(Request request) throws IOException {
         JoinTicket ticket = issuer.ticket(request.role());
-        InstalledPackage.Metadata _ = ownPackage.build();
+        InstalledPackage.Metadata _ = ownPackage.readMetadata();
         String host = ticket.manager().substring(0, ticket.manager().lastIndexOf(':'));
         try (var _ = HeldLock.lock(lock)) {
-            PinnedListener open = listener(InetAddress.ofLiteral(host.replaceAll("[\\[\\]]", "")), request.port());
+            PinnedListener open = ensureListener(InetAddress.ofLiteral(host.replaceAll("[\\[\\]]", "")), request.port());
             InvitationSecret secret = new InvitationSecret(request.role(), ticket, request.validity());
             secrets.add(secret);
             ownPackage.prepare();
@@ -81,7 +81,7 @@ public final class Invitations implements Closeable {
         }
     }
 
-    private PinnedListener listener(InetAddress advertised, int port) throws IOException {
+    private PinnedListener ensureListener(InetAddress advertised, int port) throws IOException {
         if (listener.isPresent()) {
             int there = listener.get().port();
             if (port != 0 && port != there) {
@@ -94,14 +94,14 @@ public final class Invitations implements Closeable {
         }
         PinnedListener opened = PinnedListener.open(advertised, port == 0 ? PORT : port, this::handle);
         listener = Optional.of(opened);
-        firewall.listens(NodeListeners.Purpose.INVITATION, Optional.of(opened.port()));
-        Thread _ = LastingThreads.virtual("invitations-end").start(() -> watch(opened));
+        firewall.setPort(NodeListeners.Purpose.INVITATION, Optional.of(opened.port()));
+        Thread _ = LastingThreads.virtual("invitations-end").start(() -> expireInvitations(opened));
         return opened;
     }
 
     /// Closes the port after its last invitation. Invitations also end while no host asks, so that a later
     /// promotion does not revive them.
-    private void watch(PinnedListener port) {
+    private void expireInvitations(PinnedListener port) {
         while (listener().equals(Optional.of(port))) {
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             try (var _ = HeldLock.lock(lock)) {
@@ -115,7 +115,7 @@ public final class Invitations implements Closeable {
 
     private boolean hasEnded(InvitationSecret secret) {
         try {
-            return !secret.end().left().plus(GRACE).isPositive()
+            return !secret.expiry().remaining().plus(GRACE).isPositive()
                     || !issuer.ticket(secret.role()).equals(secret.ticket());
         } catch (HttpRefusal _) {
             return true;
@@ -128,7 +128,7 @@ public final class Invitations implements Closeable {
         try {
             secrets.clear();
             if (listener.isPresent()) {
-                firewall.listens(NodeListeners.Purpose.INVITATION, Optional.empty());
+                firewall.setPort(NodeListeners.Purpose.INVITATION, Optional.empty());
                 listener.get().close();
                 LOG.log(INFO, "invitations ended");
             }
@@ -144,29 +144,29 @@ public final class Invitations implements Closeable {
         String shown = exchange.target().substring(exchange.path().length()).replaceFirst("^\\?", "");
         secrets.removeIf(this::hasEnded);
         Optional<InvitationSecret> secret =
-                secrets.stream().filter(each -> each.isShown(shown)).findFirst();
+                secrets.stream().filter(each -> each.matches(shown)).findFirst();
         boolean isPackage = exchange.path().equals(PACKAGE);
         boolean isOpen =
-                secret.filter(each -> isPackage || !each.end().isOver()).isPresent();
+                secret.filter(each -> isPackage || !each.expiry().isOver()).isPresent();
         try {
             boolean isThere = isPackage || exchange.path().equals(SCRIPT);
             if (!isOpen || !isThere || !exchange.method().equals("GET")) {
                 throw new HttpRefusal(404, EXPIRED);
             }
             if (isPackage) {
-                send(exchange, ownPackage.file());
+                sendPackage(exchange, ownPackage.file());
             } else {
                 respond(exchange, 200, script(exchange, secret.orElseThrow()));
             }
         } catch (HttpRefusal refused) {
             // The host executes whatever it gets in place of the script, so an error must be a script too.
-            respond(exchange, refused.status(), isPackage ? refused.message() : JoinScript.refusing(refused.message()));
+            respond(exchange, refused.status(), isPackage ? refused.message() : JoinScript.errorScript(refused.message()));
         }
     }
 
     private String script(Exchange exchange, InvitationSecret secret) throws IOException {
         JoinTicket ticket = secret.ticket();
-        InstalledPackage.Metadata build = ownPackage.build();
+        InstalledPackage.Metadata build = ownPackage.readMetadata();
         String host = exchange.header("Host").orElse("");
         LOG.log(
                 INFO,
@@ -196,7 +196,7 @@ public final class Invitations implements Closeable {
         exchange.respond(status, "text/plain; charset=utf-8", text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static void send(Exchange exchange, Path file) throws IOException {
+    private static void sendPackage(Exchange exchange, Path file) throws IOException {
         try (OutputStream out = exchange.stream(200, "application/vnd.debian.binary-package")) {
             Files.copy(file, out);
         }

@@ -17,18 +17,18 @@ final class JoinScript {
             }
             String text = new String(file.readAllBytes(), StandardCharsets.UTF_8);
             for (Map.Entry<String, String> value : values.entrySet()) {
-                text = text.replace("@" + value.getKey() + "@", quoted(value.getValue()));
+                text = text.replace("@" + value.getKey() + "@", shellQuote(value.getValue()));
             }
             return text;
         }
     }
 
     /// A script that prints an error.
-    static String refusing(String reason) {
-        return "echo %s >&2\nexit 1\n".formatted(quoted("panal: " + reason));
+    static String errorScript(String reason) {
+        return "echo %s >&2\nexit 1\n".formatted(shellQuote("panal: " + reason));
     }
 
-    private static String quoted(String text) {
+    private static String shellQuote(String text) {
         return "'" + text.replace("'", "'\\''") + "'";
     }
 }

@@ -62,7 +62,7 @@ final class PinnedListener implements Closeable {
                     ? new HttpRefusal(
                             409,
                             "port %d is in use by %s: choose another one with --port"
-                                    .formatted(port, PortOwners.HERE.shown("tcp", port)))
+                                    .formatted(port, PortOwners.HERE.describeOwner("tcp", port)))
                     : failed;
         }
     }

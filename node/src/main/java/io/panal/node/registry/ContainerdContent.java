@@ -12,18 +12,18 @@ import java.nio.file.Path;
 ///
 /// @param others stores blobs whose digests containerd does not support, such as SHA-512
 record ContainerdContent(KeptBlobs blobs, ContentFiles others) implements RegistryContent {
-    private static boolean isContainerds(Digest digest) {
+    private static boolean isStoredInContainerd(Digest digest) {
         return digest.algorithm().equals("sha256");
     }
 
     @Override
     public Path file(Digest digest) {
-        return isContainerds(digest) ? blobs.file(digest.hex()) : others.file(digest);
+        return isStoredInContainerd(digest) ? blobs.file(digest.hex()) : others.file(digest);
     }
 
     @Override
-    public void keep(Path draft, Digest digest) throws IOException {
-        if (isContainerds(digest)) {
+    public void store(Path draft, Digest digest) throws IOException {
+        if (isStoredInContainerd(digest)) {
             try {
                 blobs.keep(draft, digest.hex());
             } finally {
@@ -31,13 +31,13 @@ record ContainerdContent(KeptBlobs blobs, ContentFiles others) implements Regist
                 Files.delete(draft);
             }
         } else {
-            others.keep(draft, digest);
+            others.store(draft, digest);
         }
     }
 
     @Override
     public void drop(Digest digest) throws IOException {
-        if (isContainerds(digest)) {
+        if (isStoredInContainerd(digest)) {
             blobs.drop(digest.hex());
         } else {
             others.drop(digest);

@@ -102,9 +102,9 @@ public final class ImageCollector implements AutoCloseable {
         Set<String> inUse = new HashSet<>();
         for (StoredImage image : store.list()) {
             stored.put(image.digest(), image);
-            if (!users.of(image).stream().allMatch(this::isHistory)) {
+            if (!users.containersUsing(image).stream().allMatch(this::isOldTaskContainer)) {
                 inUse.add(image.digest());
-                store.cached().use(image.digest());
+                store.cached().recordUse(image.digest());
             }
         }
         Map<String, Instant> lastUses = store.cached().lastUses();
@@ -113,28 +113,28 @@ public final class ImageCollector implements AutoCloseable {
             String digest = image.digest();
             boolean isSpare = lastUses.containsKey(digest) && !inUse.contains(digest);
             images.add(new ImageBudget.Image(
-                    digest, isSpare, lastUses.getOrDefault(digest, Instant.EPOCH), store.parts(image)));
+                    digest, isSpare, lastUses.getOrDefault(digest, Instant.EPOCH), store.diskUsageByPart(image)));
         }
         Function<String, List<String>> names =
                 digest -> Objects.requireNonNull(stored.get(digest)).names();
-        for (ImageBudget.Removal removal : removals(images, names)) {
+        for (ImageBudget.Removal removal : selectRemovals(images, names)) {
             StoredImage image = Objects.requireNonNull(stored.get(removal.digest()));
             if (store.evict(image.digest(), lastUses.getOrDefault(image.digest(), Instant.EPOCH))) {
-                removeHistory(image, users.of(image));
-                announce(image.configuration().id(), image.names().getFirst(), removal);
+                removeOldTaskContainers(image, users.containersUsing(image));
+                reportRemoval(image.configuration().id(), image.names().getFirst(), removal);
             }
         }
     }
 
     /// Whether a container is only kept for the logs of a task that ended a while ago.
-    private boolean isHistory(Container container) {
+    private boolean isOldTaskContainer(Container container) {
         return container.isOfTask()
                 && container.state() instanceof ContainerState.Exited exited
                 && exited.finishedAt().plus(budget.get().minimumAge()).isBefore(Instant.now());
     }
 
     /// The containers of ended tasks would keep the image's layers on the disk.
-    private void removeHistory(StoredImage image, List<Container> history) throws IOException {
+    private void removeOldTaskContainers(StoredImage image, List<Container> history) throws IOException {
         for (Container container : history) {
             if (container.image().equals(image.digest())
                     && containers.find(container.id()).isPresent()) {
@@ -144,18 +144,18 @@ public final class ImageCollector implements AutoCloseable {
     }
 
     private void collectPushed(RegistryServer server) throws IOException, InterruptedException {
-        List<ImageBudget.Removal> removals = removals(server.images(), _ -> List.of());
+        List<ImageBudget.Removal> removals = selectRemovals(server.images(), _ -> List.of());
         List<String> deleted = server.collect(
                 removals.stream().map(ImageBudget.Removal::digest).collect(Collectors.toSet()));
         removals.stream()
                 .filter(removal -> deleted.contains(removal.digest()))
-                .forEach(removal -> announce(removal.digest(), "the swarm's registry", removal));
+                .forEach(removal -> reportRemoval(removal.digest(), "the swarm's registry", removal));
     }
 
     /// Asks the leader only if something would be removed.
     ///
     /// @param names returns an image's names by its digest
-    private List<ImageBudget.Removal> removals(List<ImageBudget.Image> images, Function<String, List<String>> names)
+    private List<ImageBudget.Removal> selectRemovals(List<ImageBudget.Image> images, Function<String, List<String>> names)
             throws IOException, InterruptedException {
         FileStore space = Files.getFileStore(sources.disk());
         var disk = new ImageBudget.Disk(space.getTotalSpace(), space.getUsableSpace());
@@ -171,14 +171,14 @@ public final class ImageCollector implements AutoCloseable {
                         .distinct()
                         .toList());
         List<ImageBudget.Image> known = images.stream()
-                .map(image -> keys.apply(image).anyMatch(needed::contains) ? image.kept() : image)
+                .map(image -> keys.apply(image).anyMatch(needed::contains) ? image.asNeeded() : image)
                 .toList();
         // What is needed counts as used, so that the leader is not asked about it every time.
-        needed.forEach(store.cached()::use);
+        needed.forEach(store.cached()::recordUse);
         return budget.get().removals(known, disk, Instant.now());
     }
 
-    private void announce(String id, String name, ImageBudget.Removal removal) {
+    private void reportRemoval(String id, String name, ImageBudget.Removal removal) {
         LOG.log(
                 INFO,
                 () -> "unused image removed name=%s digest=%s bytes=%d"

@@ -52,17 +52,17 @@ final class RegistryPort implements AutoCloseable {
         try {
             server = connector.open();
         } catch (IOException unreachable) {
-            refuse(client, "the swarm's registry: " + unreachable.getMessage());
+            respondUnavailable(client, "the swarm's registry: " + unreachable.getMessage());
             return;
         }
         Acceptor.relay(client, server, share);
     }
 
     /// Answers the first request with an error in the registry's format.
-    private static void refuse(Socket client, String reason) throws IOException {
+    private static void respondUnavailable(Socket client, String reason) throws IOException {
         LOG.log(WARNING, () -> "cannot reach the registry reason=" + reason);
         client.setSoTimeout(TIMEOUT_MILLIS);
-        readHead(client.getInputStream());
+        skipRequestHeaders(client.getInputStream());
         byte[] body = Codec.JSON.write(
                 Map.of("errors", List.of(Map.of("code", "UNAVAILABLE", "message", reason, "detail", ""))));
         String head = """
@@ -79,7 +79,7 @@ final class RegistryPort implements AutoCloseable {
         client.getInputStream().skipNBytes(LONGEST_HEAD);
     }
 
-    private static void readHead(InputStream in) throws IOException {
+    private static void skipRequestHeaders(InputStream in) throws IOException {
         int ends = 0;
         for (int count = 0; count < LONGEST_HEAD && ends < 2; count++) {
             int next = in.read();

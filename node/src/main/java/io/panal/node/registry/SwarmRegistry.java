@@ -62,7 +62,7 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     /// @param isHere whether this node keeps the registry's images
     /// @param exists whether the swarm had a registry when a leader last said so, also to an earlier daemon
     private record DesiredState(Optional<Id<Node>> keeper, boolean isHere, boolean exists) {
-        DesiredState closed() {
+        DesiredState withoutKeeper() {
             return new DesiredState(Optional.empty(), false, exists);
         }
     }
@@ -98,16 +98,16 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     }
 
     @Override
-    public void keptBy(Optional<Id<Node>> keeper, boolean isHere) {
-        change(_ -> new DesiredState(keeper, isHere, keeper.isPresent()));
+    public void onKeeperChanged(Optional<Id<Node>> keeper, boolean isHere) {
+        updateTarget(_ -> new DesiredState(keeper, isHere, keeper.isPresent()));
     }
 
     @Override
     public void suspend() {
-        change(DesiredState::closed);
+        updateTarget(DesiredState::withoutKeeper);
     }
 
-    private void change(UnaryOperator<DesiredState> change) {
+    private void updateTarget(UnaryOperator<DesiredState> change) {
         try (var _ = HeldLock.lock(lock)) {
             target = change.apply(target);
             changed.signalAll();
@@ -122,22 +122,22 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     @Override
     public Optional<String> permit(String host, Push push) throws IOException {
         return Interrupts.callOrFail(
-                () -> isAt(host) ? Optional.of(sharing.permitPush(push)) : Optional.empty(), "context canceled");
+                () -> isRegistryHost(host) ? Optional.of(sharing.permitPush(push)) : Optional.empty(), "context canceled");
     }
 
     /// Any user can take the port while the daemon is down, and must not thereby choose what this node runs,
     /// not even before the leader has spoken.
     @Override
     public void check(String host) throws IOException {
-        if (isAt(host) && clientPort.isEmpty()) {
-            throw RegistryException.refused(
+        if (isRegistryHost(host) && clientPort.isEmpty()) {
+            throw RegistryException.invalid(
                     target.keeper().isEmpty()
                             ? "the swarm's registry opens on this node once a leader responds: `docker info` shows the node's state"
                             : "the swarm's registry is not open on this node: `panal registry status` says why");
         }
     }
 
-    private boolean isAt(String host) {
+    private boolean isRegistryHost(String host) {
         int localPort = clientPort.map(RegistryPort::port).orElse(port);
         return target.exists() && host.matches("(?i)(127\\.0\\.0\\.1|localhost):0*" + localPort);
     }
@@ -145,7 +145,7 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     private void run() {
         try {
             while (true) {
-                DesiredState next = next();
+                DesiredState next = awaitTarget();
                 String problem = apply(next);
                 try (var _ = HeldLock.lock(lock)) {
                     result = new Result(next, problem);
@@ -153,18 +153,18 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
                 }
             }
         } catch (InterruptedException _) {
-            String _ = apply(target.closed());
+            String _ = apply(target.withoutKeeper());
         }
     }
 
-    private DesiredState next() throws InterruptedException {
+    private DesiredState awaitTarget() throws InterruptedException {
         try (var _ = HeldLock.lockInterruptibly(lock)) {
             Deadline again = Deadline.after(RETRY_PAUSE);
             while (target.equals(result.target()) && (result.problem().isEmpty() || !again.isOver())) {
                 if (result.problem().isEmpty()) {
                     changed.await();
                 } else {
-                    boolean _ = changed.await(again.left().toNanos(), TimeUnit.NANOSECONDS);
+                    boolean _ = changed.await(again.remaining().toNanos(), TimeUnit.NANOSECONDS);
                 }
             }
             return target;
@@ -190,10 +190,10 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
                 LOG.log(INFO, "registry closed");
             }
             if (next.isHere() && server.isEmpty()) {
-                server = Optional.of(serve());
+                server = Optional.of(startServer());
             }
             if (next.keeper().isPresent() && clientPort.isEmpty()) {
-                clientPort = Optional.of(open());
+                clientPort = Optional.of(openClientPort());
                 LOG.log(
                         INFO,
                         () -> "registry open keeper=%s here=%b"
@@ -209,19 +209,19 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
         }
     }
 
-    private RegistryServer serve() throws IOException {
+    private RegistryServer startServer() throws IOException {
         try (var _ = HeldLock.lock(files)) {
             ContainerdContent content = new ContainerdContent(blobs(), new ContentFiles(directory.resolve("blobs")));
-            return RegistryServer.restricted(loopback(0), directory, content, Upstream.NONE);
+            return RegistryServer.startRestricted(loopback(0), directory, content, Upstream.NONE);
         }
     }
 
-    private RegistryPort open() throws IOException {
+    private RegistryPort openClientPort() throws IOException {
         try {
             return RegistryPort.open(loopback(port), this::connect);
         } catch (IOException taken) {
             throw new IOException(
-                    "port %d is already in use on this node by %s".formatted(port, PortOwners.HERE.shown("tcp", port)),
+                    "port %d is already in use on this node by %s".formatted(port, PortOwners.HERE.describeOwner("tcp", port)),
                     taken);
         }
     }
@@ -243,7 +243,7 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     }
 
     private KeptBlobs blobs() throws IOException {
-        return containers.kept(LEASE);
+        return containers.openKeptBlobs(LEASE);
     }
 
     private static Status status(Result now) {
@@ -259,7 +259,7 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
         Deadline deadline = Deadline.after(timeout);
         try (var _ = HeldLock.lockInterruptibly(lock)) {
             while (!matches.test(status(result)) && !deadline.isOver()) {
-                boolean _ = changed.await(deadline.left().toNanos(), TimeUnit.NANOSECONDS);
+                boolean _ = changed.await(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS);
             }
             return status(result);
         }

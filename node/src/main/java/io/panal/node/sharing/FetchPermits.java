@@ -21,7 +21,7 @@ final class FetchPermits {
 
     private record Permit(String node, String piece, Deadline end) {}
 
-    void give(String node, String piece) {
+    void grant(String node, String piece) {
         try (var _ = HeldLock.lock(lock)) {
             open.removeIf(permit -> permit.end().isOver());
             List<Permit> ofNode =
@@ -37,7 +37,7 @@ final class FetchPermits {
     /// Waits a little for a missing permit, because the node may be faster than the leader's message.
     ///
     /// @return whether there was a permit; it is used up now
-    boolean take(String node, String piece, Duration timeout) throws InterruptedException {
+    boolean consume(String node, String piece, Duration timeout) throws InterruptedException {
         Deadline deadline = Deadline.after(timeout);
         try (var _ = HeldLock.lockInterruptibly(lock)) {
             while (true) {
@@ -48,7 +48,7 @@ final class FetchPermits {
                         return open.remove(permit);
                     }
                 }
-                if (!news.await(deadline.left().toNanos(), TimeUnit.NANOSECONDS)) {
+                if (!news.await(deadline.remaining().toNanos(), TimeUnit.NANOSECONDS)) {
                     return false;
                 }
             }

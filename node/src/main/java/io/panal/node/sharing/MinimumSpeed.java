@@ -15,7 +15,7 @@ final class MinimumSpeed {
     private long arrivedBytes;
 
     /// @param bytes received in this time
-    void waited(long nanos, int bytes) throws IOException {
+    void recordRead(long nanos, int bytes) throws IOException {
         waitedNanos += nanos;
         arrivedBytes += Math.max(0, bytes);
         if (waitedNanos >= SPAN.toNanos()) {

@@ -33,7 +33,7 @@ final class PieceDownload extends BlockInput {
     /// @throws IOException if no node, or the wrong one, answers, or if it refuses
     static PieceDownload open(Identity identity, LeaderImageMessage.Lender lender, SharingProtocol.Request question)
             throws IOException {
-        Socket socket = ask(identity, lender, question);
+        Socket socket = sendRequest(identity, lender, question);
         try {
             DataInputStream in = new DataInputStream(socket.getInputStream());
             return new PieceDownload(socket, in, SharingProtocol.readLength(in));
@@ -49,7 +49,7 @@ final class PieceDownload extends BlockInput {
     ///     request
     /// @throws IOException if no node, or the wrong one, answers, or if it refuses
     static Socket connect(Identity identity, LeaderImageMessage.Lender keeper, String purpose) throws IOException {
-        Socket socket = ask(identity, keeper, new SharingProtocol.Request(purpose, 0));
+        Socket socket = sendRequest(identity, keeper, new SharingProtocol.Request(purpose, 0));
         try {
             // The source of a volume may wait for its orders first.
             socket.setSoTimeout(purpose.startsWith(SharingProtocol.VOLUME) ? 3 * SILENCE_MILLIS : SILENCE_MILLIS);
@@ -63,7 +63,7 @@ final class PieceDownload extends BlockInput {
         }
     }
 
-    private static Socket ask(Identity identity, LeaderImageMessage.Lender lender, SharingProtocol.Request question)
+    private static Socket sendRequest(Identity identity, LeaderImageMessage.Lender lender, SharingProtocol.Request question)
             throws IOException {
         Socket socket = new Socket();
         try {
@@ -93,7 +93,7 @@ final class PieceDownload extends BlockInput {
         while (filled < length && left > 0) {
             long asked = System.nanoTime();
             int count = content.read(into, start + filled, (int) Math.min(length - filled, left));
-            speed.waited(System.nanoTime() - asked, count);
+            speed.recordRead(System.nanoTime() - asked, count);
             if (count < 0 && filled == 0) {
                 throw new EOFException("the other node closed the connection early");
             }

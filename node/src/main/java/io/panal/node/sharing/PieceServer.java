@@ -62,7 +62,7 @@ final class PieceServer implements AutoCloseable {
         this.volumes = volumes;
         this.identity = identity;
         var strangers = Budget.ofMemory("TLS handshakes", 1, CONNECTION_BYTES);
-        this.acceptor = Acceptor.start(socket, strangers, (client, share) -> watch(client.socket(), share));
+        this.acceptor = Acceptor.start(socket, strangers, (client, share) -> serveWithStallCheck(client.socket(), share));
     }
 
     /// @param registry the swarm's registry while this host keeps it
@@ -83,11 +83,11 @@ final class PieceServer implements AutoCloseable {
     }
 
     void permit(String node, String piece) {
-        permits.give(node, piece);
+        permits.grant(node, piece);
     }
 
     /// Closes a connection whose client reads nothing for a while, because a blocking write has no time limit.
-    private void watch(Socket client, Budget.Share stranger) throws IOException, InterruptedException {
+    private void serveWithStallCheck(Socket client, Budget.Share stranger) throws IOException, InterruptedException {
         AtomicLong taken = new AtomicLong();
         Thread serving = Thread.ofVirtual().name("image-lender").start(() -> serve(client, stranger, taken));
         long before = -1;
@@ -130,7 +130,7 @@ final class PieceServer implements AutoCloseable {
                     socket, out, new Id<>(peer.nodeId()), question.piece().substring(SharingProtocol.VOLUME.length()));
             return;
         }
-        if (!permits.take(peer.nodeId(), question.piece(), PERMIT_TIMEOUT)) {
+        if (!permits.consume(peer.nodeId(), question.piece(), PERMIT_TIMEOUT)) {
             nodeLog.log(WARNING, "refused to send part of an image node=" + peer, () -> "piece=" + question.piece());
             SharingProtocol.refuse(out, "the leader has not allowed node %s to fetch it".formatted(peer.nodeId()));
             return;

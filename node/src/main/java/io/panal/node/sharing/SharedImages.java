@@ -72,7 +72,7 @@ public final class SharedImages implements AutoCloseable {
         /// @param keeper node that keeps the images; empty if there is no registry or this node has left the
         ///   swarm
         /// @param isHere whether that is this node
-        void keptBy(Optional<Id<Node>> keeper, boolean isHere);
+        void onKeeperChanged(Optional<Id<Node>> keeper, boolean isHere);
 
         /// The node is out of its swarm for now, as while its daemon starts or ends. Must not block.
         void suspend();
@@ -143,7 +143,7 @@ public final class SharedImages implements AutoCloseable {
                                         port,
                                         PortOwners.HERE
                                                 .find("tcp", port)
-                                                .map(PortOwners.Owner::shown)
+                                                .map(PortOwners.Owner::description)
                                                 .orElse("no program")));
     }
 
@@ -158,10 +158,10 @@ public final class SharedImages implements AutoCloseable {
     }
 
     /// Call this when the node has entered a swarm.
-    public void swarmEntered(Identity identity, Leader leader) {
+    public void onSwarmEntered(Identity identity, Leader leader) {
         close();
         Membership next = new Membership(identity, leader, store.flatMap(images -> startServer(images, identity)));
-        change(() -> membership = Optional.of(next));
+        updateAndSignal(() -> membership = Optional.of(next));
     }
 
     private Optional<PieceServer> startServer(ImageStore images, Identity identity) {
@@ -178,8 +178,8 @@ public final class SharedImages implements AutoCloseable {
     }
 
     /// Call this when a session with the leader has opened.
-    public void sessionOpened() {
-        change(() -> {
+    public void onSessionOpened() {
+        updateAndSignal(() -> {
             session = ++sessions;
             membership.ifPresent(now -> now.leader()
                     .send(new NodeImageMessage.Lends(now.server().map(PieceServer::port).orElse(0))));
@@ -187,14 +187,14 @@ public final class SharedImages implements AutoCloseable {
     }
 
     /// Call this when the session has ended.
-    public void sessionClosed() {
-        change(() -> session = 0);
+    public void onSessionClosed() {
+        updateAndSignal(() -> session = 0);
     }
 
     /// Call this when the node has left the swarm, or the daemon ends.
     @Override
     public void close() {
-        change(() -> {
+        updateAndSignal(() -> {
             session = 0;
             membership.flatMap(Membership::server).ifPresent(SharedImages::close);
             membership = Optional.empty();
@@ -203,8 +203,8 @@ public final class SharedImages implements AutoCloseable {
     }
 
     /// Call this when the node has left the swarm for good.
-    public void swarmLeft() {
-        registry.ifPresent(part -> part.keptBy(Optional.empty(), false));
+    public void onSwarmLeft() {
+        registry.ifPresent(part -> part.onKeeperChanged(Optional.empty(), false));
     }
 
     private static void close(PieceServer server) {
@@ -215,7 +215,7 @@ public final class SharedImages implements AutoCloseable {
         }
     }
 
-    private void change(Runnable change) {
+    private void updateAndSignal(Runnable change) {
         try (var _ = HeldLock.lock(lock)) {
             change.run();
             changed.signalAll();
@@ -223,34 +223,34 @@ public final class SharedImages implements AutoCloseable {
     }
 
     /// Handles a message of the leader; never blocks.
-    public void received(LeaderImageMessage word) {
+    public void onLeaderMessage(LeaderImageMessage word) {
         switch (word) {
             case LeaderImageMessage.Asks(String image) -> {
-                Thread _ = Thread.ofVirtual().name("image-pieces").start(() -> send(has(image)));
+                Thread _ = Thread.ofVirtual().name("image-pieces").start(() -> send(reportStoredPieces(image)));
             }
             case LeaderImageMessage.Registry(Optional<Id<Node>> keeper) -> {
                 Optional<String> self =
                         membership.map(now -> now.identity().name().nodeId());
-                registry.ifPresent(part -> part.keptBy(
+                registry.ifPresent(part -> part.onKeeperChanged(
                         keeper,
                         keeper.map(Id::value)
                                 .filter(id -> self.equals(Optional.of(id)))
                                 .isPresent()));
             }
             case LeaderImageMessage.Reply reply ->
-                change(() -> {
+                updateAndSignal(() -> {
                     if (asked.contains(reply.request())) {
                         responses.put(reply.request(), reply);
                     }
                 });
             case LeaderImageMessage.Admits admits ->
-                change(() -> membership
+                updateAndSignal(() -> membership
                         .flatMap(Membership::server)
                         .ifPresent(server -> server.permit(admits.node().value(), admits.piece())));
         }
     }
 
-    private NodeImageMessage.Has has(String image) {
+    private NodeImageMessage.Has reportStoredPieces(String image) {
         try {
             return new NodeImageMessage.Has(image, store.isEmpty() ? List.of() : StoredPieces.of(store.get(), image));
         } catch (IOException unreadable) {
@@ -260,7 +260,7 @@ public final class SharedImages implements AutoCloseable {
     }
 
     void send(NodeImageMessage word) {
-        change(() -> membership.ifPresent(now -> now.leader().send(word)));
+        updateAndSignal(() -> membership.ifPresent(now -> now.leader().send(word)));
     }
 
     /// Returns a source that fetches an image piece by piece; close it after the pull.
@@ -275,7 +275,7 @@ public final class SharedImages implements AutoCloseable {
     /// @return empty if no leader answers: fetch the piece from the registry without reporting it
     Optional<LeaderImageMessage.Source> findSource(String image, String piece, List<Id<Node>> without)
             throws InterruptedException {
-        return ask(LeaderImageMessage.Source.class, request -> new NodeImageMessage.Seeks(request, image, piece, without));
+        return queryLeader(LeaderImageMessage.Source.class, request -> new NodeImageMessage.Seeks(request, image, piece, without));
     }
 
     /// Asks the leader which of these images its services need.
@@ -287,7 +287,7 @@ public final class SharedImages implements AutoCloseable {
         for (int from = 0; from < keys.size(); from += KEYS_AT_ONCE) {
             List<String> some = keys.subList(from, Math.min(keys.size(), from + KEYS_AT_ONCE));
             Optional<LeaderImageMessage.Needs> response =
-                    ask(LeaderImageMessage.Needs.class, request -> new NodeImageMessage.Spares(request, some));
+                    queryLeader(LeaderImageMessage.Needs.class, request -> new NodeImageMessage.Spares(request, some));
             if (response.isEmpty()) {
                 return Set.copyOf(keys);
             }
@@ -300,7 +300,7 @@ public final class SharedImages implements AutoCloseable {
     ///
     /// @throws IOException if there is none, with a message for the user
     public Socket connectToRegistry() throws IOException, InterruptedException {
-        return PieceDownload.connect(identity(), keeper(false), ImageDistribution.REGISTRY);
+        return PieceDownload.connect(identity(), findRegistryNode(false), ImageDistribution.REGISTRY);
     }
 
     /// Announces a push of this daemon to the swarm's own registry.
@@ -310,19 +310,19 @@ public final class SharedImages implements AutoCloseable {
     public String permitPush(OwnRegistry.Push push) throws IOException, InterruptedException {
         Identity identity = identity();
         if (identity.name().role() != NodeRole.MANAGER) {
-            throw RegistryException.refused("workers can only read the swarm's registry: push the image on a manager");
+            throw RegistryException.invalid("workers can only read the swarm's registry: push the image on a manager");
         }
         Optional<RegistryServer> here = registry.flatMap(Registry::server);
         if (here.isPresent()) {
             return here.get().permit(push);
         }
-        try (Socket keeper = PieceDownload.connect(identity, keeper(true), ImageDistribution.PUSH)) {
-            return SharingProtocol.announce(keeper, push);
+        try (Socket keeper = PieceDownload.connect(identity, findRegistryNode(true), ImageDistribution.PUSH)) {
+            return SharingProtocol.requestPushToken(keeper, push);
         }
     }
 
-    private LeaderImageMessage.Lender keeper(boolean isPush) throws IOException, InterruptedException {
-        return ask(LeaderImageMessage.Source.class, request -> new NodeImageMessage.Visits(request, isPush))
+    private LeaderImageMessage.Lender findRegistryNode(boolean isPush) throws IOException, InterruptedException {
+        return queryLeader(LeaderImageMessage.Source.class, request -> new NodeImageMessage.Visits(request, isPush))
                 .orElseThrow(() -> new IOException("the swarm has no leader to ask"))
                 .lender()
                 .orElseThrow(
@@ -330,17 +330,17 @@ public final class SharedImages implements AutoCloseable {
                                 "the node that keeps the registry is unreachable or no manager: `panal registry` on a manager then opens an empty one"));
     }
 
-    private <T extends LeaderImageMessage.Reply> Optional<T> ask(Class<T> kind, LongFunction<NodeImageMessage> question)
+    private <T extends LeaderImageMessage.Reply> Optional<T> queryLeader(Class<T> kind, LongFunction<NodeImageMessage> question)
             throws InterruptedException {
         try (var _ = HeldLock.lockInterruptibly(lock)) {
             Deadline found = Deadline.after(LEADER_TIMEOUT);
             while (membership.isPresent() && (session > 0 || !found.isOver())) {
                 if (session == 0) {
-                    boolean _ = changed.await(found.left().toNanos(), TimeUnit.NANOSECONDS);
+                    boolean _ = changed.await(found.remaining().toNanos(), TimeUnit.NANOSECONDS);
                     continue;
                 }
                 long request = ++requests;
-                Optional<LeaderImageMessage.Reply> response = response(request, question.apply(request), membership.get());
+                Optional<LeaderImageMessage.Reply> response = sendAndAwaitReply(request, question.apply(request), membership.get());
                 if (response.isPresent()) {
                     return response.map(kind::cast);
                 }
@@ -351,7 +351,7 @@ public final class SharedImages implements AutoCloseable {
     }
 
     /// @return empty if the session ended first
-    private Optional<LeaderImageMessage.Reply> response(long request, NodeImageMessage question, Membership now)
+    private Optional<LeaderImageMessage.Reply> sendAndAwaitReply(long request, NodeImageMessage question, Membership now)
             throws InterruptedException {
         long current = session;
         asked.add(request);

@@ -60,12 +60,12 @@ public final class SharedOrigin implements Origin, AutoCloseable {
         Descriptor unsized = new Descriptor("", digest(selector), 0);
         for (int failures = 1; ; failures++) {
             try {
-                Optional<LeaderImageMessage.Lender> lender = lender(selector);
-                return lender.isPresent() ? borrowed(lender.get(), selector) : registry.manifest(selector);
+                Optional<LeaderImageMessage.Lender> lender = findPeer(selector);
+                return lender.isPresent() ? fetchManifestFromPeer(lender.get(), selector) : registry.manifest(selector);
             } catch (InterruptedIOException stopped) {
                 throw stopped;
             } catch (IOException failure) {
-                Duration pause = again(unsized, failures, failure).orElseThrow(() -> failure);
+                Duration pause = retryDelay(unsized, failures, failure).orElseThrow(() -> failure);
                 RetryDelays.sleep(pause);
             }
         }
@@ -79,12 +79,12 @@ public final class SharedOrigin implements Origin, AutoCloseable {
         }
     }
 
-    private Manifest borrowed(LeaderImageMessage.Lender lender, String selector) throws IOException {
+    private Manifest fetchManifestFromPeer(LeaderImageMessage.Lender lender, String selector) throws IOException {
         try (InputStream in = sharing.openPiece(lender, new SharingProtocol.Request(selector, 0))) {
             byte[] bytes = in.readNBytes(Manifest.LARGEST_BYTES + 1);
             Digest requested = digest(selector);
             if (!requested.matches(requested.hasher().digest(bytes))) {
-                throw RegistryException.refused("manifest verification failed for digest " + selector);
+                throw RegistryException.invalid("manifest verification failed for digest " + selector);
             }
             return Manifest.parse(bytes, "");
         }
@@ -93,14 +93,14 @@ public final class SharedOrigin implements Origin, AutoCloseable {
     @Override
     public InputStream blob(Descriptor blob, long offset) throws IOException {
         String piece = blob.digest().toString();
-        Optional<LeaderImageMessage.Lender> lender = lender(piece);
+        Optional<LeaderImageMessage.Lender> lender = findPeer(piece);
         InputStream content = lender.isPresent()
                 ? sharing.openPiece(lender.get(), new SharingProtocol.Request(piece, offset))
                 : registry.blob(blob, offset);
         return new ProgressReportingStream(content, piece);
     }
 
-    private Optional<LeaderImageMessage.Lender> lender(String piece) throws InterruptedIOException {
+    private Optional<LeaderImageMessage.Lender> findPeer(String piece) throws InterruptedIOException {
         try {
             List<Id<Node>> without = List.copyOf(failed.getOrDefault(piece, Set.of()));
             Optional<LeaderImageMessage.Source> source = sharing.findSource(image, piece, without);
@@ -134,13 +134,13 @@ public final class SharedOrigin implements Origin, AutoCloseable {
     }
 
     @Override
-    public void arrived(Descriptor part) {
+    public void onStored(Descriptor part) {
         String piece = part.digest().toString();
         sharing.send(new NodeImageMessage.Has(image, List.of(piece)));
-        boolean _ = ended(piece).isPresent();
+        boolean _ = endTransfer(piece).isPresent();
     }
 
-    private Optional<LeaderImageMessage.Source> ended(String piece) {
+    private Optional<LeaderImageMessage.Source> endTransfer(String piece) {
         Optional<LeaderImageMessage.Source> source = Optional.ofNullable(sources.remove(piece));
         source.ifPresent(told -> sharing.send(new NodeImageMessage.Ends(told.request())));
         return source;
@@ -149,10 +149,10 @@ public final class SharedOrigin implements Origin, AutoCloseable {
     /// After a failure, tries another node at once; if the registry fails too, the failed nodes get one more
     /// chance.
     @Override
-    public Optional<Duration> again(Descriptor blob, int failures, IOException reason) {
+    public Optional<Duration> retryDelay(Descriptor blob, int failures, IOException reason) {
         String piece = blob.digest().toString();
         Optional<Id<Node>> lender =
-                ended(piece).flatMap(LeaderImageMessage.Source::lender).map(LeaderImageMessage.Lender::node);
+                endTransfer(piece).flatMap(LeaderImageMessage.Source::lender).map(LeaderImageMessage.Lender::node);
         if (failures >= ATTEMPTS) {
             return Optional.empty();
         }
@@ -164,7 +164,7 @@ public final class SharedOrigin implements Origin, AutoCloseable {
             boolean _ = failed.computeIfAbsent(piece, _ -> new TreeSet<>()).add(lender.get());
             return Optional.of(Duration.ZERO);
         }
-        Optional<Duration> pause = registry.again(blob, failures, reason);
+        Optional<Duration> pause = registry.retryDelay(blob, failures, reason);
         return pause.isEmpty() && failed.remove(piece) != null ? Optional.of(Duration.ofSeconds(1)) : pause;
     }
 
@@ -172,7 +172,7 @@ public final class SharedOrigin implements Origin, AutoCloseable {
     @Override
     public void close() {
         for (String piece : List.copyOf(sources.keySet())) {
-            boolean _ = ended(piece).isPresent();
+            boolean _ = endTransfer(piece).isPresent();
         }
     }
 }

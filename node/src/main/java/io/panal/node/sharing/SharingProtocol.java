@@ -30,7 +30,7 @@ final class SharingProtocol {
     static MutualTls.Connection handshake(Socket plain, MutualTls.Side side, Identity identity) throws IOException {
         Credentials credentials = identity.credentials();
         return new MutualTls(
-                        side, new TlsContexts.CertifiedKey(credentials.chain(), credentials.key()), identity.anyNode())
+                        side, new TlsContexts.CertifiedKey(credentials.chain(), credentials.key()), identity.trustAnyNode())
                 .open(plain);
     }
 
@@ -54,7 +54,7 @@ final class SharingProtocol {
     /// Sends a push to the registry's node, which has accepted the question for it.
     ///
     /// @return the bearer token for the push
-    static String announce(Socket keeper, OwnRegistry.Push push) throws IOException {
+    static String requestPushToken(Socket keeper, OwnRegistry.Push push) throws IOException {
         keeper.setSoTimeout(RESPONSE_MILLIS);
         DataOutputStream out = new DataOutputStream(keeper.getOutputStream());
         out.writeUTF(push.path());

@@ -17,12 +17,12 @@ final class StoredPieces {
     /// @return digests of all stored pieces that the image refers to; empty if the manifest itself is missing
     static List<String> of(ImageStore store, String image) throws IOException {
         Set<String> here = new LinkedHashSet<>();
-        add(store, image, here);
+        collect(store, image, here);
         return List.copyOf(here);
     }
 
     /// Visits each digest once, because an index may refer to another many times.
-    private static void add(ImageStore store, String image, Set<String> here) throws IOException {
+    private static void collect(ImageStore store, String image, Set<String> here) throws IOException {
         if (here.contains(image) || store.size(image).isEmpty()) {
             return;
         }
@@ -30,7 +30,7 @@ final class StoredPieces {
         switch (Manifest.parse(store.readAll(image), "")) {
             case Manifest.Index index -> {
                 for (Descriptor one : index.manifests()) {
-                    add(store, one.digest().toString(), here);
+                    collect(store, one.digest().toString(), here);
                 }
             }
             case Manifest.Image one -> {

@@ -73,20 +73,20 @@ final class ActiveMembership implements AutoCloseable {
         contact = new LeaderContact(details.managers(), changed);
         description = NodeDescription.of(host);
         var connection = new WorkerRole.Connection(identity, contact, this::sessionManagers, this::dialAddress);
-        agent = new WorkerRole(host, greeting(""), connection, this::streamOpened);
+        agent = new WorkerRole(host, buildHello(""), connection, this::onStreamOpened);
     }
 
     record Saved(Details details, Credentials credentials) {}
 
     NodeFacts facts() throws IOException {
-        LeaderContact.ContactState heard = contact.heard();
+        LeaderContact.ContactState heard = contact.snapshot();
         Optional<HostAddress> address = currentAddress();
         NodeFacts.Address other = address.isPresent() ? NodeFacts.Address.CHANGED : NodeFacts.Address.GONE;
         var disk = new NodeFacts.Disk(
                 details.manager(),
                 !details.managers().equals(heard.managers()),
                 Files.exists(files.log()),
-                Consensus.nameOf(files.log()),
+                Consensus.readLogId(files.log()),
                 canWriteLog());
         return new NodeFacts(
                 heard.orders(),
@@ -95,13 +95,13 @@ final class ActiveMembership implements AutoCloseable {
                 address.equals(details.hostAddress()) ? NodeFacts.Address.SAME : other,
                 keys.facts(heard.trust(), cluster().isPresent()),
                 disk,
-                manager.map(ManagerRole::condition).orElse(NodeFacts.Member.CLOSED));
+                manager.map(ManagerRole::memberStatus).orElse(NodeFacts.Member.CLOSED));
     }
 
     private boolean canWriteLog() {
         var disk = new LogDiskSpace(files.log());
         boolean isHalted = manager.flatMap(ManagerRole::halt).isPresent();
-        return disk.shortageAfterOne().isEmpty()
+        return disk.findShortageForRestart().isEmpty()
                 && !(isHalted && disk.findWriteFailure().isPresent());
     }
 
@@ -120,108 +120,108 @@ final class ActiveMembership implements AutoCloseable {
     void perform(Step step) throws IOException, InterruptedException {
         switch (step) {
             case START_AGENT -> agent.start();
-            case FOLLOW_ADDRESS -> followAddress();
-            case STORE_SEAT -> store(details.roleChanged(Files.exists(files.log())));
-            case CREATE_LOG -> startManager(new ManagerRole.StartMode.Join(links.introduce(leader(), Duration.ZERO)));
+            case FOLLOW_ADDRESS -> adoptNewHostAddress();
+            case STORE_SEAT -> store(details.withManagerRole(Files.exists(files.log())));
+            case CREATE_LOG -> startManager(new ManagerRole.StartMode.Join(links.fetchJoiningInformation(leaderAddress(), Duration.ZERO)));
             case OPEN_LOG -> openLog();
-            case ASK_FOR_VOTE -> links.join(leader(), manager.orElseThrow().consensus(), Duration.ZERO);
+            case ASK_FOR_VOTE -> links.join(leaderAddress(), manager.orElseThrow().consensus(), Duration.ZERO);
             case CLOSE_LOG -> closeLog();
             case ERASE_LOG -> {
                 Consensus.erase(files.damagedLog());
                 Consensus.erase(files.log());
             }
             case KEEP_FORMER_LOG -> keepPreviousLog();
-            case KEEP_DAMAGED_LOG -> Consensus.moveAway(files.log(), files.damagedLog());
+            case KEEP_DAMAGED_LOG -> Consensus.archiveLog(files.log(), files.damagedLog());
             case REPLACE_LOG -> {
                 // A leader introduces a manager only after a majority has confirmed it, here without this member.
-                var _ = links.introduce(leader(), Duration.ZERO);
+                var _ = links.fetchJoiningInformation(leaderAddress(), Duration.ZERO);
                 closeLog();
-                Consensus.moveAway(files.log(), files.damagedLog());
+                Consensus.archiveLog(files.log(), files.damagedLog());
                 LOG.log(
                         WARNING,
                         "fetching the swarm's state from the other managers; the previous copy is kept in "
                                 + files.damagedLog());
             }
-            case GET_MANAGER_CERTIFICATE -> keys.request(leader(), NodeRole.MANAGER);
-            case GET_WORKER_CERTIFICATE -> keys.request(leader(), NodeRole.WORKER);
-            case RENEW_CERTIFICATE -> keys.request(leader(), identity.name().role());
+            case GET_MANAGER_CERTIFICATE -> keys.renewCertificate(leaderAddress(), NodeRole.MANAGER);
+            case GET_WORKER_CERTIFICATE -> keys.renewCertificate(leaderAddress(), NodeRole.WORKER);
+            case RENEW_CERTIFICATE -> keys.renewCertificate(leaderAddress(), identity.name().role());
             case ISSUE_CERTIFICATE ->
-                keys.use(SwarmKeys.managerCredentials(
+                keys.install(SwarmKeys.managerCredentials(
                         cluster().orElseThrow(() -> new IOException("the log has no swarm")),
                         details.nodeId(),
                         Optional.of(identity)));
-            case TRUST_ROOTS -> keys.trust(contact.heard().trust().roots());
+            case TRUST_ROOTS -> keys.replaceRoots(contact.snapshot().trust().roots());
             case UNLOCK_KEYS -> keys.unlock();
             case ENTER, LEAVE, STAY_OUT, REMOVE_OTHERS, TAKE_OVER ->
                 throw new IllegalStateException("a step of an intent: " + step);
         }
     }
 
-    private String leader() {
-        return dialAddress(contact.heard().leader());
+    private String leaderAddress() {
+        return dialAddress(contact.snapshot().leader());
     }
 
     void store(Details next) throws IOException {
-        Details whole = next.managersChanged(contact.heard().managers());
-        files.seat().save(whole);
+        Details whole = next.withManagers(contact.snapshot().managers());
+        files.membershipFile().save(whole);
         details = whole;
     }
 
-    private void followAddress() throws IOException {
-        store(details.movedTo(currentAddress().orElseThrow(() -> new IOException("the host has no address"))));
+    private void adoptNewHostAddress() throws IOException {
+        store(details.withHostAddress(currentAddress().orElseThrow(() -> new IOException("the host has no address"))));
         LOG.log(INFO, () -> "the host's address has changed advertised=" + details.advertiseAddress());
-        describeAgain();
-        links.drop();
+        refreshDescription();
+        links.dropChannels();
         if (manager.isPresent()) {
             openLog();
         }
     }
 
     private void openLog() throws IOException {
-        Optional<String> before = manager.flatMap(ManagerRole::halted);
+        Optional<String> before = manager.flatMap(ManagerRole::haltReason);
         keyLock.ifPresent(Autolock::close);
         manager.ifPresent(ManagerRole::close);
         ManagerRole role = startManager(new ManagerRole.StartMode.Restart());
-        Optional<String> halted = role.halted();
+        Optional<String> halted = role.haltReason();
         if (halted.isPresent()) {
             throw new HttpRefusal(503, halted.get());
         }
         before.ifPresent(_ -> LOG.log(INFO, "the manager continues"));
-        role.announce();
+        role.announceAddress();
     }
 
     /// With a log that cannot be opened, the role starts halted.
     ManagerRole startManager(ManagerRole.StartMode beginning) throws IOException {
         ConsensusSettings settings = settings();
-        var endings = new ManagerRole.ExitCallbacks(changed, changed, contact::overtaken, host.broken());
+        var endings = new ManagerRole.ExitCallbacks(changed, changed, contact::onNewerGeneration, host.onFatalError());
         var role = new ManagerRole(settings, identity, beginning, links, endings);
         Runnable _ = role.state().watch((before, batch, _) -> {
             ClusterEvents.of(before, batch).forEach(host.events()::publish);
             host.events().publishTasks(() -> ClusterEvents.ofTasks(before, batch));
         });
-        host.health().managerStarted(role);
-        role.onLeaderChange(contact::leaderChanged);
+        host.health().onManagerStarted(role);
+        role.onLeaderChange(contact::onLeaderChanged);
         role.onLeaderChange(agent::connectAgain);
         host.listeners()
-                .listens(
+                .setPort(
                         NodeListeners.Purpose.MANAGER,
                         Optional.of(settings.listen().getPort()));
         manager = Optional.of(role);
         // The keys of a new log are not saved yet.
         if (!(beginning instanceof ManagerRole.StartMode.Bootstrap)) {
-            lockKeys();
+            startAutolock();
         }
         return role;
     }
 
     /// Follows the swarm's autolock from now on.
-    void lockKeys() {
-        keyLock = manager.map(role -> new Autolock(role, files.certificates(), identity, keys::exposed));
+    void startAutolock() {
+        keyLock = manager.map(role -> new Autolock(role, files.certificates(), identity, keys::markKeyExposed));
     }
 
     ConsensusSettings settings() throws IOException {
         InetSocketAddress listen = NodeAddresses.split(details.listenAddress(), NodeAddresses.MANAGER_PORT)
-                .socket();
+                .toSocketAddress();
         return new ConsensusSettings(
                 details.nodeId(),
                 details.clusterId(),
@@ -235,7 +235,7 @@ final class ActiveMembership implements AutoCloseable {
     private void closeLog() {
         Optional<ManagerRole> role = manager;
         manager = Optional.empty();
-        if (contact.heard().generation() > 0) {
+        if (contact.snapshot().generation() > 0) {
             // The manager that has recreated the swarm was once a member of this log.
             role.filter(running -> running.halt().isEmpty())
                     .ifPresent(running ->
@@ -243,13 +243,13 @@ final class ActiveMembership implements AutoCloseable {
         }
         keyLock.ifPresent(Autolock::close);
         role.ifPresent(ManagerRole::dismiss);
-        host.listeners().listens(NodeListeners.Purpose.MANAGER, Optional.empty());
+        host.listeners().setPort(NodeListeners.Purpose.MANAGER, Optional.empty());
     }
 
     private void keepPreviousLog() throws IOException {
-        LeaderContact.ContactState heard = contact.heard();
-        store(details.roleChanged(false));
-        Consensus.putAside(
+        LeaderContact.ContactState heard = contact.snapshot();
+        store(details.withManagerRole(false));
+        Consensus.archiveSupersededLog(
                 files.log(),
                 files.previousLog(),
                 Math.max(
@@ -262,62 +262,62 @@ final class ActiveMembership implements AutoCloseable {
                         + "; to restore the swarm from that log, run docker swarm init --force-new-cluster");
     }
 
-    void describeAgain() throws IOException {
+    void refreshDescription() throws IOException {
         description = NodeDescription.of(host);
     }
 
     /// Tells the leader what has changed since the last call.
     void report(String problem) throws IOException {
         if (!description.hostname().equals(NodeDescription.hostname())) {
-            describeAgain();
+            refreshDescription();
         }
-        agent.describe(greeting(problem));
+        agent.updateHello(buildHello(problem));
     }
 
-    Upward.Hello greeting(String problem) {
+    Upward.Hello buildHello(String problem) {
         Credentials credentials = identity.credentials();
         var report = new Membership.Report(
                         hostId,
                         Optional.of(credentials.certificate().getNotAfter().toInstant()),
-                        Consensus.nameOf(files.log()),
+                        Consensus.readLogId(files.log()),
                         manager.isPresent() ? details.advertiseAddress() : "",
                         problem)
                 .withHeapBytes(Runtime.getRuntime().maxMemory());
-        return new Upward.Hello(description.certified(TlsInfos.of(credentials)), details.dataPathAddress(), report);
+        return new Upward.Hello(description.withTlsInfo(TlsInfos.of(credentials)), details.dataPathAddress(), report);
     }
 
     /// This node dials its own manager at the listen address, because the advertised one may belong to a gateway
     /// that does not route back.
     private String dialAddress(String address) {
         return manager.isPresent() && address.equals(details.advertiseAddress())
-                ? NodeAddresses.onThisHost(details.listenAddress())
+                ? NodeAddresses.localDialAddress(details.listenAddress())
                 : address;
     }
 
     /// The managers that the agent may open a session with.
     private List<String> sessionManagers() {
-        Optional<ManagerRole> running = manager.filter(role -> role.condition() == NodeFacts.Member.LISTED);
+        Optional<ManagerRole> running = manager.filter(role -> role.memberStatus() == NodeFacts.Member.LISTED);
         if (running.flatMap(ManagerRole::leader).equals(Optional.of(nodeId()))) {
             return List.of(details.advertiseAddress());
         }
         List<String> others = running.isPresent() && contact.trustsLog()
                 ? List.of()
-                : contact.heard().managers();
+                : contact.snapshot().managers();
         return Stream.concat(running.flatMap(ManagerRole::leaderAddress).stream(), others.stream())
                 .distinct()
                 .toList();
     }
 
-    private void streamOpened(String kind, byte[] request, ByteStream stream) throws IOException, InterruptedException {
+    private void onStreamOpened(String kind, byte[] request, ByteStream stream) throws IOException, InterruptedException {
         if (kind.equals(StreamRelays.KIND)) {
-            relays.arrived(request, stream);
+            relays.onStreamOpened(request, stream);
         } else {
-            host.streams().opened(kind, request, stream);
+            host.streams().onStreamOpened(kind, request, stream);
         }
     }
 
     /// Opens a stream to a node: over the node's session if this manager leads, otherwise through the leader.
-    ByteStream open(ManagerRole from, Id<Node> node, String kind, byte[] request)
+    ByteStream openStream(ManagerRole from, Id<Node> node, String kind, byte[] request)
             throws IOException, InterruptedException {
         Optional<NodeSession> session = from.sessionOf(node);
         return session.isPresent()
@@ -345,8 +345,8 @@ final class ActiveMembership implements AutoCloseable {
         return agent;
     }
 
-    LeaderContact.ContactState heard() {
-        return contact.heard();
+    LeaderContact.ContactState contactState() {
+        return contact.snapshot();
     }
 
     /// Containers on the host continue to run.
@@ -356,6 +356,6 @@ final class ActiveMembership implements AutoCloseable {
         keyLock.ifPresent(Autolock::close);
         manager.ifPresent(ManagerRole::close);
         links.close();
-        host.listeners().listens(NodeListeners.Purpose.MANAGER, Optional.empty());
+        host.listeners().setPort(NodeListeners.Purpose.MANAGER, Optional.empty());
     }
 }

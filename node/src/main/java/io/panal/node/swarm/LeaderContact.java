@@ -48,7 +48,7 @@ final class LeaderContact {
         this.changed = changed;
     }
 
-    synchronized ContactState heard() {
+    synchronized ContactState snapshot() {
         Session without =
                 seeks.map(end -> end.isOver() ? Session.LOST : Session.SEEKING).orElse(Session.STOPPED);
         Session session = isOpen ? Session.OPEN : without;
@@ -57,15 +57,15 @@ final class LeaderContact {
     }
 
     /// The agent starts, or its session has ended.
-    synchronized void seek() {
+    synchronized void onConnecting() {
         if (isOpen || seeks.isEmpty()) {
             seeks = Optional.of(Deadline.after(RECONNECT_TIMEOUT));
-            leaderChanged();
+            onLeaderChanged();
         }
         isOpen = false;
     }
 
-    synchronized void leaderChanged() {
+    synchronized void onLeaderChanged() {
         trustsLog = Deadline.after(LOG_TRUST_PERIOD);
     }
 
@@ -73,26 +73,26 @@ final class LeaderContact {
         return !trustsLog.isOver();
     }
 
-    synchronized void ordered(String by, Assignments given) {
-        ContactState before = heard();
+    synchronized void onOrdersReceived(String by, Assignments given) {
+        ContactState before = snapshot();
         leader = by;
         isOpen = true;
         orders = given.membership();
         trust = given.trust();
         managers = given.managers().isEmpty() ? managers : given.managers();
-        if (!heard().equals(before)) {
+        if (!snapshot().equals(before)) {
             changed.run();
         }
     }
 
-    synchronized void refused(Downward.Taken taken) {
+    synchronized void onIdentityTaken(Downward.Taken taken) {
         seeks = Optional.of(Deadline.after(RECONNECT_TIMEOUT));
         otherHost = otherHost.or(() -> taken.isAlive() ? Optional.of(taken.address()) : Optional.empty());
         changed.run();
     }
 
     /// Another manager has recreated the swarm, and has proven it.
-    synchronized void overtaken(long by) {
+    synchronized void onNewerGeneration(long by) {
         generation = Math.max(generation, by);
         changed.run();
     }

@@ -34,34 +34,34 @@ public record MembershipFile(Path path) {
         /// The addresses of a request, for a node without an id.
         ///
         /// @param managers none for the only manager
-        static Details asked(Swarm.Addresses asked, List<String> managers, NodeOptions options) throws IOException {
-            NodeAddresses.HostPort listen = NodeAddresses.listen(asked.listen());
-            String named = options.advertised(asked.advertise(), listen);
-            NodeAddresses.HostPort advertise = NodeAddresses.advertise(
+        static Details fromRequest(Swarm.Addresses asked, List<String> managers, NodeOptions options) throws IOException {
+            NodeAddresses.HostPort listen = NodeAddresses.resolveListen(asked.listen());
+            String named = options.addressToAdvertise(asked.advertise(), listen);
+            NodeAddresses.HostPort advertise = NodeAddresses.resolveAdvertise(
                     named, listen, managers.isEmpty() ? "" : NodeAddresses.hostOf(managers.getFirst()));
             boolean isFixed =
-                    listen.host().equals(advertise.host()) || NodeAddresses.isLiteral(NodeAddresses.hostOf(named));
+                    listen.host().equals(advertise.host()) || NodeAddresses.isIpLiteral(NodeAddresses.hostOf(named));
             return new Details(
                     "",
                     "",
                     false,
                     listen.toString(),
                     advertise.toString(),
-                    NodeAddresses.dataPath(asked.dataPath(), advertise),
+                    NodeAddresses.resolveDataPath(asked.dataPath(), advertise),
                     managers.isEmpty() ? List.of(advertise.toString()) : managers,
-                    HostAddress.behind(advertise.host(), isFixed));
+                    HostAddress.forAdvertisedAddress(advertise.host(), isFixed));
         }
 
         /// The same node after a request, which keeps the addresses that it does not name.
-        Details readdressed(Swarm.Addresses asked) throws IOException {
-            NodeAddresses.HostPort listen = NodeAddresses.listen(asked.listen());
+        Details withAddresses(Swarm.Addresses asked) throws IOException {
+            NodeAddresses.HostPort listen = NodeAddresses.resolveListen(asked.listen());
             SwarmPorts.requireUsable(listen.toString(), listenAddress);
             if (!asked.advertise().isEmpty()) {
-                return asked(asked, List.of(), NodeOptions.NONE)
-                        .admitted(clusterId, nodeId)
-                        .roleChanged(manager);
+                return fromRequest(asked, List.of(), NodeOptions.NONE)
+                        .withIds(clusterId, nodeId)
+                        .withManagerRole(manager);
             }
-            String dataPath = NodeAddresses.dataPath(asked.dataPath(), new NodeAddresses.HostPort(dataPathAddress, 0));
+            String dataPath = NodeAddresses.resolveDataPath(asked.dataPath(), new NodeAddresses.HostPort(dataPathAddress, 0));
             String previousPort = listenAddress.substring(listenAddress.lastIndexOf(':'));
             String advertised = advertiseAddress.replaceFirst(previousPort + "$", ":" + listen.port());
             return new Details(
@@ -76,7 +76,7 @@ public record MembershipFile(Path path) {
         }
 
         /// Replaces the host's former address wherever this node uses it.
-        Details movedTo(HostAddress next) {
+        Details withHostAddress(HostAddress next) {
             String from = hostAddress.orElse(next).address();
             String advertise = NodeAddresses.hostOf(advertiseAddress).equals(from)
                     ? advertiseAddress.replace(from, next.address())
@@ -86,17 +86,17 @@ public record MembershipFile(Path path) {
                     clusterId, nodeId, manager, listenAddress, advertise, dataPath, managers, Optional.of(next));
         }
 
-        Details managersChanged(List<String> others) {
+        Details withManagers(List<String> others) {
             return new Details(
                     clusterId, nodeId, manager, listenAddress, advertiseAddress, dataPathAddress, others, hostAddress);
         }
 
-        Details admitted(String cluster, String node) {
+        Details withIds(String cluster, String node) {
             return new Details(
                     cluster, node, manager, listenAddress, advertiseAddress, dataPathAddress, managers, hostAddress);
         }
 
-        Details roleChanged(boolean manages) {
+        Details withManagerRole(boolean manages) {
             return new Details(
                     clusterId,
                     nodeId,

@@ -34,17 +34,17 @@ final class MembershipInfo {
                         new SwarmStanding.Locked().refusal().orElseThrow(),
                         List.of());
             case State.Unusable(String reason) -> new Swarm.Membership("", "", "error", false, reason, List.of());
-            case State.Inside(ActiveMembership active) -> inside(active, membership.status());
+            case State.Inside(ActiveMembership active) -> ofActive(active, membership.status());
         };
     }
 
     static Swarm.Membership of(Details details, String state) {
         String address = NodeAddresses.hostOf(details.advertiseAddress());
         return new Swarm.Membership(
-                details.nodeId(), address, state, details.manager(), "", unknown(details.managers()));
+                details.nodeId(), address, state, details.manager(), "", peersWithoutIds(details.managers()));
     }
 
-    private static Swarm.Membership inside(ActiveMembership now, SwarmMembership.Status status) {
+    private static Swarm.Membership ofActive(ActiveMembership now, SwarmMembership.Status status) {
         Optional<ManagerRole> manager = now.manager();
         Optional<String> error = manager.flatMap(ManagerRole::halt)
                 .filter(halt -> halt.cause() != Halt.Cause.FULL_DISK)
@@ -53,10 +53,10 @@ final class MembershipInfo {
             error = Optional.of(error.map(reason -> reason + " Also, ").orElse("") + status.problem());
         }
         String trouble = manager.filter(role -> role.leader().isEmpty())
-                .map(role -> role.halted().orElse(Responses.NO_LEADER.why()))
+                .map(role -> role.haltReason().orElse(Responses.NO_LEADER.why()))
                 .orElse("");
         List<Swarm.Peer> peers = manager.stream()
-                .flatMap(role -> role.view().enlistedManagers().stream())
+                .flatMap(role -> role.view().nodesWithManagerAddress().stream())
                 .map(node ->
                         new Swarm.Peer(node.id().value(), node.managerAddress().orElseThrow()))
                 .toList();
@@ -66,15 +66,15 @@ final class MembershipInfo {
                 error.isPresent() ? "error" : "active",
                 manager.isPresent(),
                 error.orElse(trouble),
-                peers.isEmpty() ? unknown(now.heard().managers()) : peers);
+                peers.isEmpty() ? peersWithoutIds(now.contactState().managers()) : peers);
     }
 
-    private static List<Swarm.Peer> unknown(List<String> addresses) {
+    private static List<Swarm.Peer> peersWithoutIds(List<String> addresses) {
         return addresses.stream().map(address -> new Swarm.Peer("", address)).toList();
     }
 
     /// The change of role that is under way, if no problem holds it up.
-    static Optional<String> progress(SwarmMembership.Status status) {
+    static Optional<String> describeRoleChange(SwarmMembership.Status status) {
         if (status.next() == Wait.DISMISSAL) {
             return Optional.of("the demotion waits for the leader's order to erase the log");
         }
@@ -85,7 +85,7 @@ final class MembershipInfo {
     }
 
     /// A text changes only when its cause does, because the leader stores it.
-    static String problem(Wait wait, ActiveMembership node, SwarmFiles files) {
+    static String describeProblem(Wait wait, ActiveMembership node, SwarmFiles files) {
         String rejoin =
                 "run \"docker swarm join --token <token> <manager>:2377\" here, with the token of \"docker swarm join-token %s\" on a manager. The node keeps its id, labels and volumes"
                         .formatted(node.identity().name().role() == NodeRole.MANAGER ? "manager" : "worker");
@@ -95,7 +95,7 @@ final class MembershipInfo {
             case TOKEN ->
                 "this node's certificate %s. If this host's clock is wrong, set it. Otherwise %s"
                         .formatted(
-                                node.identity().credentials().expired(Instant.now())
+                                node.identity().credentials().isExpired(Instant.now())
                                         ? "expired at "
                                                 + certificate.getNotAfter().toInstant()
                                         : "is not valid before "
@@ -103,37 +103,37 @@ final class MembershipInfo {
                                 rejoin);
             case IDENTITY -> "this host has a new address, and asks the leader whether it is a copy of another";
             case ROOM ->
-                new LogDiskSpace(files.log()).shortageAfterOne().isPresent()
+                new LogDiskSpace(files.log()).findShortageForRestart().isPresent()
                         ? "the disk of %s is full: the manager continues when 64 MiB are free".formatted(files.log())
                         : "the disk of %s takes no writes: the manager continues when it is repaired"
                                 .formatted(files.log());
-            case QUORUM -> node.manager().flatMap(ManagerRole::halted).orElse("");
+            case QUORUM -> node.manager().flatMap(ManagerRole::haltReason).orElse("");
             case ADDRESS ->
                 "this host no longer has the address %s, at which the swarm expects it. Give it back, or add --advertise-addr <new> and %s"
                         .formatted(node.details().hostAddress().orElseThrow().address(), rejoin);
             case LEADER ->
                 "this node reaches no leader at %s (%s). If it was removed from the swarm, run \"docker swarm leave\". If the managers have other addresses now, %s"
                         .formatted(
-                                String.join(", ", node.heard().managers()),
+                                String.join(", ", node.contactState().managers()),
                                 node.agent().lastFailure(),
                                 rejoin);
         };
     }
 
-    static String ofClone(String other, SwarmFiles files) {
+    static String clonedDiskMessage(String other, SwarmFiles files) {
         return """
                 The host at %s already runs this node, so this disk seems to be a clone, and runs no tasks. To make it \
                 a node of its own, run "docker swarm leave --force" here, and then "docker swarm join". If this host is \
                 the original, switch the other one off, delete %s here, and restart the daemon.""".formatted(other, files.directory().resolve("intent"));
     }
 
-    static String ofDocker(SwarmFiles files) {
+    static String dockerDirectoryMessage(SwarmFiles files) {
         return """
                 %s belongs to Docker, whose swarm Panal cannot continue. Start Panal with another --data-root, or run \
-                "docker swarm leave --force", which moves that directory to %s.""".formatted(files.directory(), files.dockersAside());
+                "docker swarm leave --force", which moves that directory to %s.""".formatted(files.directory(), files.dockerArchiveDirectory());
     }
 
-    static String ofDamage(String damage) {
+    static String damageMessage(String damage) {
         return """
                 This node cannot read its membership in the swarm: %s. Containers keep running. Restore the directory from \
                 a backup and restart the daemon, or run "docker swarm leave --force" here, which removes this node's tasks, \

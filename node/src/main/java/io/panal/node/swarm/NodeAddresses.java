@@ -34,7 +34,7 @@ public final class NodeAddresses {
             return host.contains(":") ? "[%s]:%d".formatted(host, port) : "%s:%d".formatted(host, port);
         }
 
-        public InetSocketAddress socket() {
+        public InetSocketAddress toSocketAddress() {
             return new InetSocketAddress(host, port);
         }
     }
@@ -42,27 +42,27 @@ public final class NodeAddresses {
     private NodeAddresses() {}
 
     /// @param text empty means every address of this host
-    static HostPort listen(String text) throws IOException {
+    static HostPort resolveListen(String text) throws IOException {
         HostPort given = split(text.isEmpty() ? "0.0.0.0" : text, MANAGER_PORT);
-        return new HostPort(address(given.host(), "listen address", true), given.port());
+        return new HostPort(resolveAddress(given.host(), "listen address", true), given.port());
     }
 
     /// @param text if empty, chooses this host's only address, or the one that routes to the remote
     /// @param remote a manager's host; empty if there is none yet
-    static HostPort advertise(String text, HostPort listen, String remote) throws IOException {
+    static HostPort resolveAdvertise(String text, HostPort listen, String remote) throws IOException {
         if (!text.isEmpty()) {
             HostPort given = split(text, listen.port());
-            return new HostPort(address(given.host(), "advertise address", false), given.port());
+            return new HostPort(resolveAddress(given.host(), "advertise address", false), given.port());
         }
         if (!InetAddress.getByName(listen.host()).isAnyLocalAddress()) {
             return listen;
         }
-        return new HostPort(remote.isEmpty() ? onlyOne() : towards(remote), listen.port());
+        return new HostPort(remote.isEmpty() ? soleHostAddress() : sourceAddressFor(remote), listen.port());
     }
 
     /// @param text if empty, the advertised address is used
-    static String dataPath(String text, HostPort advertise) throws IOException {
-        return text.isEmpty() ? advertise.host() : address(text, "data path address", false);
+    static String resolveDataPath(String text, HostPort advertise) throws IOException {
+        return text.isEmpty() ? advertise.host() : resolveAddress(text, "data path address", false);
     }
 
     public static HostPort split(String text, int port) throws HttpRefusal {
@@ -82,7 +82,7 @@ public final class NodeAddresses {
 
     /// @param remotes managers' addresses as the user typed them, with or without a port
     /// @return the same addresses, each with a port
-    static List<String> managers(List<String> remotes) throws HttpRefusal {
+    static List<String> withManagerPorts(List<String> remotes) throws HttpRefusal {
         List<String> complete = new ArrayList<>();
         for (String remote : remotes) {
             complete.add(split(remote, MANAGER_PORT).toString());
@@ -93,7 +93,7 @@ public final class NodeAddresses {
     /// Returns the address at which this host itself reaches a listener.
     ///
     /// @param listen the address to listen on, for example `0.0.0.0:2377`
-    static String onThisHost(String listen) {
+    static String localDialAddress(String listen) {
         int colon = listen.lastIndexOf(':');
         return switch (hostOf(listen)) {
             case "0.0.0.0" -> "127.0.0.1" + listen.substring(colon);
@@ -110,16 +110,16 @@ public final class NodeAddresses {
         return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
     }
 
-    static boolean isLiteral(String text) {
+    static boolean isIpLiteral(String text) {
         return text.matches("([0-9]+\\.){3}[0-9]+|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
     }
 
-    private static String address(String text, String what, boolean any) throws IOException {
+    private static String resolveAddress(String text, String what, boolean any) throws IOException {
         Optional<NetworkInterface> device = Optional.ofNullable(NetworkInterface.getByName(text));
         if (device.isPresent()) {
-            return firstOf(device.get(), text, what);
+            return firstAddressOf(device.get(), text, what);
         }
-        if (!isLiteral(text)) {
+        if (!isIpLiteral(text)) {
             throw new HttpRefusal(400, NOT_AN_ADDRESS.formatted(what));
         }
         try {
@@ -127,36 +127,36 @@ public final class NodeAddresses {
             if (address.isAnyLocalAddress() && !any) {
                 throw new HttpRefusal(400, NOT_AN_ADDRESS.formatted(what));
             }
-            return Cidr.shown(address);
+            return Cidr.formatAddress(address);
         } catch (UnknownHostException _) {
             throw new HttpRefusal(400, NOT_AN_ADDRESS.formatted(what));
         }
     }
 
-    private static String firstOf(NetworkInterface device, String name, String what) throws HttpRefusal {
+    private static String firstAddressOf(NetworkInterface device, String name, String what) throws HttpRefusal {
         List<InetAddress> addresses =
-                device.inetAddresses().filter(HostAddresses::isLasting).toList();
+                device.inetAddresses().filter(HostAddresses::isPermanent).toList();
         return addresses.stream()
                 .filter(Inet4Address.class::isInstance)
                 .findFirst()
                 .or(() -> addresses.stream().findFirst())
-                .map(Cidr::shown)
+                .map(Cidr::formatAddress)
                 .orElseThrow(() ->
                         new HttpRefusal(400, "interface %s has no usable addresses for the %s".formatted(name, what)));
     }
 
     /// Returns the host's only IPv4 address, or its only IPv6 address if it has no IPv4.
-    private static String onlyOne() throws IOException {
+    private static String soleHostAddress() throws IOException {
         List<InetAddress> all = Collections.list(NetworkInterface.getNetworkInterfaces()).stream()
                 .filter(device -> !OWN_DEVICES.matcher(device.getName()).matches())
                 .flatMap(device -> Collections.list(device.getInetAddresses()).stream())
                 .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
-                .filter(HostAddresses::isLasting)
+                .filter(HostAddresses::isPermanent)
                 .toList();
         boolean hasIpv4 = all.stream().anyMatch(Inet4Address.class::isInstance);
         List<String> usable = all.stream()
                 .filter(address -> hasIpv4 == address instanceof Inet4Address)
-                .map(Cidr::shown)
+                .map(Cidr::formatAddress)
                 .sorted()
                 .toList();
         if (usable.isEmpty()) {
@@ -172,7 +172,7 @@ public final class NodeAddresses {
     }
 
     /// Returns the source address of packets to the remote; sends nothing.
-    private static String towards(String remote) throws IOException {
+    private static String sourceAddressFor(String remote) throws IOException {
         var target = new InetSocketAddress(remote, MANAGER_PORT);
         if (target.isUnresolved()) {
             throw new HttpRefusal(
@@ -181,7 +181,7 @@ public final class NodeAddresses {
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.connect(target);
             InetAddress local = socket.getLocalAddress();
-            return local.isAnyLocalAddress() ? onlyOne() : Cidr.shown(local);
+            return local.isAnyLocalAddress() ? soleHostAddress() : Cidr.formatAddress(local);
         }
     }
 }

@@ -32,7 +32,7 @@ public final class NodeDescription {
                 new TaskSpec.Resources(CgroupLimits.nanoCpus(), CgroupLimits.memoryBytes(), options.resources()),
                 new Node.Engine(engineVersion, options.labels(), plugins()),
                 tlsInfo,
-                HostAddresses.ofOthers(),
+                HostAddresses.nonSwarmSubnets(),
                 HostAddresses.local(),
                 Optional.empty());
     }

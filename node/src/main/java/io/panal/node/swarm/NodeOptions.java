@@ -29,7 +29,7 @@ public record NodeOptions(
     ///
     /// @param asked the address of the request; empty if it has none
     /// @param listen if this is a single address, it is advertised
-    String advertised(String asked, NodeAddresses.HostPort listen) {
+    String addressToAdvertise(String asked, NodeAddresses.HostPort listen) {
         boolean isEverywhere = listen.host().equals("0.0.0.0") || listen.host().matches("[0:]+");
         return asked.isEmpty() && isEverywhere ? advertiseAddress : asked;
     }

@@ -44,7 +44,7 @@ public interface NodeProxies {
     Optional<String> ownProblem();
 
     /// Only a manager can ask another node.
-    Report ask(Id<Node> node, int requests) throws IOException, InterruptedException;
+    Report fetchReport(Id<Node> node, int requests) throws IOException, InterruptedException;
 
     AddressProbe probe(Id<Node> node, MovingAddress address) throws IOException, InterruptedException;
 }

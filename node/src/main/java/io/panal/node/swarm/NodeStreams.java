@@ -24,7 +24,7 @@ public record NodeStreams(
         HttpsProxy proxy)
         implements WorkerRole.StreamHandler {
     @Override
-    public void opened(String kind, byte[] request, ByteStream stream) throws IOException, InterruptedException {
+    public void onStreamOpened(String kind, byte[] request, ByteStream stream) throws IOException, InterruptedException {
         switch (kind) {
             case SwarmLogs.KIND -> SwarmLogs.respond(containers, request, stream);
             case SwarmNetworks.KIND -> SwarmNetworks.respond(dataplane, request, stream);
@@ -37,7 +37,7 @@ public record NodeStreams(
             case SwarmUsages.KIND -> SwarmUsages.respond(usage, request, stream);
             case SwarmProxies.KIND -> SwarmProxies.respond(proxy, request, stream);
             case SwarmProxies.PROBE ->
-                stream.send(Codec.BINARY.write(AddressProbe.of(Codec.BINARY.read(request, MovingAddress.class))));
+                stream.send(Codec.BINARY.write(AddressProbe.probe(Codec.BINARY.read(request, MovingAddress.class))));
             default -> throw new IOException("this node does not know streams of kind " + kind);
         }
     }

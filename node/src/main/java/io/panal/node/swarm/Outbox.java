@@ -26,19 +26,19 @@ final class Outbox {
     }
 
     /// Begins a session with its first message, and drops those of the former one.
-    synchronized void begin(Upward hello) {
+    synchronized void beginSession(Upward hello) {
         clear();
         isGivenUp = false;
         add(hello);
     }
 
     void add(Upward word) {
-        if (overflows(Codec.BINARY.write(word))) {
+        if (enqueueOrOverflow(Codec.BINARY.write(word))) {
             endSession.run();
         }
     }
 
-    private synchronized boolean overflows(byte[] message) {
+    private synchronized boolean enqueueOrOverflow(byte[] message) {
         if (isGivenUp) {
             return false;
         }

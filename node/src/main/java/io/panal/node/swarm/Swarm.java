@@ -43,7 +43,7 @@ public interface Swarm extends  Gate.State {
 
     /// Returns this node's own copy of the state, which may be old; empty on a worker and outside a swarm.
     @Override
-    Optional<View> copy();
+    Optional<View> localView();
 
     /// Sends a command to the leader, and waits until the change is committed. Call it only on a manager.
     Response submit(Command command) throws IOException;
@@ -52,7 +52,7 @@ public interface Swarm extends  Gate.State {
     Membership membership();
 
     /// What keeps this node from its role or from its leader, for a user; empty if nothing does.
-    default Optional<String> waitsFor() {
+    default Optional<String> waitReason() {
         return Optional.empty();
     }
 
@@ -62,12 +62,12 @@ public interface Swarm extends  Gate.State {
     }
 
     /// Facts for metrics that the state does not contain; empty outside a swarm.
-    default Optional<Metrics> measures() {
+    default Optional<Metrics> metrics() {
         return Optional.empty();
     }
 
     /// Asks a node about a volume. Call it only on a manager.
-    default VolumeInquiries.Response askAboutVolume(Id<Node> node, VolumeInquiries.Question question)
+    default VolumeInquiries.Response queryVolume(Id<Node> node, VolumeInquiries.Question question)
             throws IOException, InterruptedException {
         throw new IOException("this node cannot ask node " + node);
     }
@@ -75,7 +75,7 @@ public interface Swarm extends  Gate.State {
     /// Has a node carry a volume, or list Docker's volumes if the request is empty. Only a manager may call this.
     default VolumeCarrier.Response askCarrier(Id<Node> node, Optional<VolumeCarrier.Carry> request)
             throws IOException, InterruptedException {
-        return askAboutVolume(node, new VolumeInquiries.OfDocker(request)).requireDocker();
+        return queryVolume(node, new VolumeInquiries.OfDocker(request)).requireDocker();
     }
 
     /// Creates a swarm.
@@ -109,7 +109,7 @@ public interface Swarm extends  Gate.State {
             Instant rootEnd,
             Optional<Histogram> transactions,
             Optional<Histogram> turnCpuTimes,
-            Optional<Observation> seen) {}
+            Optional<Observation> observation) {}
 
     /// @param state inactive, pending, active, locked or error
     /// @param error why the node cannot work in the swarm; empty if it can

@@ -33,7 +33,7 @@ public final class SwarmEngines implements NodeEngines {
     public ByteStream connect(Id<Node> node) throws IOException, InterruptedException {
         return swarm.nodeId().filter(node::equals).isPresent()
                 ? LocalEngineStream.open(localSocket)
-                : swarm.open(node, KIND, new byte[0]);
+                : swarm.openStream(node, KIND, new byte[0]);
     }
 
     /// Serves a manager: connects its stream to the socket until the engine closes the connection.
@@ -59,12 +59,12 @@ public final class SwarmEngines implements NodeEngines {
         try {
             boolean isRead = true;
             for (Optional<byte[]> piece = stream.receive(); piece.isPresent(); piece = stream.receive()) {
-                isRead = isRead && write(engine, ByteBuffer.wrap(piece.get()));
+                isRead = isRead && tryWrite(engine, ByteBuffer.wrap(piece.get()));
             }
             if (isRead) {
                 engine.shutdownOutput();
             }
-            probes.send();
+            probes.sendUntilStopped();
         } catch (IOException gone) {
             LOG.log(Level.DEBUG, () -> "a manager's connection ended reason=" + gone.getMessage());
             close(engine);
@@ -83,7 +83,7 @@ public final class SwarmEngines implements NodeEngines {
         }
 
         /// Returns after [#stop].
-        synchronized void send() throws IOException, InterruptedException {
+        synchronized void sendUntilStopped() throws IOException, InterruptedException {
             while (!isStopped) {
                 wait(PROBE_INTERVAL.toMillis());
                 if (!isStopped) {
@@ -99,7 +99,7 @@ public final class SwarmEngines implements NodeEngines {
     }
 
     /// @return false if the engine no longer reads, as after its answer
-    private static boolean write(SocketChannel engine, ByteBuffer bytes) {
+    private static boolean tryWrite(SocketChannel engine, ByteBuffer bytes) {
         try {
             while (bytes.hasRemaining()) {
                 int _ = engine.write(bytes);

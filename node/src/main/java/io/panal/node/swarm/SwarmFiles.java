@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// The files of this node's membership, in `DATA/swarm`.
-record SwarmFiles(Path directory, MembershipFile seat, CertificateFiles certificates) {
+record SwarmFiles(Path directory, MembershipFile membershipFile, CertificateFiles certificates) {
     /// @param settings the settings of `--force-new-cluster`
     /// @param otherHost the address of the host that has this node's identity
     record StoredIntent(Intent kind, InitSettings settings, String otherHost) {
@@ -47,18 +47,18 @@ record SwarmFiles(Path directory, MembershipFile seat, CertificateFiles certific
         return directory.resolve("raft-damaged");
     }
 
-    Path dockersAside() {
+    Path dockerArchiveDirectory() {
         return directory.resolveSibling("swarm-of-docker");
     }
 
     /// Docker 28.5 writes this file on managers and workers.
-    boolean areDockers() {
-        return Files.exists(directory.resolve("docker-state.json")) && !Files.exists(seat.path());
+    boolean belongToDocker() {
+        return Files.exists(directory.resolve("docker-state.json")) && !Files.exists(membershipFile.path());
     }
 
-    Optional<Details> readableSeat() {
+    Optional<Details> tryLoadDetails() {
         try {
-            return seat.load();
+            return membershipFile.load();
         } catch (IOException | Codec.Malformed reportedAtStart) {
             return Optional.empty();
         }
@@ -82,20 +82,20 @@ record SwarmFiles(Path directory, MembershipFile seat, CertificateFiles certific
     /// From here on, the node is in the swarm also after a restart.
     void save(Details details, Credentials credentials) throws IOException {
         certificates.save(credentials);
-        seat.save(details);
+        membershipFile.save(details);
     }
 
     /// Makes room for another log. One that is there is kept with its keys in `swarm-before-TIME`. The node's id
     /// stays, so that a restore that fails can be repeated.
-    void putAside() throws IOException {
+    void archiveLog() throws IOException {
         if (Consensus.exists(log())) {
             Path aside = Files.createDirectories(
                     directory.resolveSibling("swarm-before-" + Instant.now().getEpochSecond()));
             for (String name : List.of("certificates", "raft")) {
-                Consensus.moveAway(directory.resolve(name), aside.resolve(name));
+                Consensus.archiveLog(directory.resolve(name), aside.resolve(name));
             }
-            if (Files.exists(seat.path())) {
-                Files.copy(seat.path(), aside.resolve("seat"), StandardCopyOption.REPLACE_EXISTING);
+            if (Files.exists(membershipFile.path())) {
+                Files.copy(membershipFile.path(), aside.resolve("seat"), StandardCopyOption.REPLACE_EXISTING);
             }
         }
         Consensus.erase(log());

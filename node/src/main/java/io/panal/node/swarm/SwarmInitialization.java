@@ -45,11 +45,11 @@ public final class SwarmInitialization {
     }
 
     void initialize(Swarm.Init order) throws IOException, InterruptedException {
-        lead(() -> order.forceNewCluster() && membership.inside().isPresent() ? force(order) : begin(order));
+        becomeSoleManager(() -> order.forceNewCluster() && membership.activeMembership().isPresent() ? beginForceNewCluster(order) : beginNewSwarm(order));
     }
 
     /// Waits until a request has made this node the only manager.
-    void lead(SwarmMembership.RequestStarter request) throws IOException, InterruptedException {
+    void becomeSoleManager(SwarmMembership.RequestStarter request) throws IOException, InterruptedException {
         if (!membership.request(request, REQUEST_TIMEOUT)) {
             throw new HttpRefusal(503, "the swarm is still starting: see docker info");
         }
@@ -59,72 +59,72 @@ public final class SwarmInitialization {
                 TIMEOUT);
     }
 
-    private SwarmMembership.BlockingAction begin(Swarm.Init order) throws IOException {
+    private SwarmMembership.BlockingAction beginNewSwarm(Swarm.Init order) throws IOException {
         if (order.forceNewCluster() && membership.state() instanceof SwarmMembership.State.Locked) {
             throw new HttpRefusal(503, new SwarmStanding.Locked().refusal().orElseThrow());
         }
         membership.refuseIfJoined();
-        Details details = Details.asked(
+        Details details = Details.fromRequest(
                         order.addresses(),
                         List.of(),
                         membership.host().options().get())
-                .admitted(Ids.fresh(), Ids.fresh())
-                .roleChanged(true);
+                .withIds(Ids.generate(), Ids.generate())
+                .withManagerRole(true);
         var name = new NodeName(details.nodeId(), NodeRole.MANAGER, details.clusterId());
         NewSwarm founding = NewSwarm.of(order.settings(), order.addressing(), name, CertificateAuthority.create(Instant.now()));
         new SwarmPorts(membership.host())
                 .requireFree(details, Optional.of(order.addressing().dataPathPort()));
-        membership.files().putAside();
-        membership.intend(new StoredIntent(Intent.INIT));
+        membership.files().archiveLog();
+        membership.saveIntent(new StoredIntent(Intent.INIT));
         return () -> {
             ActiveMembership node = membership.open(details, founding.credentials());
-            ManagerRole manager = leading(node.startManager(new ManagerRole.StartMode.Bootstrap()));
-            Node self = self(
+            ManagerRole manager = requireLeadership(node.startManager(new ManagerRole.StartMode.Bootstrap()));
+            Node self = firstManagerNode(
                     details,
-                    node.greeting("").description(),
+                    node.buildHello("").description(),
                     order.settings().availability().orElse(Node.Availability.ACTIVE));
             submit(manager, new Command.CreateCluster(founding.cluster(), self));
             membership.files().save(details, founding.credentials());
-            membership.intend(new StoredIntent(Intent.NONE));
-            node.lockKeys();
+            membership.saveIntent(new StoredIntent(Intent.NONE));
+            node.startAutolock();
             LOG.log(INFO, () -> "swarm created cluster=%s node=%s".formatted(details.clusterId(), details.nodeId()));
         };
     }
 
     /// Keeps all acknowledged changes that this node's log holds, or those of the log that it has put aside.
-    private SwarmMembership.BlockingAction force(Swarm.Init order) throws IOException {
-        if (order.settings().namesAuthority()) {
+    private SwarmMembership.BlockingAction beginForceNewCluster(Swarm.Init order) throws IOException {
+        if (order.settings().specifiesCa()) {
             throw new HttpRefusal(
                     400,
                     "--force-new-cluster keeps the swarm's CA: leave out --external-ca and the signing CA, and run docker swarm update --external-ca or docker swarm ca --rotate afterwards");
         }
-        ActiveMembership node = membership.inside().orElseThrow();
+        ActiveMembership node = membership.activeMembership().orElseThrow();
         Optional<Halt> halt =
                 node.manager().flatMap(ManagerRole::halt).filter(stop -> stop.cause() != Halt.Cause.OTHER);
         if (halt.isPresent()) {
             throw new HttpRefusal(503, halt.get().reason());
         }
         if (node.manager()
-                .filter(role -> role.condition() == NodeFacts.Member.UNLISTED
+                .filter(role -> role.memberStatus() == NodeFacts.Member.UNLISTED
                         && role.view().nodes().find(node.nodeId()).isEmpty())
                 .isPresent()) {
             throw new HttpRefusal(
                     503, "this manager has not received the swarm's state yet: run the command on another");
         }
-        Details details = node.details().readdressed(order.addresses());
+        Details details = node.details().withAddresses(order.addresses());
         if (node.manager().isEmpty()
-                && !Consensus.bringBack(node.settings(), membership.files().previousLog())) {
+                && !Consensus.restoreSupersededLog(node.settings(), membership.files().previousLog())) {
             throw new HttpRefusal(503, new SwarmStanding.Worker().refusal().orElseThrow());
         }
         node.store(details);
-        membership.intend(new StoredIntent(Intent.FORCE_NEW, order.settings(), ""));
+        membership.saveIntent(new StoredIntent(Intent.FORCE_NEW, order.settings(), ""));
         return () -> {};
     }
 
     /// Runs before the agent starts, so nothing else changes the swarm's or this node's record.
-    void takeOver(InitSettings settings) throws IOException, InterruptedException {
-        ActiveMembership node = membership.inside().orElseThrow();
-        ManagerRole alone = leading(node.manager().orElseThrow());
+    void completeForceNewCluster(InitSettings settings) throws IOException, InterruptedException {
+        ActiveMembership node = membership.activeMembership().orElseThrow();
+        ManagerRole alone = requireLeadership(node.manager().orElseThrow());
         if (node.identity().name().role() != NodeRole.MANAGER) {
             node.perform(Step.ISSUE_CERTIFICATE);
         }
@@ -134,15 +134,15 @@ public final class SwarmInitialization {
                 submit(alone, change);
             }
         } catch (HttpRefusal refused) {
-            membership.intend(new StoredIntent(Intent.NONE));
+            membership.saveIntent(new StoredIntent(Intent.NONE));
             throw new HttpRefusal(
                     500, "this node is the only manager now, but without the new settings: " + refused.message());
         }
-        membership.intend(new StoredIntent(Intent.NONE));
+        membership.saveIntent(new StoredIntent(Intent.NONE));
         LOG.log(INFO, () -> "swarm restarted with this manager alone node=" + node.nodeId());
     }
 
-    private static ManagerRole leading(ManagerRole manager) throws HttpRefusal, InterruptedException {
+    private static ManagerRole requireLeadership(ManagerRole manager) throws HttpRefusal, InterruptedException {
         if (!manager.awaitLeadership(TIMEOUT)) {
             throw new HttpRefusal(500, "this manager did not become the only leader; see the daemon's log");
         }
@@ -160,10 +160,10 @@ public final class SwarmInitialization {
         }
     }
 
-    public static Node self(Details details, Node.Description description, Node.Availability availability) {
-        return Node.admitted(
+    public static Node firstManagerNode(Details details, Node.Description description, Node.Availability availability) {
+        return Node.create(
                         new Id<>(details.nodeId()), Node.Role.MANAGER, NodeAddresses.hostOf(details.advertiseAddress()))
-                .managingAt(details.advertiseAddress())
-                .arrived(new Node.JoinInfo(description, availability, details.dataPathAddress()));
+                .withManagerAddress(details.advertiseAddress())
+                .withJoinInfo(new Node.JoinInfo(description, availability, details.dataPathAddress()));
     }
 }

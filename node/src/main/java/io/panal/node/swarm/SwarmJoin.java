@@ -39,14 +39,14 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
     void run() throws IOException, InterruptedException {
         boolean isIn = membership.request(this::begin, TIMEOUT)
                 && membership.await(
-                        status -> status.isSettled() || membership.inside().isEmpty(), TIMEOUT);
-        if (!isIn || membership.inside().isEmpty()) {
+                        status -> status.isSettled() || membership.activeMembership().isEmpty(), TIMEOUT);
+        if (!isIn || membership.activeMembership().isEmpty()) {
             throw new HttpRefusal(503, membership.state() instanceof State.Unusable(String reason) ? reason : LATE);
         }
     }
 
     private SwarmMembership.BlockingAction begin() throws IOException, InterruptedException {
-        Optional<ActiveMembership> lost = membership.inside().filter(this::mayReturn);
+        Optional<ActiveMembership> lost = membership.activeMembership().filter(this::canRejoin);
         if (lost.isPresent()) {
             rejoin(lost.get());
             return () -> {};
@@ -55,7 +55,7 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
         if (!order.token().isEmpty() && JoinToken.parse(order.token()).isEmpty()) {
             throw new HttpRefusal(500, "invalid join token");
         }
-        Details asked = Details.asked(
+        Details asked = Details.fromRequest(
                 order.addresses(), remotes(), membership.host().options().get());
         var ports = new SwarmPorts(membership.host());
         ports.requireFree(asked, Optional.empty());
@@ -63,11 +63,11 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
                 NodeDescription.of(membership.host()).withoutSubnets(),
                 Node.Availability.of(order.availability()),
                 asked.dataPathAddress(),
-                ports.udp());
+                ports.usedUdpPorts());
         KeyPair key = SigningRequest.newKey();
-        membership.files().putAside();
-        membership.intend(new StoredIntent(Intent.JOIN));
-        membership.become(new State.Joining(asked));
+        membership.files().archiveLog();
+        membership.saveIntent(new StoredIntent(Intent.JOIN));
+        membership.transitionTo(new State.Joining(asked));
         return () -> enrol(asked, key, new String(Codec.JSON.write(arrival), StandardCharsets.UTF_8));
     }
 
@@ -75,17 +75,17 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
     private void enrol(Details asked, KeyPair key, String arrival) throws IOException, InterruptedException {
         for (String remote : remotes()) {
             Optional<Credentials> given =
-                    granted(remote, CertificateRequests.join(remote, key, token(), arrival, ENROL_TIMEOUT));
+                    credentialsFrom(remote, CertificateRequests.join(remote, key, token(), arrival, ENROL_TIMEOUT));
             if (given.isPresent()) {
-                enter(asked, given.get());
+                saveAndEnterSwarm(asked, given.get());
                 return;
             }
         }
     }
 
     /// Whether the node is cut off from its swarm, and the token is one of that swarm.
-    private boolean mayReturn(ActiveMembership node) {
-        boolean isCutOff = node.heard().session() != NodeFacts.Session.OPEN
+    private boolean canRejoin(ActiveMembership node) {
+        boolean isCutOff = node.contactState().session() != NodeFacts.Session.OPEN
                 || membership.host().health().conditions().stream()
                         .anyMatch(condition -> condition.kind() == Condition.Kind.PEERS)
                 || List.<MembershipAction>of(Wait.TOKEN, Wait.ADDRESS)
@@ -102,12 +102,12 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
         boolean isMoved =
                 !order.addresses().advertise().isEmpty() || membership.status().next() == Wait.ADDRESS;
         Details next = isMoved
-                ? Details.asked(
+                ? Details.fromRequest(
                                 order.addresses(),
                                 remotes(),
                                 membership.host().options().get())
-                        .roleChanged(node.details().manager())
-                : node.details().managersChanged(remotes());
+                        .withManagerRole(node.details().manager())
+                : node.details().withManagers(remotes());
         CertificateResult response = CertificateRequests.rejoin(remote, node.identity().credentials(), token(), ENROL_TIMEOUT);
         if (response instanceof CertificateResult.TimedOut(String reason, boolean _)) {
             throw new HttpRefusal(
@@ -115,17 +115,17 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
                     "%s gave this node no usable certificate: %s. Check the address, and the clocks of both hosts"
                             .formatted(remote, reason));
         }
-        Credentials given = granted(remote, response).orElseThrow();
+        Credentials given = credentialsFrom(remote, response).orElseThrow();
         if (!given.name().nodeId().equals(node.details().nodeId())) {
             throw new HttpRefusal(501, "the leader cannot take a node back as itself: upgrade it first");
         }
-        enter(next, given);
+        saveAndEnterSwarm(next, given);
     }
 
-    private void enter(Details details, Credentials given) throws IOException {
+    private void saveAndEnterSwarm(Details details, Credentials given) throws IOException {
         NodeName name = given.name();
-        membership.files().save(details.admitted(name.clusterId(), name.nodeId()), given);
-        membership.intend(new StoredIntent(Intent.NONE));
+        membership.files().save(details.withIds(name.clusterId(), name.nodeId()), given);
+        membership.saveIntent(new StoredIntent(Intent.NONE));
         membership.load();
         LOG.log(
                 INFO,
@@ -137,7 +137,7 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
         if (order.remotes().isEmpty()) {
             throw new HttpRefusal(400, "at least 1 RemoteAddr is required to join");
         }
-        return NodeAddresses.managers(order.remotes());
+        return NodeAddresses.withManagerPorts(order.remotes());
     }
 
     private JoinToken token() throws HttpRefusal {
@@ -145,7 +145,7 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
     }
 
     /// @return empty if the manager has not decided
-    private Optional<Credentials> granted(String address, CertificateResult response) throws HttpRefusal {
+    private Optional<Credentials> credentialsFrom(String address, CertificateResult response) throws HttpRefusal {
         return switch (response) {
             case CertificateResult.Admitted(Credentials credentials) -> Optional.of(credentials);
             case CertificateResult.Refused(String reason) ->

@@ -26,7 +26,7 @@ record SwarmLeave(SwarmMembership membership, boolean isForced) {
 
     /// Waits for a demotion that is under way, so that `node demote` and `swarm leave` can follow each other.
     void run() throws IOException, InterruptedException {
-        Optional<ManagerRole> manager = membership.inside().flatMap(ActiveMembership::manager);
+        Optional<ManagerRole> manager = membership.activeMembership().flatMap(ActiveMembership::manager);
         if (!isForced && manager.isPresent()) {
             boolean _ = isBeingDemoted() || manager.get().catchUp(CATCH_UP_TIMEOUT);
             if (!membership.await(_ -> !isBeingDemoted(), DEMOTION_TIMEOUT)) {
@@ -42,11 +42,11 @@ record SwarmLeave(SwarmMembership membership, boolean isForced) {
 
     private boolean isBeingDemoted() {
         return membership
-                .inside()
+                .activeMembership()
                 .filter(node -> node.manager().isPresent())
-                .filter(node -> node.heard()
+                .filter(node -> node.contactState()
                                 .orders()
-                                .filter(orders -> !orders.phase().wantsVote())
+                                .filter(orders -> !orders.phase().shouldBeVoter())
                                 .isPresent()
                         || node.manager()
                                 .flatMap(role -> role.view().nodes().find(node.nodeId()))
@@ -65,7 +65,7 @@ record SwarmLeave(SwarmMembership membership, boolean isForced) {
             when membership.status().next() == Wait.IDENTITY ->
                 Optional.of(membership.status().problem());
             case State.Inside(ActiveMembership node) ->
-                node.manager().map(role -> role.halted().orElseGet(() -> leaveWarning(role)));
+                node.manager().map(role -> role.haltReason().orElseGet(() -> leaveWarning(role)));
         };
         if (objection.isPresent() && !isForced) {
             throw new HttpRefusal(503, objection.get());
@@ -73,18 +73,18 @@ record SwarmLeave(SwarmMembership membership, boolean isForced) {
         if (membership.state() instanceof State.Inside(ActiveMembership node)) {
             Duration timeout =
                     node.manager().flatMap(ManagerRole::leader).isPresent() ? DEMOTION_TIMEOUT : FAREWELL_TIMEOUT;
-            if (!node.agent().announce(new Upward.Farewell(), timeout)) {
+            if (!node.agent().announceDeparture(new Upward.Farewell(), timeout)) {
                 LOG.log(WARNING, "left without a response from the leader; the swarm will mark this node down");
             }
         }
         SwarmFiles files = membership.files();
-        if (files.areDockers()) {
-            if (Files.exists(files.dockersAside())) {
-                throw new HttpRefusal(409, "%s exists already: move it away first".formatted(files.dockersAside()));
+        if (files.belongToDocker()) {
+            if (Files.exists(files.dockerArchiveDirectory())) {
+                throw new HttpRefusal(409, "%s exists already: move it away first".formatted(files.dockerArchiveDirectory()));
             }
-            Files.move(files.directory(), files.dockersAside());
+            Files.move(files.directory(), files.dockerArchiveDirectory());
         }
-        membership.intendAnyway(new StoredIntent(Intent.LEAVE));
+        membership.saveIntentBestEffort(new StoredIntent(Intent.LEAVE));
         return () -> {};
     }
 

@@ -65,31 +65,31 @@ public final class SwarmLogs implements TaskLogs {
         if (container.isEmpty() || task.nodeId().isEmpty()) {
             return;
         }
-        ask(task.nodeId().get(), new Request(container.get(), query, true, Optional.empty()), receiver);
+        readFromNode(task.nodeId().get(), new Request(container.get(), query, true, Optional.empty()), receiver);
     }
 
     @Override
-    public Optional<LogSearch> kept() {
+    public Optional<LogSearch> keptLogSearch() {
         LogSearch.Link link =
-                (node, kept, receiver) -> ask(node, new Request("", LogQuery.all(), true, Optional.of(kept)), receiver);
+                (node, kept, receiver) -> readFromNode(node, new Request("", LogQuery.all(), true, Optional.of(kept)), receiver);
         return swarm.manager().map(role -> new LogSearch(role.state().logHolders(), link));
     }
 
-    private void ask(Id<Node> node, Request request, LogReceiver receiver) throws IOException, InterruptedException {
+    private void readFromNode(Id<Node> node, Request request, LogReceiver receiver) throws IOException, InterruptedException {
         if (swarm.nodeId().filter(node::equals).isPresent()) {
-            read(containers, request, receiver);
+            readLocal(containers, request, receiver);
             return;
         }
-        try (ByteStream stream = swarm.open(node, KIND, Codec.BINARY.write(request))) {
+        try (ByteStream stream = swarm.openStream(node, KIND, Codec.BINARY.write(request))) {
             for (Optional<byte[]> line = stream.receive(); line.isPresent(); line = stream.receive()) {
-                unpack(ByteBuffer.wrap(line.get()), receiver);
-                receiver.pause();
+                decodeMessage(ByteBuffer.wrap(line.get()), receiver);
+                receiver.flushLines();
             }
         }
     }
 
     /// A task has a container before it starts, and whoever follows its service wants its lines too.
-    private static void read(Containers containers, Request request, LogReceiver receiver)
+    private static void readLocal(Containers containers, Request request, LogReceiver receiver)
             throws IOException, InterruptedException {
         Optional<Container> container = containers.find(request.container());
         while (request.query().follow()
@@ -100,7 +100,7 @@ public final class SwarmLogs implements TaskLogs {
             container = containers.find(request.container());
         }
         if (container.isPresent()) {
-            receiver.attributes(container.get().plan().host().log().details());
+            receiver.onAttributes(container.get().plan().host().log().details());
             containers.logs(request.container(), request.query(), receiver);
         } else if (request.kept().isPresent()) {
             containers.keptLogs().read(request.kept().get(), containers.list(), receiver);
@@ -109,16 +109,16 @@ public final class SwarmLogs implements TaskLogs {
         }
     }
 
-    static void unpack(ByteBuffer message, LogReceiver receiver) throws IOException {
+    static void decodeMessage(ByteBuffer message, LogReceiver receiver) throws IOException {
         if (message.hasRemaining() && message.get(0) == ATTRIBUTES && message.remaining() <= LINE_BYTES_MAX) {
-            receiver.attributes(
+            receiver.onAttributes(
                     StandardCharsets.UTF_8.decode(message.position(1)).toString());
             return;
         }
         if (message.hasRemaining() && message.get(0) == TASK && message.remaining() <= LINE_BYTES_MAX) {
             byte[] task = new byte[message.limit() - 1];
             message.get(1, task);
-            receiver.task(NodeResponses.read(task, KeptTask.class));
+            receiver.onTask(NodeResponses.read(task, KeptTask.class));
             return;
         }
         if (!message.hasRemaining() || message.get(0) != PACK || message.remaining() > PACK_BYTES) {
@@ -130,12 +130,12 @@ public final class SwarmLogs implements TaskLogs {
             if (length < 0 || length > message.limit() - at) {
                 throw new IOException(NO_LINE);
             }
-            pass(message.slice(at, length), receiver);
+            decodeLine(message.slice(at, length), receiver);
             at += length;
         }
     }
 
-    private static void pass(ByteBuffer line, LogReceiver receiver) throws IOException {
+    private static void decodeLine(ByteBuffer line, LogReceiver receiver) throws IOException {
         if (line.remaining() < HEAD_BYTES
                 || line.remaining() > LINE_BYTES_MAX
                 || Long.compareUnsigned(line.getLong(1), LAST_SECOND) > 0) {
@@ -143,7 +143,7 @@ public final class SwarmLogs implements TaskLogs {
         }
         LogStream stream = line.get() == 0 ? LogStream.STDOUT : LogStream.STDERR;
         Instant time = Instant.ofEpochSecond(line.getLong(), line.getInt());
-        receiver.line(stream, time, line.slice());
+        receiver.onLine(stream, time, line.slice());
     }
 
     /// Serves a manager that reads a log of this host.
@@ -152,19 +152,19 @@ public final class SwarmLogs implements TaskLogs {
         Request requested = Codec.BINARY.read(request, Request.class);
         Thread reader = Thread.currentThread();
         // A log may stay silent for ever, so a thread of its own notices that the reader is gone.
-        Thread watch = Thread.ofVirtual().name("log-reader").start(() -> awaitBreak(stream, reader));
+        Thread watch = Thread.ofVirtual().name("log-reader").start(() -> interruptOnDisconnect(stream, reader));
         try (var memory = MemoryAccount.OF_DAEMON.open(new MemoryOwner("the managers", 100), "the log readers")) {
             memory.awaitSize(READER_BYTES, MEMORY_TIMEOUT);
             BatchingSender sender = new BatchingSender(stream);
-            read(containers, requested, sender);
-            sender.pause();
+            readLocal(containers, requested, sender);
+            sender.flushLines();
         } finally {
             watch.interrupt();
         }
         stream.end();
     }
 
-    private static void awaitBreak(ByteStream stream, Thread reader) {
+    private static void interruptOnDisconnect(ByteStream stream, Thread reader) {
         try {
             boolean isOpen = true;
             while (isOpen) {
@@ -189,7 +189,7 @@ public final class SwarmLogs implements TaskLogs {
         }
 
         @Override
-        public void line(LogStream from, Instant time, ByteBuffer text) throws IOException {
+        public void onLine(LogStream from, Instant time, ByteBuffer text) throws IOException {
             byte[] counted = new byte[Integer.BYTES + HEAD_BYTES + text.remaining()];
             ByteBuffer.wrap(counted)
                     .putInt(counted.length - Integer.BYTES)
@@ -198,7 +198,7 @@ public final class SwarmLogs implements TaskLogs {
                     .putInt(time.getNano())
                     .put(text.duplicate());
             if (pack.size() + counted.length > PACK_BYTES) {
-                pause();
+                flushLines();
             }
             if (pack.size() == 0) {
                 pack.write(PACK);
@@ -207,23 +207,23 @@ public final class SwarmLogs implements TaskLogs {
         }
 
         @Override
-        public void task(KeptTask task) throws IOException {
-            pause();
+        public void onTask(KeptTask task) throws IOException {
+            flushLines();
             pack.write(TASK);
             pack.writeBytes(Codec.BINARY.write(task));
-            pause();
+            flushLines();
         }
 
         /// Attributes that are longer than any line may be are left out, so that the lines still arrive.
         @Override
-        public void attributes(String details) throws IOException {
+        public void onAttributes(String details) throws IOException {
             if (!details.isEmpty() && details.length() < LINE_BYTES_MAX) {
                 send(((char) ATTRIBUTES + details).getBytes(StandardCharsets.UTF_8));
             }
         }
 
         @Override
-        public void pause() throws IOException {
+        public void flushLines() throws IOException {
             if (pack.size() > 0) {
                 byte[] message = pack.toByteArray();
                 pack.reset();

@@ -51,7 +51,7 @@ final class SwarmMembership implements AutoCloseable {
     sealed interface State {
         record Outside() implements State {}
 
-        record Joining(Details asked) implements State {}
+        record Joining(Details details) implements State {}
 
         record Locked(Details details) implements State {}
 
@@ -84,7 +84,7 @@ final class SwarmMembership implements AutoCloseable {
     private final SwarmFiles files;
     private final ScheduledExecutorService actor = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("membership").daemon().factory());
-    private final Stopwatch uptime = Stopwatch.started();
+    private final Stopwatch uptime = Stopwatch.start();
     private final StepBackoff pauses = new StepBackoff();
     private final ChangeSignal looked = new ChangeSignal();
     private volatile State state = new State.Outside();
@@ -114,12 +114,12 @@ final class SwarmMembership implements AutoCloseable {
         return status;
     }
 
-    Optional<ActiveMembership> inside() {
+    Optional<ActiveMembership> activeMembership() {
         return state instanceof State.Inside(ActiveMembership active) ? Optional.of(active) : Optional.empty();
     }
 
     /// Runs work between two steps. It goes on if the caller is interrupted.
-    void call(BlockingAction work) throws IOException, InterruptedException {
+    void runOnActor(BlockingAction work) throws IOException, InterruptedException {
         try {
             actor.submit(() -> {
                         try {
@@ -128,7 +128,7 @@ final class SwarmMembership implements AutoCloseable {
                         } finally {
                             pauses.clear();
                             status = observe();
-                            lookAfter(Duration.ZERO);
+                            scheduleReconcile(Duration.ZERO);
                         }
                     })
                     .get();
@@ -150,9 +150,9 @@ final class SwarmMembership implements AutoCloseable {
     /// @return false if it goes on in the background
     boolean request(RequestStarter beginning, Duration timeout) throws IOException, InterruptedException {
         var outcome = new LinkedBlockingQueue<Optional<IOException>>();
-        call(() -> {
+        runOnActor(() -> {
             BlockingAction entering = beginning.begin();
-            respond(Optional.of(new HttpRefusal(500, "another command has cancelled this one: see docker info")));
+            completeRequest(Optional.of(new HttpRefusal(500, "another command has cancelled this one: see docker info")));
             request = Optional.of(new PendingRequest(entering, outcome));
         });
         var given = Optional.ofNullable(outcome.poll(timeout.toNanos(), TimeUnit.NANOSECONDS));
@@ -162,7 +162,7 @@ final class SwarmMembership implements AutoCloseable {
         return given.isPresent();
     }
 
-    private void respond(Optional<IOException> failure) {
+    private void completeRequest(Optional<IOException> failure) {
         request.ifPresent(waiting -> waiting.outcome().add(failure));
         request = Optional.empty();
     }
@@ -171,7 +171,7 @@ final class SwarmMembership implements AutoCloseable {
     boolean await(Predicate<Status> condition, Duration timeout) throws InterruptedException {
         Deadline end = Deadline.after(timeout);
         long seen = looked.count();
-        while (!condition.test(status) && !end.isOver() && looked.await(seen, end.left())) {
+        while (!condition.test(status) && !end.isOver() && looked.await(seen, end.remaining())) {
             seen = looked.count();
         }
         return condition.test(status);
@@ -179,83 +179,83 @@ final class SwarmMembership implements AutoCloseable {
 
     private void wake() {
         try {
-            actor.execute(() -> lookAfter(Duration.ZERO));
+            actor.execute(() -> scheduleReconcile(Duration.ZERO));
         } catch (RejectedExecutionException _) {
             LOG.log(DEBUG, "an event came after the daemon began to stop");
         }
     }
 
-    private void lookAfter(Duration delay) {
+    private void scheduleReconcile(Duration delay) {
         timer.ifPresent(due -> due.cancel(false));
-        timer = Optional.of(actor.schedule(this::look, delay.toNanos(), TimeUnit.NANOSECONDS));
+        timer = Optional.of(actor.schedule(this::reconcile, delay.toNanos(), TimeUnit.NANOSECONDS));
     }
 
-    private void look() {
+    private void reconcile() {
         try {
             status = observe();
             if (intent.kind() == Intent.NONE) {
-                respond(Optional.empty());
+                completeRequest(Optional.empty());
             }
             looked.signal();
             if (status.next() instanceof Step step) {
                 attempt(step);
-                lookAfter(Duration.ZERO);
+                scheduleReconcile(Duration.ZERO);
             } else {
                 boolean isConnected =
                         status.facts().stream().allMatch(facts -> facts.session() == NodeFacts.Session.OPEN);
-                lookAfter(status.next() == Wait.NOTHING && isConnected ? SETTLED_INTERVAL : WAITING_INTERVAL);
+                scheduleReconcile(status.next() == Wait.NOTHING && isConnected ? SETTLED_INTERVAL : WAITING_INTERVAL);
             }
         } catch (IOException failed) {
             LOG.log(WARNING, "could not examine this host, trying again reason=" + failed);
-            lookAfter(SETTLED_INTERVAL);
+            scheduleReconcile(SETTLED_INTERVAL);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException | Error invariant) {
             if (!actor.isShutdown()) {
                 LOG.log(ERROR, "actor stopped name=membership", invariant);
-                host.broken().accept("membership: " + invariant);
+                host.onFatalError().accept("membership: " + invariant);
             }
         }
     }
 
     private Status observe() throws IOException {
-        Optional<ActiveMembership> active = inside();
+        Optional<ActiveMembership> active = activeMembership();
         Optional<NodeFacts> facts =
                 active.isPresent() ? Optional.of(active.get().facts()) : Optional.empty();
         MembershipAction next = NodeReconciler.next(
-                intent.kind(), facts, pauses.resting(facts.flatMap(NodeFacts::orders), elapsed()), Instant.now());
+                intent.kind(), facts, pauses.pausedSteps(facts.flatMap(NodeFacts::orders), monotonicNow()), Instant.now());
         if (active.isEmpty()) {
             return new Status(facts, next, "");
         }
         String problem = switch (next) {
             case Step _ -> status.problem();
-            case MembershipAction.Retry(Step step) -> pauses.lastingFailure(step, elapsed()).orElse("");
-            case Wait wait -> MembershipInfo.problem(wait, active.get(), files);
+            case MembershipAction.Retry(Step step) -> pauses.lastingFailure(step, monotonicNow()).orElse("");
+            case Wait wait -> MembershipInfo.describeProblem(wait, active.get(), files);
         };
         // The leader knows these two itself.
         active.get().report(next == Wait.LEADER || next == Wait.IDENTITY ? "" : problem);
         return new Status(facts, next, problem);
     }
 
-    private Instant elapsed() {
+    private Instant monotonicNow() {
         return Instant.EPOCH.plus(uptime.elapsed());
     }
 
     private void attempt(Step step) throws IOException, InterruptedException {
-        try (var _ = StallMonitor.begin("membership", "the attempt to " + step.aim(), Duration.ofMinutes(1))) {
+        try (var _ = StallMonitor.begin("membership", "the attempt to " + step.description(), Duration.ofMinutes(1))) {
             perform(step);
-            pauses.succeeded(step, elapsed());
+            pauses.recordSuccess(step, monotonicNow());
             LOG.log(step == Step.ENTER ? DEBUG : INFO, () -> "membership step=" + step);
         } catch (IOException | UncheckedIOException failed) {
-            if (pauses.failed(step, String.valueOf(failed.getMessage()), elapsed())) {
-                LOG.log(WARNING, () -> "this node could not %s reason=%s".formatted(step.aim(), failed.getMessage()));
+            if (pauses.recordFailure(step, String.valueOf(failed.getMessage()), monotonicNow())) {
+                LOG.log(WARNING, () -> "this node could not %s reason=%s".formatted(step.description(), failed.getMessage()));
             }
             try {
                 if (step == Step.ENTER || intent.kind() == Intent.FORCE_NEW) {
-                    abandon();
+                    abandonRequest();
                 }
             } finally {
-                respond(Optional.of(
+                completeRequest(Optional.of(
                         failed instanceof HttpRefusal refusal
                                 ? refusal
                                 : new HttpRefusal(500, String.valueOf(failed.getMessage()))));
@@ -265,40 +265,40 @@ final class SwarmMembership implements AutoCloseable {
 
     private void perform(Step step) throws IOException, InterruptedException {
         switch (step) {
-            case ENTER -> request.map(PendingRequest::entering).orElse(this::abandon).run();
+            case ENTER -> request.map(PendingRequest::entering).orElse(this::abandonRequest).run();
             case LEAVE -> leave();
             case STAY_OUT -> {
-                intendAnyway(new StoredIntent(
+                saveIntentBestEffort(new StoredIntent(
                         Intent.STAY_OUT,
                         InitSettings.NONE,
-                        inside().flatMap(active -> active.heard().otherHost()).orElse(intent.otherHost())));
-                stayOut();
+                        activeMembership().flatMap(active -> active.contactState().otherHost()).orElse(intent.otherHost())));
+                disableClone();
             }
             case REMOVE_OTHERS -> {
-                ActiveMembership active = inside().orElseThrow();
+                ActiveMembership active = activeMembership().orElseThrow();
                 active.manager().orElseThrow().consensus().removeOthers();
-                files.seat()
+                files.membershipFile()
                         .save(active.details()
-                                .roleChanged(true)
-                                .managersChanged(List.of(active.details().advertiseAddress())));
-                intend(new StoredIntent(Intent.LEAD_ALONE, intent.settings(), ""));
+                                .withManagerRole(true)
+                                .withManagers(List.of(active.details().advertiseAddress())));
+                saveIntent(new StoredIntent(Intent.LEAD_ALONE, intent.settings(), ""));
                 load();
             }
-            case TAKE_OVER -> new SwarmInitialization(this).takeOver(intent.settings());
-            case Step other -> inside().orElseThrow().perform(other);
+            case TAKE_OVER -> new SwarmInitialization(this).completeForceNewCluster(intent.settings());
+            case Step other -> activeMembership().orElseThrow().perform(other);
         }
     }
 
     /// This and the following methods run on the actor's thread.
-    void intend(StoredIntent next) throws IOException {
+    void saveIntent(StoredIntent next) throws IOException {
         files.save(next);
         intent = next;
     }
 
     /// A full disk must keep no node in its swarm.
-    void intendAnyway(StoredIntent next) {
+    void saveIntentBestEffort(StoredIntent next) {
         try {
-            intend(next);
+            saveIntent(next);
         } catch (IOException full) {
             intent = next;
             LOG.log(WARNING, "could not save the intent, which a crash would lose reason=" + full.getMessage());
@@ -306,44 +306,44 @@ final class SwarmMembership implements AutoCloseable {
     }
 
     /// Returns to what the files say, after a request has failed or a crash has lost it.
-    private void abandon() throws IOException {
-        become(new State.Outside());
-        if (intent.kind() != Intent.RESTORE && !Files.exists(files.seat().path())) {
+    private void abandonRequest() throws IOException {
+        transitionTo(new State.Outside());
+        if (intent.kind() != Intent.RESTORE && !Files.exists(files.membershipFile().path())) {
             files.delete();
         }
-        intend(new StoredIntent(Intent.NONE));
+        saveIntent(new StoredIntent(Intent.NONE));
         load();
     }
 
     private void leave() throws IOException {
-        become(new State.Outside());
+        transitionTo(new State.Outside());
         files.delete();
         try {
             host.cleanup().removeAll();
-            intend(new StoredIntent(Intent.NONE));
+            saveIntent(new StoredIntent(Intent.NONE));
         } catch (IOException failed) {
             intent = new StoredIntent(Intent.NONE);
             LOG.log(WARNING, "could not remove everything of the previous swarm; trying again at the next start", failed);
         }
     }
 
-    private void stayOut() throws IOException {
-        become(new State.Unusable(MembershipInfo.ofClone(intent.otherHost(), files)));
+    private void disableClone() throws IOException {
+        transitionTo(new State.Unusable(MembershipInfo.clonedDiskMessage(intent.otherHost(), files)));
         host.cleanup().removeAll();
     }
 
     /// Stops what runs, and reads the files. If they are unusable, changes none of them.
     void load() {
-        become(new State.Outside());
+        transitionTo(new State.Outside());
         try {
             intent = files.intent();
-            Optional<Details> details = files.seat().load();
-            if (files.areDockers()) {
-                become(new State.Unusable(MembershipInfo.ofDocker(files)));
+            Optional<Details> details = files.membershipFile().load();
+            if (files.belongToDocker()) {
+                transitionTo(new State.Unusable(MembershipInfo.dockerDirectoryMessage(files)));
             } else if (intent.kind() == Intent.STAY_OUT) {
-                stayOut();
+                disableClone();
             } else if (details.isPresent() && files.certificates().isLocked()) {
-                become(new State.Locked(details.get()));
+                transitionTo(new State.Locked(details.get()));
                 LOG.log(INFO, "the swarm is locked; unlock it with docker swarm unlock");
             } else if (details.isPresent() && intent.kind() != Intent.LEAVE) {
                 Credentials credentials = files.certificates()
@@ -353,19 +353,19 @@ final class SwarmMembership implements AutoCloseable {
                 ActiveMembership _ = open(details.get(), credentials);
             }
         } catch (IOException | Codec.Malformed unreadable) {
-            become(new State.Unusable(MembershipInfo.ofDamage(String.valueOf(unreadable.getMessage()))));
+            transitionTo(new State.Unusable(MembershipInfo.damageMessage(String.valueOf(unreadable.getMessage()))));
         }
     }
 
     /// Creates the node's parts; starts and saves nothing.
     ActiveMembership open(Details details, Credentials credentials) throws IOException {
         var active = new ActiveMembership(host, files, new ActiveMembership.Saved(details, credentials), this::wake);
-        become(new State.Inside(active));
+        transitionTo(new State.Inside(active));
         return active;
     }
 
-    void become(State next) {
-        Optional<ActiveMembership> previous = inside();
+    void transitionTo(State next) {
+        Optional<ActiveMembership> previous = activeMembership();
         state = next;
         status = new Status(Optional.empty(), Step.ENTER, "");
         pauses.clear();
@@ -391,6 +391,6 @@ final class SwarmMembership implements AutoCloseable {
     public void close() {
         actor.shutdownNow();
         Interrupts.runOrReturn(() -> actor.awaitTermination(STOP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS));
-        become(new State.Outside());
+        transitionTo(new State.Outside());
     }
 }

@@ -40,7 +40,7 @@ public final class SwarmNetworks implements NodeNetworks {
             String reason = node.status().message();
             throw new IOException("it is down" + (reason.isEmpty() ? "" : ": " + reason));
         }
-        try (ByteStream stream = swarm.open(node.id(), KIND, Codec.BINARY.write(new CheckRequest(mending)))) {
+        try (ByteStream stream = swarm.openStream(node.id(), KIND, Codec.BINARY.write(new CheckRequest(mending)))) {
             Response response = NodeResponses.receive(stream, Response.class);
             if (!response.error().isEmpty()) {
                 throw new IOException(response.error());
@@ -53,11 +53,11 @@ public final class SwarmNetworks implements NodeNetworks {
     static void respond(Dataplane dataplane, byte[] request, ByteStream stream)
             throws IOException, InterruptedException {
         CheckRequest question = Codec.BINARY.read(request, CheckRequest.class);
-        stream.send(Codec.BINARY.write(respond(dataplane, question.mending())));
+        stream.send(Codec.BINARY.write(runCheck(dataplane, question.mending())));
         stream.end();
     }
 
-    private static Response respond(Dataplane dataplane, boolean mending) {
+    private static Response runCheck(Dataplane dataplane, boolean mending) {
         try {
             return new Response(new NetworkHealth(dataplane.examine(mending), dataplane.problems()), "");
         } catch (IOException failed) {

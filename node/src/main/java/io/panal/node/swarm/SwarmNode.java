@@ -72,7 +72,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     /// @param images images that nodes fetch from each other
     /// @param listeners opens the manager's port in the firewall
     /// @param cleanup removes everything of the swarm from this host after the node left it
-    /// @param broken ends the process
+    /// @param onFatalError ends the process
     public record Host(
             Path data,
             Path run,
@@ -86,7 +86,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
             EventFeed events,
             HealthLink health,
             Cleanup cleanup,
-            Consumer<String> broken) {}
+            Consumer<String> onFatalError) {}
 
     /// Removes from the host what belonged to the former swarm; safe to repeat.
     @FunctionalInterface
@@ -103,13 +103,13 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     /// The socket already answers by then; requests that need the swarm wait until this has ended.
     public void restore() throws IOException {
         try {
-            membership.call(membership::load);
+            membership.runOnActor(membership::load);
             awaitStart();
         } catch (InterruptedException _) {
             throw Interrupts.failure("context canceled");
         } finally {
             restored.countDown();
-            membership.host().attachments().started();
+            membership.host().attachments().onStartupComplete();
         }
     }
 
@@ -122,14 +122,14 @@ public final class SwarmNode implements Swarm, AutoCloseable {
 
     /// Tells the managers about changed settings.
     public void updateDescription() throws IOException {
-        run(() -> membership.call(() -> {
-            if (membership.inside().isPresent()) {
-                membership.inside().get().describeAgain();
+        runWhenRestored(() -> membership.runOnActor(() -> {
+            if (membership.activeMembership().isPresent()) {
+                membership.activeMembership().get().refreshDescription();
             }
         }));
     }
 
-    private void run(SwarmMembership.BlockingAction request) throws IOException {
+    private void runWhenRestored(SwarmMembership.BlockingAction request) throws IOException {
         awaitRestored();
         Interrupts.runOrFail(request::run, "context canceled");
     }
@@ -146,7 +146,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
 
     @Override
     public KeyMaker keys() {
-        return new SwarmKeys(() -> membership.inside().map(ActiveMembership::identity));
+        return new SwarmKeys(() -> membership.activeMembership().map(ActiveMembership::identity));
     }
 
     @Override
@@ -164,11 +164,11 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     }
 
     @Override
-    public Optional<String> waitsFor() {
-        return problem().or(() -> MembershipInfo.progress(membership.status()));
+    public Optional<String> waitReason() {
+        return problem().or(() -> MembershipInfo.describeRoleChange(membership.status()));
     }
 
-    /// As [#waitsFor], without a change that goes as it should.
+    /// As [#waitReason], without a change that goes as it should.
     public Optional<String> problem() {
         return Optional.of(membership.status().problem()).filter(text -> !text.isEmpty());
     }
@@ -176,26 +176,26 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     /// The state of this node's session with the leader.
     public NodeFacts.Session session() {
         NodeFacts.Session without = restored.getCount() > 0 ? NodeFacts.Session.SEEKING : NodeFacts.Session.STOPPED;
-        return membership.inside().map(active -> active.heard().session()).orElse(without);
+        return membership.activeMembership().map(active -> active.contactState().session()).orElse(without);
     }
 
     /// Tells the leader if this host's conditions have changed.
     public void reportConditions() {
-        membership.inside().ifPresent(now -> now.agent().report());
+        membership.activeMembership().ifPresent(now -> now.agent().report());
     }
 
     /// @return empty on a worker and outside a swarm
     public Optional<ManagerRole> manager() {
-        return membership.inside().flatMap(ActiveMembership::manager);
+        return membership.activeMembership().flatMap(ActiveMembership::manager);
     }
 
     public Optional<Id<Node>> nodeId() {
-        return membership.inside().map(ActiveMembership::nodeId);
+        return membership.activeMembership().map(ActiveMembership::nodeId);
     }
 
     /// Handles an event of a container of this host.
     public void handleEvent(ContainerEvent event) {
-        membership.inside().ifPresent(now -> now.agent().work().handleEvent(event));
+        membership.activeMembership().ifPresent(now -> now.agent().work().handleEvent(event));
     }
 
     @Override
@@ -203,7 +203,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
         return restored.getCount() > 0
                 ? membership
                         .files()
-                        .readableSeat()
+                        .tryLoadDetails()
                         .map(saved -> MembershipInfo.of(saved, "active"))
                         .orElseGet(Membership::none)
                 : MembershipInfo.of(membership);
@@ -219,7 +219,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
         ManagerRole manager = requireManager();
         try {
             if (!manager.catchUp(READ_TIMEOUT)) {
-                throw new HttpRefusal(500, manager.halted().orElse(Responses.NO_LEADER.why()));
+                throw new HttpRefusal(500, manager.haltReason().orElse(Responses.NO_LEADER.why()));
             }
             return manager.view();
         } catch (InterruptedException _) {
@@ -233,19 +233,19 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     }
 
     @Override
-    public Optional<View> copy() {
+    public Optional<View> localView() {
         return manager().map(ManagerRole::view);
     }
 
     @Override
-    public Optional<Metrics> measures() {
-        return membership.inside().map(now -> {
+    public Optional<Metrics> metrics() {
+        return membership.activeMembership().map(now -> {
             Credentials credentials = now.identity().credentials();
             return new Metrics(
                     now.details().clusterId(),
                     credentials.certificate().getNotAfter().toInstant(),
                     credentials.roots().getFirst().getNotAfter().toInstant(),
-                    now.manager().map(ManagerRole::transactions),
+                    now.manager().map(ManagerRole::commitLatencies),
                     now.manager().map(ManagerRole::turnCpuTimes),
                     now.manager().map(ManagerRole::observe));
         });
@@ -273,7 +273,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
         }
         EncryptionKey given =
                 EncryptionKey.ofUnlockKey(key).orElseThrow(() -> new HttpRefusal(400, "invalid key string"));
-        run(() -> membership.call(() -> {
+        runWhenRestored(() -> membership.runOnActor(() -> {
             if (!membership.files().certificates().unlock(given)) {
                 throw new HttpRefusal(401, "swarm could not be unlocked: invalid key provided");
             }
@@ -281,17 +281,17 @@ public final class SwarmNode implements Swarm, AutoCloseable {
                 membership.load();
             }
         }));
-        run(this::awaitStart);
+        runWhenRestored(this::awaitStart);
         LOG.log(INFO, "swarm unlocked");
     }
 
     /// Tells the swarm that this host shuts down with its containers, so that it replaces the tasks without
     /// waiting for a timeout.
     public void announceShutdown() {
-        membership.inside().filter(now -> !isAlone(now)).ifPresent(now -> {
+        membership.activeMembership().filter(now -> !isSoleManager(now)).ifPresent(now -> {
             try {
                 if (!now.agent()
-                        .announce(
+                        .announceDeparture(
                                 new Upward.Parting(),
                                 now.agent().work().fences().hasLeases() ? FENCED_STOP_TIMEOUT : SHUTDOWN_TIMEOUT)) {
                     LOG.log(
@@ -310,11 +310,11 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     ///
     /// @param isFailure whether the daemon cannot continue; its fenced tasks then get no extended lease
     public void announceRestart(boolean isFailure) {
-        membership.inside().filter(now -> !isAlone(now)).ifPresent(now -> {
+        membership.activeMembership().filter(now -> !isSoleManager(now)).ifPresent(now -> {
             TaskFences fences = now.agent().work().fences();
             Deadline end = Deadline.after(fences.hasLeases() && !isFailure ? FENCED_STOP_TIMEOUT : RESTART_TIMEOUT);
             try {
-                if (!now.agent().announce(new Upward.Pausing(isFailure), end.left())) {
+                if (!now.agent().announceDeparture(new Upward.Pausing(isFailure), end.remaining())) {
                     LOG.log(INFO, "could not notify the leader that this daemon stops");
                 }
                 if (!isFailure && !fences.extendForStop(end)) {
@@ -329,49 +329,49 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     }
 
     /// No other node could take the tasks: they would be replaced when this node returns.
-    private static boolean isAlone(ActiveMembership now) {
+    private static boolean isSoleManager(ActiveMembership now) {
         return now.manager()
-                .filter(manager -> manager.halted().isEmpty()
+                .filter(manager -> manager.haltReason().isEmpty()
                         && manager.consensus().members().size() <= 1)
                 .isPresent();
     }
 
     @Override
     public String init(Init order) throws IOException {
-        run(() -> new SwarmInitialization(membership).initialize(order));
+        runWhenRestored(() -> new SwarmInitialization(membership).initialize(order));
         return membership().nodeId();
     }
 
     @Override
     public String restore(Addresses addresses, boolean force, View saved) throws IOException {
-        run(() -> new SwarmInitialization(membership)
-                .lead(() -> new SwarmRestoration(membership, saved).begin(addresses, force)));
+        runWhenRestored(() -> new SwarmInitialization(membership)
+                .becomeSoleManager(() -> new SwarmRestoration(membership, saved).begin(addresses, force)));
         return membership().nodeId();
     }
 
     @Override
     public void join(Join order) throws IOException {
-        run(new SwarmJoin(membership, order)::run);
+        runWhenRestored(new SwarmJoin(membership, order)::run);
     }
 
     @Override
-    public VolumeInquiries.Response askAboutVolume(Id<Node> node, VolumeInquiries.Question question)
+    public VolumeInquiries.Response queryVolume(Id<Node> node, VolumeInquiries.Question question)
             throws IOException, InterruptedException {
-        try (ByteStream stream = open(node, VolumeInquiries.KIND, Codec.BINARY.write(question))) {
+        try (ByteStream stream = openStream(node, VolumeInquiries.KIND, Codec.BINARY.write(question))) {
             return NodeResponses.receive(stream, VolumeInquiries.Response.class);
         }
     }
 
     /// Opens a stream from this manager to a node of the swarm.
-    ByteStream open(Id<Node> node, String kind, byte[] request) throws IOException, InterruptedException {
+    ByteStream openStream(Id<Node> node, String kind, byte[] request) throws IOException, InterruptedException {
         ManagerRole manager = requireManager();
-        ActiveMembership now = membership.inside().orElseThrow(() -> new IOException("this node has left the swarm"));
-        return now.open(manager, node, kind, request);
+        ActiveMembership now = membership.activeMembership().orElseThrow(() -> new IOException("this node has left the swarm"));
+        return now.openStream(manager, node, kind, request);
     }
 
     @Override
     public void leave(boolean force) throws IOException {
-        run(new SwarmLeave(membership, force)::run);
+        runWhenRestored(new SwarmLeave(membership, force)::run);
     }
 
     @Override

@@ -34,22 +34,22 @@ final class SwarmPorts {
     void requireFree(MembershipFile.Details details, Optional<Integer> dataPathPort) throws IOException {
         List<String> taken = new ArrayList<>();
         NodeAddresses.HostPort listen = NodeAddresses.split(details.listenAddress(), NodeAddresses.MANAGER_PORT);
-        if (isInUse(listen.socket())) {
+        if (isInUse(listen.toSocketAddress())) {
             taken.add("%d/tcp, for managers, by %s: choose another with --listen-addr 0.0.0.0:PORT"
-                    .formatted(listen.port(), PortOwners.HERE.shown("tcp", listen.port())));
+                    .formatted(listen.port(), PortOwners.HERE.describeOwner("tcp", listen.port())));
         }
         int transfer = host.images().port();
         if (isInUse(new InetSocketAddress(transfer))) {
             taken.add(
                     "%d/tcp, for images and volumes, by %s: set \"swarm-transfer-port\" in Panal's daemon.json (/etc/panal), and restart Panal"
-                            .formatted(transfer, PortOwners.HERE.shown("tcp", transfer)));
+                            .formatted(transfer, PortOwners.HERE.describeOwner("tcp", transfer)));
         }
         if (dataPathPort.isPresent() && !hasOverlays()) {
             PortOwners.HERE
                     .find("udp", dataPathPort.get())
                     .ifPresent(owner -> taken.add(
                             "%d/udp, for overlay networks, by %s: choose another with swarm init --data-path-port PORT"
-                                    .formatted(dataPathPort.get(), owner.shown())));
+                                    .formatted(dataPathPort.get(), owner.description())));
         }
         if (!taken.isEmpty()) {
             throw new HttpRefusal(
@@ -80,14 +80,14 @@ final class SwarmPorts {
     }
 
     /// The UDP ports in use, for the managers to compare with their data path port. Tunnels come first.
-    List<Node.UsedPort> udp() throws IOException {
+    List<Node.UsedPort> usedUdpPorts() throws IOException {
         if (hasOverlays()) {
             return List.of();
         }
         return PortOwners.HERE.all("udp").entrySet().stream()
                 .sorted(Comparator.comparing(port -> port.getValue() instanceof PortOwners.Owner.Program))
                 .limit(REPORTED_MAX)
-                .map(port -> new Node.UsedPort(port.getKey(), port.getValue().shown()))
+                .map(port -> new Node.UsedPort(port.getKey(), port.getValue().description()))
                 .toList();
     }
 

@@ -26,18 +26,18 @@ public record SwarmProxies(SwarmNode swarm, HttpsProxy local) implements NodePro
     }
 
     @Override
-    public Report ask(Id<Node> node, int requests) throws IOException, InterruptedException {
+    public Report fetchReport(Id<Node> node, int requests) throws IOException, InterruptedException {
         if (swarm.nodeId().equals(Optional.of(node))) {
             return report(local, requests);
         }
-        try (ByteStream stream = swarm.open(node, KIND, Codec.BINARY.write(new ReportRequest(requests)))) {
+        try (ByteStream stream = swarm.openStream(node, KIND, Codec.BINARY.write(new ReportRequest(requests)))) {
             return NodeResponses.receive(stream, Report.class);
         }
     }
 
     @Override
     public AddressProbe probe(Id<Node> node, MovingAddress address) throws IOException, InterruptedException {
-        try (ByteStream stream = swarm.open(node, PROBE, Codec.BINARY.write(address))) {
+        try (ByteStream stream = swarm.openStream(node, PROBE, Codec.BINARY.write(address))) {
             return NodeResponses.receive(stream, AddressProbe.class);
         }
     }
@@ -55,6 +55,6 @@ public record SwarmProxies(SwarmNode swarm, HttpsProxy local) implements NodePro
                 proxy.closedPorts().entrySet().stream()
                         .map(route -> new ClosedPort(route.getKey(), route.getValue()))
                         .toList(),
-                proxy.requests(requests));
+                proxy.tailAccessLog(requests));
     }
 }

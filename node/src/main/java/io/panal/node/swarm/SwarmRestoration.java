@@ -29,50 +29,50 @@ import java.util.Optional;
 record SwarmRestoration(SwarmMembership membership, View saved) {
     SwarmMembership.BlockingAction begin(Swarm.Addresses addresses, boolean isForced) throws IOException {
         Cluster cluster = saved.cluster().orElseThrow();
-        Optional<Details> previous = previous(cluster, isForced);
+        Optional<Details> previous = existingMembership(cluster, isForced);
         Details details = previous.isPresent()
-                ? previous.get().readdressed(addresses)
-                : Details.asked(
+                ? previous.get().withAddresses(addresses)
+                : Details.fromRequest(
                                 addresses,
                                 List.of(),
                                 membership.host().options().get())
-                        .admitted(cluster.id().value(), Ids.fresh());
+                        .withIds(cluster.id().value(), Ids.generate());
         if (previous.isEmpty()) {
             new SwarmPorts(membership.host())
                     .requireFree(details, Optional.of(cluster.addressing().dataPathPort()));
         }
         Credentials credentials = SwarmKeys.managerCredentials(
-                cluster, details.nodeId(), membership.inside().map(ActiveMembership::identity));
-        membership.intend(new StoredIntent(Intent.RESTORE));
-        return () -> writeLog(details.roleChanged(true), credentials);
+                cluster, details.nodeId(), membership.activeMembership().map(ActiveMembership::identity));
+        membership.saveIntent(new StoredIntent(Intent.RESTORE));
+        return () -> writeLog(details.withManagerRole(true), credentials);
     }
 
     /// The log's generation is the time in seconds, which is above that of any log of this swarm, even of one that
     /// was recreated after the backup. A former manager that returns therefore becomes a worker.
     private void writeLog(Details details, Credentials credentials) throws IOException, InterruptedException {
-        membership.become(new SwarmMembership.State.Outside());
-        membership.files().putAside();
+        membership.transitionTo(new SwarmMembership.State.Outside());
+        membership.files().archiveLog();
         ActiveMembership node = membership.open(details, credentials);
-        Node self = SwarmInitialization.self(details, node.greeting("").description(), Node.Availability.ACTIVE);
+        Node self = SwarmInitialization.firstManagerNode(details, node.buildHello("").description(), Node.Availability.ACTIVE);
         try {
             node.startManager(new ManagerRole.StartMode.Bootstrap(Instant.now().getEpochSecond()))
-                    .append(continued(self), SwarmInitialization.TIMEOUT);
+                    .writeRestoredState(prepareRestoredState(self), SwarmInitialization.TIMEOUT);
         } catch (IOException failed) {
-            membership.become(new SwarmMembership.State.Outside());
+            membership.transitionTo(new SwarmMembership.State.Outside());
             Consensus.erase(membership.files().log());
             throw new IOException(
                     "could not restore the swarm: %s. Remove the cause, and restore it again"
                             .formatted(failed.getMessage()),
                     failed);
         }
-        membership.intend(new StoredIntent(Intent.LEAD_ALONE));
+        membership.saveIntent(new StoredIntent(Intent.LEAD_ALONE));
         membership.files().save(details, credentials);
         membership.load();
     }
 
     /// This node's membership in the saved swarm; empty if it is in none.
-    private Optional<Details> previous(Cluster cluster, boolean isForced) throws HttpRefusal {
-        Optional<Details> seat = membership.files().readableSeat();
+    private Optional<Details> existingMembership(Cluster cluster, boolean isForced) throws HttpRefusal {
+        Optional<Details> seat = membership.files().tryLoadDetails();
         if (seat.isEmpty()) {
             membership.refuseIfJoined();
         } else if (!seat.get().clusterId().equals(cluster.id().value())) {
@@ -88,7 +88,7 @@ record SwarmRestoration(SwarmMembership membership, View saved) {
 
     /// The saved state with this node; no other is ready before it has connected. The moves and restores that were
     /// under way end: they may have ended since, and a restore would replace the volume's newer data once more.
-    private View continued(Node self) {
+    private View prepareRestoredState(Node self) {
         Instant now = Instant.now();
         List<Change> changes = new ArrayList<>();
         if (saved.nodes().find(self.id()).isEmpty()) {
@@ -96,19 +96,19 @@ record SwarmRestoration(SwarmMembership membership, View saved) {
         }
         saved.nodes().all().stream()
                 .filter(node -> !node.id().equals(self.id()) && !node.isDown())
-                .forEach(node -> changes.add(new Change.Put(node.heard(Node.State.UNKNOWN, ""))));
+                .forEach(node -> changes.add(new Change.Put(node.withState(Node.State.UNKNOWN, ""))));
         Cluster cluster = saved.cluster().orElseThrow();
         String author = Repositories.author(cluster) + "." + now.getEpochSecond();
         changes.add(new Change.Put(cluster.withBackups(cluster.backups().withAuthor(author))));
         for (Volume volume : saved.volumes().all()) {
             Volume still = volume.transfer().isEmpty()
                     ? volume
-                    : volume.transferEnded("the swarm was restored from a backup: try again", now);
+                    : volume.withTransferEnded("the swarm was restored from a backup: try again", now);
             Volume.Backups backups = volume.backups()
                     .current()
-                    .map(run -> volume.backups().ended(Volume.Outcome.cancelled(run.id(), now, "")))
+                    .map(run -> volume.backups().withRunEnded(Volume.Outcome.ofCancellation(run.id(), now, "")))
                     .orElse(volume.backups());
-            changes.add(new Change.Put(still.withBackups(backups).restored()));
+            changes.add(new Change.Put(still.withBackups(backups).markStateRestored()));
         }
         return saved.after(new Batch(now, changes));
     }

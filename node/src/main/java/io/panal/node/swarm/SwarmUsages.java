@@ -14,11 +14,11 @@ public record SwarmUsages(SwarmNode swarm, UsageRecorder local) implements NodeU
     static final String KIND = "usage";
 
     @Override
-    public UsageReport ask(Id<Node> node, UsageReport.Selector question) throws IOException, InterruptedException {
+    public UsageReport fetchReport(Id<Node> node, UsageReport.Selector question) throws IOException, InterruptedException {
         if (swarm.nodeId().filter(node::equals).isPresent()) {
             return local.report(question);
         }
-        try (ByteStream stream = swarm.open(node, KIND, Codec.BINARY.write(question))) {
+        try (ByteStream stream = swarm.openStream(node, KIND, Codec.BINARY.write(question))) {
             UsageReport report = NodeResponses.receive(stream, UsageReport.class);
             // Closing the stream before the node's end would abort it, and a relaying leader would log that.
             var _ = stream.receive();

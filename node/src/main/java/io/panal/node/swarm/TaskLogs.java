@@ -23,7 +23,7 @@ public interface TaskLogs {
     void read(Task task, LogQuery query, LogReceiver receiver) throws IOException, InterruptedException;
 
     /// Finds the logs of removed tasks; empty unless this node is a manager.
-    default Optional<LogSearch> kept() {
+    default Optional<LogSearch> keptLogSearch() {
         return Optional.empty();
     }
 }

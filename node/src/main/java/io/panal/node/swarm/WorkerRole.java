@@ -80,7 +80,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     /// Answers a stream that a manager opens to this node.
     @FunctionalInterface
     public interface StreamHandler {
-        void opened(String kind, byte[] request, ByteStream stream) throws IOException, InterruptedException;
+        void onStreamOpened(String kind, byte[] request, ByteStream stream) throws IOException, InterruptedException;
     }
 
     /// @param managers presently known managers, host:port
@@ -102,20 +102,20 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         this.streams = streams;
         ActorLoop.ClockEvents<AgentEvent> timekeeping =
                 new ActorLoop.ClockEvents<>(AgentEvent.Woken::new, AgentEvent.ClockJumped::new);
-        this.loop = new ActorLoop<>("agent", new Agent(), timekeeping, this::perform, host.broken());
+        this.loop = new ActorLoop<>("agent", new Agent(), timekeeping, this::perform, host.onFatalError());
         var here = new TaskDirectories(
-                new Id<>(identity.name().nodeId()), () -> greeting().description(), host.run());
-        this.work = host.work().apply(here, loop::tell);
+                new Id<>(identity.name().nodeId()), () -> currentHello().description(), host.run());
+        this.work = host.work().apply(here, loop::post);
         this.link = new NodeLink(identity, connection.managers(), connection.dialAddress(), this);
     }
 
     /// Finds what already runs on the host, then connects to a manager.
     void start() throws IOException {
-        work.report();
-        attachments.joinedSwarm(new SwarmAttachments.Leader() {
+        work.reportExistingTasks();
+        attachments.onSwarmJoined(new SwarmAttachments.Leader() {
             @Override
             public Id<Guest> newId() {
-                return new Id<>(Ids.fresh());
+                return new Id<>(Ids.generate());
             }
 
             @Override
@@ -123,22 +123,22 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
                 outgoing.add(word);
             }
         });
-        images.swarmEntered(identity, word -> outgoing.add(new Upward.OfImages(word)));
+        images.onSwarmEntered(identity, word -> outgoing.add(new Upward.OfImages(word)));
         work.volumes().start(reports -> outgoing.add(new Upward.OfVolumes(reports)));
-        work.load().start(report -> outgoing.add(new Upward.OfLoad(report)));
+        work.loadReporter().start(report -> outgoing.add(new Upward.OfLoad(report)));
         work.fences().sendRequestsTo(request -> outgoing.add(new Upward.OfLeases(request)));
         work.requirements().start(this::report);
         // The first greeting must already say that results are to come.
         report();
         var _ = loop.start();
         sender.start();
-        contact.seek();
+        contact.onConnecting();
         link.start();
     }
 
     /// Connects again, because another manager may lead now.
     void connectAgain() {
-        link.connectAgain();
+        link.skipBackoff();
     }
 
     private void reconnect(String reason) {
@@ -149,12 +149,12 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         return link.lastFailure();
     }
 
-    private synchronized Upward.Hello greeting() {
+    private synchronized Upward.Hello currentHello() {
         return hello;
     }
 
     /// Tells the leader what has changed. Only a report can change within a session.
-    synchronized void describe(Upward.Hello given) {
+    synchronized void updateHello(Upward.Hello given) {
         var next = new Upward.Hello(
                 given.description(),
                 given.address(),
@@ -164,7 +164,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
                         .withAddresses(health.addresses())
                         .withHostChecks(work.requirements().results()));
         hello = next;
-        LeaderContact.ContactState heard = contact.heard();
+        LeaderContact.ContactState heard = contact.snapshot();
         if (next.equals(said) || heard.session() != NodeFacts.Session.OPEN || lastWord.isPresent()) {
             return;
         }
@@ -177,7 +177,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     }
 
     synchronized void report() {
-        describe(hello);
+        updateHello(hello);
     }
 
     public TaskExecutor work() {
@@ -185,46 +185,46 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     }
 
     @Override
-    public synchronized void connected(String manager) {
+    public synchronized void onConnected(String manager) {
         this.manager = manager;
         said = hello;
         LOG.log(INFO, () -> "manager found address=" + manager);
-        outgoing.begin(hello);
+        outgoing.beginSession(hello);
         lastWord.ifPresent(outgoing::add);
     }
 
     @Override
-    public void removed() {
-        health.removed();
+    public void onRemoved() {
+        health.onNodeRemoved();
     }
 
     @Override
-    public void disconnected(String reason) {
+    public void onDisconnected(String reason) {
         LOG.log(INFO, () -> "session with the manager ended reason=" + reason);
         nextHeartbeat.cancel(false);
-        contact.seek();
-        attachments.sessionClosed();
-        images.sessionClosed();
+        contact.onConnecting();
+        attachments.onSessionClosed();
+        images.onSessionClosed();
     }
 
     @Override
-    public void message(byte[] message) {
+    public void onMessage(byte[] message) {
         switch (Codec.BINARY.read(message, Downward.class)) {
             case Downward.Welcome(String session) -> {
                 last = new LastOrders();
-                loop.tell(new AgentEvent.SessionOpened(session));
+                loop.post(new AgentEvent.SessionOpened(session));
                 scheduleHeartbeats();
-                attachments.sessionOpened();
-                images.sessionOpened();
-                work.volumes().sessionOpened();
+                attachments.onSessionOpened();
+                images.onSessionOpened();
+                work.volumes().onSessionOpened();
             }
-            case Downward.Orders whole -> applyOrders(whole.session(), last.heard(whole), message.length);
-            case Downward.Changes news -> applyOrders(news.session(), last.heard(news), message.length);
-            case Downward.Hosted hosted -> attachments.answered(hosted);
-            case Downward.OfImages(LeaderImageMessage word) -> images.received(word);
-            case Downward.Surroundings around -> health.surroundingsChanged(around);
-            case Downward.OfLeases(var grant) -> work.fences().granted(grant);
-            case Downward.Taken taken -> contact.refused(taken);
+            case Downward.Orders whole -> applyOrders(whole.session(), last.decode(whole), message.length);
+            case Downward.Changes news -> applyOrders(news.session(), last.decode(news), message.length);
+            case Downward.Hosted hosted -> attachments.onResponse(hosted);
+            case Downward.OfImages(LeaderImageMessage word) -> images.onLeaderMessage(word);
+            case Downward.Surroundings around -> health.onSurroundingsChanged(around);
+            case Downward.OfLeases(var grant) -> work.fences().onLeaseGranted(grant);
+            case Downward.Taken taken -> contact.onIdentityTaken(taken);
             case Downward.Released _ -> released.countDown();
         }
     }
@@ -235,15 +235,15 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
             scheduleHeartbeats();
         }
 
-        attachments.ordered(assignments.network());
-        work.volumes().ordered(assignments.volumes());
-        work.fences().ordered(assignments.tasks());
-        work.load().ordered(assignments);
+        attachments.onOrders(assignments.network());
+        work.volumes().onOrders(assignments.volumes());
+        work.fences().onOrders(assignments.tasks());
+        work.loadReporter().onOrders(assignments);
         work.requirements().onOrders(assignments.checklist().orElse(HostChecklist.NONE));
-        work.keptLogs().limit(assignments.logs());
+        work.keptLogs().updateRetention(assignments.logs());
         try {
             if (loop.offer(new AgentEvent.Ordered(session, assignments), bytes, ManagerRuntime.ROOM_TIMEOUT)) {
-                contact.ordered(manager, assignments);
+                contact.onOrdersReceived(manager, assignments);
             } else {
                 reconnect("this node does not keep up with its orders");
             }
@@ -253,9 +253,9 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     }
 
     @Override
-    public void streamOpened(String kind, byte[] request, ByteStream stream) {
+    public void onStreamOpened(String kind, byte[] request, ByteStream stream) {
         try {
-            streams.opened(kind, request, stream);
+            streams.onStreamOpened(kind, request, stream);
         } catch (IOException failed) {
             stream.abort(String.valueOf(failed.getMessage()));
         } catch (InterruptedException _) {
@@ -267,7 +267,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     private void scheduleHeartbeats() {
         nextHeartbeat.cancel(false);
         nextHeartbeat = heartbeats.scheduleAtFixedRate(
-                LastingThreads.guarded(() -> {
+                LastingThreads.withFatalErrorHandling(() -> {
                     outgoing.add(new Upward.Heartbeat(Optional.of(Instant.now())));
                     report();
                 }),
@@ -304,7 +304,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     /// Says why this node goes.
     ///
     /// @return whether the leader has confirmed it in time
-    boolean announce(Upward word, Duration timeout) throws InterruptedException {
+    boolean announceDeparture(Upward word, Duration timeout) throws InterruptedException {
         lastWord = Optional.of(word);
         outgoing.add(word);
         return released.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
@@ -313,8 +313,8 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     /// Containers on the host continue to run.
     @Override
     public void close() {
-        attachments.leftSwarm();
-        health.surroundingsChanged(Downward.Surroundings.NONE);
+        attachments.onSwarmLeft();
+        health.onSurroundingsChanged(Downward.Surroundings.NONE);
         images.close();
         heartbeats.shutdownNow();
         sender.interrupt();

@@ -45,7 +45,7 @@ public final class LoadReporter implements AutoCloseable {
     private final Containers containers;
     private final RequestCounter requests;
     private final Semaphore asked = new Semaphore(0);
-    private final Stopwatch uptime = Stopwatch.started();
+    private final Stopwatch uptime = Stopwatch.start();
     private final CgroupMeter meter = new CgroupMeter();
     private volatile MeasurementPlan desired = new MeasurementPlan(Set.of(), Map.of(), Duration.ZERO);
     private volatile Optional<Thread> thread = Optional.empty();
@@ -56,7 +56,7 @@ public final class LoadReporter implements AutoCloseable {
     /// @param counted the services with ready tasks whose requests count
     /// @param targets the cores for each task of those that scale by them, and have a task here
     private record MeasurementPlan(Set<Id<Service>> counted, Map<Id<Service>, Double> targets, Duration period) {
-        boolean isNothing() {
+        boolean isEmpty() {
             return counted.isEmpty() && targets.isEmpty();
         }
     }
@@ -70,11 +70,11 @@ public final class LoadReporter implements AutoCloseable {
 
     public void start(Consumer<LoadReport> leader) {
         requests.onWaiting(asked::release);
-        requests.traffic().onNews(asked::release);
+        requests.traffic().onReportReady(asked::release);
         thread = Optional.of(LastingThreads.virtual("load").start(() -> run(leader)));
     }
 
-    public void ordered(Assignments orders) {
+    public void onOrders(Assignments orders) {
         Set<Id<Service>> counted = orders.network().overlays().stream()
                 .filter(NetworkOrders.Overlay::ingress)
                 .flatMap(overlay -> overlay.services().stream())
@@ -89,10 +89,10 @@ public final class LoadReporter implements AutoCloseable {
                     .filter(policy -> policy.measure() == ScalePolicy.Measure.CPU)
                     .ifPresent(policy -> targets.put(task.service().id(), policy.target()));
         }
-        boolean hasRested = desired.isNothing();
+        boolean hasRested = desired.isEmpty();
         desired = new MeasurementPlan(
                 counted, targets, LoadReport.period(orders.network().nodes().size()));
-        if (hasRested && !desired.isNothing()) {
+        if (hasRested && !desired.isEmpty()) {
             asked.release();
         }
     }
@@ -101,7 +101,7 @@ public final class LoadReporter implements AutoCloseable {
         LoadReport last = LoadReport.NONE;
         try {
             while (true) {
-                if (desired.isNothing() && last.isIdle()) {
+                if (desired.isEmpty() && last.isIdle()) {
                     asked.acquire();
                 } else {
                     boolean _ = asked.tryAcquire(desired.period().toNanos(), TimeUnit.NANOSECONDS);
@@ -110,10 +110,10 @@ public final class LoadReporter implements AutoCloseable {
                 try {
                     last = new LoadReport(
                             requests.count(desired.counted()),
-                            millicores(desired.targets()),
-                            withAnonymousFiles(desired.counted()),
-                            Optional.of(connections(desired.counted())),
-                            requests.traffic().take());
+                            millicoresByService(desired.targets()),
+                            servicesWithAnonymousFiles(desired.counted()),
+                            Optional.of(connectionsByService(desired.counted())),
+                            requests.traffic().takeReport());
                     leader.accept(last);
                 } catch (IOException unknown) {
                     // Silence keeps the leader from scaling down.
@@ -125,7 +125,7 @@ public final class LoadReporter implements AutoCloseable {
         }
     }
 
-    private List<String> withAnonymousFiles(Set<Id<Service>> counted) {
+    private List<String> servicesWithAnonymousFiles(Set<Id<Service>> counted) {
         return containers.list().stream()
                 .filter(container -> container.state().isRunning())
                 .flatMap(container -> container.plan().origin().task().map(Owner.OfTask::service).stream()
@@ -135,13 +135,13 @@ public final class LoadReporter implements AutoCloseable {
                 .toList();
     }
 
-    private Map<String, Integer> connections(Set<Id<Service>> counted) {
+    private Map<String, Integer> connectionsByService(Set<Id<Service>> counted) {
         Map<String, Integer> sums = new HashMap<>();
         for (Container container : containers.list()) {
             Optional<Id<Service>> service = container.plan().origin().task().map(Owner.OfTask::service);
             if (service.filter(counted::contains).isPresent()
                     && container.state() instanceof ContainerState.Running running) {
-                int count = TcpCounters.established(running.pid()).orElse(Integer.MAX_VALUE);
+                int count = TcpCounters.countEstablished(running.pid()).orElse(Integer.MAX_VALUE);
                 sums.merge(
                         service.get().value(),
                         count,
@@ -151,7 +151,7 @@ public final class LoadReporter implements AutoCloseable {
         return sums;
     }
 
-    private Map<String, Integer> millicores(Map<Id<Service>, Double> targets) {
+    private Map<String, Integer> millicoresByService(Map<Id<Service>, Double> targets) {
         Map<String, Integer> sums = new HashMap<>();
         Map<String, Reading> next = new HashMap<>();
         for (Container container : targets.isEmpty() ? List.<Container>of() : containers.list()) {
@@ -180,7 +180,7 @@ public final class LoadReporter implements AutoCloseable {
     /// Empty if it has just ended. A moment is too short for a measurement, so the former one holds then.
     private Optional<Reading> read(Container container) {
         try {
-            var now = new Reading(meter.of(containers.cgroup(container)).cpuNanos(), uptime.elapsed(), 0);
+            var now = new Reading(meter.measure(containers.cgroup(container)).cpuNanos(), uptime.elapsed(), 0);
             Reading before = readings.getOrDefault(container.id(), now);
             Duration time = now.at().minus(before.at());
             return Optional.of(

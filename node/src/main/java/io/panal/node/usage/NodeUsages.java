@@ -8,5 +8,5 @@ import java.io.IOException;
 @FunctionalInterface
 public interface NodeUsages {
     /// @throws IOException if the node does not answer, or its version does not measure
-    UsageReport ask(Id<Node> node, UsageReport.Selector question) throws IOException, InterruptedException;
+    UsageReport fetchReport(Id<Node> node, UsageReport.Selector question) throws IOException, InterruptedException;
 }

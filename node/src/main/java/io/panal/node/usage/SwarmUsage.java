@@ -59,16 +59,16 @@ public final class SwarmUsage {
     }
 
     /// @return JSON, as docs/reference/dashboard.md describes it
-    public byte[] of(View state, Subject subject) throws InterruptedException {
-        CachedResponse response = kept(subject);
+    public byte[] usageJson(View state, Subject subject) throws InterruptedException {
+        CachedResponse response = cacheEntry(subject);
         try (var _ = HeldLock.lockInterruptibly(response.turn)) {
             if (System.nanoTime() - response.untilNanos >= 0) {
                 List<Service> services = services(state, subject.question());
-                List<Node> nodes = nodes(state, subject, services);
+                List<Node> nodes = nodesToQuery(state, subject, services);
                 ObjectNode json = collect(nodes, services, subject.question());
                 if (!subject.question().equals(Selector.HOST)) {
-                    json.put("CpuLimit", limit(state, services, TaskSpec.Limit::nanoCpus) / 1e9);
-                    json.put("MemoryLimit", limit(state, services, TaskSpec.Limit::memoryBytes));
+                    json.put("CpuLimit", totalLimit(state, services, TaskSpec.Limit::nanoCpus) / 1e9);
+                    json.put("MemoryLimit", totalLimit(state, services, TaskSpec.Limit::memoryBytes));
                 }
                 response.json = Codec.JSON.write(json);
                 response.untilNanos = System.nanoTime()
@@ -80,7 +80,7 @@ public final class SwarmUsage {
         }
     }
 
-    private synchronized CachedResponse kept(Subject subject) {
+    private synchronized CachedResponse cacheEntry(Subject subject) {
         CachedResponse response = kept.computeIfAbsent(subject, _ -> new CachedResponse());
         kept.putLast(subject, response);
         if (kept.size() > MOST_KEPT) {
@@ -96,7 +96,7 @@ public final class SwarmUsage {
                 .toList();
     }
 
-    private static List<Node> nodes(View state, Subject subject, List<Service> services) {
+    private static List<Node> nodesToQuery(View state, Subject subject, List<Service> services) {
         if (subject.node().isPresent()) {
             return state.nodes().find(subject.node().get()).stream().toList();
         }
@@ -117,9 +117,9 @@ public final class SwarmUsage {
                 services.stream().map(service -> service.id().value()).collect(Collectors.toSet());
         var sum = new UsageAggregator(nodes, known);
         List<Callable<Object>> questions = new ArrayList<>();
-        nodes.forEach(node -> questions.add(Executors.callable(() -> ask(node, question, sum))));
+        nodes.forEach(node -> questions.add(Executors.callable(() -> queryNode(node, question, sum))));
         ObjectNode json = JsonNodeFactory.instance.objectNode();
-        json.put("At", Codec.text(Instant.now())).put("StepSeconds", UsageReport.STEP.toSeconds());
+        json.put("At", Codec.formatInstant(Instant.now())).put("StepSeconds", UsageReport.STEP.toSeconds());
         ExecutorService askers = Executors.newVirtualThreadPerTaskExecutor();
         try {
             Duration timeout = TIMEOUT.plus(TIMEOUT_PER_NODE.multipliedBy(nodes.size()));
@@ -131,22 +131,22 @@ public final class SwarmUsage {
         }
     }
 
-    private void ask(Node node, Selector question, UsageAggregator sum) {
+    private void queryNode(Node node, Selector question, UsageAggregator sum) {
         try {
             if (node.isDown()) {
-                sum.lacks(node, "it is down");
+                sum.markMissing(node, "it is down");
             } else {
-                sum.add(node, usages.ask(node.id(), question));
+                sum.add(node, usages.fetchReport(node.id(), question));
             }
         } catch (IOException failed) {
-            sum.lacks(node, String.valueOf(failed.getMessage()));
+            sum.markMissing(node, String.valueOf(failed.getMessage()));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
 
     /// The limits of all tasks that nodes should run; zero if one of them has none.
-    private static long limit(View state, List<Service> services, ToLongFunction<TaskSpec.Limit> amount) {
+    private static long totalLimit(View state, List<Service> services, ToLongFunction<TaskSpec.Limit> amount) {
         long sum = 0;
         for (Service service : services) {
             long tasks = state.tasksOf(service.id()).stream()

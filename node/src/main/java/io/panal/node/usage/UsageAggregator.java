@@ -61,7 +61,7 @@ final class UsageAggregator {
         });
     }
 
-    synchronized void lacks(Node node, String reason) {
+    synchronized void markMissing(Node node, String reason) {
         silent.put(node, Printable.line(reason, 200));
     }
 

@@ -37,8 +37,8 @@ final class UsageHistory {
         long newest;
 
         void put(long step, Amount amount) {
-            cpu[place(step)] = (float) amount.cpu();
-            memory[place(step)] = (float) amount.memory();
+            cpu[slotOf(step)] = (float) amount.cpu();
+            memory[slotOf(step)] = (float) amount.memory();
             newest = step;
         }
     }
@@ -49,12 +49,12 @@ final class UsageHistory {
 
     synchronized void add(long step, Amount ofHost, Map<Owner, Amount> ofServices) {
         newest = step;
-        steps[place(step)] = step;
+        steps[slotOf(step)] = step;
         host.put(step, ofHost);
         services.values().removeIf(ring -> ring.newest <= step - STEPS);
         for (Ring ring : services.values()) {
-            ring.cpu[place(step)] = 0;
-            ring.memory[place(step)] = 0;
+            ring.cpu[slotOf(step)] = 0;
+            ring.memory[slotOf(step)] = 0;
         }
         ofServices.forEach((owner, amount) -> {
             Ring ring = services.computeIfAbsent(owner, _ -> new Ring());
@@ -67,7 +67,7 @@ final class UsageHistory {
     }
 
     synchronized void addPressure(long step, String resource, long percent) {
-        pressure.computeIfAbsent(resource, _ -> new long[STEPS])[place(step)] = percent;
+        pressure.computeIfAbsent(resource, _ -> new long[STEPS])[slotOf(step)] = percent;
     }
 
     /// @param now the present step, whose measurement may still be under way
@@ -79,7 +79,7 @@ final class UsageHistory {
             if (question.includes(owner.service(), owner.stack())) {
                 rings.add(ring);
                 if (ring.newest == first) {
-                    present.merge(owner.service(), sum(List.of(ring), first), Amount::plus);
+                    present.merge(owner.service(), totalAt(List.of(ring), first), Amount::plus);
                 }
             }
         });
@@ -87,8 +87,8 @@ final class UsageHistory {
         List<Long> cpu = new ArrayList<>();
         List<Long> memory = new ArrayList<>();
         for (long step = first; step > first - STEPS; step--) {
-            boolean isMeasured = steps[place(step)] == step;
-            Amount amount = sum(asked, step);
+            boolean isMeasured = steps[slotOf(step)] == step;
+            Amount amount = totalAt(asked, step);
             cpu.add(isMeasured ? amount.cpu() : GAP);
             memory.add(isMeasured ? amount.memory() : GAP);
         }
@@ -96,22 +96,22 @@ final class UsageHistory {
         pressure.forEach((resource, ring) -> waits.put(
                 resource,
                 LongStream.range(0, STEPS)
-                        .mapToObj(age -> ring[place(first - age)])
+                        .mapToObj(age -> ring[slotOf(first - age)])
                         .toList()));
         return new UsageReport(cpu, memory, present, question.equals(Selector.HOST) ? waits : Map.of());
     }
 
-    private static Amount sum(List<Ring> rings, long step) {
+    private static Amount totalAt(List<Ring> rings, long step) {
         long cpu = 0;
         long memory = 0;
         for (Ring ring : rings) {
-            cpu += (long) ring.cpu[place(step)];
-            memory += (long) ring.memory[place(step)];
+            cpu += (long) ring.cpu[slotOf(step)];
+            memory += (long) ring.memory[slotOf(step)];
         }
         return new Amount(cpu, memory);
     }
 
-    private static int place(long step) {
+    private static int slotOf(long step) {
         return Math.floorMod(step, STEPS);
     }
 }

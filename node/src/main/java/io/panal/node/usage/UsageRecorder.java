@@ -84,7 +84,7 @@ public final class UsageRecorder implements AutoCloseable {
             }
         }
         try {
-            return Optional.of(new Counters(elapsedNanos(), meter.ofHost(), tasks, owners, pressure.ofHost()));
+            return Optional.of(new Counters(elapsedNanos(), meter.measureHost(), tasks, owners, pressure.ofHost()));
         } catch (IOException unread) {
             LOG.log(Level.DEBUG, () -> "could not measure the host reason=" + unread.getMessage());
             return Optional.empty();
@@ -93,7 +93,7 @@ public final class UsageRecorder implements AutoCloseable {
 
     private Optional<Reading> read(Container container) {
         try {
-            return Optional.of(meter.of(containers.cgroup(container)));
+            return Optional.of(meter.measure(containers.cgroup(container)));
         } catch (IOException _) {
             // It has just ended.
             return Optional.empty();
@@ -107,17 +107,17 @@ public final class UsageRecorder implements AutoCloseable {
             Reading reading = now.tasks().get(id);
             if (reading != null) {
                 Reading previous = before.tasks().getOrDefault(id, new Reading(0, 0));
-                services.merge(owner, used(previous, reading, nanos), Amount::plus);
+                services.merge(owner, usageBetween(previous, reading, nanos), Amount::plus);
             }
         });
         long step = now.atNanos() / STEP_NANOS;
         now.waited()
                 .forEach((what, total) -> history.addPressure(
                         step, what.word(), 100 * (total - before.waited().getOrDefault(what, total)) / nanos));
-        history.add(step, used(before.host(), now.host(), nanos), services);
+        history.add(step, usageBetween(before.host(), now.host(), nanos), services);
     }
 
-    private static Amount used(Reading before, Reading now, long nanos) {
+    private static Amount usageBetween(Reading before, Reading now, long nanos) {
         return new Amount(Math.round(Math.max(0, now.cpuNanos() - before.cpuNanos()) * 1e6 / nanos), now.memoryBytes());
     }
 

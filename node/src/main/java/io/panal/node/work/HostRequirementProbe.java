@@ -20,7 +20,7 @@ record HostRequirementProbe(ContainerServices host) {
                 case HostRequirement.VolumeDirectory(String _, String path) ->
                     host.volumes().requireSource(path);
                 case HostRequirement.Device(String path) -> {
-                    return !HostFeatures.devices(new IsolationPlan.Device(path, path, "r"))
+                    return !HostFeatures.resolveDevices(new IsolationPlan.Device(path, path, "r"))
                             .isEmpty();
                 }
                 case HostRequirement.VendorDevices(var request) ->

@@ -44,19 +44,19 @@ final class NetworkPlans {
         List<OverlayNetwork> overlays = orders.overlays().stream()
                 .map(overlay -> overlay(overlay, orders.nodeAddress(), known))
                 .toList();
-        return new NetworkState(orders.nodeAddress(), orders.dataPathPort(), overlays, orders.nodes(), targets(orders));
+        return new NetworkState(orders.nodeAddress(), orders.dataPathPort(), overlays, orders.nodes(), ingressTargetPorts(orders));
     }
 
-    private static Map<String, Set<HostPortKey>> targets(NetworkOrders orders) {
+    private static Map<String, Set<HostPortKey>> ingressTargetPorts(NetworkOrders orders) {
         return orders.overlays().stream()
                 .filter(NetworkOrders.Overlay::ingress)
                 .flatMap(overlay -> overlay.services().stream())
                 .collect(Collectors.groupingBy(
                         service -> service.id().value(),
-                        Collectors.flatMapping(NetworkPlans::targets, Collectors.toSet())));
+                        Collectors.flatMapping(NetworkPlans::ingressTargetPorts, Collectors.toSet())));
     }
 
-    private static Stream<HostPortKey> targets(NetworkOrders.BalancedService service) {
+    private static Stream<HostPortKey> ingressTargetPorts(NetworkOrders.BalancedService service) {
         return Stream.concat(
                         service.ports().stream()
                                 .map(port -> HostPortKey.of(port.protocol().word(), port.targetPort(), "")),
@@ -65,18 +65,18 @@ final class NetworkPlans {
     }
 
     private static OverlayNetwork overlay(NetworkOrders.Overlay overlay, String nodeAddress, TranslatedServiceCache known) {
-        List<Cidr> ipv6 = ipv6(overlay);
+        List<Cidr> ipv6 = ipv6Subnets(overlay);
         List<OverlayNetwork.Published> published = new ArrayList<>();
         List<OverlayNetwork.Service> services =
                 new ArrayList<>(overlay.services().size());
         for (NetworkOrders.BalancedService service : overlay.services()) {
-            services.add(known.of(service, () -> service(service, ipv6)));
+            services.add(known.translate(service, () -> service(service, ipv6)));
             for (PortConfig port : service.ports()) {
                 published.add(new OverlayNetwork.Published(
                         port.protocol().word(),
                         port.publishedPort(),
                         port.targetPort(),
-                        rotated(
+                        rotateForNode(
                                 service.backends().stream()
                                         .filter(backend -> !backend.lacksPorts())
                                         .map(NetworkOrders.Backend::ip)
@@ -88,7 +88,7 @@ final class NetworkPlans {
         // Another node has written these names, and may have written none.
         overlay.named().stream()
                 .filter(container -> !container.names().isEmpty())
-                .forEach(container -> services.add(container(container, ipv6)));
+                .forEach(container -> services.add(standaloneContainer(container, ipv6)));
         return new OverlayNetwork(
                 overlay.id().value(),
                 overlay.name(),
@@ -120,12 +120,12 @@ final class NetworkPlans {
         sealing.keys()
                 .forEach(
                         key -> secrets.put(key.generation(), Base64.getDecoder().decode(key.secret())));
-        return new OverlayKeys(sealing.present().generation(), secrets);
+        return new OverlayKeys(sealing.currentKey().generation(), secrets);
     }
 
     /// Rotates the backends by node, so that one request to each of six nodes does not send all six to the same
     /// task.
-    private static List<String> rotated(List<String> backends, String nodeAddress) {
+    private static List<String> rotateForNode(List<String> backends, String nodeAddress) {
         List<String> rotated = new ArrayList<>(backends);
         Collections.rotate(rotated, nodeAddress.hashCode());
         return rotated;
@@ -153,7 +153,7 @@ final class NetworkPlans {
     }
 
     /// Publishes the name of a container without a service like a service with one task and no virtual address.
-    private static OverlayNetwork.Service container(NetworkOrders.NamedAddress container, List<Cidr> ipv6) {
+    private static OverlayNetwork.Service standaloneContainer(NetworkOrders.NamedAddress container, List<Cidr> ipv6) {
         List<String> names = container.names();
         return new OverlayNetwork.Service(
                 names.getFirst(),
@@ -173,7 +173,7 @@ final class NetworkPlans {
         return names;
     }
 
-    private static List<Cidr> ipv6(NetworkOrders.Overlay overlay) {
+    private static List<Cidr> ipv6Subnets(NetworkOrders.Overlay overlay) {
         return subnets(overlay).filter(Cidr::isIpv6).toList();
     }
 
@@ -185,7 +185,7 @@ final class NetworkPlans {
     private static Stream<String> withIpv6(String ipv4, List<Cidr> ipv6) {
         return Stream.concat(
                 Stream.of(ipv4),
-                ipv6.stream().map(subnet -> Cidr.shown(subnet.endingWith(InetAddress.ofLiteral(ipv4)))));
+                ipv6.stream().map(subnet -> Cidr.formatAddress(subnet.endingWith(InetAddress.ofLiteral(ipv4)))));
     }
 
     /// The subnets of a network that do not contain the given address.
@@ -209,7 +209,7 @@ final class NetworkPlans {
                                         overlay.internal() && overlay.id().equals(attachment.network())));
     }
 
-    static TaskNetwork task(Assignment order, String hostname, NetworkOrders orders) {
+    static TaskNetwork taskNetwork(Assignment order, String hostname, NetworkOrders orders) {
         ContainerSpec spec = order.spec().containerSpec().orElseThrow();
         TaskNetwork.Names names = spec.dnsConfig()
                 .map(dns -> new TaskNetwork.Names(dns.nameservers(), dns.search(), dns.options(), spec.hosts()))
@@ -233,7 +233,7 @@ final class NetworkPlans {
                         .toList(),
                 order.hostPorts().stream().map(NetworkPlans::hostPort).toList(),
                 reachesOutside(order, orders),
-                names.withOwn(ownNames(order, orders))
+                names.withOwnNames(ownNames(order, orders))
                         .withStack(Stacks.of(order.service().labels())));
     }
 
@@ -256,14 +256,14 @@ final class NetworkPlans {
                     .anyMatch(overlay -> !overlay.ingress() && overlay.id().equals(attachment.network()))) {
                 Stream.concat(Stream.of(order.service().name()), attachment.aliases().stream())
                         .forEach(name -> ownNames.add(new TaskNetwork.OwnName(
-                                attachment.network().value(), name, isCalled(name, check.get()))));
+                                attachment.network().value(), name, isUsedAsHost(name, check.get()))));
             }
         }
         return ownNames;
     }
 
     /// Whether a command has `//NAME` or `NAME:PORT`. A name alone may be a program or a user, such as `postgres`.
-    private static boolean isCalled(String name, String command) {
+    private static boolean isUsedAsHost(String name, String command) {
         String host = "//%1$s(?![\\w.@-]|:\\w+@)|(?<![\\w./-])%1$s:[0-9$]".formatted(Pattern.quote(name));
         return Pattern.compile(host, Pattern.CASE_INSENSITIVE).matcher(command).find();
     }
@@ -275,9 +275,9 @@ final class NetworkPlans {
 
     /// Extracts the name settings from the sandbox's resolv.conf and hosts file, for the container's own files.
     static NamesPlan names(String hostname, Sandbox sandbox) {
-        List<String> searches = new ArrayList<>(sandbox.words("search"));
-        searches.addAll(sandbox.words("domain"));
+        List<String> searches = new ArrayList<>(sandbox.resolvConfValues("search"));
+        searches.addAll(sandbox.resolvConfValues("domain"));
         return new NamesPlan(
-                hostname, "", sandbox.hosts(), sandbox.words("nameserver"), searches, sandbox.words("options"));
+                hostname, "", sandbox.hosts(), sandbox.resolvConfValues("nameserver"), searches, sandbox.resolvConfValues("options"));
     }
 }

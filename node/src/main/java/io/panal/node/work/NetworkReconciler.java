@@ -64,26 +64,26 @@ final class NetworkReconciler implements AutoCloseable {
     /// Applies new orders. If several arrive while others are being applied, only the last are.
     ///
     /// @param done called when the kernel and the proxy match these orders or later ones
-    void connect(NetworkOrders orders, Runnable done) {
+    void submitOrders(NetworkOrders orders, Runnable done) {
         if (ordered.getAndSet(Optional.of(new PendingOrders(orders, done))).isEmpty()) {
-            thread.perform(() -> ordered.getAndSet(Optional.empty()).ifPresent(newest -> apply(newest, FIRST_PAUSE)));
+            thread.execute(() -> ordered.getAndSet(Optional.empty()).ifPresent(newest -> apply(newest, FIRST_PAUSE)));
         }
     }
 
     private void apply(PendingOrders desired, Duration pause) {
         last = desired.orders();
-        if (!isApplied(desired)) {
-            thread.performAfter(pause, () -> retry(desired, pause));
+        if (!tryApply(desired)) {
+            thread.schedule(pause, () -> retry(desired, pause));
         }
     }
 
     /// If another program holds a port, it is tried again later, but nothing waits for it.
-    private boolean isApplied(PendingOrders desired) {
+    private boolean tryApply(PendingOrders desired) {
         try {
             boolean isWhole =
                     dataplane.apply(NetworkPlans.state(desired.orders(), known)).isEmpty();
             // The proxy follows the kernel, because it must reach a task before it sends it requests.
-            proxy.order(desired.orders(), desired.done());
+            proxy.submitOrders(desired.orders(), desired.done());
             return isWhole;
         } catch (IOException | RuntimeException failed) {
             LOG.log(WARNING, "could not apply the ordered network state, trying again", failed);
@@ -101,12 +101,12 @@ final class NetworkReconciler implements AutoCloseable {
     /// to wait for.
     Optional<TaskReadiness> readiness(Id<Task> task, Container container, ImageStore images) throws IOException {
         Optional<Id<Service>> service = container.plan().origin().task().map(Owner.OfTask::service);
-        if (service.isEmpty() || dataplane.attached(task.value()).isEmpty()) {
+        if (service.isEmpty() || dataplane.findSandbox(task.value()).isEmpty()) {
             return Optional.empty();
         }
-        Set<Integer> exposed = images.findWhole(container.plan().image()).stream()
+        Set<Integer> exposed = images.findIntact(container.plan().image()).stream()
                 .flatMap(image -> image.configuration().ports().stream())
-                .map(ExposedPorts::usual)
+                .map(ExposedPorts::normalize)
                 // An image that exposes a range does not say which of its ports the program uses.
                 .filter(port -> port.matches("[0-9]{1,5}/tcp"))
                 .map(port -> Integer.valueOf(port.substring(0, port.indexOf('/'))))
@@ -114,8 +114,8 @@ final class NetworkReconciler implements AutoCloseable {
                 .collect(Collectors.toSet());
         NetworkNamespace namespace = new NetworkNamespace(dataplane.namespace(task.value()));
         TaskReadiness readiness = TaskReadiness.of(
-                task, service.get(), namespace, last, exposed, port -> proxy.awaits(service.get(), port));
-        return readiness.isAwaited() ? Optional.of(readiness) : Optional.empty();
+                task, service.get(), namespace, last, exposed, port -> proxy.isHoldingRequests(service.get(), port));
+        return readiness.isPending() ? Optional.of(readiness) : Optional.empty();
     }
 
     OpenRequests openRequests(Owner.OfTask owner) {
@@ -126,7 +126,7 @@ final class NetworkReconciler implements AutoCloseable {
     }
 
     /// A network whose name this node does not know is called by its id.
-    private List<Owner.OfTask.Network> named(Assignment order) {
+    private List<Owner.OfTask.Network> taskNetworks(Assignment order) {
         Map<String, String> names = new TreeMap<>();
         last.known()
                 .forEach(network ->
@@ -148,7 +148,7 @@ final class NetworkReconciler implements AutoCloseable {
         List<TaskNetwork.Attachment> joined = new ArrayList<>();
         for (Task.Attachment desired : order.attachments()) {
             Optional<Network> network = last.known().stream()
-                    .filter(known -> known.id().equals(desired.network()) && known.isOfNode())
+                    .filter(known -> known.id().equals(desired.network()) && known.isNodeLocal())
                     .findFirst();
             if (network.isPresent()) {
                 Network.NetworkSpec spec = network.get().spec();
@@ -171,15 +171,15 @@ final class NetworkReconciler implements AutoCloseable {
 
     /// @throws IOException with the reason for the user
     TaskAttachment attach(Assignment order, String hostname) throws IOException, InterruptedException {
-        return thread.await(() -> new TaskAttachment(
-                dataplane.attach(NetworkPlans.task(order, hostname, last).attachedTo(attachLocal(order, hostname))),
-                named(order)));
+        return thread.call(() -> new TaskAttachment(
+                dataplane.attach(NetworkPlans.taskNetwork(order, hostname, last).attachedTo(attachLocal(order, hostname))),
+                taskNetworks(order)));
     }
 
     /// Safe to repeat.
     void detach(String task) throws IOException {
         dataplane.detach(task);
-        networks.keepTasks(other -> !other.equals(task));
+        networks.retainTasks(other -> !other.equals(task));
     }
 
     @Override

@@ -30,7 +30,7 @@ final class PackedTrees {
                 .toArray(ArchiveMember[]::new);
         FileArchive.loadClasses();
         Files.createDirectory(directory);
-        return PrivateRoot.in(directory, List.of(), () -> {
+        return PrivateRoot.run(directory, List.of(), () -> {
             for (ArchiveMember piece : pieces) {
                 FileArchive.unpack(piece.entry(), piece.content(), Path.of("/"), false);
             }

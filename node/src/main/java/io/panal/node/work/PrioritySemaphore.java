@@ -18,8 +18,8 @@ final class PrioritySemaphore {
         freePermits = permits;
     }
 
-    /// Waits for permission, before all callers of [#enter]; return it with [#leave].
-    void enterFirst() throws InterruptedException {
+    /// Waits for permission, before all callers of [#acquire]; return it with [#release].
+    void acquireWithPriority() throws InterruptedException {
         lock.lockInterruptibly();
         firstWaiting++;
         try {
@@ -29,13 +29,13 @@ final class PrioritySemaphore {
             freePermits--;
         } finally {
             firstWaiting--;
-            wake();
+            signalNext();
             lock.unlock();
         }
     }
 
-    /// Waits for permission; return it with [#leave].
-    void enter() throws InterruptedException {
+    /// Waits for permission; return it with [#release].
+    void acquire() throws InterruptedException {
         lock.lockInterruptibly();
         try {
             while (freePermits == 0 || firstWaiting > 0) {
@@ -43,20 +43,20 @@ final class PrioritySemaphore {
             }
             freePermits--;
         } finally {
-            wake();
+            signalNext();
             lock.unlock();
         }
     }
 
-    void leave() {
+    void release() {
         try (var _ = HeldLock.lock(lock)) {
             freePermits++;
-            wake();
+            signalNext();
         }
     }
 
     /// A thread that was woken but did not take the permission must wake the next one.
-    private void wake() {
+    private void signalNext() {
         if (freePermits > 0) {
             if (firstWaiting > 0) {
                 forFirst.signal();

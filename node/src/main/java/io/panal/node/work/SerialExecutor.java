@@ -39,14 +39,14 @@ final class SerialExecutor implements AutoCloseable {
     }
 
     /// Queues a piece of work.
-    void perform(Runnable work) {
-        performAfter(Duration.ZERO, work);
+    void execute(Runnable work) {
+        schedule(Duration.ZERO, work);
     }
 
     /// Queues a piece of work after a delay.
-    void performAfter(Duration pause, Runnable work) {
+    void schedule(Duration pause, Runnable work) {
         var _ = thread.schedule(
-                LastingThreads.guarded(() -> {
+                LastingThreads.withFatalErrorHandling(() -> {
                     try (var _ = StallMonitor.begin(name, "a change", LATE_AFTER)) {
                         work.run();
                     }
@@ -58,7 +58,7 @@ final class SerialExecutor implements AutoCloseable {
     /// Queues a piece of work and waits for its result.
     ///
     /// @throws IOException thrown by the work itself, or because this was closed
-    <T> T await(Callable<T> work) throws IOException, InterruptedException {
+    <T> T call(Callable<T> work) throws IOException, InterruptedException {
         try {
             return thread.submit(() -> {
                         try (var _ = StallMonitor.begin(name, "a task's attachment", LATE_AFTER)) {

@@ -125,7 +125,7 @@ public final class TaskExecutor implements AutoCloseable {
     }
 
     /// The part that measures services that scale. It ends with this one.
-    public LoadReporter load() {
+    public LoadReporter loadReporter() {
         return load;
     }
 
@@ -143,12 +143,12 @@ public final class TaskExecutor implements AutoCloseable {
     }
 
     /// Reports to the agent which tasks of the swarm exist on this host.
-    public void report() throws IOException {
+    public void reportExistingTasks() throws IOException {
         hooks.removeLeftovers();
         List<AgentEvent.FoundTask> found = new ArrayList<>();
         Set<String> connected = new TreeSet<>();
         for (Container container : containers.list()) {
-            ContainerNetworks.describe(dataplane, container);
+            ContainerNetworks.registerWorkload(dataplane, container);
             Optional<Owner.OfTask> task = container.plan().origin().task();
             if (task.isEmpty()) {
                 // A container that has ended may be about to start again, and its networks must be attached
@@ -162,15 +162,15 @@ public final class TaskExecutor implements AutoCloseable {
             taskByContainer.put(container.id(), task.get().task());
             found.add(describe(task.get(), container));
         }
-        dataplane.sweep(connected);
-        networks.keepTasks(connected::contains);
+        dataplane.detachAllExcept(connected);
+        networks.retainTasks(connected::contains);
         agent.accept(new AgentEvent.Found(found));
         found.stream()
                 .filter(each -> each.condition() == AgentEvent.FoundTask.Condition.WARMING)
-                .forEach(each -> followChecks(each.task(), each.containerId()));
+                .forEach(each -> reportFailingChecks(each.task(), each.containerId()));
         found.stream()
                 .filter(each -> each.condition() == AgentEvent.FoundTask.Condition.UNHEALTHY)
-                .forEach(each -> healthChanged(each.task(), each.containerId(), Health.Status.UNHEALTHY));
+                .forEach(each -> onHealthChanged(each.task(), each.containerId(), Health.Status.UNHEALTHY));
     }
 
     /// Removes the containers of all tasks, running or not, with their anonymous volumes and their logs.
@@ -187,7 +187,7 @@ public final class TaskExecutor implements AutoCloseable {
                 }
             }
         }
-        containers.fences().ordered(List.of());
+        containers.fences().onOrders(List.of());
         containers.keptLogs().clear();
         if (refused.isPresent()) {
             throw refused.get();
@@ -232,9 +232,9 @@ public final class TaskExecutor implements AutoCloseable {
         switch (event) {
             case ContainerEvent.Exited(String id, int code, var _, boolean outOfMemory) ->
                 Optional.ofNullable(taskByContainer.get(id))
-                        .ifPresent(task -> threads.execute(() -> exited(task, code, outOfMemory)));
+                        .ifPresent(task -> threads.execute(() -> onExited(task, code, outOfMemory)));
             case ContainerEvent.HealthChanged(String id, Health.Status status, var _) ->
-                Optional.ofNullable(taskByContainer.get(id)).ifPresent(task -> healthChanged(task, id, status));
+                Optional.ofNullable(taskByContainer.get(id)).ifPresent(task -> onHealthChanged(task, id, status));
             case ContainerEvent.Created _,
                     ContainerEvent.Started _,
                     ContainerEvent.Signalled _,
@@ -250,13 +250,13 @@ public final class TaskExecutor implements AutoCloseable {
     public void perform(AgentEffect effect) {
         switch (effect) {
             case AgentEffect.Connect(String session, long generation, NetworkOrders orders) ->
-                network.connect(orders, () -> agent.accept(new AgentEvent.Connected(session, generation)));
+                network.submitOrders(orders, () -> agent.accept(new AgentEvent.Connected(session, generation)));
             case AgentEffect.Acknowledge _ ->
                 throw new IllegalStateException("this effect is for the leader, not for the host");
-            case AgentEffect.Prepare(Assignment order) -> threads.execute(failing(order.task(), () -> prepare(order)));
+            case AgentEffect.Prepare(Assignment order) -> threads.execute(failTaskOnException(order.task(), () -> prepare(order)));
             case AgentEffect.Pull pull -> threads.execute(() -> images.pull(pull, agent));
             case AgentEffect.Start(Id<Task> task, String container) ->
-                threads.execute(failing(task, () -> start(task, container)));
+                threads.execute(failTaskOnException(task, () -> start(task, container)));
             case AgentEffect.Abandon(Id<Task> task, String container) ->
                 threads.execute(() -> hooks.abandon(container).forEach(each -> kill(task, each)));
             case AgentEffect.Stop(Id<Task> task, String container, String signal, Duration grace, boolean isSurplus) ->
@@ -267,7 +267,7 @@ public final class TaskExecutor implements AutoCloseable {
     }
 
     /// After a bug, the task must not wait for ever. The daemon goes on, because an image may be the cause.
-    private Runnable failing(Id<Task> task, Runnable work) {
+    private Runnable failTaskOnException(Id<Task> task, Runnable work) {
         return () -> {
             try {
                 work.run();
@@ -281,14 +281,14 @@ public final class TaskExecutor implements AutoCloseable {
     }
 
     /// Assigns free host ports to published ports that have no number yet.
-    private static Assignment withPorts(Assignment order) throws IOException {
+    private static Assignment allocateHostPorts(Assignment order) throws IOException {
         List<PortConfig> ports = new ArrayList<>();
         for (PortConfig desired : order.hostPorts()) {
             boolean isOpen = desired.publishedPort() == 0;
             ports.add(
-                    isOpen ? desired.publishedAt(FreePort.of(desired.protocol().word())) : desired);
+                    isOpen ? desired.withPublishedPort(FreePort.of(desired.protocol().word())) : desired);
         }
-        return order.publishing(ports);
+        return order.withHostPorts(ports);
     }
 
     private void prepare(Assignment order) {
@@ -296,25 +296,25 @@ public final class TaskExecutor implements AutoCloseable {
         TaskStatus.Reason kind = TaskStatus.Reason.IMAGE_UNAVAILABLE;
         try {
             String image = images.ensure(TaskImage.of(order));
-            Assignment hooked = withHookImages(order);
+            Assignment hooked = pullHookImages(order);
             kind = TaskStatus.Reason.OTHER;
             CreateContainer request =
                     TaskRequests.of(order, here.node(), here.description().get());
             List<ContainerSpec.Mount> mounts = request.hostConfig().files().mounts();
-            volumes.refuseUncarried(mounts);
-            volumes.await(order.volumes());
+            volumes.requireCarried(mounts);
+            volumes.awaitVolumes(order.volumes());
             if (order.service().isConfined()) {
                 for (ContainerSpec.Mount mount : TaskRequests.container(order).mounts()) {
-                    mounted.requireOwn(mount);
+                    mounted.requireStackVolume(mount);
                 }
             }
             // Before it takes its turn, so that a silent mount delays no other task.
             boolean hasLocalData = mounted.requireMounted(mounts);
             PrioritySemaphore limit = mounted.hasDriverOptions(mounts) ? mounting : runtime;
-            limit.enter();
+            limit.acquire();
             try {
-                Assignment numbered = withPorts(hooked);
-                String container = create(numbered, image);
+                Assignment numbered = allocateHostPorts(hooked);
+                String container = createContainer(numbered, image);
                 boolean isPinned =
                         ImageNames.hasDigest(TaskRequests.container(order).image());
                 String digest = isPinned
@@ -322,7 +322,7 @@ public final class TaskExecutor implements AutoCloseable {
                         : containers.find(container).map(Container::image).orElse("");
                 agent.accept(new AgentEvent.Prepared(task, container, numbered.hostPorts(), digest, hasLocalData));
             } finally {
-                limit.leave();
+                limit.release();
             }
         } catch (IOException | IllegalArgumentException refused) {
             releaseResources(task);
@@ -333,7 +333,7 @@ public final class TaskExecutor implements AutoCloseable {
     }
 
     /// Pulls the images of hooks too.
-    private Assignment withHookImages(Assignment order) throws IOException, InterruptedException {
+    private Assignment pullHookImages(Assignment order) throws IOException, InterruptedException {
         Optional<Hooks> desired = order.extensions().map(TaskExtensions::hooks);
         if (desired.stream()
                 .flatMap(declared -> declared.preStart().stream())
@@ -345,13 +345,13 @@ public final class TaskExecutor implements AutoCloseable {
             before.add(
                     hook.image().isEmpty()
                             ? hook
-                            : hook.from(images.ensure(TaskImage.of(order).ofHook(hook.image()))));
+                            : hook.withImage(images.ensure(TaskImage.of(order).ofHook(hook.image()))));
         }
-        return order.hooked(desired.orElse(Hooks.NONE).startingWith(before));
+        return order.withHooks(desired.orElse(Hooks.NONE).withPreStart(before));
     }
 
     /// Prepares what a request cannot say, the task's files and its network, and creates its container.
-    private String create(Assignment order, String image) throws IOException, InterruptedException {
+    private String createContainer(Assignment order, String image) throws IOException, InterruptedException {
         CreateContainer request =
                 TaskRequests.of(order, here.node(), here.description().get());
         String id = ContainerCreation.newId();
@@ -386,30 +386,30 @@ public final class TaskExecutor implements AutoCloseable {
                 .forEach(reason ->
                         LOG.log(INFO, () -> "option ignored task=%s reason=%s".formatted(order.task(), reason)));
         taskByContainer.put(id, order.task());
-        ContainerNetworks.describe(dataplane, created.container());
+        ContainerNetworks.registerWorkload(dataplane, created.container());
         return id;
     }
 
     private void start(Id<Task> task, String container) {
         try {
-            fences().await(task);
-            hooks.beforeStart(container);
+            fences().awaitLease(task);
+            hooks.runPreStart(container);
             Optional<Container> created = containers.find(container);
             boolean mustMount = created.isPresent()
                     && Volumes.firstWithOptions(created.get()).isPresent();
             PrioritySemaphore limit = mustMount ? mounting : runtime;
-            limit.enterFirst();
+            limit.acquireWithPriority();
             try {
                 boolean _ = containers.start(container);
             } finally {
-                limit.leave();
+                limit.release();
             }
-            new ContainerHooks(containers).afterStart(container);
-            started(task, container);
+            new ContainerHooks(containers).runPostStart(container);
+            reportStarted(task, container);
         } catch (IOException refused) {
             releaseResources(task);
             var failed = new AgentEvent.Failed(task, "starting container failed: " + refused.getMessage());
-            agent.accept(fences().explained(task, failed));
+            agent.accept(fences().toEndEvent(task, failed));
             kill(task, container);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -428,7 +428,7 @@ public final class TaskExecutor implements AutoCloseable {
     }
 
     /// The process id is 0 if the container has already ended.
-    private void started(Id<Task> task, String container) {
+    private void reportStarted(Id<Task> task, String container) {
         Optional<Container> started = containers.find(container);
         int pid = started.map(now -> now.state() instanceof ContainerState.Running running ? running.pid() : 0)
                 .orElse(0);
@@ -436,15 +436,15 @@ public final class TaskExecutor implements AutoCloseable {
         if (health.isPresent()) {
             agent.accept(new AgentEvent.Warming(task, pid));
             // The health check may have had a result before the agent knew that there is one.
-            healthChanged(task, container, health.get().status());
-            followChecks(task, container);
-        } else if (pid == 0 || !isAwaited(task, started.get(), pid)) {
+            onHealthChanged(task, container, health.get().status());
+            reportFailingChecks(task, container);
+        } else if (pid == 0 || !beginReadinessWait(task, started.get(), pid)) {
             agent.accept(new AgentEvent.Started(task, pid));
         }
     }
 
     /// If clients must wait for the task, reports it as starting, and as ready once it listens.
-    private boolean isAwaited(Id<Task> task, Container container, int pid) {
+    private boolean beginReadinessWait(Id<Task> task, Container container, int pid) {
         try {
             Optional<TaskReadiness> readiness = network.readiness(task, container, containers.images());
             if (readiness.isEmpty()) {
@@ -476,20 +476,20 @@ public final class TaskExecutor implements AutoCloseable {
         }
     }
 
-    private void healthChanged(Id<Task> task, String container, Health.Status health) {
+    private void onHealthChanged(Id<Task> task, String container, Health.Status health) {
         switch (health) {
             case STARTING -> {}
             case HEALTHY -> agent.accept(new AgentEvent.Healthy(task));
-            case UNHEALTHY -> agent.accept(new AgentEvent.Unhealthy(task, checkOutput(container)));
+            case UNHEALTHY -> agent.accept(new AgentEvent.Unhealthy(task, lastFailedCheckOutput(container)));
         }
     }
 
     /// Each new output is a write to the swarm's state, so the pauses grow.
-    private void followChecks(Id<Task> task, String container) {
+    private void reportFailingChecks(Id<Task> task, String container) {
         threads.execute(() -> Interrupts.runOrReturn(() -> {
             for (int seconds = 5; isStarting(container); seconds = Math.min(60, seconds + 5)) {
                 Thread.sleep(Duration.ofSeconds(seconds));
-                agent.accept(new AgentEvent.CheckFailed(task, checkOutput(container)));
+                agent.accept(new AgentEvent.CheckFailed(task, lastFailedCheckOutput(container)));
             }
         }));
     }
@@ -503,7 +503,7 @@ public final class TaskExecutor implements AutoCloseable {
     }
 
     /// The output of the last health check that has failed.
-    private String checkOutput(String container) {
+    private String lastFailedCheckOutput(String container) {
         return containers.find(container).flatMap(Container::health).stream()
                 .flatMap(health -> health.log().reversed().stream())
                 .filter(probe -> probe.code() != 0)
@@ -524,17 +524,17 @@ public final class TaskExecutor implements AutoCloseable {
     /// ended.
     private void stop(Id<Task> task, String container, String signal, Duration grace) {
         Interrupts.runOrReturn(() ->
-                stopContainer(task, container, signal, new ContainerHooks(containers).beforeStop(container, grace)));
+                stopContainer(task, container, signal, new ContainerHooks(containers).runPreStop(container, grace)));
     }
 
     private void stopContainer(Id<Task> task, String container, String signal, Duration grace) {
         try {
             if (!containers.stop(container, signal.isEmpty() ? Optional.empty() : Optional.of(signal), grace)) {
-                exited(task, 0, false);
+                onExited(task, 0, false);
             }
         } catch (IOException refused) {
             if (isMissing(refused)) {
-                exited(task, 0, false);
+                onExited(task, 0, false);
             } else {
                 LOG.log(WARNING, "could not stop the container task=" + task, refused);
                 retryLater(() -> stopContainer(task, container, signal, grace));
@@ -542,20 +542,20 @@ public final class TaskExecutor implements AutoCloseable {
         }
     }
 
-    private void exited(Id<Task> task, int code, boolean outOfMemory) {
+    private void onExited(Id<Task> task, int code, boolean outOfMemory) {
         releaseResources(task);
-        agent.accept(fences().explained(task, new AgentEvent.Exited(task, code, outOfMemory)));
+        agent.accept(fences().toEndEvent(task, new AgentEvent.Exited(task, code, outOfMemory)));
     }
 
     private void remove(Id<Task> task, String container) {
         try {
             if (!container.isEmpty()) {
                 taskByContainer.remove(container);
-                hooks.forget(container);
-                volumes.beforeRemoval(container);
+                hooks.onContainerRemoved(container);
+                volumes.beforeContainerRemoval(container);
                 containers.removeWithVolumes(container, true);
             }
-            fences().removed(task);
+            fences().onTaskRemoved(task);
             network.detach(task.value());
             files.remove(task);
             agent.accept(new AgentEvent.Removed(task));
@@ -585,7 +585,7 @@ public final class TaskExecutor implements AutoCloseable {
 
     /// Releases the task's network attachments and files.
     private void releaseResources(Id<Task> task) {
-        fences().ended(task);
+        fences().onTaskEnded(task);
         try {
             network.detach(task.value());
             files.remove(task);

@@ -32,17 +32,17 @@ record TaskFiles(Path directory) {
     List<MountPlan> write(Assignment order, ContainerSpec spec) throws IOException {
         List<MountPlan> mounts = new ArrayList<>();
         for (ContainerSpec.SecretReference secret : spec.secrets()) {
-            FileTarget target = secret.file().orElseGet(() -> plain(secret.secretName()));
+            FileTarget target = secret.file().orElseGet(() -> defaultTarget(secret.secretName()));
             write(mounts, order, secret.secretId(), target, "/run/secrets/");
         }
         for (ContainerSpec.ConfigReference config : spec.configs()) {
-            FileTarget target = config.file().orElseGet(() -> plain(config.configName()));
+            FileTarget target = config.file().orElseGet(() -> defaultTarget(config.configName()));
             write(mounts, order, config.configId(), target, "/");
         }
         return mounts;
     }
 
-    private static FileTarget plain(String name) {
+    private static FileTarget defaultTarget(String name) {
         return new FileTarget(name, "", "", READABLE);
     }
 
@@ -67,13 +67,13 @@ record TaskFiles(Path directory) {
     private static Path write(byte[] content, FileTarget target, Path path) throws IOException {
         Files.createFile(path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         Files.write(path, content);
-        Files.setAttribute(path, "unix:uid", owner(target.uid()));
-        Files.setAttribute(path, "unix:gid", owner(target.gid()));
+        Files.setAttribute(path, "unix:uid", parseOwnerId(target.uid()));
+        Files.setAttribute(path, "unix:gid", parseOwnerId(target.gid()));
         Files.setAttribute(path, "unix:mode", target.mode() & PERMISSIONS);
         return path;
     }
 
-    private static int owner(String text) throws ContainersException {
+    private static int parseOwnerId(String text) throws ContainersException {
         try {
             return text.isEmpty() ? 0 : Integer.parseUnsignedInt(text);
         } catch (NumberFormatException _) {

@@ -35,15 +35,15 @@ final class TaskHooks {
         this.creation = creation;
     }
 
-    private Optional<Container> withHooks(String id) {
+    private Optional<Container> findContainerWithHooks(String id) {
         return containers.find(id).filter(known -> !ContainerHooks.of(known).equals(Hooks.NONE));
     }
 
     /// Runs each `pre_start` hook to its end, in its own container with the task's networks and mounts.
     ///
     /// @throws ContainersException if one fails
-    void beforeStart(String id) throws IOException, InterruptedException {
-        Optional<Container> task = withHooks(id);
+    void runPreStart(String id) throws IOException, InterruptedException {
+        Optional<Container> task = findContainerWithHooks(id);
         if (task.isPresent()) {
             for (Hook hook : ContainerHooks.of(task.get()).preStart()) {
                 runInOwnContainer(task.get().plan(), hook);
@@ -53,15 +53,15 @@ final class TaskHooks {
     }
 
     private void runInOwnContainer(ContainerPlan task, Hook hook) throws IOException, InterruptedException {
-        ContainerPlan plan = ownContainer(task, hook);
+        ContainerPlan plan = createHookContainer(task, hook);
         try {
             boolean _ = containers.start(plan.id());
             // It may have been created after the others were killed.
             refuseAbandoned(task.id());
             int code = containers.await(plan.id());
             if (code != 0) {
-                throw ContainerHooks.failed(
-                        "pre_start", hook, code, plan.host().log().kept() ? lastLine(plan.id()) : "");
+                throw ContainerHooks.hookFailure(
+                        "pre_start", hook, code, plan.host().log().kept() ? lastLogLine(plan.id()) : "");
             }
         } finally {
             containers.removeWithVolumes(plan.id(), true);
@@ -70,7 +70,7 @@ final class TaskHooks {
 
     private void refuseAbandoned(String id) throws ContainersException {
         if (abandoned.contains(id)) {
-            throw ContainersException.failed("the task is no longer desired");
+            throw ContainersException.failure("the task is no longer desired");
         }
     }
 
@@ -78,7 +78,7 @@ final class TaskHooks {
     ///
     /// @return containers to kill: those of its hooks, and its own
     List<String> abandon(String id) {
-        if (withHooks(id).isEmpty()) {
+        if (findContainerWithHooks(id).isEmpty()) {
             return List.of();
         }
         abandoned.add(id);
@@ -94,11 +94,11 @@ final class TaskHooks {
     }
 
     /// The task's container is gone.
-    void forget(String id) {
+    void onContainerRemoved(String id) {
         abandoned.remove(id);
     }
 
-    private ContainerPlan ownContainer(ContainerPlan task, Hook hook) throws IOException {
+    private ContainerPlan createHookContainer(ContainerPlan task, Hook hook) throws IOException {
         String id = ContainerCreation.newId();
         var prepared = new ContainerCreation.Prepared(
                 id,
@@ -113,7 +113,7 @@ final class TaskHooks {
         return creation.create(request, prepared).container().plan();
     }
 
-    private String lastLine(String id) throws IOException {
+    private String lastLogLine(String id) throws IOException {
         var last = new StringBuilder();
         containers.logs(id, new LogQuery(true, true, Optional.empty(), Optional.empty(), 1, false), (_, _, text) -> {
             last.setLength(0);

@@ -77,9 +77,9 @@ final class TaskReadiness {
                 .flatMap(each -> each.authPorts().stream())
                 .filter(isAwaited::test)
                 .forEach(taken::add);
-        for (InetSocketAddress other : others(task, service, orders, exposed)) {
+        for (InetSocketAddress other : siblingAddresses(task, service, orders, exposed)) {
             // In the ingress network only nodes reach a task.
-            if (takesConnections(isInIngress(other, orders) ? NetworkNamespace.ofProcess() : namespace, other)) {
+            if (acceptsConnections(isInIngress(other, orders) ? NetworkNamespace.ofProcess() : namespace, other)) {
                 taken.add(other.getPort());
             }
         }
@@ -87,7 +87,7 @@ final class TaskReadiness {
     }
 
     /// Returns the addresses at which one other task of the service may accept connections.
-    static List<InetSocketAddress> others(
+    static List<InetSocketAddress> siblingAddresses(
             Id<Task> task, Id<Service> service, NetworkOrders orders, Set<Integer> exposed) {
         List<InetSocketAddress> inside = new ArrayList<>();
         for (Overlay overlay : orders.overlays()) {
@@ -99,7 +99,7 @@ final class TaskReadiness {
                     .filter(each -> !each.name().endsWith("." + task))
                     .findFirst();
             if (other.isPresent()) {
-                Set<Integer> published = published(known.get());
+                Set<Integer> published = tcpTargetPorts(known.get());
                 Set<Integer> asked = overlay.ingress() ? published : exposed;
                 List<InetSocketAddress> places = asked.stream()
                         .map(port -> new InetSocketAddress(other.get().ip(), port))
@@ -120,7 +120,7 @@ final class TaskReadiness {
                 .anyMatch(subnet -> Cidr.of(subnet.subnet()).contains(place.getAddress()));
     }
 
-    private static Set<Integer> published(BalancedService service) {
+    private static Set<Integer> tcpTargetPorts(BalancedService service) {
         Set<Integer> ports = new HashSet<>(service.authPorts());
         service.ports().stream()
                 .filter(port -> port.protocol() == PortConfig.Protocol.TCP)
@@ -129,7 +129,7 @@ final class TaskReadiness {
         return ports;
     }
 
-    private static boolean takesConnections(NetworkNamespace from, InetSocketAddress place) {
+    private static boolean acceptsConnections(NetworkNamespace from, InetSocketAddress place) {
         try (SocketChannel channel = from.enter(SocketChannel::open)) {
             channel.socket().connect(place, RESPONSE_MILLIS);
             return true;
@@ -139,7 +139,7 @@ final class TaskReadiness {
     }
 
     /// Whether there is a port that the task does not listen on yet.
-    boolean isAwaited() throws IOException {
+    boolean isPending() throws IOException {
         if (ports.isEmpty()) {
             return false;
         }

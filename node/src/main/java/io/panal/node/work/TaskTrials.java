@@ -65,7 +65,7 @@ public record TaskTrials(ContainerServices host, ImageSource images, TaskDirecto
                 if (restored != null) {
                     var volume = new Volumes.Volume(mount.source(), begin, Map.of(), Map.of(), restored);
                     mounts.add(Volumes.RequestedVolume.of(mount.source(), mount.volumeOptions())
-                            .mounted(volume, mount));
+                            .toMountPlan(volume, mount));
                 } else if (!mount.source().isEmpty()) {
                     standIns.add(mount.target());
                 }
@@ -80,7 +80,7 @@ public record TaskTrials(ContainerServices host, ImageSource images, TaskDirecto
                     new Owner.Trial(order.service().isConfined()),
                     image,
                     Optional.of(new NetworkPlan.Joined(networks.attach(order).toString())),
-                    Optional.of(NamesPlan.of(hostname).knowing(networks.hosts(order, hostname))),
+                    Optional.of(NamesPlan.of(hostname).withHosts(networks.hosts(order, hostname))),
                     mounts);
             // An interrupt must not leave a container that nobody knows.
             ids.add(id);

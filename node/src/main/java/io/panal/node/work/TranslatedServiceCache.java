@@ -13,7 +13,7 @@ final class TranslatedServiceCache {
     /// translated again.
     private static final int NEAR = 16;
 
-    private record Entry(BalancedService service, OverlayNetwork.Service made) {}
+    private record Entry(BalancedService service, OverlayNetwork.Service translated) {}
 
     private List<Entry> last = List.of();
     private List<Entry> now = new ArrayList<>();
@@ -28,18 +28,18 @@ final class TranslatedServiceCache {
 
     /// Call this for all services of the orders, in their order.
     @SuppressWarnings("ReferenceEquality") // whatever is equal and another object is made anew
-    OverlayNetwork.Service of(BalancedService service, Supplier<OverlayNetwork.Service> made) {
+    OverlayNetwork.Service translate(BalancedService service, Supplier<OverlayNetwork.Service> made) {
         int end = Math.min(last.size(), next + NEAR);
         for (int at = next; at < end; at++) {
             Entry known = last.get(at);
             if (known.service() == service) {
                 next = at + 1;
                 now.add(known);
-                return known.made();
+                return known.translated();
             }
         }
         Entry fresh = new Entry(service, made.get());
         now.add(fresh);
-        return fresh.made();
+        return fresh.translated();
     }
 }

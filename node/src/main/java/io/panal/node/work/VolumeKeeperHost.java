@@ -28,8 +28,8 @@ public record VolumeKeeperHost(
     }
 
     @Override
-    public Container settled(String id) throws IOException {
-        return host.settled(id);
+    public Container awaitPendingStart(String id) throws IOException {
+        return host.requireSettled(id);
     }
 
     @Override
@@ -57,25 +57,25 @@ public record VolumeKeeperHost(
     }
 
     @Override
-    public void serve(Optional<VolumeKeeper> keeper) {
-        host.volumes().pinnedBy(keeper.map(KeeperHooks::new));
+    public void registerKeeper(Optional<VolumeKeeper> keeper) {
+        host.volumes().setPinHooks(keeper.map(KeeperHooks::new));
         shared.setVolumes(keeper.map(volumes -> (target, request) -> volumes.respond(target, request)::send));
     }
 
     private record KeeperHooks(VolumeKeeper keeper) implements ContainerVolumes.PinnedVolumeHooks {
         @Override
-        public Optional<String> refusal(String name) throws IOException {
-            return keeper.refusal(name);
+        public Optional<String> removalBlocker(String name) throws IOException {
+            return keeper.findRemovalObstacle(name);
         }
 
         @Override
-        public void removing(String name) throws IOException {
-            keeper.removing(name);
+        public void onUserRemoval(String name) throws IOException {
+            keeper.recordRemoval(name);
         }
 
         @Override
-        public void changed() {
-            keeper.changed();
+        public void onVolumesChanged() {
+            keeper.wakeUp();
         }
     }
 }

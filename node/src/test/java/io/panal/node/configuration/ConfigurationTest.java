@@ -35,7 +35,7 @@ class ConfigurationTest {
     @TempDir
     private Path folder;
 
-    private Configuration.CommandLine asked(String json, Map<String, List<String>> flags) throws IOException {
+    private Configuration.CommandLine writeSources(String json, Map<String, List<String>> flags) throws IOException {
         return new Configuration.CommandLine(flags, Optional.of(Files.writeString(folder.resolve("daemon.json"), json)));
     }
 
@@ -63,7 +63,7 @@ class ConfigurationTest {
             {"storage-driver": "btrfs"}         | storage-driver "btrfs" is not supported
             """)
     void aMistakeIsReportedWithItsFileAndPosition(String json, String told) throws IOException {
-        Configuration.CommandLine asked = asked(json, Map.of());
+        Configuration.CommandLine asked = writeSources(json, Map.of());
 
         assertThatThrownBy(asked::read)
                 .isInstanceOf(IOException.class)
@@ -74,7 +74,7 @@ class ConfigurationTest {
 
     @Test
     void malformedJsonIsReportedWithItsLine() throws IOException {
-        assertThatThrownBy(asked("{\n  \"debug\": true,\n  \"mtu\": 14x0\n}\n", Map.of())::read)
+        assertThatThrownBy(writeSources("{\n  \"debug\": true,\n  \"mtu\": 14x0\n}\n", Map.of())::read)
                 .hasMessageContaining("invalid JSON in line 3, column 12");
     }
 
@@ -85,12 +85,12 @@ class ConfigurationTest {
         assertThatThrownBy(new Configuration.CommandLine(Map.of(), Optional.of(missing))::read)
                 .hasMessage("unable to configure the daemon with file %s: there is no such file".formatted(missing));
         assertThat(ConfigurationFile.read(missing, false).isEmpty()).isTrue();
-        assertThat(asked("", Map.of()).read()).isEqualTo(Configuration.none());
+        assertThat(writeSources("", Map.of()).read()).isEqualTo(Configuration.none());
     }
 
     @Test
     void aKeyInTheFileAndAsAFlagIsRefused() throws IOException {
-        assertThatThrownBy(asked(
+        assertThatThrownBy(writeSources(
                         "{\"labels\": [\"a=b\"], \"debug\": true}",
                         Map.of("label", List.of("c=d"), "debug", List.of("true")))::read)
                 .hasMessageContaining(
@@ -103,12 +103,12 @@ class ConfigurationTest {
     void runtimesOfTheFileAndOfFlagsAreCombined() throws IOException {
         String json = "{\"runtimes\": {\"one\": {\"path\": \"/one\", \"args\": []}}}";
 
-        assertThat(asked(json, Map.of("add-runtime", List.of("one=/one", "two=/two")))
+        assertThat(writeSources(json, Map.of("add-runtime", List.of("one=/one", "two=/two")))
                         .read()
                         .value("runtimes")
                         .propertyNames())
                 .containsExactlyInAnyOrder("one", "two");
-        assertThatThrownBy(asked(json, Map.of("add-runtime", List.of("one=/other")))::read)
+        assertThatThrownBy(writeSources(json, Map.of("add-runtime", List.of("one=/other")))::read)
                 .hasMessageContaining("specified both as a flag and in the configuration file: runtimes");
     }
 
@@ -125,29 +125,29 @@ class ConfigurationTest {
             """)
     void aFlagHasTheSameMeaningAsItsKey(String flag, String words, String json) throws IOException {
         Configuration byFlag =
-                asked("", Map.of(flag, Arrays.asList(words.split(" ")))).read();
+                writeSources("", Map.of(flag, Arrays.asList(words.split(" ")))).read();
 
         assertThat(byFlag.values().toString()).isEqualTo(json);
-        assertThat(asked(json, Map.of()).read().differences(byFlag)).isEmpty();
+        assertThat(writeSources(json, Map.of()).read().differences(byFlag)).isEmpty();
     }
 
     @Test
     void aKeyWithoutEffectIsAcceptedWithAWarning() throws IOException {
-        Configuration read = asked("{\"live-restore\": true, \"userns-remap\": \"\", \"debug\": false}", Map.of())
+        Configuration read = writeSources("{\"live-restore\": true, \"userns-remap\": \"\", \"debug\": false}", Map.of())
                 .read();
 
-        assertThat(read.withoutMeaning())
+        assertThat(read.ignoredSettingWarnings())
                 .containsExactly(
                         "setting ignored live-restore=true reason=containers always go on when the daemon stops");
     }
 
     @Test
-    void aRefusalDoesNotRepeatAProxysPassword() throws IOException {
+    void anErrorMessageDoesNotLeakAProxyPassword() throws IOException {
         String proxy = "http://ann:marker@proxy:3128";
         for (String written : List.of("\"%s\"", "[\"%s\"]")) {
             String json = "{\"proxies\": {\"https-proxy\": %s}}".formatted(written.formatted(proxy));
 
-            assertThatThrownBy(asked(json, Map.of("https-proxy", List.of(proxy)))::read)
+            assertThatThrownBy(writeSources(json, Map.of("https-proxy", List.of(proxy)))::read)
                     .hasMessageContaining("http://xxxxx:xxxxx@proxy:3128")
                     .hasMessageNotContaining("marker");
         }
@@ -155,7 +155,7 @@ class ConfigurationTest {
 
     @Test
     void proxiesMayBeGroupedInAnObject() throws IOException {
-        Configuration read = asked("{\"proxies\": {\"http-proxy\": \"http://proxy:3128\"}}", Map.of())
+        Configuration read = writeSources("{\"proxies\": {\"http-proxy\": \"http://proxy:3128\"}}", Map.of())
                 .read();
 
         assertThat(read.text("http-proxy")).contains("http://proxy:3128");
@@ -164,7 +164,7 @@ class ConfigurationTest {
     @ParameterizedTest
     @CsvSource({"64M, 67108864", "1g, 1073741824", "512KiB, 524288", "100, 100", "2MB, 2097152"})
     void aSizeIsInBytes(String text, long bytes) throws IOException {
-        assertThat(asked("{\"default-shm-size\": \"%s\"}".formatted(text), Map.of())
+        assertThat(writeSources("{\"default-shm-size\": \"%s\"}".formatted(text), Map.of())
                         .read()
                         .bytes("default-shm-size"))
                 .isEqualTo(bytes);

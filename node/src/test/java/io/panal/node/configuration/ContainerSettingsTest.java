@@ -34,7 +34,7 @@ class ContainerSettingsTest {
 
         assertThat(defaults.runtimes().configured())
                 .isEqualTo(Map.of("nvidia", "nvidia-container-runtime", "gvisor", "io.containerd.runsc.v1"));
-        assertThat(defaults.runtimes().usual()).isEqualTo("nvidia");
+        assertThat(defaults.runtimes().defaultName()).isEqualTo("nvidia");
     }
 
     @ParameterizedTest(name = "{0}: {1}")
@@ -50,7 +50,7 @@ class ContainerSettingsTest {
     }
 
     @Test
-    void deviceDescriptionsAreReadFromTheDefaultOrTheGivenDirectories() throws IOException {
+    void cdiSpecsAreReadFromTheDefaultOrTheConfiguredDirectories() throws IOException {
         assertThat(read("{}").deviceDirectories()).containsExactly(Path.of("/etc/cdi"), Path.of("/var/run/cdi"));
         assertThat(read("{\"cdi-spec-dirs\": [\"/srv/cdi\"]}").deviceDirectories())
                 .containsExactly(Path.of("/srv/cdi"));

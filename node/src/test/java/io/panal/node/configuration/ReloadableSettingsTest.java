@@ -60,11 +60,11 @@ class ReloadableSettingsTest {
         assertThat(settings.log().level()).isEqualTo(Level.WARNING);
         assertThat(options.registries().insecure()).containsExactly("registry.example.com:5000", "10.0.0.0/8");
         assertThat(options.registries().mirrors()).containsExactly("https://mirror.example.com");
-        assertThat(options.networks().pools().free(List.of(Cidr.of("10.200.0.0/24"))))
+        assertThat(options.networks().pools().freeIpv4(List.of(Cidr.of("10.200.0.0/24"))))
                 .contains(Cidr.of("10.200.1.0/24"));
-        assertThat(options.networks().single().subnets())
+        assertThat(options.networks().defaultNetwork().subnets())
                 .containsExactly(new NetworkRequest.Subnet("10.201.0.0/24", "10.201.0.128/25", "10.201.0.1", Map.of()));
-        assertThat(options.networks().single().options()).containsEntry("com.docker.network.driver.mtu", "1400");
+        assertThat(options.networks().defaultNetwork().options()).containsEntry("com.docker.network.driver.mtu", "1400");
         assertThat(options.swarm().labels()).isEqualTo(Map.of("zone", "a"));
         assertThat(options.swarm().resources()).hasSize(3);
         assertThat(options.sockets().hosts()).containsExactly("fd://", "tcp://0.0.0.0:2375");
@@ -75,14 +75,14 @@ class ReloadableSettingsTest {
     void aContainersOwnSettingsOverrideTheDefaultsOfTheFile() throws IOException {
         var defaults = new ReloadableSettings(write(USUAL_FILE)).options().containers();
 
-        assertThat(defaults.log(new LogDriverOptions("", Map.of("max-file", "2"))))
+        assertThat(defaults.applyLogDefaults(new LogDriverOptions("", Map.of("max-file", "2"))))
                 .isEqualTo(new LogDriverOptions("local", Map.of("max-size", "10m", "max-file", "2")));
-        assertThat(defaults.log(new LogDriverOptions("json-file", Map.of())))
+        assertThat(defaults.applyLogDefaults(new LogDriverOptions("json-file", Map.of())))
                 .isEqualTo(new LogDriverOptions("json-file", Map.of()));
         ContainerLimits limits =
                 new ContainerLimits(0, 0, 0, 1 << 20, List.of(new ContainerLimits.Ulimit("nofile", 5, 5)));
-        assertThat(defaults.limits(limits, true)).isEqualTo(limits);
-        assertThat(defaults.limits(ContainerLimits.none(), false))
+        assertThat(defaults.applyLimitDefaults(limits, true)).isEqualTo(limits);
+        assertThat(defaults.applyLimitDefaults(ContainerLimits.none(), false))
                 .isEqualTo(new ContainerLimits(
                         0, 0, 0, 128 << 20, List.of(new ContainerLimits.Ulimit("nofile", 1024, 4096))));
     }

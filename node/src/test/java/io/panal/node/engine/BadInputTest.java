@@ -16,19 +16,19 @@ class BadInputTest extends SharedEngineFixture {
     private static final Map<String, String> CREATIONS =
             Map.of("create", "@", "host", "`HostConfig`:{@}", "mount", "`HostConfig`:{`Mounts`:[{@}]}");
 
-    private static String ask(String request, String body) throws IOException {
+    private static String send(String request, String body) throws IOException {
         String[] words = request.split(" ", 2);
-        return SdkCallsTest.ask(words[0], words[1], body.replace('`', '"')).replace("\\\"", "`");
+        return SdkCallsTest.sendRequest(words[0], words[1], body.replace('`', '"')).replace("\\\"", "`");
     }
 
     @BeforeAll
     static void createContainers() throws IOException {
         String sleeps = "{`Image`:`busybox`,`Cmd`:[`sleep`,`999`],`HostConfig`:{%s}}";
-        ask("POST /networks/create", "{`Name`:`ten`,`IPAM`:{`Config`:[{`Subnet`:`10.10.0.0/24`}]}}");
-        ask("POST /containers/create?name=runs", sleeps.formatted(""));
-        ask("POST /containers/create?name=made", sleeps.formatted(""));
-        ask("POST /containers/create?name=weighed", sleeps.formatted("`AutoRemove`:true,`NanoCpus`:500000000"));
-        assertThat(ask("POST /containers/runs/start", "")).contains(" 204 ");
+        send("POST /networks/create", "{`Name`:`ten`,`IPAM`:{`Config`:[{`Subnet`:`10.10.0.0/24`}]}}");
+        send("POST /containers/create?name=runs", sleeps.formatted(""));
+        send("POST /containers/create?name=made", sleeps.formatted(""));
+        send("POST /containers/create?name=weighed", sleeps.formatted("`AutoRemove`:true,`NanoCpus`:500000000"));
+        assertThat(send("POST /containers/runs/start", "")).contains(" 204 ");
     }
 
     @ParameterizedTest(name = "{0} {1}")
@@ -36,53 +36,53 @@ class BadInputTest extends SharedEngineFixture {
     void aRequestIsRefusedAsByDocker(String request, String body, int status, String words) throws IOException {
         String sent = body == null ? "" : body;
         String response = CREATIONS.containsKey(request)
-                ? ask(
+                ? send(
                         "POST /containers/create",
                         "{`Image`:`busybox`,%s}"
                                 .formatted(CREATIONS.get(request).replace("@", sent)))
-                : ask(request, sent);
+                : send(request, sent);
 
         assertThat(response).startsWith("HTTP/1.1 " + status).contains(words);
         assertThat(host.containers.list()).hasSize(3);
     }
 
     @Test
-    void anEmptyWordIsACommandThatFailsOnlyAtTheStart() throws IOException {
-        assertThat(ask("POST /containers/create?name=empty", "{`Image`:`busybox`,`Cmd`:[``]}"))
+    void anEmptyCommandStringFailsOnlyAtTheStart() throws IOException {
+        assertThat(send("POST /containers/create?name=empty", "{`Image`:`busybox`,`Cmd`:[``]}"))
                 .contains(" 201 ");
-        assertThat(ask("POST /containers/empty/start", "")).contains(" 400 ", "executable file not found");
-        ask("DELETE /containers/empty", "");
+        assertThat(send("POST /containers/empty/start", "")).contains(" 400 ", "executable file not found");
+        send("DELETE /containers/empty", "");
     }
 
     @Test
-    void theProcessesOfAContainerThatDoesNotRunCannotBeShared() throws IOException {
-        ask(
+    void thePidNamespaceOfAStoppedContainerCannotBeJoined() throws IOException {
+        send(
                 "POST /containers/create?name=joins",
                 "{`Image`:`busybox`,`Cmd`:[`true`],`HostConfig`:{`PidMode`:`container:made`}}");
 
-        assertThat(ask("POST /containers/joins/start", "")).contains(" 500 ", "failed to join PID namespace");
-        ask("DELETE /containers/joins", "");
+        assertThat(send("POST /containers/joins/start", "")).contains(" 500 ", "failed to join PID namespace");
+        send("DELETE /containers/joins", "");
     }
 
     @Test
-    void aCommandNeedsItsContainerToRun() throws IOException {
-        String id = SdkCallsTest.json(ask("POST /containers/runs/exec", "{`Cmd`:[`true`]}"))
+    void anExecRequiresARunningContainer() throws IOException {
+        String id = SdkCallsTest.json(send("POST /containers/runs/exec", "{`Cmd`:[`true`]}"))
                 .path("Id")
                 .asString();
-        ask("POST /containers/runs/kill", "");
+        send("POST /containers/runs/kill", "");
 
-        assertThat(ask("POST /exec/%s/resize?h=1&w=1".formatted(id), "")).contains(" 409 ", "is not running");
-        assertThat(ask("POST /exec/%s/start".formatted(id), "{}")).contains(" 409 ", "is not running");
-        ask("POST /containers/runs/start", "");
+        assertThat(send("POST /exec/%s/resize?h=1&w=1".formatted(id), "")).contains(" 409 ", "is not running");
+        assertThat(send("POST /exec/%s/start".formatted(id), "{}")).contains(" 409 ", "is not running");
+        send("POST /containers/runs/start", "");
     }
 
     @Test
-    void anOldClientsUpdateLeavesTheNumberOfProcessesAlone() throws IOException {
-        ask("POST /containers/made/update", "{`PidsLimit`:32}");
-        SdkCallsTest.askIn("1.39", "POST", "/containers/made/update", "{\"PidsLimit\":0}");
-        assertThat(ask("GET /containers/made/json", "")).contains("\"PidsLimit\":32");
+    void anOldClientsUpdateKeepsThePidsLimit() throws IOException {
+        send("POST /containers/made/update", "{`PidsLimit`:32}");
+        SdkCallsTest.sendVersionedRequest("1.39", "POST", "/containers/made/update", "{\"PidsLimit\":0}");
+        assertThat(send("GET /containers/made/json", "")).contains("\"PidsLimit\":32");
 
-        ask("POST /containers/made/update", "{`PidsLimit`:-1}");
-        assertThat(ask("GET /containers/made/json", "")).contains("\"PidsLimit\":0");
+        send("POST /containers/made/update", "{`PidsLimit`:-1}");
+        assertThat(send("GET /containers/made/json", "")).contains("\"PidsLimit\":0");
     }
 }

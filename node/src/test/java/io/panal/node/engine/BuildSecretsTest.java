@@ -64,7 +64,7 @@ class BuildSecretsTest {
     }
 
     @Test
-    void onlyTheirCommandSeesSecretsAndAgents() throws Exception {
+    void secretsAndSshAgentsAreVisibleOnlyToTheMountingCommand() throws Exception {
         StringBuffer told = new StringBuffer();
         Path agent = directory.resolve("agent");
         byte[] configuration;
@@ -72,7 +72,7 @@ class BuildSecretsTest {
                 ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             socket.bind(UnixDomainSocketAddress.of(agent));
             ContainerServices parts = host.services;
-            var runs = new BuildCommandRunner(parts, "none", HostRequests.part(JsonBodies.object(), HostConfig.class));
+            var runs = new BuildCommandRunner(parts, "none", HostRequests.readTrustedPart(JsonBodies.object(), HostConfig.class));
             StoredImage image = Builder.run(
                     build(agent),
                     new Build.Environment(
@@ -84,8 +84,8 @@ class BuildSecretsTest {
                             runs,
                             directory),
                     new ClassicSteps(told::append, _ -> {}));
-            configuration = host.containers.images().source(image);
-            assertThat(BuildCommandRunner.secrets(parts)).isEmptyDirectory();
+            configuration = host.containers.images().readConfigurationJson(image);
+            assertThat(BuildCommandRunner.secretsRoot(parts)).isEmptyDirectory();
         }
 
         assertThat(told.toString())

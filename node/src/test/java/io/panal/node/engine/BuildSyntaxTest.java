@@ -42,7 +42,7 @@ class BuildSyntaxTest {
         host.close();
     }
 
-    private Path file(String name, String text) throws IOException {
+    private Path writeFile(String name, String text) throws IOException {
         Path file = directory.resolve(name);
         Files.createDirectories(file.getParent());
         return Files.writeString(file, text);
@@ -50,7 +50,7 @@ class BuildSyntaxTest {
 
     /// Returns the build's output, including errors.
     private String build(String dockerfile, String... options) throws Exception {
-        file("Dockerfile", dockerfile);
+        writeFile("Dockerfile", dockerfile);
         List<String> words = new ArrayList<>(List.of("build"));
         words.addAll(List.of(options));
         words.add(directory.toString());
@@ -89,8 +89,8 @@ class BuildSyntaxTest {
     }
 
     @Test
-    void onlyItsCommandSeesAMount() throws Exception {
-        file("in/file", "of the context\n");
+    void aRunMountIsVisibleOnlyToItsCommand() throws Exception {
+        writeFile("in/file", "of the context\n");
         String dockerfile = """
                 FROM busybox AS made
                 RUN mkdir /out && echo of a stage > /out/file
@@ -126,7 +126,7 @@ class BuildSyntaxTest {
                 RUN --mount=type=cache,id=one,target=/c,sharing=locked \\
                     test ! -e /c/taken && touch /c/taken && sleep 1 && rm /c/taken
                 """;
-        file("Dockerfile", dockerfile);
+        writeFile("Dockerfile", dockerfile);
         List<Future<StockDocker.Outcome>> builds = new ArrayList<>();
         try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int i = 0; i < 3; i++) {
@@ -164,12 +164,12 @@ class BuildSyntaxTest {
 
     @Test
     void copiedFilesCanBeSelectedAndChanged() throws Exception {
-        file("tree/a.txt", "a\n");
-        file("tree/b.md", "b\n");
-        file("tree/deep/c.txt", "c\n");
-        file("tree/deep/d.md", "d\n");
-        file("Dockerfile.dockerignore", "ignored\n");
-        file("ignored/file", "x\n");
+        writeFile("tree/a.txt", "a\n");
+        writeFile("tree/b.md", "b\n");
+        writeFile("tree/deep/c.txt", "c\n");
+        writeFile("tree/deep/d.md", "d\n");
+        writeFile("Dockerfile.dockerignore", "ignored\n");
+        writeFile("ignored/file", "x\n");
 
         String printed = build("""
                 FROM busybox

@@ -39,14 +39,14 @@ class BuildTest {
         return host.docker.run(words);
     }
 
-    private Path file(String name, String text) throws IOException {
+    private Path writeFile(String name, String text) throws IOException {
         Path file = directory.resolve(name);
         Files.createDirectories(file.getParent());
         return Files.writeString(file, text);
     }
 
     private StockDocker.Outcome build(String dockerfile, String... options) throws Exception {
-        file("Dockerfile", dockerfile);
+        writeFile("Dockerfile", dockerfile);
         String[] words = new String[options.length + 2];
         words[0] = "build";
         System.arraycopy(options, 0, words, 1, options.length);
@@ -62,7 +62,7 @@ class BuildTest {
     }
 
     @Test
-    void aNameThatNoFileCanHaveIsNoInternalError() throws Exception {
+    void anInvalidFileNameIsReportedAsADockerfileError() throws Exception {
         for (String line : List.of("WORKDIR a\0", "COPY a\0 /", "COPY [\"Dockerfile\", \"\\ud800\"]")) {
             assertThat(build("FROM busybox\n" + line).err()).contains("Dockerfile:2");
         }
@@ -82,8 +82,8 @@ class BuildTest {
 
     @Test
     void aSecondBuildUsesTheCachedSteps() throws Exception {
-        file("pages/index.html", "a page\n");
-        file("pages/deep/more.txt", "more\n");
+        writeFile("pages/index.html", "a page\n");
+        writeFile("pages/deep/more.txt", "more\n");
         String dockerfile = """
                 # the first stage is only taken from
                 FROM busybox AS made
@@ -122,7 +122,7 @@ class BuildTest {
 
         StockDocker.Outcome again = build(dockerfile, "-t", "made:1", "--build-arg", "GREETING=hi");
         assertThat(again.out()).contains(" ---> Using cache").doesNotContain(" ---> Running in ");
-        file("pages/index.html", "another page\n");
+        writeFile("pages/index.html", "another page\n");
         assertThat(build(dockerfile, "-t", "made:2").out()).contains(" ---> Running in ");
         assertThat(docker("run", "--rm", "made:2").out()).startsWith("hello the world\nanother page\n");
     }
@@ -156,7 +156,7 @@ class BuildTest {
     }
 
     @Test
-    void containersStayForInspectionUnlessTheClientWantsThemRemoved() throws Exception {
+    void intermediateContainersStayUnlessTheClientRequestsRemoval() throws Exception {
         String fails = "FROM busybox\nRUN echo one > /one\nRUN echo two > /two && false\n";
         build(fails, "--rm=false");
         List<String> both = docker("ps", "-aq").out().lines().toList();
@@ -173,7 +173,7 @@ class BuildTest {
 
     @Test
     void theClassicBuilderRunsEveryStageBeforeTheTarget() throws Exception {
-        file("dockerfile", "FROM busybox AS tests\nRUN exit 3\nFROM busybox\nLABEL a=b\n");
+        writeFile("dockerfile", "FROM busybox AS tests\nRUN exit 3\nFROM busybox\nLABEL a=b\n");
 
         assertThat(docker("build", "--force-rm", directory.toString()).err()).contains("non-zero code: 3");
     }
@@ -193,7 +193,7 @@ class BuildTest {
 
     @Test
     void aCopyIntoALinkedDirectoryKeepsTheLink() throws Exception {
-        file("tool", "tool\n");
+        writeFile("tool", "tool\n");
 
         build("FROM busybox\nRUN mkdir /real && ln -s real /linked\nCOPY tool /linked/tool\n", "-t", "linked:1");
 
@@ -204,7 +204,7 @@ class BuildTest {
 
     @Test
     void filesAreCopiedIntoContainersAndOutOfThem() throws Exception {
-        file("in/one.txt", "one\n");
+        writeFile("in/one.txt", "one\n");
         docker("create", "--name", "box", "-v", "boxes:/data", "busybox", "sleep", "100");
 
         assertThat(docker("cp", directory.resolve("in").toString(), "box:/data").err())
@@ -240,7 +240,7 @@ class BuildTest {
         shell("echo small >small.txt; tar -c small.txt | %s >archive; rm small.txt".formatted(program));
         docker("create", "--name", "packed", "busybox", "cat", "/tmp/small.txt");
 
-        assertThat(host.docker.runWith(Files.readAllBytes(directory.resolve("archive")), "cp", "-", "packed:/tmp"))
+        assertThat(host.docker.runWithStdin(Files.readAllBytes(directory.resolve("archive")), "cp", "-", "packed:/tmp"))
                 .isEqualTo(new StockDocker.Outcome(0, "", ""));
         assertThat(docker("start", "-a", "packed").out()).isEqualTo("small\n");
         build("FROM busybox\nADD archive /to/\n", "-t", "added:1");
@@ -253,7 +253,7 @@ class BuildTest {
     void aFileThatIsNoArchiveIsRefused() throws Exception {
         docker("create", "--name", "empty", "busybox", "ls", "/tmp");
 
-        StockDocker.Outcome refused = host.docker.runWith("no archive\n".getBytes(UTF_8), "cp", "-", "empty:/tmp");
+        StockDocker.Outcome refused = host.docker.runWithStdin("no archive\n".getBytes(UTF_8), "cp", "-", "empty:/tmp");
 
         assertThat(refused.code()).isEqualTo(1);
         assertThat(refused.err()).contains("unexpected EOF");

@@ -32,7 +32,7 @@ class BuildkitTest {
     @BeforeAll
     static void open() throws Exception {
         host = new EngineHost(new NoSwarm(), (_, _, _) -> {});
-        docker = StockDocker.building("unix://" + host.socket());
+        docker = StockDocker.withBuildx("unix://" + host.socket());
     }
 
     @AfterAll
@@ -40,14 +40,14 @@ class BuildkitTest {
         host.close();
     }
 
-    private Path file(String name, String text) throws IOException {
+    private Path writeFile(String name, String text) throws IOException {
         Path file = directory.resolve("context").resolve(name);
         Files.createDirectories(file.getParent());
         return Files.writeString(file, text);
     }
 
     private StockDocker.Outcome build(String dockerfile, String... options) throws Exception {
-        file("Dockerfile", dockerfile);
+        writeFile("Dockerfile", dockerfile);
         List<String> words = new ArrayList<>(List.of("build", "--progress", "plain"));
         words.addAll(List.of(options));
         words.add(directory.resolve("context").toString());
@@ -68,9 +68,9 @@ class BuildkitTest {
 
     @Test
     void aSecondBuildOfADirectoryUsesTheCachedSteps() throws Exception {
-        file("pages/index.html", "a page\n");
-        file("secret.txt", "not for the image\n");
-        file(".dockerignore", "# what stays here\nsecret.*\n");
+        writeFile("pages/index.html", "a page\n");
+        writeFile("secret.txt", "not for the image\n");
+        writeFile(".dockerignore", "# what stays here\nsecret.*\n");
         String dockerfile = """
                 # syntax=docker/dockerfile:1
                 FROM busybox
@@ -93,14 +93,14 @@ class BuildkitTest {
         assertThat(build(dockerfile, "-t", "kit:1", "--build-arg", "GREETING=hi", "--label", "of=test")
                         .err())
                 .containsPattern("CACHED\\n|CACHED \\[");
-        file("pages/index.html", "another page\n");
+        writeFile("pages/index.html", "another page\n");
         build(dockerfile, "-t", "kit:2");
         assertThat(docker.run("run", "--rm", "kit:2").out()).startsWith("hello\nanother page\n");
     }
 
     @Test
-    void equalBuildsAtTheSameTimeAllSucceed() throws Exception {
-        file("Dockerfile", "FROM busybox\nRUN head -c 8 /dev/urandom | md5sum >/a\nRUN cp /a /b\nRUN cmp /a /b\n");
+    void concurrentIdenticalBuildsAllSucceed() throws Exception {
+        writeFile("Dockerfile", "FROM busybox\nRUN head -c 8 /dev/urandom | md5sum >/a\nRUN cp /a /b\nRUN cmp /a /b\n");
         String context = directory.resolve("context").toString();
         Callable<StockDocker.Outcome> build = () -> docker.run("build", "--no-cache", "-t", "twice", context);
 
@@ -153,7 +153,7 @@ class BuildkitTest {
 
     @Test
     void anImagesFilesCanBeExportedToTheClient() throws Exception {
-        file("deep/file.txt", "a file\n");
+        writeFile("deep/file.txt", "a file\n");
         String dockerfile = "FROM scratch\nCOPY deep /out\n";
         Path archive = directory.resolve("files.tar");
         Path image = directory.resolve("image.tar");
@@ -191,10 +191,10 @@ class BuildkitTest {
     }
 
     @Test
-    void aBuildNeedsNoDirectory() throws Exception {
+    void aDockerfileFromStdinNeedsNoContext() throws Exception {
         byte[] dockerfile = "FROM busybox\nCMD echo piped\n".getBytes(UTF_8);
 
-        assertThat(docker.runWith(dockerfile, "build", "-t", "piped:1", "-").code())
+        assertThat(docker.runWithStdin(dockerfile, "build", "-t", "piped:1", "-").code())
                 .isZero();
         assertThat(docker.run("run", "--rm", "piped:1").out()).isEqualTo("piped\n");
     }
@@ -211,7 +211,7 @@ class BuildkitTest {
 
     @Test
     void aBuildEndsWhenItsClientDisconnects() throws Exception {
-        file("Dockerfile", "FROM busybox\nRUN sleep 1000\n");
+        writeFile("Dockerfile", "FROM busybox\nRUN sleep 1000\n");
         Thread client = Thread.ofVirtual().start(() -> {
             try {
                 docker.run("build", directory.resolve("context").toString());
@@ -239,7 +239,7 @@ class BuildkitTest {
     }
 
     @Test
-    void thePluginSeesThisHostAsItsBuilder() throws Exception {
+    void buildxListsThisHostAsItsBuilder() throws Exception {
         build("FROM busybox\nRUN echo kept\n");
 
         assertThat(docker.run("buildx", "ls").out()).contains("default", "docker", "running");
@@ -249,7 +249,7 @@ class BuildkitTest {
     }
 
     @Test
-    void aDockerfileGetsThisHostsNetworkOnlyWithConsent() throws Exception {
+    void aDockerfileGetsTheHostNetworkOnlyWithTheEntitlement() throws Exception {
         String dockerfile = """
                 FROM busybox
                 RUN --network=host ls /sys/class/net

@@ -89,7 +89,7 @@ class ClusterCallsTest {
             true  | /services/create   | missing | done    | 404 | proof
             true  | /services/x/update | ''      | done    | 404 | proof
             """)
-    void aBusyLeaderCreatesWithoutProvingItsLeadFirst(
+    void aBusyLeaderCreatesWithoutConfirmingItsLeadershipFirst(
             boolean isBusy, String path, String network, String outcome, int status, String steps) throws Exception {
         var leader = new StubLeader(
                 isBusy,
@@ -127,7 +127,7 @@ class ClusterCallsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aServicesNameCountsInAnyCaseOfItsField(boolean isBusy) throws Exception {
+    void theNameFieldOfAServiceIsCaseInsensitive(boolean isBusy) throws Exception {
         List<String> names = new CopyOnWriteArrayList<>();
         var leader = new StubLeader(isBusy, new Response.Done("id", 1, List.of())) {
             @Override
@@ -147,7 +147,7 @@ class ClusterCallsTest {
     void theAuditLogRecordsAFailedUpdateOfASecretAsFailed() throws Exception {
         var leader = new StubLeader(false, new Response.Done("id", 1, List.of())) {
             @Override
-            public Optional<View> copy() {
+            public Optional<View> localView() {
                 return Optional.of(View.EMPTY);
             }
         };

@@ -26,7 +26,7 @@ class ContainerHealthTest extends SharedEngineFixture {
                 "sleep",
                 "100");
 
-        host.await("(unhealthy)", "ps", "--format", "{{.Status}}", "--filter", "name=sick");
+        host.awaitOutput("(unhealthy)", "ps", "--format", "{{.Status}}", "--filter", "name=sick");
         String log = host.docker
                 .run("inspect", "sick", "--format", "{{json .State.Health}} {{json .Config.Healthcheck}}")
                 .out();
@@ -34,10 +34,10 @@ class ContainerHealthTest extends SharedEngineFixture {
                 .contains("\"Status\":\"unhealthy\"", "can't open '/tmp/well': No such file or directory")
                 .contains("\"Test\":[\"CMD-SHELL\",\"cat /tmp/well\"],\"Interval\":100000000,\"Retries\":2");
         host.docker.run("exec", "sick", "touch", "/tmp/well");
-        host.await(
+        host.awaitOutput(
                 "healthy", "inspect", "sick", "--format", "{{.State.Health.Status}} {{.State.Health.FailingStreak}}");
-        host.await("sick", "ps", "--format", "{{.Names}}", "--filter", "health=healthy");
-        host.await("5", "inspect", "sick", "--format", "{{len .State.Health.Log}}");
+        host.awaitOutput("sick", "ps", "--format", "{{.Names}}", "--filter", "health=healthy");
+        host.awaitOutput("5", "inspect", "sick", "--format", "{{len .State.Health.Log}}");
         host.docker.run("rm", "-f", "sick");
     }
 
@@ -60,7 +60,7 @@ class ContainerHealthTest extends SharedEngineFixture {
                 "sleep",
                 "100");
 
-        host.await(
+        host.awaitOutput(
                 "unhealthy -1 Health check exceeded timeout (100ms)",
                 "inspect",
                 "slow",

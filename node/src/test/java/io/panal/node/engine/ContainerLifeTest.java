@@ -18,10 +18,10 @@ class ContainerLifeTest extends SharedEngineFixture {
         host.docker.run("run", "-d", "--name", "twice", "--restart", "on-failure:2", "busybox", "false");
         host.docker.run("run", "-d", "--name", "always", "--restart", "always", "busybox", "sh", "-c", "sleep 0.2");
 
-        host.await("exited 2", "inspect", "twice", "--format", "{{.State.Status}} {{.RestartCount}}");
-        host.await("2", "inspect", "always", "--format", "{{.RestartCount}}");
+        host.awaitOutput("exited 2", "inspect", "twice", "--format", "{{.State.Status}} {{.RestartCount}}");
+        host.awaitOutput("2", "inspect", "always", "--format", "{{.RestartCount}}");
         host.docker.run("stop", "-t", "0", "always");
-        host.await("exited", "inspect", "always", "--format", "{{.State.Status}}");
+        host.awaitOutput("exited", "inspect", "always", "--format", "{{.State.Status}}");
         assertThat(host.docker
                         .run("run", "--restart", "sometimes", "busybox", "true")
                         .err())
@@ -30,7 +30,7 @@ class ContainerLifeTest extends SharedEngineFixture {
     }
 
     @Test
-    void aFailedRestartIsRepeatedUntilItSucceedsOrTheContainerIsStopped() throws Exception {
+    void aFailedRestartIsRetriedUntilItSucceedsOrTheContainerIsStopped() throws Exception {
         Path needed = Files.createDirectory(host.directory.resolve("needed"));
         String again = "until [ ! -e /needed/go ]; do sleep 0.05; done";
         for (String name : List.of("back", "stopped")) {
@@ -52,8 +52,8 @@ class ContainerLifeTest extends SharedEngineFixture {
         Path away = Files.move(needed, host.directory.resolve("away"));
         Files.delete(away.resolve("go"));
 
-        host.await("127 true", "inspect", "back", "--format", REFUSED);
-        host.await("127 true", "inspect", "stopped", "--format", REFUSED);
+        host.awaitOutput("127 true", "inspect", "back", "--format", REFUSED);
+        host.awaitOutput("127 true", "inspect", "stopped", "--format", REFUSED);
         host.docker.run("stop", "stopped");
         String count = host.docker
                 .run("inspect", "stopped", "--format", "{{.RestartCount}}")
@@ -61,7 +61,7 @@ class ContainerLifeTest extends SharedEngineFixture {
         Files.writeString(away.resolve("go"), "");
         Files.move(away, needed);
 
-        host.await("running", "inspect", "back", "--format", "{{.State.Status}}");
+        host.awaitOutput("running", "inspect", "back", "--format", "{{.State.Status}}");
         assertThat(host.docker
                         .run("inspect", "stopped", "--format", "{{.State.Status}} {{.RestartCount}}")
                         .out())

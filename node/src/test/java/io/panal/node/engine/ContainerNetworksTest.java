@@ -102,7 +102,7 @@ class ContainerNetworksTest extends SharedEngineFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"--force=true", "--force=false"})
-    void aStoppedContainerLeavesANetworkThatIsGoneAndStartsAgain(String force) throws Exception {
+    void aStoppedContainerCanDisconnectFromARemovedNetworkAndStart(String force) throws Exception {
         host.docker.run("network", "create", "gone");
         host.docker.run("create", "--name", "left", "--network", "gone", "busybox", "true");
         host.docker.run("network", "connect", "bridge", "left");

@@ -33,7 +33,7 @@ class CopyTest extends SharedEngineFixture {
                 .start();
         String packed = new String(packing.getInputStream().readAllBytes(), ISO_8859_1);
 
-        assertThat(SdkCallsTest.ask("PUT", "/containers/%s/archive?path=/tmp".formatted(program), packed))
+        assertThat(SdkCallsTest.sendRequest("PUT", "/containers/%s/archive?path=/tmp".formatted(program), packed))
                 .contains(" 200 ");
 
         assertThat(docker("start", "-a", program)).isEqualTo("hi " + program);
@@ -52,7 +52,7 @@ class CopyTest extends SharedEngineFixture {
     }
 
     @Test
-    void aFileWithTwoNamesIsCopiedOnceAndTheRootKeepsItsName() throws Exception {
+    void hardLinksArePreservedAndTheRootKeepsItsName() throws Exception {
         docker("run", "--name", "twins", "busybox", "sh", "-c", "mkdir /two; echo a >/two/a; ln /two/a /two/b");
 
         assertThat(docker("cp", "-q", "twins:/", directory.resolve("all").toString()))
@@ -60,13 +60,13 @@ class CopyTest extends SharedEngineFixture {
 
         assertThat(Files.isSameFile(directory.resolve("all/two/a"), directory.resolve("all/two/b")))
                 .isTrue();
-        assertThat(SdkCallsTest.ask("GET", "/containers/twins/archive?path=/", ""))
+        assertThat(SdkCallsTest.sendRequest("GET", "/containers/twins/archive?path=/", ""))
                 .contains("\0/two/\0");
         docker("rm", "twins");
     }
 
     @Test
-    void theRootOfARunningContainerIsCopiedWithoutTheKernelsFiles() throws Exception {
+    void theRootOfARunningContainerIsCopiedWithoutPseudoFileSystems() throws Exception {
         docker("run", "-d", "--name", "whole", "busybox", "sleep", "999");
         docker("exec", "whole", "touch", "/zebra");
 
@@ -83,7 +83,7 @@ class CopyTest extends SharedEngineFixture {
         docker("run", "-d", "--name", "exported", "-v", "/data", "busybox", "sleep", "999");
         docker("exec", "exported", "touch", "/own-file", "/data/of-volume");
 
-        String archive = SdkCallsTest.ask("GET", "/containers/exported/export", "");
+        String archive = SdkCallsTest.sendRequest("GET", "/containers/exported/export", "");
 
         assertThat(archive.contains("own-file")).isTrue();
         assertThat(archive.contains("of-volume")).isFalse();
@@ -145,13 +145,13 @@ class CopyTest extends SharedEngineFixture {
     void filesOfAnEndingContainerAreCopiedCompletely() throws Exception {
         String waits = "yes | head -c 3000000 > /v/file; until [ -e /v/go ]; do sleep 0.05; done; rm /v/go";
         docker("run", "-d", "--name", "ending", "-v", "v4:/v", "busybox", "sh", "-c", waits);
-        host.await("3000000", "exec", "ending", "wc", "-c", "/v/file");
+        host.awaitOutput("3000000", "exec", "ending", "wc", "-c", "/v/file");
         docker("exec", "ending", "touch", "/v/go");
         boolean isOver = false;
         while (!isOver) {
             isOver =
                     docker("inspect", "ending", "--format", "{{.State.Status}}").startsWith("exited");
-            String response = SdkCallsTest.ask("GET", "/containers/ending/archive?path=/v/file", "");
+            String response = SdkCallsTest.sendRequest("GET", "/containers/ending/archive?path=/v/file", "");
 
             assertThat(response).contains(" 200 ").endsWith("\r\n0\r\n\r\n").hasSizeGreaterThan(3_000_000);
         }

@@ -45,6 +45,6 @@ class CrunTest extends SharedEngineFixture {
         Path program = Files.writeString(place.resolve("crun"), "#!/bin/sh\necho crun version " + version);
         assertThat(program.toFile().setExecutable(true)).isTrue();
 
-        assertThat(Runtimes.quickest(Map.of("crun", program.toString()))).isEqualTo(chosen);
+        assertThat(Runtimes.chooseDefault(Map.of("crun", program.toString()))).isEqualTo(chosen);
     }
 }

@@ -16,7 +16,7 @@ class DevicesTest extends SharedEngineFixture {
     private static Path directory;
 
     @BeforeAll
-    static void describe() throws Exception {
+    static void writeCdiSpec() throws Exception {
         directory = Files.createDirectories(host.directory.resolve("cdi"));
         Files.writeString(directory.resolve("tool.yaml"), """
                 cdiVersion: "0.7.0"
@@ -60,7 +60,7 @@ class DevicesTest extends SharedEngineFixture {
     }
 
     @Test
-    void theFileIsReadAtEachStart() throws Exception {
+    void theCdiSpecIsReadAtEachStart() throws Exception {
         Path file = directory.resolve("changing.json");
         String text = """
                 {"cdiVersion": "0.3.0", "kind": "acme.com/changing",
@@ -118,7 +118,7 @@ class DevicesTest extends SharedEngineFixture {
     @Test
     void infoShowsDevicesAndDirectories() throws Exception {
         // The client of Debian 13 does not know the devices yet.
-        var info = SdkCallsTest.json(SdkCallsTest.askIn("1.50", "GET", "/info", ""));
+        var info = SdkCallsTest.json(SdkCallsTest.sendVersionedRequest("1.50", "GET", "/info", ""));
 
         assertThat(info.path("CDISpecDirs").toString()).contains(directory.toString());
         assertThat(info.path("DiscoveredDevices").toString()).contains("acme.com/tool=one");

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(120)
 class DockerMessagesTest extends SharedEngineFixture {
     @BeforeAll
-    static void aContainerRuns() throws Exception {
+    static void startContainer() throws Exception {
         assertThat(host.docker
                         .run(
                                 "run",
@@ -117,7 +117,7 @@ class DockerMessagesTest extends SharedEngineFixture {
         byte[] dockerfile = "FROM busybox\nRUN true\n".getBytes(StandardCharsets.UTF_8);
 
         assertThat(host.docker
-                        .runWith(dockerfile, "build", "--network", "some", "-")
+                        .runWithStdin(dockerfile, "build", "--network", "some", "-")
                         .err())
                 .contains("network some not found");
     }

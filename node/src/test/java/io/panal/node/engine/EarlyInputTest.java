@@ -26,8 +26,8 @@ class EarlyInputTest {
     @BeforeAll
     static void open() throws Exception {
         host = new EngineHost(new NoSwarm(), (_, _, _) -> {});
-        assertThat(respond(
-                        post(
+        assertThat(sendAndReadUntil(
+                        formatPost(
                                 "/containers/create?name=cat",
                                 "{\"Image\":\"busybox\",\"Cmd\":[\"cat\"],\"OpenStdin\":true,\"StdinOnce\":false}",
                                 ""),
@@ -41,13 +41,13 @@ class EarlyInputTest {
         host.close();
     }
 
-    private static String post(String path, String body, String upgrade) {
+    private static String formatPost(String path, String body, String upgrade) {
         return "POST %s HTTP/1.1\r\nHost: docker\r\n%sContent-Type: application/json\r\nContent-Length: %d\r\n\r\n%s"
                 .formatted(path, upgrade, body.length(), body);
     }
 
     /// Sends all data in one write, and reads until `expected` or the end.
-    private static String respond(String sent, String expected) throws IOException {
+    private static String sendAndReadUntil(String sent, String expected) throws IOException {
         try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(host.socket()))) {
             channel.write(ByteBuffer.wrap(sent.getBytes(UTF_8)));
             StringBuilder shown = new StringBuilder();
@@ -66,17 +66,17 @@ class EarlyInputTest {
         for (int i = 0; i < ROUNDS; i++) {
             String line = "line " + i + ".";
 
-            assertThat(respond(post(path, "", i % 2 == 0 ? upgrade : "") + line + "\n", line))
+            assertThat(sendAndReadUntil(formatPost(path, "", i % 2 == 0 ? upgrade : "") + line + "\n", line))
                     .contains(line);
         }
     }
 
     @Test
-    void earlyInputReachesAStartedCommand() throws Exception {
+    void earlyInputReachesAnExec() throws Exception {
         String upgrade = "Connection: Upgrade\r\nUpgrade: tcp\r\n";
         for (int i = 0; i < ROUNDS; i++) {
-            String asked = respond(
-                    post(
+            String asked = sendAndReadUntil(
+                    formatPost(
                             "/containers/cat/exec",
                             "{\"AttachStdin\":true,\"AttachStdout\":true,\"Cmd\":[\"head\",\"-n\",\"1\"]}",
                             ""),
@@ -85,8 +85,8 @@ class EarlyInputTest {
             assertThat(id.find()).as(asked).isTrue();
             String line = "line " + i + ".";
 
-            assertThat(respond(
-                            post("/exec/%s/start".formatted(id.group(1)), "{}", i % 2 == 0 ? upgrade : "") + line
+            assertThat(sendAndReadUntil(
+                            formatPost("/exec/%s/start".formatted(id.group(1)), "{}", i % 2 == 0 ? upgrade : "") + line
                                     + "\n",
                             line))
                     .contains(line);

@@ -69,7 +69,7 @@ final class EngineHost implements AutoCloseable {
     private final HttpServer server;
 
     EngineHost(Swarm swarm, TaskLogs logs) throws IOException, InterruptedException {
-        this(swarm, logs, EngineHost::away);
+        this(swarm, logs, EngineHost::failNodeConnection);
     }
 
     EngineHost(Swarm swarm, TaskLogs logs, NodeEngines engines) throws IOException, InterruptedException {
@@ -81,7 +81,7 @@ final class EngineHost implements AutoCloseable {
                 directory.resolve("data"),
                 directory.resolve("run"),
                 "/panal-test-" + directory.getFileName(),
-                ContainerDefaults.USUAL.offering(List.of(directory.resolve("cdi")), RUNTIMES));
+                ContainerDefaults.USUAL.withDevicesAndRuntimes(List.of(directory.resolve("cdi")), RUNTIMES));
         containers = Containers.open(containerd, settings, watch);
         BusyboxImage.load(containers.images());
         var facts = new EngineFacts(
@@ -103,7 +103,7 @@ final class EngineHost implements AutoCloseable {
                         facts,
                         swarm,
                         logs,
-                        EngineHost::unreached,
+                        EngineHost::failNetworkCheck,
                         engines,
                         (_, _) -> {
                             throw new IOException("this host does not measure");
@@ -120,7 +120,7 @@ final class EngineHost implements AutoCloseable {
                             }
 
                             @Override
-                            public Report ask(Id<Node> node, int requests) throws IOException {
+                            public Report fetchReport(Id<Node> node, int requests) throws IOException {
                                 throw new IOException("this host has no proxy");
                             }
                         },
@@ -140,11 +140,11 @@ final class EngineHost implements AutoCloseable {
         docker = new StockDocker("unix://" + socket());
     }
 
-    private static NetworkHealth unreached(Node node, boolean mending) throws IOException {
+    private static NetworkHealth failNetworkCheck(Node node, boolean mending) throws IOException {
         throw new IOException("node %s has no network to mend: %b".formatted(node.id(), mending));
     }
 
-    private static ByteStream away(Id<Node> node) throws IOException {
+    private static ByteStream failNodeConnection(Id<Node> node) throws IOException {
         throw new IOException("there is no node " + node);
     }
 
@@ -153,7 +153,7 @@ final class EngineHost implements AutoCloseable {
     }
 
     /// Repeats a docker command for up to a minute until its output contains `expected`.
-    void await(String expected, String... question) throws Exception {
+    void awaitOutput(String expected, String... question) throws Exception {
         Instant deadline = Instant.now().plusSeconds(60);
         String response = docker.run(question).out();
         while (!response.contains(expected) && Instant.now().isBefore(deadline)) {

@@ -53,7 +53,7 @@ class EngineTest extends SharedEngineFixture {
             version --format {{.Server.APIVersion}} | 0  | 1.52  |
             version --format {{.Server.Version}}    | 0  | 29.0.0+panal.0.1.0 |
             """)
-    void dockersCommandsPrintWhatIsExpected(String line, int code, String out, String err) throws Exception {
+    void dockerCommandsHaveTheExpectedOutputAndExitCode(String line, int code, String out, String err) throws Exception {
         String[] words = line.replace("`` ``", "\u00a0").split(" ");
         for (int i = 0; i < words.length; i++) {
             words[i] = words[i].replace('\u00a0', ' ');
@@ -67,7 +67,7 @@ class EngineTest extends SharedEngineFixture {
     }
 
     @Test
-    void imagesHaveNames() throws Exception {
+    void imagesCanBeTaggedAndUntagged() throws Exception {
         assertThat(host.docker.run("tag", "busybox", "other:2").code()).isZero();
         assertThat(host.docker
                         .run("images", "--format", "{{.Repository}}:{{.Tag}}")

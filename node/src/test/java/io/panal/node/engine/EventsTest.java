@@ -20,7 +20,7 @@ import tools.jackson.databind.JsonNode;
 @Timeout(120)
 class EventsTest extends SharedEngineFixture {
     /// Returns all events since `since`.
-    private static List<JsonNode> events(Instant since, String container) throws Exception {
+    private static List<JsonNode> containerEvents(Instant since, String container) throws Exception {
         String id = host.docker
                 .run("inspect", "--format", "{{.Id}}", container)
                 .out()
@@ -47,7 +47,7 @@ class EventsTest extends SharedEngineFixture {
         return events;
     }
 
-    private static List<String> words(List<JsonNode> events) {
+    private static List<String> summarize(List<JsonNode> events) {
         return events.stream()
                 .map(event -> event.path("Type").asString("") + " "
                         + event.path("Action").asString("")
@@ -61,14 +61,14 @@ class EventsTest extends SharedEngineFixture {
     }
 
     @Test
-    void aContainerThatEndsAtOnceHasStartedBefore() throws Exception {
+    void theStartEventPrecedesDieForAShortLivedContainer() throws Exception {
         Instant since = Instant.now();
         for (int i = 0; i < 5; i++) {
             host.docker.run("run", "--name", "short-" + i, "busybox", "true");
 
-            List<JsonNode> events = events(since, "short-" + i);
+            List<JsonNode> events = containerEvents(since, "short-" + i);
 
-            assertThat(words(events))
+            assertThat(summarize(events))
                     .containsExactly("container create", "container attach", "container start", "container die");
             assertThat(events.stream().map(event -> event.path("timeNano").asLong()))
                     .isSorted();
@@ -92,7 +92,7 @@ class EventsTest extends SharedEngineFixture {
         host.docker.run("kill", "-s", "KILL", id);
         host.docker.run("rm", "-f", id);
 
-        assertThat(words(eventsOf(since, id)))
+        assertThat(summarize(eventsOf(since, id)))
                 .containsExactly(
                         "container create",
                         "volume mount",
@@ -119,13 +119,13 @@ class EventsTest extends SharedEngineFixture {
     }
 
     @Test
-    void removingARunningContainerPublishesItsEnd() throws Exception {
+    void removingARunningContainerPublishesItsDieEvent() throws Exception {
         Instant since = Instant.now();
         String id =
                 host.docker.run("run", "-d", "busybox", "sleep", "1000").out().strip();
         host.docker.run("rm", "-f", id);
 
-        assertThat(words(eventsOf(since, id)))
+        assertThat(summarize(eventsOf(since, id)))
                 .containsExactly(
                         "container create",
                         "container start",
@@ -148,12 +148,12 @@ class EventsTest extends SharedEngineFixture {
                 .contains("OCI runtime exec failed: exec failed: unable to start container process: "
                         + "exec: \"nosuchprogram\": executable file not found in $PATH");
         assertThat(unfit.code()).isEqualTo(126);
-        assertThat(words(eventsOf(since, id)))
+        assertThat(summarize(eventsOf(since, id)))
                 .contains("container exec_create: nosuchprogram ", "container exec_start: nosuchprogram ");
         host.docker.run("rm", "-f", id);
     }
 
-    private static List<String> toldOf(Instant since, String type) throws Exception {
+    private static List<String> eventLinesOfType(Instant since, String type) throws Exception {
         String until = Instant.now().plusMillis(500).toString();
         String form = "{{.Action}} {{.Actor.ID}} {{index .Actor.Attributes \"reclaimed\"}}";
         String told = host.docker
@@ -183,7 +183,7 @@ class EventsTest extends SharedEngineFixture {
         host.docker.run("export", "-o", file.toString(), id);
         host.docker.run("rm", "-f", id);
 
-        assertThat(words(eventsOf(since, id)))
+        assertThat(summarize(eventsOf(since, id)))
                 .containsExactly(
                         "container create",
                         "container start",
@@ -208,7 +208,7 @@ class EventsTest extends SharedEngineFixture {
                 .strip();
         host.docker.run("rm", "-v", kept);
 
-        List<String> told = toldOf(since, "volume");
+        List<String> told = eventLinesOfType(since, "volume");
         assertThat(told).contains("create " + volume, "destroy " + volume);
         assertThat(told.stream().filter(line -> line.startsWith("create"))).hasSize(2);
         assertThat(told.stream().filter(line -> line.startsWith("destroy"))).hasSize(2);
@@ -222,7 +222,7 @@ class EventsTest extends SharedEngineFixture {
 
         host.docker.run(kind, "prune", "-f", "--filter", "label=nobody-has-it");
 
-        assertThat(toldOf(since, kind)).contains("prune  0");
+        assertThat(eventLinesOfType(since, kind)).contains("prune  0");
     }
 
     @Test
@@ -246,7 +246,7 @@ class EventsTest extends SharedEngineFixture {
     }
 
     @Test
-    void commandsInAContainerPublishEvents() throws Exception {
+    void execsPublishEvents() throws Exception {
         Instant begin = Instant.now();
         host.docker.run("run", "-d", "--name", "busy", "busybox", "sleep", "60");
         host.docker.run("exec", "busy", "sh", "-c", "exit 3");

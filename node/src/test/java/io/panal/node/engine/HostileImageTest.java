@@ -29,21 +29,21 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// The author of an image may be a stranger: its links and paths lead only to its own files.
 @Timeout(300)
 class HostileImageTest extends SharedEngineFixture {
-    private static String must(String... words) throws Exception {
+    private static String dockerOrFail(String... words) throws Exception {
         StockDocker.Outcome outcome = host.docker.run(words);
         assertThat(outcome.code()).as(outcome.toString()).isZero();
         return outcome.out().strip();
     }
 
-    private static String image(String steps) throws Exception {
+    private static String buildImage(String steps) throws Exception {
         Path context = Files.createTempDirectory(host.directory, "context");
         Files.writeString(context.resolve("Dockerfile"), "FROM busybox\n" + steps);
-        return must("build", "-q", context.toString());
+        return dockerOrFail("build", "-q", context.toString());
     }
 
     /// The names in the only volume of a new container.
-    private static List<String> copied(String... create) throws Exception {
-        Path volume = Path.of(must("inspect", "-f", "{{(index .Mounts 0).Source}}", must(create)));
+    private static List<String> filesInNewVolume(String... create) throws Exception {
+        Path volume = Path.of(dockerOrFail("inspect", "-f", "{{(index .Mounts 0).Source}}", dockerOrFail(create)));
         try (var files = Files.walk(volume)) {
             return files.skip(1)
                     .map(file -> volume.relativize(file).toString())
@@ -63,24 +63,24 @@ class HostileImageTest extends SharedEngineFixture {
                 RUN mkdir -p %1$s && touch %1$s/of-image
                 """.formatted(both);
 
-        assertThat(copied("create", image(links + "VOLUME " + way + both))).containsExactly("of-image");
-        assertThat(copied("create", "-v", "named" + way.length() + ":" + way + both, image(links)))
+        assertThat(filesInNewVolume("create", buildImage(links + "VOLUME " + way + both))).containsExactly("of-image");
+        assertThat(filesInNewVolume("create", "-v", "named" + way.length() + ":" + way + both, buildImage(links)))
                 .containsExactly("of-image");
     }
 
     @Test
-    void aVolumeGetsWhatTheContainerWouldSee() throws Exception {
-        String image = image("""
+    void aVolumeIsPopulatedFromTheMergedLayers() throws Exception {
+        String image = buildImage("""
                 RUN mkdir -p /data/replaced && touch /data/replaced/old /data/deleted && ln -s /etc /data/link
                 RUN rm -r /data/replaced /data/deleted && mkdir /data/replaced && touch /data/replaced/new
                 VOLUME /data
                 """);
 
-        assertThat(copied("create", image)).containsExactly("link", "replaced", "replaced/new");
+        assertThat(filesInNewVolume("create", image)).containsExactly("link", "replaced", "replaced/new");
     }
 
     @Test
-    void errorsThatQuoteAStrangerSendNoCommandsToTheTerminal() throws Exception {
+    void errorsThatQuoteUntrustedTextContainNoEscapeSequences() throws Exception {
         Path context = Files.createTempDirectory(host.directory, "context");
         Files.writeString(context.resolve("Dockerfile"), "FROM busybox\nCOPY --from=busybox /a\033c /\n");
 
@@ -92,24 +92,24 @@ class HostileImageTest extends SharedEngineFixture {
                 .contains("a?c");
     }
 
-    private static String running(String image, String... options) throws Exception {
+    private static String startContainer(String image, String... options) throws Exception {
         List<String> words = new ArrayList<>(List.of("run", "-d", "--network", "none"));
         words.addAll(List.of(options));
         words.addAll(List.of(image, "sleep", "1000"));
-        return must(words.toArray(String[]::new));
+        return dockerOrFail(words.toArray(String[]::new));
     }
 
     @Test
-    void aNumberIsTheIdWhateverNamesTheImageHas() throws Exception {
-        String image = image("""
+    void aNumericUserIsAUidEvenIfTheImageHasSuchAName() throws Exception {
+        String image = buildImage("""
                 RUN mkdir -p /etc && echo 1000:x:0:0::/:/bin/sh >/etc/passwd && echo 1000:x:0: >/etc/group
                 COPY --chown=1000:1000 Dockerfile /copied
                 """);
-        String container = running(image, "--user", "1000:1000");
+        String container = startContainer(image, "--user", "1000:1000");
 
-        assertThat(must("exec", container, "sh", "-c", "echo $(id -u) $(id -g) $(stat -c %u:%g /copied)"))
+        assertThat(dockerOrFail("exec", container, "sh", "-c", "echo $(id -u) $(id -g) $(stat -c %u:%g /copied)"))
                 .isEqualTo("1000 1000 1000:1000");
-        assertThat(must("exec", "--user", "1000", container, "id", "-u")).isEqualTo("1000");
+        assertThat(dockerOrFail("exec", "--user", "1000", container, "id", "-u")).isEqualTo("1000");
     }
 
     /// The host and the image both have the file, each with another id for the user.
@@ -117,27 +117,27 @@ class HostileImageTest extends SharedEngineFixture {
     void usersComeFromTheImageAndNeverFromTheHost() throws Exception {
         Path both = Files.createDirectories(host.directory.resolve("accounts"));
         Files.writeString(both.resolve("passwd"), "marker:x:666:666\n");
-        String image = image("""
+        String image = buildImage("""
                 RUN mkdir -p /etc %1$s && echo marker:x:7:7 >%1$s/passwd && ln -sf %1$s/passwd /etc/passwd
                 COPY --chown=marker Dockerfile /copied
                 """.formatted(both));
 
-        String container = running(image, "--user", "marker");
+        String container = startContainer(image, "--user", "marker");
 
         assertThat(entry(container, "/copied").owner().user()).isEqualTo(7);
-        assertThat(must("exec", container, "id", "-u")).isEqualTo("7");
-        assertThat(must("exec", "--user", "marker", container, "id", "-u")).isEqualTo("7");
+        assertThat(dockerOrFail("exec", container, "id", "-u")).isEqualTo("7");
+        assertThat(dockerOrFail("exec", "--user", "marker", container, "id", "-u")).isEqualTo("7");
     }
 
     private static TarEntry entry(String container, String path) throws Exception {
-        return host.containers.files(container, () -> FileArchive.entry(Path.of(path), path));
+        return host.containers.accessFiles(container, () -> FileArchive.entry(Path.of(path), path));
     }
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({"mknod /etc/passwd c 1 5", "ln -s /proc/kmsg /etc/passwd", "ln -s passwd /etc/passwd"})
-    void onlyARegularFileOfTheContainerNamesUsers(String replace) throws Exception {
-        String container = running("busybox");
-        must("exec", container, "sh", "-c", "rm -f /etc/passwd && " + replace);
+    void usersAreReadOnlyFromARegularFileInTheContainer(String replace) throws Exception {
+        String container = startContainer("busybox");
+        dockerOrFail("exec", container, "sh", "-c", "rm -f /etc/passwd && " + replace);
 
         assertThat(host.docker
                         .run("exec", "--user", "marker", container, "true")
@@ -146,16 +146,16 @@ class HostileImageTest extends SharedEngineFixture {
     }
 
     @Test
-    void aPipeInPlaceOfTheGroupsIsRefusedAtOnce() throws Exception {
-        String image = image("RUN mkdir -p /etc && rm -f /etc/group && mkfifo /etc/group");
+    void aNamedPipeAsEtcGroupIsRejectedImmediately() throws Exception {
+        String image = buildImage("RUN mkdir -p /etc && rm -f /etc/group && mkfifo /etc/group");
 
         assertThat(host.docker.run("create", image, "true").toString()).contains("/etc/group is a named pipe");
     }
 
     @Test
-    void aHugeListOfUsersIsRefused() throws Exception {
-        String container = running("busybox");
-        must("exec", container, "dd", "if=/dev/null", "of=/etc/passwd", "bs=1M", "seek=1024");
+    void aHugePasswdFileIsRejected() throws Exception {
+        String container = startContainer("busybox");
+        dockerOrFail("exec", container, "dd", "if=/dev/null", "of=/etc/passwd", "bs=1M", "seek=1024");
 
         assertThat(host.docker
                         .run("exec", "--user", "marker", container, "true")
@@ -165,26 +165,26 @@ class HostileImageTest extends SharedEngineFixture {
 
     @Test
     void aUserInMoreGroupsThanLinuxAllowsIsRefused() throws Exception {
-        String container = running("busybox");
-        must("exec", container, "sh", "-c", "echo a:x:5:5 >/etc/passwd; seq 70000 | sed 's/.*/g::&:a/' >/etc/group");
+        String container = startContainer("busybox");
+        dockerOrFail("exec", container, "sh", "-c", "echo a:x:5:5 >/etc/passwd; seq 70000 | sed 's/.*/g::&:a/' >/etc/group");
 
         assertThat(host.docker.run("exec", "--user", "a", container, "true").toString())
                 .contains("user a is in more than 65536 groups");
     }
 
     @Test
-    void anImageWithHundredsOfVolumesGetsNone() throws Exception {
-        String image = image(
+    void anImageWithTooManyVolumesIsRejectedWithoutCreatingAny() throws Exception {
+        String image = buildImage(
                 "VOLUME" + IntStream.range(0, 257).mapToObj(" /v%d"::formatted).collect(Collectors.joining()));
-        String before = must("volume", "ls", "-q");
+        String before = dockerOrFail("volume", "ls", "-q");
 
         assertThat(host.docker.run("create", image).toString()).contains("may ask for at most 256");
-        assertThat(must("volume", "ls", "-q")).isEqualTo(before);
+        assertThat(dockerOrFail("volume", "ls", "-q")).isEqualTo(before);
     }
 
     @Test
-    void anImageWithThousandsOfLabelsGetsNoContainer() throws Exception {
-        String image = image(
+    void anImageWithTooManyLabelsIsRejected() throws Exception {
+        String image = buildImage(
                 "LABEL" + IntStream.range(0, 1025).mapToObj(" l%d=x"::formatted).collect(Collectors.joining()));
 
         assertThat(host.docker.run("create", image).toString()).contains("may have at most 1024");
@@ -192,16 +192,16 @@ class HostileImageTest extends SharedEngineFixture {
 
     @Test
     void topRefusesCommandLinesThatWouldFillTheMemory() throws Exception {
-        String container = running("busybox");
-        must("exec", container, "sh", "-c", """
+        String container = startContainer("busybox");
+        dockerOrFail("exec", container, "sh", "-c", """
                 long=$(printf %0100000d 0)
                 for i in $(seq 30); do sh -c "touch /began$i; sleep 1000; true" $long >/dev/null 2>&1 & done
                 until [ $(ls / | grep -c began) = 30 ]; do sleep 0.1; done
                 """);
 
         assertThat(host.docker.run("top", container, "-efww").toString()).contains("exceeds 2 MiB");
-        assertThat(must("top", container, "-eo", "pid,comm").lines()).hasSizeGreaterThan(30);
-        must("rm", "-f", container);
+        assertThat(dockerOrFail("top", container, "-eo", "pid,comm").lines()).hasSizeGreaterThan(30);
+        dockerOrFail("rm", "-f", container);
     }
 
     @Test
@@ -212,24 +212,24 @@ class HostileImageTest extends SharedEngineFixture {
                 cd /v && ln -s %s link && mkfifo fifo && touch $(printf 'caf\\351') && name=$(printf %%0200d 0)
                 for i in $(seq 30); do mkdir top && { [ ! -e $name ] || mv $name top/; } && mv top $name; done
                 """.formatted(marker.getParent());
-        must("run", "--rm", "--network", "none", "-v", "odd:/v", "busybox", "sh", "-ec", fill);
-        Path data = Path.of(must("volume", "inspect", "-f", "{{.Mountpoint}}", "odd"));
+        dockerOrFail("run", "--rm", "--network", "none", "-v", "odd:/v", "busybox", "sh", "-ec", fill);
+        Path data = Path.of(dockerOrFail("volume", "inspect", "-f", "{{.Mountpoint}}", "odd"));
 
-        assertThat(must("system", "df", "-v")).containsPattern("odd\\s+0\\s+0B");
-        must("volume", "rm", "odd");
+        assertThat(dockerOrFail("system", "df", "-v")).containsPattern("odd\\s+0\\s+0B");
+        dockerOrFail("volume", "rm", "odd");
 
         assertThat(data.getParent()).doesNotExist();
         assertThat(marker).exists();
     }
 
     @Test
-    void aChangeBelowALinkOfTheImageTellsNothingAboutTheHost() throws Exception {
+    void aChangeBelowASymlinkOfTheImageRevealsNothingAboutTheHost() throws Exception {
         Path ofHost = Files.createDirectories(host.directory.resolve("probed"));
         Files.createFile(ofHost.resolve("marker"));
-        String container = running(image("RUN ln -s %s /link".formatted(ofHost)));
-        must("exec", container, "sh", "-c", "rm /link && mkdir /link && touch /link/marker");
+        String container = startContainer(buildImage("RUN ln -s %s /link".formatted(ofHost)));
+        dockerOrFail("exec", container, "sh", "-c", "rm /link && mkdir /link && touch /link/marker");
 
-        assertThat(must("diff", container).lines()).contains("A /link/marker");
+        assertThat(dockerOrFail("diff", container).lines()).contains("A /link/marker");
     }
 
     @Test
@@ -239,11 +239,11 @@ class HostileImageTest extends SharedEngineFixture {
         tar.add(TarEntry.file("dev", 0644, TarEntry.Owner.ROOT, Instant.EPOCH, 0));
         tar.finish();
         assertThat(host.docker
-                        .runWith(archive.toByteArray(), "import", "-", "odd-dev")
+                        .runWithStdin(archive.toByteArray(), "import", "-", "odd-dev")
                         .code())
                 .isZero();
 
-        assertThat(entry(must("create", "odd-dev", "none"), "/dev").kind()).isEqualTo(TarEntry.Kind.DIRECTORY);
+        assertThat(entry(dockerOrFail("create", "odd-dev", "none"), "/dev").kind()).isEqualTo(TarEntry.Kind.DIRECTORY);
     }
 
     @Test
@@ -253,14 +253,14 @@ class HostileImageTest extends SharedEngineFixture {
         var archive = new ByteArrayOutputStream();
         var tar = new TarWriter(archive);
         tar.add(TarEntry.file("ping", 0755, TarEntry.Owner.ROOT, Instant.EPOCH, 0)
-                .capableOf(capabilities));
+                .withCapabilities(capabilities));
         tar.finish();
         assertThat(host.docker
-                        .runWith(archive.toByteArray(), "import", "-", "capable")
+                        .runWithStdin(archive.toByteArray(), "import", "-", "capable")
                         .code())
                 .isZero();
 
-        String container = must("create", image("""
+        String container = dockerOrFail("create", buildImage("""
                 COPY --from=capable /ping /ping
                 COPY --from=capable /ping /data/
                 VOLUME /data
@@ -273,14 +273,14 @@ class HostileImageTest extends SharedEngineFixture {
     @Test
     void aBuildFollowsADanglingLinkInsideTheImage() throws Exception {
         Path missing = host.directory.resolve("missing");
-        String image = image("""
+        String image = buildImage("""
                 RUN ln -s %1$s/one /one && ln -s ../../..%1$s/two /two
                 WORKDIR /one
                 COPY Dockerfile /two/
                 WORKDIR /two/below
                 """.formatted(missing));
 
-        assertThat(must("run", "--rm", "--network", "none", image, "sh", "-c", "pwd -P; ls -d /one/ ../Dockerfile")
+        assertThat(dockerOrFail("run", "--rm", "--network", "none", image, "sh", "-c", "pwd -P; ls -d /one/ ../Dockerfile")
                         .lines())
                 .containsExactlyInAnyOrder(missing + "/two/below", "/one/", "../Dockerfile");
         assertThat(missing).doesNotExist();
@@ -289,7 +289,7 @@ class HostileImageTest extends SharedEngineFixture {
     @Test
     void execAndHealthChecksAreAsConfinedAsTheirContainer() throws Exception {
         String look = "cd /proc/%s; grep -E '^(Cap|NoNewPrivs|Seccomp|Groups)' status; cat limits oom_score_adj cgroup";
-        String container = running(
+        String container = startContainer(
                 "busybox",
                 "--security-opt",
                 "no-new-privileges",
@@ -305,22 +305,22 @@ class HostileImageTest extends SharedEngineFixture {
                 "100ms",
                 "--health-cmd",
                 look.formatted("self"));
-        String first = must("exec", container, "sh", "-c", look.formatted("1"));
-        host.await("healthy", "inspect", "-f", "{{.State.Health.Status}}", container);
+        String first = dockerOrFail("exec", container, "sh", "-c", look.formatted("1"));
+        host.awaitOutput("healthy", "inspect", "-f", "{{.State.Health.Status}}", container);
 
         assertThat(first).containsPattern("NoNewPrivs:\\s+1").containsPattern("Groups:.* 77");
-        assertThat(must("exec", container, "sh", "-c", look.formatted("self"))).isEqualTo(first);
-        assertThat(must("exec", "--user", "0", container, "sh", "-c", look.formatted("self")))
+        assertThat(dockerOrFail("exec", container, "sh", "-c", look.formatted("self"))).isEqualTo(first);
+        assertThat(dockerOrFail("exec", "--user", "0", container, "sh", "-c", look.formatted("self")))
                 .isEqualTo(first);
-        assertThat(must("inspect", "-f", "{{(index .State.Health.Log 0).Output}}", container))
+        assertThat(dockerOrFail("inspect", "-f", "{{(index .State.Health.Log 0).Output}}", container))
                 .isEqualTo(first);
-        must("rm", "-f", container);
+        dockerOrFail("rm", "-f", container);
     }
 
     /// Each line is short, and repeats something long.
     @ParameterizedTest(name = "{0}")
     @CsvSource({"ARG C=$B", "LABEL c=$B", "CMD c", "EXPOSE 1-65535", "FROM big AS big"})
-    void aBuildEndsBeforeItsTextsFillTheMemory(String line) {
+    void aBuildFailsBeforeExpandedInstructionsExhaustTheMemory(String line) {
         String start = """
                 FROM scratch AS big
                 ENV A=%s
@@ -328,7 +328,7 @@ class HostileImageTest extends SharedEngineFixture {
                 SHELL ["%s"]
                 """.formatted("a".repeat(1000), "$A".repeat(100), "s".repeat(100_000));
 
-        assertThatThrownBy(() -> image(start + (line + "\n").repeat(50))).hasMessageContaining("characters together");
+        assertThatThrownBy(() -> buildImage(start + (line + "\n").repeat(50))).hasMessageContaining("characters together");
     }
 
     @Test
@@ -348,8 +348,8 @@ class HostileImageTest extends SharedEngineFixture {
     }
 
     /// Creates a deployer's container with an empty volume at the target.
-    private static String confined(String steps, String target) throws Exception {
-        String image = image(steps.replace("; ", "\n"));
+    private static String createDeployersContainer(String steps, String target) throws Exception {
+        String image = buildImage(steps.replace("; ", "\n"));
         String id = ContainerCreation.newId();
         String request = """
                 {"Image":"%s","Cmd":["sh","-c","while read a place b; do echo $place; done </proc/mounts"],
@@ -372,28 +372,28 @@ class HostileImageTest extends SharedEngineFixture {
             RUN ln -s /dev/marker /link; VOLUME /link               | /data        | leads to /dev
             RUN ln -s data /data                                    | /data        | more than 255
             """)
-    void aDeployersMountsStayOffTheKernelsFiles(String steps, String target, String reason) throws Exception {
-        String id = confined(steps, target);
+    void aDeployerCannotMountOverKernelFileSystems(String steps, String target, String reason) throws Exception {
+        String id = createDeployersContainer(steps, target);
 
         assertThatThrownBy(() -> host.containers.start(id)).hasMessageContaining(reason);
     }
 
     @Test
-    void aLinkThatComesIntoAVolumeAfterTheCreationCountsToo() throws Exception {
-        String id = confined("VOLUME /data", "/data/inner");
+    void aSymlinkAddedToAVolumeAfterTheCreationIsCheckedToo() throws Exception {
+        String id = createDeployersContainer("VOLUME /data", "/data/inner");
         String outer =
-                must("inspect", "-f", "{{range .Mounts}}{{if eq .Destination \"/data\"}}{{.Source}}{{end}}{{end}}", id);
+                dockerOrFail("inspect", "-f", "{{range .Mounts}}{{if eq .Destination \"/data\"}}{{.Source}}{{end}}{{end}}", id);
         Files.createSymbolicLink(Path.of(outer, "inner"), Path.of("/dev/marker"));
 
         assertThatThrownBy(() -> host.containers.start(id)).hasMessageContaining("leads to /dev");
     }
 
     @Test
-    void aDeployersMountFollowsOtherLinksAndComesBeforeTheKernels() throws Exception {
-        String id = confined("RUN mkdir /real && ln -s real /data; VOLUME /dev/shm", "/data/dev");
+    void aDeployersMountFollowsHarmlessSymlinksAndPrecedesKernelMounts() throws Exception {
+        String id = createDeployersContainer("RUN mkdir /real && ln -s real /data; VOLUME /dev/shm", "/data/dev");
 
         assertThat(host.containers.start(id)).isTrue();
         assertThat(host.containers.await(id)).isZero();
-        assertThat(must("logs", id).lines()).containsSubsequence("/real/dev", "/proc", "/dev", "/dev/shm", "/dev/shm");
+        assertThat(dockerOrFail("logs", id).lines()).containsSubsequence("/real/dev", "/proc", "/dev", "/dev/shm", "/dev/shm");
     }
 }

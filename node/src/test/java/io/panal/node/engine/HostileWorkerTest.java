@@ -37,8 +37,8 @@ class HostileWorkerTest {
     private static EngineHost manager;
     private static volatile FakeWorker worker;
 
-    /// @param read what the node has received
-    private record FakeWorker(ByteBuffer response, StringBuffer read) implements ByteStream {
+    /// @param received what the node has received
+    private record FakeWorker(ByteBuffer response, StringBuffer received) implements ByteStream {
         @Override
         public Optional<byte[]> receive() {
             byte[] piece = new byte[Math.min(response.remaining(), 32 << 10)];
@@ -48,7 +48,7 @@ class HostileWorkerTest {
 
         @Override
         public void send(byte[] message) {
-            read.append(new String(message, ISO_8859_1));
+            received.append(new String(message, ISO_8859_1));
         }
 
         @Override
@@ -69,7 +69,7 @@ class HostileWorkerTest {
 
     private static final class SwarmWithTasks extends NoSwarm {
         @Override
-        public Optional<View> copy() {
+        public Optional<View> localView() {
             return Optional.of(PlacedTasks.VIEW);
         }
     }
@@ -84,7 +84,7 @@ class HostileWorkerTest {
     }
 
     /// @param request the method and what follows the container's name, then perhaps headers
-    private static String ask(String request, String response) throws IOException {
+    private static String requestViaManager(String request, String response) throws IOException {
         return exchange(
                 request.replaceFirst(" (\\S+)", " /containers/web.1/$1 HTTP/1.1") + "\r\nConnection: close\r\n\r\n",
                 response);
@@ -126,19 +126,19 @@ class HostileWorkerTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("forgeries")
-    void anAnswerThatDoesNotFitItsRequestReachesNoClient(String name, String request, String forged)
+    void aResponseThatDoesNotFitItsRequestReachesNoClient(String name, String request, String forged)
             throws IOException {
-        assertThat(ask(request, forged))
+        assertThat(requestViaManager(request, forged))
                 .startsWith("HTTP/1.1 503 ")
                 .contains("node nodeone")
                 .doesNotContain("marker");
     }
 
     @Test
-    void theManagerWritesTheHeadAndNothingFollowsTheBody() throws IOException {
+    void theManagerRewritesTheHeadersAndDropsDataAfterTheBody() throws IOException {
         String forged = response("200 marker", JSON + "Set-Cookie: marker\r\nApi-Version: marker\r\n", "{\"a\":1}");
 
-        assertThat(ask("GET top", forged + response("200 OK", JSON, "marker")))
+        assertThat(requestViaManager("GET top", forged + response("200 OK", JSON, "marker")))
                 .startsWith("HTTP/1.1 200 OK")
                 .endsWith("{\"a\":1}\r\n0\r\n\r\n")
                 .doesNotContain("marker");
@@ -146,17 +146,17 @@ class HostileWorkerTest {
 
     @Test
     void aRefusalKeepsItsStatusAndLosesControlCharacters() throws IOException {
-        assertThat(ask("GET top", response("409 Conflict", JSON, "{\"message\":\"not\\u001b running\"}")))
+        assertThat(requestViaManager("GET top", response("409 Conflict", JSON, "{\"message\":\"not\\u001b running\"}")))
                 .startsWith("HTTP/1.1 409 ")
                 .contains("not? running");
     }
 
     @Test
-    void aNodeCannotTakeOverACommandThatExists() throws IOException {
+    void aNodeCannotHijackAnExistingExecId() throws IOException {
         String created = response("201 Created", JSON, "{\"Id\":\"%s\"}".formatted("c".repeat(64)));
 
-        assertThat(ask("POST exec", created)).startsWith("HTTP/1.1 201 ").contains("c".repeat(64));
-        assertThat(ask("POST exec", created)).startsWith("HTTP/1.1 503 ");
+        assertThat(requestViaManager("POST exec", created)).startsWith("HTTP/1.1 201 ").contains("c".repeat(64));
+        assertThat(requestViaManager("POST exec", created)).startsWith("HTTP/1.1 503 ");
     }
 
     @Test
@@ -165,27 +165,27 @@ class HostileWorkerTest {
 
         assertThat(exchange("GET /containers/web.1/top HTTP/1.1\r\n\r\n" + next, response("200 OK", JSON, "{}")))
                 .endsWith("OK");
-        assertThat(worker.read()).contains("/top").doesNotContain("secret");
+        assertThat(worker.received()).contains("/top").doesNotContain("secret");
     }
 
     @Test
-    void anErrorFollowsTheLastWholeFrameWhereverTheAnswerBreaks() throws IOException {
+    void anErrorFollowsTheLastWholeFrameWhereverTheResponseBreaks() throws IOException {
         for (int length = 1; length < FRAME.length(); length++) {
-            assertThat(ask("POST attach\r\nUpgrade: tcp", UPGRADED + FRAME + FRAME.substring(0, length)))
+            assertThat(requestViaManager("POST attach\r\nUpgrade: tcp", UPGRADED + FRAME + FRAME.substring(0, length)))
                     .contains("\r\n\r\n" + FRAME + "\3\0\0\0", "within a frame");
         }
     }
 
     @Test
     void aHugeFrameIsRefused() throws IOException {
-        assertThat(ask("POST attach\r\nUpgrade: tcp", UPGRADED + "\1\0\0\0\177\0\0\0"))
+        assertThat(requestViaManager("POST attach\r\nUpgrade: tcp", UPGRADED + "\1\0\0\0\177\0\0\0"))
                 .contains("2130706432 bytes");
     }
 
     @Test
-    void aBodyThatEndsEarlyHasNoLastChunk() throws IOException {
+    void aTruncatedBodyIsRelayedWithoutAFinalChunk() throws IOException {
         String begun = "HTTP/1.1 200 OK\r\n" + JSON + "Transfer-Encoding: chunked\r\n\r\n2\r\n{}\r\n";
 
-        assertThat(ask("GET stats", begun)).doesNotEndWith("0\r\n\r\n");
+        assertThat(requestViaManager("GET stats", begun)).doesNotEndWith("0\r\n\r\n");
     }
 }

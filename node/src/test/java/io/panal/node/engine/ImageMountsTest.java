@@ -26,7 +26,7 @@ class ImageMountsTest extends SharedEngineFixture {
     }
 
     private static String create(String mount, String command) throws Exception {
-        return SdkCallsTest.askIn("1.52", "POST", "/containers/create?name=" + NAME, """
+        return SdkCallsTest.sendVersionedRequest("1.52", "POST", "/containers/create?name=" + NAME, """
                 {"Image":"busybox","Cmd":["sh","-c","%s"],"HostConfig":{"Mounts":[%s]}}""".formatted(command, mount));
     }
 
@@ -55,7 +55,7 @@ class ImageMountsTest extends SharedEngineFixture {
                         directory.resolve("early").toString()))
                 .doesNotContain("Error");
         docker("start", NAME);
-        host.await("text", "logs", NAME);
+        host.awaitOutput("text", "logs", NAME);
         assertThat(docker("exec", NAME, "touch", "/other/new")).contains("Read-only file system");
         assertThat(docker("exec", NAME, "cat", "/other/data/file")).isEqualTo("text\n");
         assertThat(Files.readString(directory.resolve("early"))).isEqualTo("text\n");

@@ -56,10 +56,10 @@ class ImagesTest extends SharedEngineFixture {
 
     @ParameterizedTest
     @CsvSource({"1.40, true, true, 0", "1.43, true, true, 1", "1.44, false, true, 1", "1.45, false, false, 1"})
-    void eachVersionOfTheApiShowsImagesAsItDid(String version, boolean size, boolean container, int unfiltered)
+    void eachApiVersionKeepsItsImageFormat(String version, boolean size, boolean container, int unfiltered)
             throws Exception {
-        String image = SdkCallsTest.askIn(version, "GET", "/images/busybox/json", "");
-        String filtered = SdkCallsTest.askIn(version, "GET", "/images/json?filter=nothing", "");
+        String image = SdkCallsTest.sendVersionedRequest(version, "GET", "/images/busybox/json", "");
+        String filtered = SdkCallsTest.sendVersionedRequest(version, "GET", "/images/json?filter=nothing", "");
 
         assertThat(image.contains("\"VirtualSize\"")).isEqualTo(size);
         assertThat(image.contains("\"ContainerConfig\"")).isEqualTo(container);
@@ -81,18 +81,18 @@ class ImagesTest extends SharedEngineFixture {
             GET  | /images/json?filters={"until":["0s","1969-01-01"]}      | 200 | []
             """)
     void parametersAreCheckedAsDockerDoes(String method, String path, int status, String text) throws Exception {
-        assertThat(SdkCallsTest.ask(method, path, ""))
+        assertThat(SdkCallsTest.sendRequest(method, path, ""))
                 .startsWith("HTTP/1.1 " + status)
                 .contains(text);
     }
 
     @Test
-    void aTagReplacesTheOneInTheNameAndAPushWithoutOneSendsAll() throws Exception {
-        SdkCallsTest.ask("POST", "/images/busybox/tag?repo=127.0.0.1:1/all:old&tag=new", "");
+    void theTagParameterOverridesTheNamesTagAndAPushWithoutATagSendsAllTags() throws Exception {
+        SdkCallsTest.sendRequest("POST", "/images/busybox/tag?repo=127.0.0.1:1/all:old&tag=new", "");
 
-        assertThat(SdkCallsTest.ask("POST", "/images/127.0.0.1:1/all/push?tag=old", ""))
+        assertThat(SdkCallsTest.sendRequest("POST", "/images/127.0.0.1:1/all/push?tag=old", ""))
                 .contains("does not exist locally");
-        assertThat(SdkCallsTest.ask("POST", "/images/127.0.0.1:1/all/push", "")).contains("connection refused");
+        assertThat(SdkCallsTest.sendRequest("POST", "/images/127.0.0.1:1/all/push", "")).contains("connection refused");
         assertThat(docker("rmi", "127.0.0.1:1/all:new")).contains("Untagged");
     }
 
@@ -100,7 +100,7 @@ class ImagesTest extends SharedEngineFixture {
     void aCommitKeepsTheContainersSettingsAndTakesThoseOfTheRequest() throws Exception {
         docker("create", "--name", "set", "--expose", "81", "-v", "/v", "--health-cmd", "true", "-e", "A=1", "busybox");
 
-        SdkCallsTest.ask("POST", "/commit?container=set&repo=set", """
+        SdkCallsTest.sendRequest("POST", "/commit?container=set&repo=set", """
                 {"Env":["B=2"],"Cmd":["env"],"Healthcheck":{"Retries":7},"Memory":5}""");
 
         assertThat(docker("image", "inspect", "-f", "{{json .Config}}", "set"))
@@ -115,13 +115,13 @@ class ImagesTest extends SharedEngineFixture {
         Process tar = new ProcessBuilder("tar", "-cC", directory.toString(), "Dockerfile").start();
         String context = new String(tar.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
 
-        assertThat(SdkCallsTest.ask("POST", "/build?likebuildkit=1", context)).contains("Successfully built");
-        assertThat(SdkCallsTest.ask("POST", "/build", context)).contains("COPY failed");
+        assertThat(SdkCallsTest.sendRequest("POST", "/build?likebuildkit=1", context)).contains("Successfully built");
+        assertThat(SdkCallsTest.sendRequest("POST", "/build", context)).contains("COPY failed");
     }
 
     @Test
-    void aPortWithoutAProtocolIsListedOnceAsOneOfTcp() throws Exception {
-        SdkCallsTest.ask("POST", "/containers/create?name=twice", """
+    void aPortWithoutAProtocolIsListedOnceAsTcp() throws Exception {
+        SdkCallsTest.sendRequest("POST", "/containers/create?name=twice", """
                 {"Image":"busybox","Cmd":["sleep","1000"],"ExposedPorts":{"80":{},"80/tcp":{},"81":{}}}""");
         docker("start", "twice");
 
@@ -131,7 +131,7 @@ class ImagesTest extends SharedEngineFixture {
     }
 
     @Test
-    void aRunningContainerKeepsItsImageEvenAgainstForce() throws Exception {
+    void aRunningContainersImageSurvivesAForcedRemoval() throws Exception {
         Files.writeString(directory.resolve("Dockerfile"), "FROM busybox\nLABEL kept=1\n");
         String id = docker("build", "-q", "-t", "kept", directory.toString())
                 .lines()
@@ -147,7 +147,7 @@ class ImagesTest extends SharedEngineFixture {
 
     @Test
     void manifestsAreShownWithTheirSizes() throws Exception {
-        assertThat(SdkCallsTest.ask("GET", "/images/json?manifests=1", ""))
+        assertThat(SdkCallsTest.sendRequest("GET", "/images/json?manifests=1", ""))
                 .contains("\"Kind\":\"image\"")
                 .containsPattern("\"Content\":[1-9][0-9]+,\"Total\":[1-9]");
     }
@@ -179,7 +179,7 @@ class ImagesTest extends SharedEngineFixture {
     @Test
     void statisticsContainTheKernelsCounters() throws Exception {
         docker("run", "-d", "--name", "measured", "--memory", "64m", "busybox", "sleep", "1000");
-        String measured = SdkCallsTest.ask("GET", "/containers/measured/stats?stream=0&one-shot=1", "");
+        String measured = SdkCallsTest.sendRequest("GET", "/containers/measured/stats?stream=0&one-shot=1", "");
         assertThat(measured)
                 .containsPattern("\"limit\":67108864")
                 .containsPattern("\"stats\":\\{\"[a-z_]+\":[0-9]+")
@@ -195,12 +195,12 @@ class ImagesTest extends SharedEngineFixture {
         docker("rm", "told");
 
         long soon = Instant.now().getEpochSecond() + 1;
-        assertThat(SdkCallsTest.ask("GET", "/events?since=0&until=" + soon, ""))
+        assertThat(SdkCallsTest.sendRequest("GET", "/events?since=0&until=" + soon, ""))
                 .contains("\"name\":\"told\"", "\"Action\":\"create\"");
     }
 
     @Test
-    void aContainerKeepsItsImageWhenTheNameMoves() throws Exception {
+    void aContainerKeepsItsImageWhenTheTagMoves() throws Exception {
         build("moving");
         String id = docker("inspect", "-f", "{{.Id}}", "moving").strip();
         docker("create", "--name", "stays", "moving");
@@ -242,7 +242,7 @@ class ImagesTest extends SharedEngineFixture {
         docker("create", "--name", "capitals", "capitals", "true");
         docker("commit", "-c", "EXPOSE 82/Tcp", "capitals", "changed");
         // The settings of a commit are stored unchanged, like those of an image from elsewhere.
-        SdkCallsTest.ask("POST", "/commit?container=capitals&repo=foreign", """
+        SdkCallsTest.sendRequest("POST", "/commit?container=capitals&repo=foreign", """
                 {"ExposedPorts":{"83/TCP":{},"84":{},"85-86/tcp":{},"http":{},"87/xyz":{}}}""");
 
         assertThat(docker("inspect", "-f", "{{range $p, $_ := .Config.ExposedPorts}}{{$p}} {{end}}", "changed"))
@@ -275,7 +275,7 @@ class ImagesTest extends SharedEngineFixture {
     }
 
     @Test
-    void theVolumeFilterFindsABindMountByEitherEnd() throws Exception {
+    void theVolumeFilterFindsABindMountBySourceOrTarget() throws Exception {
         String id = docker("create", "-v", directory + ":/bound", "busybox");
 
         assertThat(docker("ps", "-aq", "--no-trunc", "--filter", "volume=" + directory))

@@ -14,17 +14,17 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class InputTest extends SharedEngineFixture {
     @Test
-    void inputEndsWithoutEndingTheOutput() throws Exception {
+    void closingStdinDoesNotEndTheOutput() throws Exception {
         byte[] input = new byte[10_000_000];
 
         assertThat(host.docker
-                        .runWith(input, "run", "-i", "--rm", "busybox", "wc", "-c")
+                        .runWithStdin(input, "run", "-i", "--rm", "busybox", "wc", "-c")
                         .out())
                 .isEqualTo("10000000\n");
         host.docker.run("run", "-d", "--name", "half", "busybox", "sleep", "100");
         for (int i = 0; i < 5; i++) {
             assertThat(host.docker
-                            .runWith("a line\n".getBytes(UTF_8), "exec", "-i", "half", "cat")
+                            .runWithStdin("a line\n".getBytes(UTF_8), "exec", "-i", "half", "cat")
                             .out())
                     .isEqualTo("a line\n");
         }
@@ -33,15 +33,15 @@ class InputTest extends SharedEngineFixture {
 
     /// Returns the terminal's output after a line was typed, up to the expected text; then drops the connection,
     /// like a docker client that detaches.
-    private static String typed(String container, String line, String expected) throws IOException {
+    private static String typeAndDetach(String container, String line, String expected) throws IOException {
         try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(host.socket()))) {
             send(
                     channel,
                     "POST /containers/%s/attach?stream=1&stdin=1&stdout=1 HTTP/1.1\r\n".formatted(container)
                             + "Host: docker\r\nConnection: Upgrade\r\nUpgrade: tcp\r\nContent-Length: 0\r\n\r\n");
-            assertThat(until(channel, "\r\n\r\n")).contains(" 101 ");
+            assertThat(readUntil(channel, "\r\n\r\n")).contains(" 101 ");
             send(channel, line + "\n");
-            return until(channel, expected);
+            return readUntil(channel, expected);
         }
     }
 
@@ -49,7 +49,7 @@ class InputTest extends SharedEngineFixture {
         channel.write(ByteBuffer.wrap(text.getBytes(UTF_8)));
     }
 
-    private static String until(SocketChannel channel, String expected) throws IOException {
+    private static String readUntil(SocketChannel channel, String expected) throws IOException {
         StringBuilder shown = new StringBuilder();
         ByteBuffer piece = ByteBuffer.allocate(1024);
         while (shown.indexOf(expected) < 0 && channel.read(piece.clear()) >= 0) {
@@ -59,9 +59,9 @@ class InputTest extends SharedEngineFixture {
     }
 
     @Test
-    void aCommandContinuesWhenItsClientDetaches() throws Exception {
+    void anExecContinuesWhenItsClientDetaches() throws Exception {
         host.docker.run("run", "-d", "--name", "keys", "busybox", "sleep", "99");
-        String id = SdkCallsTest.json(SdkCallsTest.ask("POST", "/containers/keys/exec", """
+        String id = SdkCallsTest.json(SdkCallsTest.sendRequest("POST", "/containers/keys/exec", """
                         {"Cmd":["sh"],"Tty":true,"AttachStdin":true,"AttachStdout":true,"DetachKeys":"ctrl-x"}"""))
                 .path("Id")
                 .asString();
@@ -73,15 +73,15 @@ class InputTest extends SharedEngineFixture {
                                     .formatted(id)
                             + "Content-Type: application/json\r\nContent-Length: %d\r\n\r\n%s"
                                     .formatted(body.length(), body));
-            assertThat(until(channel, "\r\n\r\n")).contains(" 101 ");
+            assertThat(readUntil(channel, "\r\n\r\n")).contains(" 101 ");
             send(channel, "echo $((40 + 2)).\n");
-            assertThat(until(channel, "42.")).contains("42.");
+            assertThat(readUntil(channel, "42.")).contains("42.");
             send(channel, "\u0018");
 
             // Only the end of the stream ends this.
-            assertThat(until(channel, "no such words")).doesNotContain("42.");
+            assertThat(readUntil(channel, "no such words")).doesNotContain("42.");
         }
-        assertThat(SdkCallsTest.json(SdkCallsTest.ask("GET", "/exec/%s/json".formatted(id), ""))
+        assertThat(SdkCallsTest.json(SdkCallsTest.sendRequest("GET", "/exec/%s/json".formatted(id), ""))
                         .path("Running")
                         .asBoolean())
                 .isTrue();
@@ -93,8 +93,8 @@ class InputTest extends SharedEngineFixture {
         host.docker.run("create", "-it", "--name", "left", "busybox", "sh");
         host.docker.run("start", "left");
 
-        assertThat(typed("left", "a=40", "a=40")).contains("a=40");
-        assertThat(typed("left", "echo $((a + 2)).", "42.")).contains("42.");
+        assertThat(typeAndDetach("left", "a=40", "a=40")).contains("a=40");
+        assertThat(typeAndDetach("left", "echo $((a + 2)).", "42.")).contains("42.");
         host.docker.run("rm", "-f", "left");
     }
 }

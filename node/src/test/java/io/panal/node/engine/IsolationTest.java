@@ -48,7 +48,7 @@ class IsolationTest extends SharedEngineFixture {
     }
 
     @Test
-    void theKernelsCryptographyOtherMachinesSocketsAndRingsAreRefused() throws Exception {
+    void afAlgVsockAndIoUringAreDenied() throws Exception {
         String notPermitted = "0 1 1 1\n";
 
         assertThat(run("-v /:/host:ro", "busybox", "chroot", "/host", "/usr/bin/python3", "-c", ASK))
@@ -57,7 +57,7 @@ class IsolationTest extends SharedEngineFixture {
 
     @ParameterizedTest
     @CsvSource({"--init=false", "--privileged"})
-    void aUsersListOfSystemCallsIsFollowed(String option) throws Exception {
+    void aCustomSeccompProfileIsApplied(String option) throws Exception {
         Path profile = host.directory.resolve("no-directories.json");
         Files.writeString(profile, """
                 {"defaultAction": "SCMP_ACT_ALLOW",
@@ -109,7 +109,7 @@ class IsolationTest extends SharedEngineFixture {
     }
 
     @Test
-    void devicesScoresCoresAndGroupsAreApplied() throws Exception {
+    void deviceOomScoreCpusetAndCgroupOptionsAreApplied() throws Exception {
         String options = "--device /dev/zero:/dev/nothing:r --oom-score-adj 500 --cpuset-cpus 0 --cgroupns private"
                 + " --memory 64m --memory-swap 96m";
         String asked = "busybox head -c 3 /dev/nothing | busybox wc -c; cat /proc/self/oom_score_adj;"
@@ -120,7 +120,7 @@ class IsolationTest extends SharedEngineFixture {
 
     @ParameterizedTest
     @CsvSource({"pid", "ipc", "uts"})
-    void aNamespaceOfTheHostIsSharedOnlyWhenAsked(String kind) throws Exception {
+    void aHostNamespaceIsSharedOnlyOnRequest(String kind) throws Exception {
         String[] which = {"busybox", "readlink", "/proc/self/ns/" + kind};
         String ofHost = Files.readSymbolicLink(Path.of("/proc/self/ns", kind)) + "\n";
 
@@ -189,7 +189,7 @@ class IsolationTest extends SharedEngineFixture {
         assertThat(host.docker.run("start", "-a", "light").code()).isZero();
         host.docker.run("rm", "light");
         // The client of Debian 13 drops --device-read-bps (findings/docker-26-drops-disk-limits.sh).
-        String refused = SdkCallsTest.ask("POST", "/containers/create", """
+        String refused = SdkCallsTest.sendRequest("POST", "/containers/create", """
                 {"Image": "busybox", "Cmd": ["true"],
                  "HostConfig": {"BlkioDeviceReadBps": [{"Path": "/dev/nobody", "Rate": 1048576}]}}""");
         assertThat(refused).contains("stat /dev/nobody: no such file or directory");

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(120)
 class LeftoversTest extends SharedEngineFixture {
     private static String create(String name, String fields) throws Exception {
-        return SdkCallsTest.ask(
+        return SdkCallsTest.sendRequest(
                 "POST", "/containers/create?name=" + name, "{\"Image\":\"busybox\"%s}".formatted(fields));
     }
 
@@ -28,7 +28,7 @@ class LeftoversTest extends SharedEngineFixture {
         }
         var removals = new FutureTask<>(() -> {
             for (int i = 0; i < 10; i++) {
-                assertThat(SdkCallsTest.ask("DELETE", "/containers/brief" + i, ""))
+                assertThat(SdkCallsTest.sendRequest("DELETE", "/containers/brief" + i, ""))
                         .startsWith("HTTP/1.1 204 ");
             }
             return true;
@@ -37,9 +37,9 @@ class LeftoversTest extends SharedEngineFixture {
         Thread.startVirtualThread(removals);
 
         while (!removals.isDone()) {
-            assertThat(SdkCallsTest.ask("GET", "/containers/json?all=1&size=1", ""))
+            assertThat(SdkCallsTest.sendRequest("GET", "/containers/json?all=1&size=1", ""))
                     .startsWith("HTTP/1.1 200 ");
-            assertThat(SdkCallsTest.ask("GET", "/system/df", "")).startsWith("HTTP/1.1 200 ");
+            assertThat(SdkCallsTest.sendRequest("GET", "/system/df", "")).startsWith("HTTP/1.1 200 ");
         }
         assertThat(removals.get()).isTrue();
     }
@@ -59,7 +59,7 @@ class LeftoversTest extends SharedEngineFixture {
     }
 
     @Test
-    void aFifoThatANewVolumeDoesNotGetIsLogged() throws Exception {
+    void aFifoThatIsNotCopiedIntoANewVolumeIsLogged() throws Exception {
         host.docker.run("run", "--name", "piped", "busybox", "sh", "-c", "mkdir /data && busybox mkfifo /data/pipe");
         host.docker.run("commit", "piped", "piped");
         var logged = new ByteArrayOutputStream();

@@ -14,7 +14,7 @@ class LogCollectorTest extends SharedEngineFixture {
                 .run("run", "-d", "--name", "web", "--label", "tier=front", "busybox", "echo", "hello")
                 .out()
                 .strip();
-        host.await("hello", "logs", "web");
+        host.awaitOutput("hello", "logs", "web");
         assertThat(host.docker.run("rename", "web", "site").code()).isZero();
 
         String mount = host.directory.resolve("docker/containers") + ":/logs:ro";

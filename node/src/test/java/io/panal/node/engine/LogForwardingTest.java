@@ -22,7 +22,7 @@ import tools.jackson.databind.json.JsonMapper;
 class LogForwardingTest extends SharedEngineFixture {
     private static final int TIMEOUT_MILLIS = 60_000;
 
-    private static StockDocker.Outcome say(String driver, String address) throws Exception {
+    private static StockDocker.Outcome runWithLogDriver(String driver, String address) throws Exception {
         return host.docker.run(
                 "run",
                 "--name",
@@ -48,7 +48,7 @@ class LogForwardingTest extends SharedEngineFixture {
         return socket;
     }
 
-    private static byte[] heard(DatagramSocket socket) throws IOException {
+    private static byte[] receiveDatagram(DatagramSocket socket) throws IOException {
         var packet = new DatagramPacket(new byte[65_000], 65_000);
         socket.receive(packet);
         return Arrays.copyOf(packet.getData(), packet.getLength());
@@ -57,10 +57,10 @@ class LogForwardingTest extends SharedEngineFixture {
     @Test
     void syslogReceivesTaggedLinesAndDockerLogsStillWorks() throws Exception {
         try (DatagramSocket socket = listener()) {
-            assertThat(say("syslog", "udp://127.0.0.1:" + socket.getLocalPort()).code())
+            assertThat(runWithLogDriver("syslog", "udp://127.0.0.1:" + socket.getLocalPort()).code())
                     .isZero();
 
-            assertThat(new String(heard(socket), UTF_8))
+            assertThat(new String(receiveDatagram(socket), UTF_8))
                     .matches("<30>[A-Z][a-z]{2} [ 0-9]{2} [0-9:]{8} syslog\\[[0-9]+]: hello\n");
         }
         assertThat(host.docker.run("logs", "syslog").out()).isEqualTo("hello\n");
@@ -70,11 +70,11 @@ class LogForwardingTest extends SharedEngineFixture {
     @Test
     void graylogReceivesTheContainersFields() throws Exception {
         try (DatagramSocket socket = listener()) {
-            assertThat(say("gelf", "udp://127.0.0.1:" + socket.getLocalPort()).code())
+            assertThat(runWithLogDriver("gelf", "udp://127.0.0.1:" + socket.getLocalPort()).code())
                     .isZero();
 
             var json = JsonMapper.shared()
-                    .readTree(new GZIPInputStream(new ByteArrayInputStream(heard(socket))).readAllBytes());
+                    .readTree(new GZIPInputStream(new ByteArrayInputStream(receiveDatagram(socket))).readAllBytes());
             assertThat(json.path("short_message").asString()).isEqualTo("hello");
             assertThat(json.path("_container_name").asString()).isEqualTo("gelf");
             assertThat(json.path("_team").asString()).isEqualTo("a");
@@ -90,7 +90,7 @@ class LogForwardingTest extends SharedEngineFixture {
         try (var free = new ServerSocket(0)) {
             port = free.getLocalPort();
         }
-        assertThat(say("fluentd", "127.0.0.1:" + port).out()).isEqualTo("hello\n");
+        assertThat(runWithLogDriver("fluentd", "127.0.0.1:" + port).out()).isEqualTo("hello\n");
 
         try (var server = new ServerSocket(port);
                 var connection = server.accept()) {
@@ -109,7 +109,7 @@ class LogForwardingTest extends SharedEngineFixture {
         Process listener = new ProcessBuilder("python3", "-c", listen, socket.toString()).start();
         try (var lines = listener.inputReader()) {
             assertThat(lines.readLine()).isEqualTo("ready");
-            assertThat(say("syslog", "unixgram://" + socket).code()).isZero();
+            assertThat(runWithLogDriver("syslog", "unixgram://" + socket).code()).isZero();
             assertThat(lines.readLine()).endsWith(": hello");
         } finally {
             listener.destroy();

@@ -19,7 +19,7 @@ class NoSwarm implements Swarm {
     public KeyMaker keys() {
         return new KeyMaker() {
             @Override
-            public Cluster.Rotation rotation(
+            public Cluster.Rotation prepareRotation(
                     Cluster.RootCa present, String certificate, String key, List<ExternalCa> externals) {
                 throw new IllegalStateException("nobody rotates outside a swarm");
             }
@@ -42,7 +42,7 @@ class NoSwarm implements Swarm {
     }
 
     @Override
-    public Optional<View> copy() {
+    public Optional<View> localView() {
         return Optional.empty();
     }
 

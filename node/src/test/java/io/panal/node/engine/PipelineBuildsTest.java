@@ -43,19 +43,19 @@ class PipelineBuildsTest extends SharedEngineFixture {
 
     @BeforeAll
     static void install() throws Exception {
-        buildx = StockDocker.building("unix://" + host.socket());
+        buildx = StockDocker.withBuildx("unix://" + host.socket());
     }
 
     /// @param line words without spaces in them
     /// @return all that the client has printed
-    private static String succeeds(StockDocker client, String line) throws Exception {
+    private static String runOrFail(StockDocker client, String line) throws Exception {
         StockDocker.Outcome outcome = client.run(line.split(" ", -1));
         assertThat(outcome.code()).as(outcome.err()).isZero();
         return outcome.out() + outcome.err();
     }
 
     /// @return the directory of a context with only this Dockerfile
-    private Path context(String dockerfile) throws IOException {
+    private Path createContext(String dockerfile) throws IOException {
         Path context = Files.createTempDirectory(directory, "context");
         Files.writeString(context.resolve("Dockerfile"), dockerfile);
         return context;
@@ -74,42 +74,42 @@ class PipelineBuildsTest extends SharedEngineFixture {
     void twoPlatformsArePushedWithoutAnEmulatorAndEachGetsItsOwnBase() throws Exception {
         try (RegistryServer registry = RegistryServer.start(ANYWHERE, directory.resolve("registry"))) {
             String base = "127.0.0.1:%d/base".formatted(registry.address().getPort());
-            Path crossed = context("""
+            Path crossed = createContext("""
                     FROM --platform=$BUILDPLATFORM busybox AS compiler
                     ARG TARGETARCH TARGETVARIANT
                     RUN echo "$TARGETARCH$TARGETVARIANT" >/program
                     FROM scratch
                     COPY --from=compiler /program /
                     """);
-            succeeds(buildx, "build --platform linux/s390x,linux/amd64/v2 --push -t %s %s".formatted(base, crossed));
-            String copy = "build --platform linux/amd64/v2,linux/s390x %s -o ".formatted(context("FROM " + base));
+            runOrFail(buildx, "build --platform linux/s390x,linux/amd64/v2 --push -t %s %s".formatted(base, crossed));
+            String copy = "build --platform linux/amd64/v2,linux/s390x %s -o ".formatted(createContext("FROM " + base));
 
-            succeeds(buildx, copy + directory.resolve("stored"));
-            succeeds(buildx, "rmi " + base);
-            succeeds(buildx, copy + directory.resolve("pulled"));
+            runOrFail(buildx, copy + directory.resolve("stored"));
+            runOrFail(buildx, "rmi " + base);
+            runOrFail(buildx, copy + directory.resolve("pulled"));
 
             for (String output : List.of("stored", "pulled")) {
                 assertThat(directory.resolve(output + "/linux_s390x/program")).hasContent("s390x");
                 assertThat(directory.resolve(output + "/linux_amd64_v2/program"))
                         .hasContent("amd64v2");
             }
-            assertThat(succeeds(buildx, "images -q " + base))
+            assertThat(runOrFail(buildx, "images -q " + base))
                     .as("a foreign base takes no tag")
                     .isEmpty();
-            succeeds(
+            runOrFail(
                     host.docker,
-                    "build --platform linux/s390x -t foreign " + context("FROM %s\nCOPY . /".formatted(base)));
-            assertThat(succeeds(buildx, "image inspect foreign -f " + PLATFORM)).isEqualTo("linux/s390x/\n");
+                    "build --platform linux/s390x -t foreign " + createContext("FROM %s\nCOPY . /".formatted(base)));
+            assertThat(runOrFail(buildx, "image inspect foreign -f " + PLATFORM)).isEqualTo("linux/s390x/\n");
         }
     }
 
     @Test
     void anImageHasTheRequestedPlatformAndAFailedCommandNamesTheEmulator() throws Exception {
-        Path context = context("FROM --platform=$BUILDPLATFORM busybox\n");
-        succeeds(buildx, "build --platform linux/arm/v6 -t small " + context);
-        assertThat(succeeds(buildx, "image inspect small -f " + PLATFORM)).isEqualTo("linux/arm/v6\n");
+        Path context = createContext("FROM --platform=$BUILDPLATFORM busybox\n");
+        runOrFail(buildx, "build --platform linux/arm/v6 -t small " + context);
+        assertThat(runOrFail(buildx, "image inspect small -f " + PLATFORM)).isEqualTo("linux/arm/v6\n");
 
-        String failed = buildx.run("build", context("FROM small\nRUN false\n").toString())
+        String failed = buildx.run("build", createContext("FROM small\nRUN false\n").toString())
                 .err();
 
         try (var emulators = Files.list(Path.of("/proc/sys/fs/binfmt_misc"))) {
@@ -136,16 +136,16 @@ class PipelineBuildsTest extends SharedEngineFixture {
         server.start();
         try {
             String site = "http://127.0.0.1:%d/".formatted(server.getAddress().getPort());
-            succeeds(
+            runOrFail(
                     buildx,
                     "build -t git --secret id=GIT_AUTH_TOKEN,src=%s %sapp.git#topic:app".formatted(secret, site));
-            succeeds(buildx, "build -t archive %sapp.tgz".formatted(site));
-            assertThat(SdkCallsTest.ask("POST", "/build?t=plain&remote=%splain".formatted(site), ""))
+            runOrFail(buildx, "build -t archive %sapp.tgz".formatted(site));
+            assertThat(SdkCallsTest.sendRequest("POST", "/build?t=plain&remote=%splain".formatted(site), ""))
                     .contains("Successfully tagged plain");
 
             assertThat(host.docker.run("run", "--rm", "git").out()).isEqualTo("served\n");
             assertThat(host.docker.run("run", "--rm", "archive").out()).isEqualTo("served\n");
-            assertThat(succeeds(host.docker, "run --rm plain")).isEqualTo("alone\n");
+            assertThat(runOrFail(host.docker, "run --rm plain")).isEqualTo("alone\n");
             assertThat(logins)
                     .containsOnly("basic "
                             + Base64.getEncoder().encodeToString("x-access-token:of the host".getBytes(ISO_8859_1)));
@@ -161,26 +161,26 @@ class PipelineBuildsTest extends SharedEngineFixture {
         shell(
                 "printf 'FROM busybox\\nCOPY text /\\nCMD cat /text' >Dockerfile; echo sent >text; tar czf c.tgz Dockerfile text");
 
-        String response = SdkCallsTest.ask(
+        String response = SdkCallsTest.sendRequest(
                 "POST", "/build?version=2&t=sent&memory=1", Files.readString(directory.resolve("c.tgz"), ISO_8859_1));
 
         assertThat(response).contains("moby.buildkit.trace", "moby.image.id");
-        assertThat(succeeds(host.docker, "run --rm sent")).isEqualTo("sent\n");
+        assertThat(runOrFail(host.docker, "run --rm sent")).isEqualTo("sent\n");
     }
 
     @Test
     void optionsThatDockerIgnoresAreIgnored() throws Exception {
         String said =
-                succeeds(buildx, "build -o type=image,name=loaded,load=true,colour=red " + context("FROM busybox"));
+                runOrFail(buildx, "build -o type=image,name=loaded,load=true,colour=red " + createContext("FROM busybox"));
 
         assertThat(said).contains("colour=red").doesNotContain("load=true");
-        assertThat(succeeds(buildx, "images -q loaded")).isNotEmpty();
+        assertThat(runOrFail(buildx, "images -q loaded")).isNotEmpty();
     }
 
     @Test
-    void aRefusalPrintsALineThatCreatesABuilderForBuildkit() throws Exception {
+    void anUnsupportedOptionSuggestsACommandThatCreatesABuildkitBuilder() throws Exception {
         String refusal = buildx.run(
-                        "build", "--sbom=true", context("FROM busybox").toString())
+                        "build", "--sbom=true", createContext("FROM busybox").toString())
                 .err();
         String line = refusal.lines()
                 .filter(each -> each.startsWith("docker "))
@@ -188,8 +188,8 @@ class PipelineBuildsTest extends SharedEngineFixture {
                 .orElseThrow();
 
         try {
-            succeeds(buildx, line.substring("docker ".length()).replace(" --bootstrap", ""));
-            assertThat(succeeds(buildx, "buildx inspect buildkit")).contains("docker-container");
+            runOrFail(buildx, line.substring("docker ".length()).replace(" --bootstrap", ""));
+            assertThat(runOrFail(buildx, "buildx inspect buildkit")).contains("docker-container");
         } finally {
             buildx.run("buildx", "rm", "buildkit");
         }
@@ -197,7 +197,7 @@ class PipelineBuildsTest extends SharedEngineFixture {
 
     @Test
     void anArgumentMayTurnWarningsIntoErrors() throws Exception {
-        String context = context("FROM busybox\nMAINTAINER me\n").toString();
+        String context = createContext("FROM busybox\nMAINTAINER me\n").toString();
 
         assertThat(buildx.run("build", "--build-arg", "BUILDKIT_DOCKERFILE_CHECK=error=true", context)
                         .err())
@@ -205,23 +205,23 @@ class PipelineBuildsTest extends SharedEngineFixture {
     }
 
     @Test
-    void aPruneToASizeKeepsTheYoungestSteps() throws Exception {
-        succeeds(buildx, "builder prune -f");
+    void aPruneToASizeKeepsTheMostRecentSteps() throws Exception {
+        runOrFail(buildx, "builder prune -f");
         String dockerfile = "FROM busybox\nRUN head -c 3000000 /dev/zero >/%s\nRUN touch /done\n";
-        String old = "build -o type=cacheonly " + context(dockerfile.formatted("old"));
-        String young = "build -o type=cacheonly " + context(dockerfile.formatted("young"));
-        succeeds(buildx, old);
-        succeeds(buildx, young);
+        String old = "build -o type=cacheonly " + createContext(dockerfile.formatted("old"));
+        String young = "build -o type=cacheonly " + createContext(dockerfile.formatted("young"));
+        runOrFail(buildx, old);
+        runOrFail(buildx, young);
 
-        succeeds(buildx, "builder prune -f --keep-storage 4mb");
+        runOrFail(buildx, "builder prune -f --keep-storage 4mb");
 
-        assertThat(succeeds(buildx, young).split("CACHED", -1)).hasSize(3);
-        assertThat(succeeds(buildx, old)).doesNotContain("CACHED");
+        assertThat(runOrFail(buildx, young).split("CACHED", -1)).hasSize(3);
+        assertThat(runOrFail(buildx, old)).doesNotContain("CACHED");
     }
 
     @Test
     void theTwoBuildersDifferInArgumentsAndVolumesAsInDocker() throws Exception {
-        Path context = context("""
+        Path context = createContext("""
                 FROM busybox
                 ENV A=env
                 ARG A=arg PLACE=/v
@@ -232,19 +232,19 @@ class PipelineBuildsTest extends SharedEngineFixture {
                 COPY Dockerfile /v/
                 CMD cat /seen /v/old; ls /v
                 """);
-        Path plain = context("FROM busybox\nVOLUME /v\nRUN mkdir -p /v; touch /v/new\nCMD ls /v\n");
-        String volumes = succeeds(host.docker, "volume ls -q");
+        Path plain = createContext("FROM busybox\nVOLUME /v\nRUN mkdir -p /v; touch /v/new\nCMD ls /v\n");
+        String volumes = runOrFail(host.docker, "volume ls -q");
 
-        succeeds(buildx, "build -t kit " + context);
-        succeeds(host.docker, "build -t classic " + context);
-        succeeds(buildx, "build " + plain);
-        succeeds(host.docker, "build -t uncached " + plain);
+        runOrFail(buildx, "build -t kit " + context);
+        runOrFail(host.docker, "build -t classic " + context);
+        runOrFail(buildx, "build " + plain);
+        runOrFail(host.docker, "build -t uncached " + plain);
 
-        assertThat(succeeds(host.docker, "volume ls -q")).isEqualTo(volumes);
-        assertThat(succeeds(host.docker, "run --rm classic")).isEqualTo("env env\nnew\nold\nDockerfile\nold\n");
-        assertThat(succeeds(host.docker, "run --rm kit"))
+        assertThat(runOrFail(host.docker, "volume ls -q")).isEqualTo(volumes);
+        assertThat(runOrFail(host.docker, "run --rm classic")).isEqualTo("env env\nnew\nold\nDockerfile\nold\n");
+        assertThat(runOrFail(host.docker, "run --rm kit"))
                 .isEqualTo("arg arg\nnew\nold\nchanged\nDockerfile\nnew\nold\n");
-        assertThat(succeeds(host.docker, "run --rm uncached")).isEmpty();
+        assertThat(runOrFail(host.docker, "run --rm uncached")).isEmpty();
     }
 
     /// @param path below a repository, such as `manifests/latest`
@@ -260,16 +260,16 @@ class PipelineBuildsTest extends SharedEngineFixture {
     }
 
     @Test
-    void annotationsArriveInTheRegistryEachAtItsPlace() throws Exception {
+    void annotationsArePushedAtTheRequestedLevels() throws Exception {
         try (RegistryServer registry = RegistryServer.start(ANYWHERE, directory.resolve("registry"))) {
             String name = "127.0.0.1:%d/noted".formatted(registry.address().getPort());
             String build = "build --push %s --annotation manifest:k=v --annotation manifest[linux/amd64]:k=own -t %s:"
-                    .formatted(context("FROM scratch\nCOPY Dockerfile /\n"), name);
+                    .formatted(createContext("FROM scratch\nCOPY Dockerfile /\n"), name);
             String indexed = " --annotation index:i=v --annotation manifest-descriptor:d= --platform linux/amd64";
 
-            assertThat(succeeds(buildx, build + "plain --platform linux/s390x")).contains("annotation k is ignored");
-            succeeds(buildx, build + "one" + indexed);
-            succeeds(buildx, build + "two" + indexed + ",linux/s390x");
+            assertThat(runOrFail(buildx, build + "plain --platform linux/s390x")).contains("annotation k is ignored");
+            runOrFail(buildx, build + "one" + indexed);
+            runOrFail(buildx, build + "two" + indexed + ",linux/s390x");
 
             assertThat(manifest(name, "plain").path("annotations")).hasToString("{\"k\":\"v\"}");
             for (String tag : List.of("one", "two")) {
@@ -302,10 +302,10 @@ class PipelineBuildsTest extends SharedEngineFixture {
     void pushedLayersHaveTheCompressionOfTheOutput(String options, String expected, String types) throws Exception {
         try (RegistryServer registry = RegistryServer.start(ANYWHERE, directory.resolve("registry"))) {
             String name = "127.0.0.1:%d/packed".formatted(registry.address().getPort());
-            succeeds(buildx, "build --push -t %s:base %s".formatted(name, context("FROM busybox")));
-            Path context = context("FROM %s:base\nRUN echo %s >/made\n".formatted(name, options));
+            runOrFail(buildx, "build --push -t %s:base %s".formatted(name, createContext("FROM busybox")));
+            Path context = createContext("FROM %s:base\nRUN echo %s >/made\n".formatted(name, options));
 
-            succeeds(buildx, "build -t %s --output type=image,%s,push=true %s".formatted(name, options, context));
+            runOrFail(buildx, "build -t %s --output type=image,%s,push=true %s".formatted(name, options, context));
 
             List<String> found = new ArrayList<>();
             for (JsonNode layer : manifest(name, "latest").path("layers")) {
@@ -317,27 +317,27 @@ class PipelineBuildsTest extends SharedEngineFixture {
             }
             assertThat(String.join(" ", found)).isEqualTo(expected);
             assertThat(manifest(name, "latest").path("mediaType").asString()).contains(types);
-            succeeds(buildx, "rmi %1$s %1$s:base".formatted(name));
-            succeeds(buildx, "builder prune -f");
+            runOrFail(buildx, "rmi %1$s %1$s:base".formatted(name));
+            runOrFail(buildx, "builder prune -f");
             assertThat(host.docker.run("run", "--rm", name, "cat", "/made").out())
                     .isEqualTo(options + "\n");
-            succeeds(buildx, "rmi " + name);
+            runOrFail(buildx, "rmi " + name);
         }
     }
 
     @Test
     void anArchiveHasItsAnnotationsAndCompressionAndCanBeLoaded() throws Exception {
         String build = "build -t archived -o type=oci,compression=zstd,dest=%s/a.tar %s --annotation "
-                .formatted(directory, context("FROM busybox\nRUN echo archived >/made\n"));
+                .formatted(directory, createContext("FROM busybox\nRUN echo archived >/made\n"));
 
-        succeeds(buildx, build + "manifest:k=v --annotation manifest-descriptor:k=v");
+        runOrFail(buildx, build + "manifest:k=v --annotation manifest-descriptor:k=v");
 
         shell("""
                 tar xf a.tar; grep '"k":"v"' index.json
                 grep 'tar+zstd.*"k":"v"' blobs/sha256/$(grep -oE '[0-9a-f]{64}' index.json)
                 """);
-        succeeds(buildx, "load -i %s/a.tar".formatted(directory));
-        assertThat(succeeds(host.docker, "run --rm archived cat /made")).isEqualTo("archived\n");
+        runOrFail(buildx, "load -i %s/a.tar".formatted(directory));
+        assertThat(runOrFail(host.docker, "run --rm archived cat /made")).isEqualTo("archived\n");
         assertThat(buildx.run((build + "index:k=v").split(" ", -1)).err()).contains("index annotations not supported");
     }
 
@@ -354,7 +354,7 @@ class PipelineBuildsTest extends SharedEngineFixture {
                                 "build",
                                 "-o",
                                 "type=image," + option,
-                                context("FROM busybox").toString())
+                                createContext("FROM busybox").toString())
                         .err())
                 .contains(refusal);
     }

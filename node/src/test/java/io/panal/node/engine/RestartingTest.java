@@ -24,7 +24,7 @@ class RestartingTest extends SharedEngineFixture {
         return host.docker.run("inspect", "--format", format, name).out().strip();
     }
 
-    private static <T> List<T> atOnce(int threads, List<Callable<T>> work) throws Exception {
+    private static <T> List<T> runConcurrently(int threads, List<Callable<T>> work) throws Exception {
         List<T> results = new ArrayList<>();
         try (var pool = Executors.newFixedThreadPool(threads)) {
             for (Future<T> result : pool.invokeAll(work)) {
@@ -35,15 +35,15 @@ class RestartingTest extends SharedEngineFixture {
     }
 
     @Test
-    void aCrashingContainerStaysStopped() throws Exception {
+    void aCrashLoopingContainerStaysStoppedAfterAStop() throws Exception {
         Path runs = Files.createDirectory(host.directory.resolve("runs"));
         List<String> names = IntStream.range(0, 40).mapToObj(i -> "crash" + i).toList();
 
-        List<Long> atStop = atOnce(
+        List<Long> atStop = runConcurrently(
                 4,
                 names.stream()
                         .<Callable<Long>>map(name -> () -> {
-                            crash(name, runs);
+                            startCrashingContainer(name, runs);
                             String command = name.endsWith("7") ? "kill" : "stop";
                             assertThat(host.docker.run(command, name))
                                     .isEqualTo(new StockDocker.Outcome(0, name + "\n", ""));
@@ -51,7 +51,7 @@ class RestartingTest extends SharedEngineFixture {
                         })
                         .toList());
         // While this one restarts five times, each delay that the others could have had passes.
-        crash("clock", runs);
+        startCrashingContainer("clock", runs);
         while (runs.resolve("clock").toFile().length() < 6) {
             host.docker.run("wait", "clock");
         }
@@ -64,7 +64,7 @@ class RestartingTest extends SharedEngineFixture {
     }
 
     /// Starts a container that adds a byte to a file at each run, and fails.
-    private static void crash(String name, Path runs) throws Exception {
+    private static void startCrashingContainer(String name, Path runs) throws Exception {
         String script = "echo >>/runs/%s; exit 3".formatted(name);
         var outcome = host.docker.run(
                 "run", "-d", "--name", name, "--restart=always", "-v", runs + ":/runs", "busybox", "sh", "-c", script);
@@ -91,19 +91,19 @@ class RestartingTest extends SharedEngineFixture {
                 .strip();
         // Without its directory each restart fails, so the container waits for as long as the test needs.
         Files.createFile(Files.move(needed, host.directory.resolve("away")).resolve("end"));
-        host.await("restarting 127", "inspect", "--format", "{{.State.Status}} {{.State.ExitCode}}", "waits");
+        host.awaitOutput("restarting 127", "inspect", "--format", "{{.State.Status}} {{.State.ExitCode}}", "waits");
 
-        assertThat(SdkCallsTest.ask("POST", "/containers/waits/start", "")).contains(" 304 ");
-        assertThat(SdkCallsTest.ask("POST", "/containers/waits/pause", ""))
+        assertThat(SdkCallsTest.sendRequest("POST", "/containers/waits/start", "")).contains(" 304 ");
+        assertThat(SdkCallsTest.sendRequest("POST", "/containers/waits/pause", ""))
                 .contains(" 409 ", "Container %s is restarting, wait until the container is running".formatted(id));
         for (String call : List.of("attach", "exec")) {
-            assertThat(SdkCallsTest.ask("POST", "/containers/waits/" + call, "{\"Cmd\":[\"true\"]}"))
+            assertThat(SdkCallsTest.sendRequest("POST", "/containers/waits/" + call, "{\"Cmd\":[\"true\"]}"))
                     .contains(" 409 ", "is restarting, wait");
         }
-        assertThat(SdkCallsTest.ask("DELETE", "/containers/waits", "")).contains(" 409 ", "container is restarting");
-        assertThat(SdkCallsTest.ask("POST", "/containers/prune", "")).doesNotContain(id);
+        assertThat(SdkCallsTest.sendRequest("DELETE", "/containers/waits", "")).contains(" 409 ", "container is restarting");
+        assertThat(SdkCallsTest.sendRequest("POST", "/containers/prune", "")).doesNotContain(id);
         try (var stops = host.events.listen(Instant.MAX)) {
-            assertThat(SdkCallsTest.ask("POST", "/containers/waits/stop", "")).contains(" 204 ");
+            assertThat(SdkCallsTest.sendRequest("POST", "/containers/waits/stop", "")).contains(" 204 ");
             assertThat(inspect("waits", "{{.State.Status}} {{.State.ExitCode}} {{ge .RestartCount 2}}"))
                     .isEqualTo("exited 127 true");
             EngineEvent event = stops.next(60_000);
@@ -111,20 +111,20 @@ class RestartingTest extends SharedEngineFixture {
                 event = stops.next(60_000);
             }
         }
-        assertThat(SdkCallsTest.ask("POST", "/containers/waits/stop", "")).contains(" 304 ");
+        assertThat(SdkCallsTest.sendRequest("POST", "/containers/waits/stop", "")).contains(" 304 ");
         host.docker.run("rm", "waits");
     }
 
     @Test
-    void aChangedPolicyAppliesToTheNextEnd() throws Exception {
+    void aChangedRestartPolicyAppliesToTheNextExit() throws Exception {
         host.docker.run("run", "-d", "--name", "changed", "--restart=always", "busybox", "false");
 
         host.docker.run("update", "--restart=no", "changed");
 
-        host.await("exited", "inspect", "--format", "{{.State.Status}}", "changed");
+        host.awaitOutput("exited", "inspect", "--format", "{{.State.Status}}", "changed");
         host.docker.run("update", "--restart=on-failure:1", "changed");
         host.docker.run("start", "changed");
-        host.await("exited 1", "inspect", "--format", "{{.State.Status}} {{.RestartCount}}", "changed");
+        host.awaitOutput("exited 1", "inspect", "--format", "{{.State.Status}} {{.RestartCount}}", "changed");
         host.docker.run("rm", "changed");
     }
 
@@ -132,7 +132,7 @@ class RestartingTest extends SharedEngineFixture {
     void aPausedContainerGetsItsStopSignal() throws Exception {
         String polite = "trap 'exit 5' TERM; echo ready; while :; do sleep 0.05; done";
         host.docker.run("run", "-d", "--name", "paused", "busybox", "sh", "-c", polite);
-        host.await("ready", "logs", "paused");
+        host.awaitOutput("ready", "logs", "paused");
         host.docker.run("pause", "paused");
 
         assertThat(host.docker.run("start", "paused").err()).contains("cannot start a paused container");
@@ -143,10 +143,10 @@ class RestartingTest extends SharedEngineFixture {
     }
 
     @Test
-    void containersThatRemoveThemselvesTellTheirExitCodes() throws Exception {
+    void autoRemovedContainersReportTheirExitCodes() throws Exception {
         List<Integer> codes = IntStream.rangeClosed(1, 16).boxed().toList();
 
-        List<Integer> told = atOnce(
+        List<Integer> told = runConcurrently(
                 8,
                 codes.stream()
                         .<Callable<Integer>>map(code -> () -> host.docker
@@ -160,11 +160,11 @@ class RestartingTest extends SharedEngineFixture {
 
     /// There are 676 pairs of words, so 150 requests choose some 16 of them twice.
     @Test
-    void containersThatAreCreatedAtOnceGetDifferentNames() throws Exception {
-        Callable<String> create = () -> SdkCallsTest.ask("POST", "/containers/create", "{\"Image\":\"busybox\"}");
+    void concurrentlyCreatedContainersGetDifferentNames() throws Exception {
+        Callable<String> create = () -> SdkCallsTest.sendRequest("POST", "/containers/create", "{\"Image\":\"busybox\"}");
 
         List<String> responses =
-                atOnce(150, IntStream.range(0, 150).mapToObj(_ -> create).toList());
+                runConcurrently(150, IntStream.range(0, 150).mapToObj(_ -> create).toList());
 
         assertThat(responses).allMatch(response -> response.startsWith("HTTP/1.1 201 "));
         assertThat(host.containers.list().stream().map(Container::plan).map(plan -> plan.name()))

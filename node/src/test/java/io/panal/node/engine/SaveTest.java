@@ -42,7 +42,7 @@ class SaveTest {
         return host.docker.run(words);
     }
 
-    private String id(String image) throws Exception {
+    private String imageId(String image) throws Exception {
         return docker("image", "inspect", "--format", "{{.Id}}", image).out().strip();
     }
 
@@ -52,7 +52,7 @@ class SaveTest {
         assertThat(process.waitFor()).as(String.join(" ", words)).isZero();
     }
 
-    private Path saved(String... images) throws Exception {
+    private Path save(String... images) throws Exception {
         Path archive = directory.resolve("saved.tar");
         String[] words = new String[images.length + 3];
         words[0] = "save";
@@ -64,7 +64,7 @@ class SaveTest {
     }
 
     /// Two images; the second is based on the first.
-    private void made(String name) throws Exception {
+    private void createTwoImages(String name) throws Exception {
         docker("tag", "busybox", name + ":1");
         Files.writeString(directory.resolve("Dockerfile"), "FROM busybox\nRUN echo text of " + name + " > /text\n");
         assertThat(docker("build", "-t", name + ":2", directory.toString()).out())
@@ -73,27 +73,27 @@ class SaveTest {
 
     @Test
     void aSavedImageIsLoadedWithAllItsTags() throws Exception {
-        made("both");
-        String first = id("both:1");
-        String second = id("both:2");
-        Path archive = saved("both");
+        createTwoImages("both");
+        String first = imageId("both:1");
+        String second = imageId("both:2");
+        Path archive = save("both");
         docker("rmi", "both:1", "both:2");
         docker("builder", "prune", "-f");
-        assertThat(id("both:2")).isEmpty();
+        assertThat(imageId("both:2")).isEmpty();
 
         assertThat(docker("load", "-i", archive.toString()).out())
                 .contains("Loaded image: both:1\n", "Loaded image: both:2\n");
 
-        assertThat(id("both:1")).isEqualTo(first);
-        assertThat(id("both:2")).isEqualTo(second);
+        assertThat(imageId("both:1")).isEqualTo(first);
+        assertThat(imageId("both:2")).isEqualTo(second);
         assertThat(docker("run", "--rm", "both:2", "cat", "/text").out()).isEqualTo("text of both\n");
     }
 
     @Test
     void aCompressedArchiveIsLoadedAndAnImageWithoutATagKeepsItsId() throws Exception {
-        made("zipped");
-        String id = id("zipped:2");
-        byte[] plain = Files.readAllBytes(saved(id));
+        createTwoImages("zipped");
+        String id = imageId("zipped:2");
+        byte[] plain = Files.readAllBytes(save(id));
         var zipped = new ByteArrayOutputStream();
         try (var gzip = new GZIPOutputStream(zipped)) {
             gzip.write(plain);
@@ -101,15 +101,15 @@ class SaveTest {
         docker("rmi", "zipped:2");
         docker("builder", "prune", "-f");
 
-        assertThat(host.docker.runWith(zipped.toByteArray(), "load").out()).isEqualTo("Loaded image ID: " + id + "\n");
+        assertThat(host.docker.runWithStdin(zipped.toByteArray(), "load").out()).isEqualTo("Loaded image ID: " + id + "\n");
         assertThat(docker("run", "--rm", id, "cat", "/text").out()).isEqualTo("text of zipped\n");
     }
 
     @Test
     void theArchiveIsAlsoAnOciLayout() throws Exception {
-        made("layout");
-        String id = id("layout:2");
-        run(directory, "tar", "-xf", saved("layout:2").toString());
+        createTwoImages("layout");
+        String id = imageId("layout:2");
+        run(directory, "tar", "-xf", save("layout:2").toString());
         docker("rmi", "layout:2");
         docker("builder", "prune", "-f");
         run(directory, "tar", "-cf", "only.tar", "blobs", "index.json", "oci-layout");
@@ -117,15 +117,15 @@ class SaveTest {
         assertThat(docker("load", "-i", directory.resolve("only.tar").toString())
                         .out())
                 .isEqualTo("Loaded image: layout:2\n");
-        assertThat(id("layout:2")).isEqualTo(id);
+        assertThat(imageId("layout:2")).isEqualTo(id);
         assertThat(docker("run", "--rm", "layout:2", "cat", "/text").out()).isEqualTo("text of layout\n");
     }
 
     @Test
-    void anArchiveOfTheOldKindWithZippedLayersIsLoaded() throws Exception {
-        made("old");
-        String id = id("old:2");
-        run(directory, "tar", "-xf", saved("old:2").toString());
+    void aLegacyArchiveWithCompressedLayersIsLoaded() throws Exception {
+        createTwoImages("old");
+        String id = imageId("old:2");
+        run(directory, "tar", "-xf", save("old:2").toString());
         docker("rmi", "old:2");
         docker("builder", "prune", "-f");
         run(directory, "sh", "-c", """
@@ -146,7 +146,7 @@ class SaveTest {
 
         assertThat(docker("load", "-i", directory.resolve("old.tar").toString()).out())
                 .isEqualTo("Loaded image: old:2\n");
-        assertThat(id("old:2")).isEqualTo(id);
+        assertThat(imageId("old:2")).isEqualTo(id);
         assertThat(docker("run", "--rm", "old:2", "cat", "/text").out()).isEqualTo("text of old\n");
     }
 
@@ -184,7 +184,7 @@ class SaveTest {
     /// @param name in the archive; may be empty
     /// @param edit a command that changes the files before they are packed
     /// @return the digest of the index
-    private String savedByContainerd(String name, String edit) throws Exception {
+    private String writeContainerdArchive(String name, String edit) throws Exception {
         Files.writeString(directory.resolve("text"), directory.toString());
         run(directory, "sh", "-c", """
                 set -e
@@ -207,29 +207,29 @@ class SaveTest {
                 echo '[{"Config":"blobs/sha256/'$config'","RepoTags":['${1:+\\"$1\\"}'],"Layers":["blobs/sha256/'$layer'"]}]' >manifest.json
                 eval "$2"
                 tar -cf moved.tar blobs index.json manifest.json
-                """, "sh", name, edit, Platform.here().architecture());
+                """, "sh", name, edit, Platform.ofHost().architecture());
         return Files.readString(directory.resolve("digest"));
     }
 
-    private StockDocker.Outcome loadMoved() throws Exception {
+    private StockDocker.Outcome loadContainerdArchive() throws Exception {
         return docker("load", "-i", directory.resolve("moved.tar").toString());
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", GONE + ":1"})
     void aLoadedImageIsFoundByTheDigestOfItsIndex(String name) throws Exception {
-        String pinned = GONE + ":1@" + savedByContainerd(name, "");
+        String pinned = GONE + ":1@" + writeContainerdArchive(name, "");
 
-        assertThat(loadMoved().out()).startsWith(name.isEmpty() ? "Loaded image ID: " : "Loaded image: " + name);
+        assertThat(loadContainerdArchive().out()).startsWith(name.isEmpty() ? "Loaded image ID: " : "Loaded image: " + name);
 
         assertThat(docker("run", "--rm", pinned, "cat", "/text").out()).isEqualTo(directory.toString());
         assertThat(docker("rmi", pinned).out()).contains("Deleted: ");
     }
 
     @Test
-    void anImageWithoutItsManifestDoesNotRunByItsDigestAndTheErrorSaysWhatToDo() throws Exception {
-        String pinned = GONE + ":1@" + savedByContainerd(GONE + ":1", "rm blobs/sha256/$sum");
-        assertThat(loadMoved().err()).isEmpty();
+    void anImageWithoutItsManifestFailsToRunByDigestWithARemedy() throws Exception {
+        String pinned = GONE + ":1@" + writeContainerdArchive(GONE + ":1", "rm blobs/sha256/$sum");
+        assertThat(loadContainerdArchive().err()).isEmpty();
 
         assertThat(docker("run", "--rm", pinned, "cat", "/text").err()).contains("name it without the digest");
         assertThat(docker("run", "--rm", GONE + ":1", "cat", "/text").out()).isEqualTo(directory.toString());
@@ -241,11 +241,11 @@ class SaveTest {
             echo >>blobs/sha256/$image                           | does not match its digest
             sed -i "s/moved:1/moved@sha256:$config/" manifest.json | does not have this digest
             """)
-    void anArchiveCannotClaimADigest(String edit, String error) throws Exception {
-        String digest = savedByContainerd(GONE + ":1", edit);
+    void anArchiveCannotForgeADigest(String edit, String error) throws Exception {
+        String digest = writeContainerdArchive(GONE + ":1", edit);
 
-        assertThat(loadMoved().err()).contains(error);
-        assertThat(id(GONE + "@" + digest)).isEmpty();
+        assertThat(loadContainerdArchive().err()).contains(error);
+        assertThat(imageId(GONE + "@" + digest)).isEmpty();
     }
 
     @Test
@@ -253,19 +253,19 @@ class SaveTest {
         assertThat(docker("save", "-o", directory.resolve("no.tar").toString(), "busybox", "nothere:1")
                         .err())
                 .contains("No such image");
-        assertThat(host.docker.runWith(new byte[20 << 10], "load").err())
+        assertThat(host.docker.runWithStdin(new byte[20 << 10], "load").err())
                 .contains("invalid archive: does not contain a manifest.json");
         assertThat(host.docker
-                        .runWith("no archive".repeat(200).getBytes(UTF_8), "load")
+                        .runWithStdin("no archive".repeat(200).getBytes(UTF_8), "load")
                         .err())
                 .contains("archive/tar: invalid tar header");
     }
 
     @Test
     void aSignatureBesideAnImageIsSkipped() throws Exception {
-        made("signed");
-        String id = id("signed:2");
-        run(directory, "tar", "-xf", saved("signed:2").toString());
+        createTwoImages("signed");
+        String id = imageId("signed:2");
+        run(directory, "tar", "-xf", save("signed:2").toString());
         docker("rmi", "signed:2");
         run(directory, "sh", "-c", """
                 set -e
@@ -284,27 +284,27 @@ class SaveTest {
 
         assertThat(docker("load", "-i", directory.resolve("signed.tar").toString()))
                 .isEqualTo(new StockDocker.Outcome(0, "Loaded image: signed:2\n", ""));
-        assertThat(id("signed:2")).isEqualTo(id);
+        assertThat(imageId("signed:2")).isEqualTo(id);
     }
 
     @Test
     void aCommitNamesItsOwnParentAmongImagesWithTheSameLayers() throws Exception {
-        made("twin");
-        run(directory, "tar", "-xf", saved("twin:2").toString());
+        createTwoImages("twin");
+        run(directory, "tar", "-xf", save("twin:2").toString());
         run(directory, "sh", "-c", """
                 set -e
                 sed 's/^{/{"variant":"",/' blobs/sha256/%1$s > twin.json
                 sed -i 's,blobs/sha256/%1$s,twin.json,; s/twin:2/twin:3/' manifest.json
                 tar -cf twin.tar blobs twin.json manifest.json
-                """.formatted(id("twin:2").replace("sha256:", "")));
+                """.formatted(imageId("twin:2").replace("sha256:", "")));
         docker("load", "-i", directory.resolve("twin.tar").toString());
-        assertThat(id("twin:3")).isNotEmpty().isNotEqualTo(id("twin:2"));
+        assertThat(imageId("twin:3")).isNotEmpty().isNotEqualTo(imageId("twin:2"));
 
         for (String parent : new String[] {"twin:2", "twin:3"}) {
             String container = docker("create", parent, "true").out().strip();
             String child = docker("commit", container).out().strip();
             docker("rm", container);
-            assertThat(docker("history", "-q", "--no-trunc", child).out()).startsWith(child + "\n" + id(parent));
+            assertThat(docker("history", "-q", "--no-trunc", child).out()).startsWith(child + "\n" + imageId(parent));
         }
     }
 }

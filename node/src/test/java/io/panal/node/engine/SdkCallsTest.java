@@ -23,12 +23,12 @@ class SdkCallsTest extends SharedEngineFixture {
     private static final int OFTEN = 10;
 
     /// @return head and body as text, with one character for each byte
-    static String ask(String method, String path, String body) throws IOException {
-        return askIn("1.47", method, path, body);
+    static String sendRequest(String method, String path, String body) throws IOException {
+        return sendVersionedRequest("1.47", method, path, body);
     }
 
     /// @param version API version
-    static String askIn(String version, String method, String path, String body) throws IOException {
+    static String sendVersionedRequest(String version, String method, String path, String body) throws IOException {
         try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(host.socket()))) {
             String request = "%s /v%s%s HTTP/1.1\r\nHost: docker\r\nConnection: close\r\n"
                             .formatted(method, version, path)
@@ -48,13 +48,13 @@ class SdkCallsTest extends SharedEngineFixture {
         return Codec.JSON.read(body.getBytes(ISO_8859_1), JsonNode.class);
     }
 
-    private static void run(String command) throws IOException {
-        String made = ask(
+    private static void startContainer(String command) throws IOException {
+        String made = sendRequest(
                 "POST",
                 "/containers/create?name=" + NAME,
                 "{\"Image\":\"busybox\",\"Cmd\":[\"sh\",\"-c\",\"%s\"]}".formatted(command));
         assertThat(made).contains(" 201 ");
-        assertThat(ask("POST", "/containers/%s/start".formatted(NAME), "")).contains(" 204 ");
+        assertThat(sendRequest("POST", "/containers/%s/start".formatted(NAME), "")).contains(" 204 ");
     }
 
     @AfterEach
@@ -63,30 +63,30 @@ class SdkCallsTest extends SharedEngineFixture {
     }
 
     @Test
-    void settingsThatChangeNothingAreTakenAndShown() throws Exception {
+    void settingsWithoutEffectAreAcceptedAndShown() throws Exception {
         String body = """
                 {"Image":"busybox","Cmd":["id"],%s"HostConfig":{"Isolation":"default","UsernsMode":"host",
                 "VolumeDriver":"other","LogConfig":{"Type":"json-file"}},
                 "NetworkingConfig":{"EndpointsConfig":{"bridge":{"DriverOpts":{"org.example.colour":"red"}}}}}""";
 
-        assertThat(ask("POST", "/containers/create", body.formatted("\"Volumes\":{\"/data\":{}},")))
+        assertThat(sendRequest("POST", "/containers/create", body.formatted("\"Volumes\":{\"/data\":{}},")))
                 .contains(" 404 ", "other");
-        assertThat(ask("POST", "/containers/create?name=" + NAME, body.formatted("")))
+        assertThat(sendRequest("POST", "/containers/create?name=" + NAME, body.formatted("")))
                 .contains(" 201 ", "org.example.colour is ignored");
 
-        assertThat(ask("GET", "/containers/%s/json".formatted(NAME), ""))
+        assertThat(sendRequest("GET", "/containers/%s/json".formatted(NAME), ""))
                 .contains("\"Isolation\":\"default\"", "\"UsernsMode\":\"host\"", "\"VolumeDriver\":\"other\"")
                 .contains("{\"Type\":\"json-file\",\"Config\":{}}", "\"org.example.colour\":\"red\"");
-        assertThat(ask("GET", "/containers/%s/archive?path=/etc/resolv.conf".formatted(NAME), ""))
+        assertThat(sendRequest("GET", "/containers/%s/archive?path=/etc/resolv.conf".formatted(NAME), ""))
                 .as("before the first start")
                 .contains(" 200 ");
     }
 
     @Test
     void anOptionEnablesIpv6AndUnknownOptionsGetAWarning() throws Exception {
-        String made = ask("POST", "/networks/create", """
+        String made = sendRequest("POST", "/networks/create", """
                 {"Name":"six","Options":{"com.docker.network.enable_ipv6":"true","a":"1"},"IPAM":{"Options":{"b":"2"}}}""");
-        String shown = ask("GET", "/networks/six", "");
+        String shown = sendRequest("GET", "/networks/six", "");
         host.docker.run("network", "rm", "six");
 
         assertThat(made).contains(" 201 ", "a is ignored", "b is ignored").doesNotContain("enable_ipv6");
@@ -94,50 +94,50 @@ class SdkCallsTest extends SharedEngineFixture {
     }
 
     @Test
-    void aNetworkWithoutIpv6PassesOverItsIpv6Subnet() throws Exception {
-        String made = ask("POST", "/networks/create", """
+    void aNetworkWithoutIpv6IgnoresItsIpv6Subnet() throws Exception {
+        String made = sendRequest("POST", "/networks/create", """
                 {"Name":"old","IPAM":{"Config":[{"Subnet":"2001:db8:7::/64"}]}}""");
 
         assertThat(made).contains(" 201 ", "Subnet 2001:db8:7::/64 is ignored");
-        assertThat(ask("GET", "/networks/old", "")).contains("\"Options\":null", "2001:db8:7::/64");
+        assertThat(sendRequest("GET", "/networks/old", "")).contains("\"Options\":null", "2001:db8:7::/64");
         assertThat(host.docker
                         .run("run", "--rm", "--network=old", "--ip6=2001:db8:7::9", "busybox", "true")
                         .err())
                 .isEmpty();
-        assertThat(ask("DELETE", "/networks/old", "")).contains(" 204 ");
+        assertThat(sendRequest("DELETE", "/networks/old", "")).contains(" 204 ");
     }
 
     @Test
-    void whatInspectReturnsOfAConfigurationNetworkMakesItsLike() throws Exception {
+    void aConfigOnlyNetworkCanBeRecreatedFromItsInspectOutput() throws Exception {
         host.docker.run("network", "create", "--config-only", "--subnet=10.67.0.0/24", "model");
-        JsonNode first = json(ask("GET", "/networks/model", ""));
-        ask("DELETE", "/networks/model", "");
+        JsonNode first = json(sendRequest("GET", "/networks/model", ""));
+        sendRequest("DELETE", "/networks/model", "");
 
-        assertThat(ask("POST", "/networks/create", first.toString())).contains(" 201 ");
-        assertThat(json(ask("GET", "/networks/model", "")).path("IPAM")).isEqualTo(first.path("IPAM"));
-        ask("DELETE", "/networks/model", "");
+        assertThat(sendRequest("POST", "/networks/create", first.toString())).contains(" 201 ");
+        assertThat(json(sendRequest("GET", "/networks/model", "")).path("IPAM")).isEqualTo(first.path("IPAM"));
+        sendRequest("DELETE", "/networks/model", "");
     }
 
     @Test
     void aFailedLoadIsReportedInTheStream() throws Exception {
-        assertThat(ask("POST", "/images/load", "no archive")).contains(" 200 ", "\"errorDetail\"");
+        assertThat(sendRequest("POST", "/images/load", "no archive")).contains(" 200 ", "\"errorDetail\"");
     }
 
     @Test
-    void whatInspectReturnsOfAContainerMakesItsLike() throws Exception {
+    void aContainerCanBeRecreatedFromItsInspectOutput() throws Exception {
         host.docker.run("create", "--name", NAME, "--memory=32m", "--cap-add=NET_RAW", "--tmpfs=/t", "busybox", "id");
-        JsonNode first = json(ask("GET", "/containers/%s/json".formatted(NAME), ""));
+        JsonNode first = json(sendRequest("GET", "/containers/%s/json".formatted(NAME), ""));
         remove();
         ObjectNode body = ((ObjectNode) first.deepCopy()).setAll((ObjectNode) first.path("Config"));
         body.putObject("NetworkingConfig").set("EndpointsConfig", first.at("/NetworkSettings/Networks"));
 
-        String made = ask("POST", "/containers/create?name=" + NAME, body.toString());
+        String made = sendRequest("POST", "/containers/create?name=" + NAME, body.toString());
 
         assertThat(made).contains(" 201 ", "State is ignored");
-        JsonNode second = json(ask("GET", "/containers/%s/json".formatted(NAME), ""));
+        JsonNode second = json(sendRequest("GET", "/containers/%s/json".formatted(NAME), ""));
         assertThat(second.path("Config")).isEqualTo(first.path("Config"));
         assertThat(second.path("HostConfig")).isEqualTo(first.path("HostConfig"));
-        assertThat(ask(
+        assertThat(sendRequest(
                         "POST",
                         "/containers/%s/update".formatted(NAME),
                         first.path("HostConfig").toString()))
@@ -147,41 +147,41 @@ class SdkCallsTest extends SharedEngineFixture {
     @Test
     void aKilledContainerHasEndedBeforeTheResponse() throws Exception {
         for (int round = 0; round < OFTEN; round++) {
-            run("sleep 99");
-            assertThat(ask("POST", "/containers/%s/kill".formatted(NAME), "")).contains(" 204 ");
-            assertThat(json(ask("GET", "/containers/%s/json".formatted(NAME), ""))
+            startContainer("sleep 99");
+            assertThat(sendRequest("POST", "/containers/%s/kill".formatted(NAME), "")).contains(" 204 ");
+            assertThat(json(sendRequest("GET", "/containers/%s/json".formatted(NAME), ""))
                             .path("State")
                             .path("Status")
                             .asString())
                     .isEqualTo("exited");
-            assertThat(ask("POST", "/containers/%s/start".formatted(NAME), "")).contains(" 204 ");
-            assertThat(ask("POST", "/containers/%s/kill".formatted(NAME), "")).contains(" 204 ");
-            assertThat(ask("DELETE", "/containers/" + NAME, "")).contains(" 204 ");
+            assertThat(sendRequest("POST", "/containers/%s/start".formatted(NAME), "")).contains(" 204 ");
+            assertThat(sendRequest("POST", "/containers/%s/kill".formatted(NAME), "")).contains(" 204 ");
+            assertThat(sendRequest("DELETE", "/containers/" + NAME, "")).contains(" 204 ");
         }
     }
 
     /// Also a container that was restarted before and could be restarted again.
     @Test
     void aKilledContainerIsNotRestarted() throws Exception {
-        assertThat(ask("POST", "/containers/create?name=" + NAME, """
+        assertThat(sendRequest("POST", "/containers/create?name=" + NAME, """
                         {"Image":"busybox","Cmd":["sh","-c","test -e /again && exec sleep 99; touch /again; exit 1"],
                         "HostConfig":{"RestartPolicy":{"Name":"on-failure"}}}""")).contains(" 201 ");
-        assertThat(ask("POST", "/containers/%s/start".formatted(NAME), "")).contains(" 204 ");
-        host.await("sleep 99", "top", NAME);
+        assertThat(sendRequest("POST", "/containers/%s/start".formatted(NAME), "")).contains(" 204 ");
+        host.awaitOutput("sleep 99", "top", NAME);
 
-        assertThat(ask("POST", "/containers/%s/kill".formatted(NAME), "")).contains(" 204 ");
-        assertThat(json(ask("GET", "/containers/%s/json".formatted(NAME), ""))
+        assertThat(sendRequest("POST", "/containers/%s/kill".formatted(NAME), "")).contains(" 204 ");
+        assertThat(json(sendRequest("GET", "/containers/%s/json".formatted(NAME), ""))
                         .at("/State/Status")
                         .asString())
                 .isEqualTo("exited");
-        assertThat(ask("DELETE", "/containers/" + NAME, "")).contains(" 204 ");
+        assertThat(sendRequest("DELETE", "/containers/" + NAME, "")).contains(" 204 ");
     }
 
     @Test
-    void aContainerThatJustEndsCanBeCommitted() throws Exception {
-        run("touch /new");
+    void anExitingContainerCanBeCommitted() throws Exception {
+        startContainer("touch /new");
 
-        assertThat(ask("POST", "/commit?container=%s&repo=committed".formatted(NAME), "{}"))
+        assertThat(sendRequest("POST", "/commit?container=%s&repo=committed".formatted(NAME), "{}"))
                 .contains(" 201 ");
         assertThat(host.docker
                         .run("images", "--filter", "before=committed", "--format", "{{.Repository}}")
@@ -199,13 +199,13 @@ class SdkCallsTest extends SharedEngineFixture {
 
     /// compose sends the empty list for `entrypoint: []`.
     @Test
-    void anEmptyEntrypointRemovesTheImagesAndKeepsItsCommand() throws Exception {
-        run("true");
+    void anEmptyEntrypointClearsTheImagesEntrypointAndKeepsItsCommand() throws Exception {
+        startContainer("true");
         host.docker.run("commit", "-c", "ENTRYPOINT [\"echo\"]", "-c", "CMD [\"echo\", \"hi\"]", NAME, "entered");
         for (var each :
                 Map.of("[]", "hi\n", "null", "echo hi\n", "\"echo\"", "\n").entrySet()) {
-            ask("DELETE", "/containers/%s?force=1".formatted(NAME), "");
-            ask(
+            sendRequest("DELETE", "/containers/%s?force=1".formatted(NAME), "");
+            sendRequest(
                     "POST",
                     "/containers/create?name=" + NAME,
                     "{\"Image\":\"entered\",\"Entrypoint\":%s}".formatted(each.getKey()));
@@ -220,11 +220,11 @@ class SdkCallsTest extends SharedEngineFixture {
     /// Clients before API 1.44 set the MAC address of the container, not of its network.
     @Test
     void aContainersMacAddressAppliesToItsNetwork() throws Exception {
-        assertThat(ask("POST", "/containers/create?name=" + NAME, """
+        assertThat(sendRequest("POST", "/containers/create?name=" + NAME, """
                         {"Image":"busybox","MacAddress":"02:42:AC:11:00:99","HostConfig":{"NetworkMode":"default"},
                         "NetworkingConfig":{"EndpointsConfig":{"bridge":{"MacAddress":"","IPAddress":"nowhere"}}}}""")).contains(" 201 ");
 
-        assertThat(json(ask("GET", "/containers/%s/json".formatted(NAME), ""))
+        assertThat(json(sendRequest("GET", "/containers/%s/json".formatted(NAME), ""))
                         .at("/NetworkSettings/Networks/bridge/MacAddress")
                         .asString())
                 .isEqualTo("02:42:ac:11:00:99");
@@ -232,11 +232,11 @@ class SdkCallsTest extends SharedEngineFixture {
 
     /// The start request decides how the output is sent, whatever terminal the command has.
     @Test
-    void aShortCommandsOutputIsSentInTheRequestedForm() throws Exception {
-        run("sleep 99");
+    void aShortExecsOutputIsSentInTheRequestedFormat() throws Exception {
+        startContainer("sleep 99");
         for (String reads : new String[] {"false", "true"}) {
             for (int round = 0; round < OFTEN; round++) {
-                String id = json(ask(
+                String id = json(sendRequest(
                                 "POST",
                                 "/containers/%s/exec".formatted(NAME),
                                 "{\"Cmd\":[\"echo\",\"hi\"],\"Tty\":true,\"AttachStdout\":true}"))
@@ -244,9 +244,9 @@ class SdkCallsTest extends SharedEngineFixture {
                         .asString();
                 String header = reads.equals("true") ? "" : "\u0001\0\0\0\0\0\0\u0004";
 
-                assertThat(ask("POST", "/exec/%s/start".formatted(id), "{\"Tty\":%s}".formatted(reads)))
+                assertThat(sendRequest("POST", "/exec/%s/start".formatted(id), "{\"Tty\":%s}".formatted(reads)))
                         .endsWith("\r\n\r\n" + header + "hi\r\n");
-                assertThat(json(ask("GET", "/exec/%s/json".formatted(id), ""))
+                assertThat(json(sendRequest("GET", "/exec/%s/json".formatted(id), ""))
                                 .path("ExitCode")
                                 .asInt())
                         .isZero();
@@ -256,16 +256,16 @@ class SdkCallsTest extends SharedEngineFixture {
 
     @Test
     void invalidRequestsAreRefusedWithDockersMessages() throws Exception {
-        run("sleep 99");
+        startContainer("sleep 99");
         host.docker.run("pause", NAME);
 
         assertThat(host.docker.run("pause", NAME).err()).contains("is already paused");
-        assertThat(ask("POST", "/containers/%s/exec".formatted(NAME), "{\"Cmd\":[\"true\"]}"))
+        assertThat(sendRequest("POST", "/containers/%s/exec".formatted(NAME), "{\"Cmd\":[\"true\"]}"))
                 .contains(" 409 ", "is paused, unpause the container before exec");
         assertThat(host.docker.run("create", "-v", "/tmp:/a:foo", "busybox").err())
                 .contains("invalid mode: foo");
         assertThat(
-                        ask(
+                        sendRequest(
                                 "POST",
                                 "/containers/create",
                                 "{\"Image\":\"busybox\",\"HostConfig\":{\"AutoRemove\":true,\"RestartPolicy\":{\"Name\":\"always\"}}}"))
@@ -276,7 +276,7 @@ class SdkCallsTest extends SharedEngineFixture {
     @Test
     void removingARestartingContainerNeedsForce() throws Exception {
         host.docker.run("run", "-d", "--name", NAME, "--restart", "always", "busybox", "false");
-        host.await("restarting", "inspect", "-f", "{{.State.Status}}", NAME);
+        host.awaitOutput("restarting", "inspect", "-f", "{{.State.Status}}", NAME);
 
         assertThat(host.docker.run("rm", NAME).err()).containsAnyOf("container is restarting", "container is running");
     }

@@ -26,7 +26,7 @@ class SharedSpacesTest extends SharedEngineFixture {
                 "-c",
                 "echo in > /dev/shm/a; exec sleep 1234");
 
-        host.await("in", "exec", "main", "cat", "/dev/shm/a");
+        host.awaitOutput("in", "exec", "main", "cat", "/dev/shm/a");
         assertThat(docker("run", "--rm", "--pid", "container:main", "busybox", "ps")
                         .out())
                 .contains("sleep 1234");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 class SocketAttachTest extends SharedEngineFixture {
     /// Reads until `expected`, with one character for each byte.
-    private static String read(SocketChannel channel, String expected) throws IOException {
+    private static String readUntil(SocketChannel channel, String expected) throws IOException {
         var heard = new StringBuilder();
         ByteBuffer piece = ByteBuffer.allocate(4096);
         while (!heard.toString().contains(expected) && channel.read(piece.clear()) >= 0) {
@@ -41,12 +41,12 @@ class SocketAttachTest extends SharedEngineFixture {
                     Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r
                     \r
                     """);
-            assertThat(read(channel, "\r\n\r\n")).startsWith("HTTP/1.1 101 ").contains("s3pPLMBiTxaQ9kYGzzhZRbK+xOo=");
+            assertThat(readUntil(channel, "\r\n\r\n")).startsWith("HTTP/1.1 101 ").contains("s3pPLMBiTxaQ9kYGzzhZRbK+xOo=");
             // A final binary frame of three bytes, with a mask of zeros.
             write(channel, "\u0082\u0083\0\0\0\0hi\n");
-            assertThat(read(channel, "got hi\n")).isEqualTo("\u0082\u0007got hi\n");
+            assertThat(readUntil(channel, "got hi\n")).isEqualTo("\u0082\u0007got hi\n");
             host.docker.run("kill", "echo");
-            assertThat(read(channel, "\u0003\u00e8")).isEqualTo("\u0088\u0002\u0003\u00e8");
+            assertThat(readUntil(channel, "\u0003\u00e8")).isEqualTo("\u0088\u0002\u0003\u00e8");
         }
         host.docker.run("rm", "-f", "echo");
     }

@@ -31,7 +31,7 @@ class StartsTest extends SharedEngineFixture {
     }
 
     @Test
-    void aCommandForAContainerThatIsBeingStartedWaitsForIt() throws Exception {
+    void anExecWaitsForAStartingContainer() throws Exception {
         String id = host.docker
                 .run("create", "--name", "begins", "busybox", "sleep", "1000")
                 .out()
@@ -45,7 +45,7 @@ class StartsTest extends SharedEngineFixture {
                 Thread.onSpinWait();
             }
 
-            assertThat(SdkCallsTest.ask("POST", "/containers/begins/exec", "{\"Cmd\":[\"true\"]}"))
+            assertThat(SdkCallsTest.sendRequest("POST", "/containers/begins/exec", "{\"Cmd\":[\"true\"]}"))
                     .contains(" 201 ");
         }
         host.docker.run("rm", "-f", "begins");

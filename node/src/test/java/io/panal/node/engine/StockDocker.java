@@ -38,7 +38,7 @@ final class StockDocker {
     }
 
     /// Returns a client with the buildx plugin, which uses BuildKit's protocol.
-    static StockDocker building(String host) throws IOException, InterruptedException {
+    static StockDocker withBuildx(String host) throws IOException, InterruptedException {
         Path folder = Path.of("target", "docker-buildx").toAbsolutePath();
         Files.createDirectories(folder);
         shell(folder, Path.of("..", "setup", "docker-buildx.sh").toRealPath() + " .");
@@ -49,11 +49,11 @@ final class StockDocker {
     }
 
     Outcome run(String... arguments) throws IOException, InterruptedException {
-        return runWith(new byte[0], arguments);
+        return runWithStdin(new byte[0], arguments);
     }
 
-    Outcome runWith(byte[] input, String... arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of((program.isPresent() ? program.get() : program()).toString()));
+    Outcome runWithStdin(byte[] input, String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of((program.isPresent() ? program.get() : findProgram()).toString()));
         command.addAll(List.of(arguments));
         Path out = Files.createTempFile("panal-docker-", ".out");
         Path err = Files.createTempFile("panal-docker-", ".err");
@@ -80,17 +80,17 @@ final class StockDocker {
         return outcome;
     }
 
-    private static Path program() throws IOException, InterruptedException {
+    private static Path findProgram() throws IOException, InterruptedException {
         for (String folder : System.getenv("PATH").split(":")) {
             Path program = Path.of(folder, "docker");
             if (Files.isExecutable(program)) {
                 return program;
             }
         }
-        return unpacked();
+        return unpackDebianClient();
     }
 
-    private static synchronized Path unpacked() throws IOException, InterruptedException {
+    private static synchronized Path unpackDebianClient() throws IOException, InterruptedException {
         Path folder = Path.of("target", "docker-client").toAbsolutePath();
         Path program = folder.resolve("usr/bin/docker");
         if (!Files.isExecutable(program)) {

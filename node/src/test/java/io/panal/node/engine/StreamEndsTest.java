@@ -48,35 +48,35 @@ class StreamEndsTest extends SharedEngineFixture {
     }
 
     private static SocketChannel exec(String container, String creation, String start) throws IOException {
-        String id = SdkCallsTest.json(SdkCallsTest.ask("POST", "/containers/%s/exec".formatted(container), creation))
+        String id = SdkCallsTest.json(SdkCallsTest.sendRequest("POST", "/containers/%s/exec".formatted(container), creation))
                 .path("Id")
                 .asString();
         return upgrade("/exec/%s/start".formatted(id), start);
     }
 
-    private static byte[] rest(SocketChannel channel) throws IOException {
+    private static byte[] readToEndAndClose(SocketChannel channel) throws IOException {
         try (channel) {
             return Channels.newInputStream(channel).readAllBytes();
         }
     }
 
-    private static String halfClosed(String line) throws IOException {
+    private static String sendAndHalfClose(String line) throws IOException {
         SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(host.socket()));
         Channels.newOutputStream(channel).write((line + "\r\nHost: docker\r\n\r\n").getBytes(UTF_8));
-        return new String(rest(channel.shutdownOutput()), UTF_8);
+        return new String(readToEndAndClose(channel.shutdownOutput()), UTF_8);
     }
 
     @Test
-    void aClientThatClosesItsSendingSideGetsWholeAnswers() throws Exception {
+    void aHalfClosedClientGetsCompleteResponses() throws Exception {
         String script = "seq 100000 | tee /numbers | tail -n 1; sleep 1000";
         host.docker.run("run", "-d", "--name", "half", "busybox", "sh", "-c", script);
-        host.await("100000", "logs", "half");
+        host.awaitOutput("100000", "logs", "half");
 
-        assertThat(halfClosed("GET /containers/half/export HTTP/1.0")).contains("\n99999\n100000\n");
-        assertThat(halfClosed("GET /containers/half/archive?path=/numbers HTTP/1.1"))
+        assertThat(sendAndHalfClose("GET /containers/half/export HTTP/1.0")).contains("\n99999\n100000\n");
+        assertThat(sendAndHalfClose("GET /containers/half/archive?path=/numbers HTTP/1.1"))
                 .endsWith("\r\n0\r\n\r\n");
-        assertThat(halfClosed("GET /containers/half/logs?stdout=1 HTTP/1.0")).endsWith("100000\n");
-        assertThat(halfClosed("POST /containers/half/stop?t=2 HTTP/1.1")).startsWith("HTTP/1.1 204 ");
+        assertThat(sendAndHalfClose("GET /containers/half/logs?stdout=1 HTTP/1.0")).endsWith("100000\n");
+        assertThat(sendAndHalfClose("POST /containers/half/stop?t=2 HTTP/1.1")).startsWith("HTTP/1.1 204 ");
     }
 
     @Test
@@ -93,12 +93,12 @@ class StreamEndsTest extends SharedEngineFixture {
 
         host.docker.run("rm", "unused");
 
-        assertThat(rest(client)).isEmpty();
+        assertThat(readToEndAndClose(client)).isEmpty();
     }
 
     @Test
     void aContainersTerminalHasItsSizeFromTheStart() throws Exception {
-        SdkCallsTest.ask("POST", "/containers/create?name=sized", """
+        SdkCallsTest.sendRequest("POST", "/containers/create?name=sized", """
                 {"Image":"busybox","Cmd":["stty","size"],"Tty":true,"HostConfig":{"ConsoleSize":[33,77]}}""");
 
         assertThat(host.docker.run("start", "-a", "sized").out()).isEqualTo("33 77\r\n");
@@ -110,7 +110,7 @@ class StreamEndsTest extends SharedEngineFixture {
             null    | [21,99] | 21 99
             [33,77] | [21,99] | 21 99
             """)
-    void aCommandsTerminalHasItsSizeFromTheStart(String created, String started, String size) throws Exception {
+    void anExecsTerminalHasItsSizeFromTheStart(String created, String started, String size) throws Exception {
         String id = host.docker.run("run", "-d", "busybox").out().strip();
 
         SocketChannel client = exec(
@@ -118,11 +118,11 @@ class StreamEndsTest extends SharedEngineFixture {
                 "{\"Cmd\":[\"stty\",\"size\"],\"Tty\":true,\"ConsoleSize\":%s}".formatted(created),
                 "{\"Tty\":true,\"ConsoleSize\":%s}".formatted(started));
 
-        assertThat(rest(client)).asString(UTF_8).isEqualTo(size + "\r\n");
+        assertThat(readToEndAndClose(client)).asString(UTF_8).isEqualTo(size + "\r\n");
     }
 
     @Test
-    void aCommandWhosePipesCannotBeMadeFails() throws Exception {
+    void anExecWhosePipesCannotBeCreatedFails() throws Exception {
         String id = host.docker.run("run", "-d", "busybox").out().strip();
         Path pipes = host.directory.resolve("run/containers").resolve(id);
         Path aside = Files.move(pipes, host.directory.resolve("aside"));
@@ -141,21 +141,21 @@ class StreamEndsTest extends SharedEngineFixture {
         String script = "exec >/dev/null 2>&1; test $(wc -c) = 20000000";
 
         assertThat(host.docker
-                        .runWith(new byte[20_000_000], "run", "-i", "--rm", "busybox", "sh", "-c", script)
+                        .runWithStdin(new byte[20_000_000], "run", "-i", "--rm", "busybox", "sh", "-c", script)
                         .code())
                 .isZero();
     }
 
     @Test
     void aContainerGetsInputInItsSecondRunToo() throws Exception {
-        host.docker.runWith("first".getBytes(UTF_8), "run", "-i", "--name", "twice", "busybox", "cat");
+        host.docker.runWithStdin("first".getBytes(UTF_8), "run", "-i", "--name", "twice", "busybox", "cat");
 
-        assertThat(host.docker.runWith("second".getBytes(UTF_8), "start", "-ai", "twice"))
+        assertThat(host.docker.runWithStdin("second".getBytes(UTF_8), "start", "-ai", "twice"))
                 .isEqualTo(new StockDocker.Outcome(0, "second", ""));
     }
 
     @Test
-    void inputOfAClientThatLeavesAtOnceArrives() throws Exception {
+    void stdinIsDeliveredEvenIfTheClientDisconnectsImmediately() throws Exception {
         host.docker.run("create", "-i", "--name", "fed", "busybox", "wc", "-c");
         host.docker.run("run", "-d", "--name", "shell", "busybox");
         String command = "{\"Cmd\":[\"sh\",\"-c\",\"wc -c >/count\"],\"AttachStdin\":true}";
@@ -174,34 +174,34 @@ class StreamEndsTest extends SharedEngineFixture {
         }
         host.docker.run("start", "fed");
 
-        host.await("1150000", "logs", "fed");
-        host.await("1150000", "exec", "shell", "cat", "/count");
+        host.awaitOutput("1150000", "logs", "fed");
+        host.awaitOutput("1150000", "exec", "shell", "cat", "/count");
     }
 
     @Test
-    void theStatusOfARunFollowsItsOutput() throws Exception {
+    void theExitStatusOfARunIsSentAfterItsOutput() throws Exception {
         // More than a socket holds, and less than the daemon does.
         host.docker.run("create", "--name", "brief", "busybox", "head", "-c", "900000", "/dev/zero");
         SocketChannel client = upgrade("/containers/brief" + ALL, "");
         SocketChannel wait = send(
                 "POST /containers/brief/wait?condition=next-exit HTTP/1.1\r\nHost: docker\r\nConnection: close\r\n\r\n",
                 " 200 ");
-        var status = new FutureTask<>(() -> new String(rest(wait), UTF_8));
+        var status = new FutureTask<>(() -> new String(readToEndAndClose(wait), UTF_8));
         Thread.startVirtualThread(status);
 
         host.docker.run("start", "brief");
-        host.await("die", "events", "--since", "0", "--until", "0s", "--filter", "container=brief");
+        host.awaitOutput("die", "events", "--since", "0", "--until", "0s", "--filter", "container=brief");
 
         assertThat(host.docker.run("wait", "brief").out())
                 .as("for another client")
                 .isEqualTo("0\n");
         assertThat(status).isNotDone();
-        assertThat(rest(client)).hasSizeGreaterThan(900_000);
+        assertThat(readToEndAndClose(client)).hasSizeGreaterThan(900_000);
         assertThat(status.get()).contains("\"StatusCode\":0");
     }
 
     @Test
-    void clientsThatLeaveSilentStreamsLeaveNoThread(@TempDir Path directory) throws Exception {
+    void clientsThatDisconnectFromIdleStreamsLeakNoThread(@TempDir Path directory) throws Exception {
         host.docker.run("run", "-d", "--name", "silent", "busybox");
         host.docker.run("create", "--name", "never", "busybox");
         List<SocketChannel> clients = List.of(

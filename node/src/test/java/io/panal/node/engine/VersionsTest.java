@@ -18,7 +18,7 @@ class VersionsTest extends SharedEngineFixture {
     private static final String NAME = "versioned";
 
     private static JsonNode get(int minor, String path) throws Exception {
-        String response = SdkCallsTest.askIn("1." + minor, "GET", path, "");
+        String response = SdkCallsTest.sendVersionedRequest("1." + minor, "GET", path, "");
         assertThat(response).contains(" 200 ");
         return SdkCallsTest.json(response);
     }
@@ -51,7 +51,7 @@ class VersionsTest extends SharedEngineFixture {
             /system/df?verbose=1        | /Images                             |    | 51
             /system/df?verbose=1        | /ImageUsage/Items                   | 52 |
             """)
-    void aFieldIsThereInTheVersionsThatHaveIt(String path, String field, Integer since, Integer until)
+    void aFieldIsPresentOnlyInTheApiVersionsThatDefineIt(String path, String field, Integer since, Integer until)
             throws Exception {
         host.docker.run("create", "--name", NAME, "busybox");
         host.docker.run("network", "create", "--ipam-opt", "kept=yes", "versions");
@@ -66,20 +66,20 @@ class VersionsTest extends SharedEngineFixture {
 
     @Test
     void theNewestVersionIsShownAndNewerOnesAreRefused() throws Exception {
-        assertThat(SdkCallsTest.askIn("1.52", "GET", "/_ping", "")).containsIgnoringCase("api-version: 1.52");
-        assertThat(SdkCallsTest.askIn("1.53", "GET", "/_ping", "")).contains("client version 1.53 is too new");
+        assertThat(SdkCallsTest.sendVersionedRequest("1.52", "GET", "/_ping", "")).containsIgnoringCase("api-version: 1.52");
+        assertThat(SdkCallsTest.sendVersionedRequest("1.53", "GET", "/_ping", "")).contains("client version 1.53 is too new");
     }
 
     @Test
-    void listsShowUsersHealthAndManifests() throws Exception {
+    void listsShowContainerCountsHealthAndManifests() throws Exception {
         host.docker.run("create", "--name", NAME, "--annotation", "a=b", "busybox");
 
-        assertThat(SdkCallsTest.askIn("1.50", "GET", "/images/json", "")).contains("\"Containers\":-1");
-        assertThat(SdkCallsTest.askIn("1.51", "GET", "/images/json", ""))
+        assertThat(SdkCallsTest.sendVersionedRequest("1.50", "GET", "/images/json", "")).contains("\"Containers\":-1");
+        assertThat(SdkCallsTest.sendVersionedRequest("1.51", "GET", "/images/json", ""))
                 .doesNotContain("\"Containers\":-1", "\"Containers\":0");
-        assertThat(SdkCallsTest.askIn("1.52", "GET", "/containers/json?all=1", ""))
+        assertThat(SdkCallsTest.sendVersionedRequest("1.52", "GET", "/containers/json?all=1", ""))
                 .contains("\"Health\":{\"Status\":\"none\"", "\"ImageManifestDescriptor\":{\"mediaType\"");
-        assertThat(SdkCallsTest.askIn("1.45", "GET", "/containers/json?all=1", ""))
+        assertThat(SdkCallsTest.sendVersionedRequest("1.45", "GET", "/containers/json?all=1", ""))
                 .doesNotContain("Health", "ImageManifestDescriptor", "Annotations");
     }
 
@@ -101,7 +101,7 @@ class VersionsTest extends SharedEngineFixture {
     void anInvalidValueIsRefusedWithDockersMessage(String method, String path, String refusal) throws Exception {
         String arm = URLEncoder.encode("{\"os\":\"linux\",\"architecture\":\"arm64\"}", StandardCharsets.UTF_8);
 
-        assertThat(SdkCallsTest.askIn("1.52", method, path.replace("ARM", arm), ""))
+        assertThat(SdkCallsTest.sendVersionedRequest("1.52", method, path.replace("ARM", arm), ""))
                 .contains(refusal)
                 .containsPattern(" 40[04] ");
     }
@@ -112,12 +112,12 @@ class VersionsTest extends SharedEngineFixture {
         host.docker.run("rm", "eventful");
         String path = "/events?since=0&until=" + (Instant.now().getEpochSecond() + 1);
 
-        assertThat(SdkCallsTest.askIn("1.51", "GET", path, ""))
+        assertThat(SdkCallsTest.sendVersionedRequest("1.51", "GET", path, ""))
                 .contains("\"status\":\"create\"", "\"from\":\"busybox\"");
-        assertThat(SdkCallsTest.askIn("1.52", "GET", path, ""))
+        assertThat(SdkCallsTest.sendVersionedRequest("1.52", "GET", path, ""))
                 .contains("\"Action\":\"create\"")
                 .doesNotContain("\"status\"", "\"from\"");
-        assertThat(SdkCallsTest.askIn(
+        assertThat(SdkCallsTest.sendVersionedRequest(
                         "1.52",
                         "GET",
                         path + " HTTP/1.1\r\nHost: docker\r\nAccept: application/json-seq\r\nX-Rest:",

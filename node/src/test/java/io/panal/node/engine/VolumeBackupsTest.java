@@ -48,12 +48,12 @@ class VolumeBackupsTest extends SharedEngineFixture {
 
     @BeforeAll
     static void prepare() throws IOException {
-        repository = repository(host.directory.resolve("repository").toString(), "the right one");
-        backups = backups(setup(RESTIC, 45));
+        repository = repositorySecret(host.directory.resolve("repository").toString(), "the right one");
+        backups = backups(resticSetup(RESTIC, 45));
     }
 
     /// In base 64.
-    private static String repository(String place, String password) {
+    private static String repositorySecret(String place, String password) {
         return Base64.getEncoder().encodeToString("""
                 RESTIC_REPOSITORY=%s
                 RESTIC_PASSWORD=%s
@@ -62,7 +62,7 @@ class VolumeBackupsTest extends SharedEngineFixture {
                 """.formatted(place, password).getBytes(StandardCharsets.UTF_8));
     }
 
-    private static Restic.Setup setup(String program, int silentSeconds) {
+    private static Restic.Setup resticSetup(String program, int silentSeconds) {
         return new Restic.Setup(
                 program, host.directory.resolve("keys"), Duration.ofSeconds(silentSeconds), Duration.ZERO);
     }
@@ -80,7 +80,7 @@ class VolumeBackupsTest extends SharedEngineFixture {
     }
 
     /// Starts a container with a volume of its name at `/v`.
-    private static Path running(String name, String script) throws Exception {
+    private static Path startContainer(String name, String script) throws Exception {
         assertThat(host.docker
                         .run("run", "-d", "--name", name, "-v", name + ":/v", "busybox", "sh", "-c", script)
                         .code())
@@ -88,7 +88,7 @@ class VolumeBackupsTest extends SharedEngineFixture {
         return host.directory.resolve("volumes").resolve(name).resolve("_data");
     }
 
-    private static String shell(Path directory, String script) throws Exception {
+    private static String runShell(Path directory, String script) throws Exception {
         Process shell = new ProcessBuilder("sh", "-ec", script)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
@@ -112,11 +112,11 @@ class VolumeBackupsTest extends SharedEngineFixture {
                 .getFirst();
     }
 
-    private static Path restored(String volume) throws Exception {
-        return restored(backups, volume, snapshots(volume).getLast().id());
+    private static Path restoreLatest(String volume) throws Exception {
+        return restore(backups, volume, snapshots(volume).getLast().id());
     }
 
-    private static Path restored(VolumeBackups by, String volume, String snapshot) throws Exception {
+    private static Path restore(VolumeBackups by, String volume, String snapshot) throws Exception {
         Path staging = Files.createTempDirectory(host.directory, "staging");
         by.restores(_ -> {
                     throw new IOException("no trial");
@@ -130,18 +130,18 @@ class VolumeBackupsTest extends SharedEngineFixture {
     }
 
     private static List<Backup> snapshots(String volume) throws Exception {
-        return new RepositorySeries(Repository.decoded("secret s", repository), setup(RESTIC, 45))
+        return new RepositorySeries(Repository.fromBase64("secret s", repository), resticSetup(RESTIC, 45))
                 .list(VolumeBackups.tag(volume));
     }
 
     private static boolean isPaused(String name) {
-        return host.containers.named(name).orElseThrow().state() instanceof ContainerState.Running state
+        return host.containers.findByName(name).orElseThrow().state() instanceof ContainerState.Running state
                 && state.paused();
     }
 
     @Test
     void aPauseWaitsIfItsPermissionIsWithdrawnDuringTheFirstCopy() throws Exception {
-        Path data = running("member", "sleep 1000");
+        Path data = startContainer("member", "sleep 1000");
         var order = new VolumeOrder.Backup("run", repository, "ours", Map.of(), 0, List.of(), false);
         var questions = new AtomicInteger();
 
@@ -153,26 +153,26 @@ class VolumeBackupsTest extends SharedEngineFixture {
         });
 
         host.docker.run("rm", "-f", "member");
-        assertThat(restored("member").resolve("q4")).exists();
+        assertThat(restoreLatest("member").resolve("q4")).exists();
     }
 
     @Test
-    void aPauseSavesOneMomentWithLinksHolesAttributesAndOwners() throws Exception {
-        Path data = running(
+    void aPausedBackupIsConsistentAndKeepsLinksHolesAttributesAndOwners() throws Exception {
+        Path data = startContainer(
                 "busy", "cd /v; mkdir n; i=0; while :; do i=$((i+1)); echo $i >>n/a; echo $i >>n/z; usleep 2000; done");
-        shell(data, """
+        runShell(data, """
                 mkdir m; cd m; echo text >file; ln file twin; ln -s /etc/passwd link; mkfifo pipe; truncate -s 32M holes
                 python3 -c 'import os; os.setxattr("file", "user.a", b"b")'
                 chown 70:71 file ..; chmod 4750 file; chmod 750 ..""");
-        host.await("z", "exec", "busy", "ls", "/v/n");
+        host.awaitOutput("z", "exec", "busy", "ls", "/v/n");
 
         assertThat(backUp(data, settings("by", "pause")).notice()).isEmpty();
 
         assertThat(isPaused("busy")).isFalse();
         host.docker.run("rm", "-f", "busy");
-        Path copy = restored("busy");
-        assertThat(shell(copy.resolve("m"), DESCRIBE)).isEqualTo(shell(data.resolve("m"), DESCRIBE));
-        assertThat(shell(copy, "stat -c '%a %u:%g' .; du -m m/holes")).matches("750 70:71\n[01]\t.*\n");
+        Path copy = restoreLatest("busy");
+        assertThat(runShell(copy.resolve("m"), DESCRIBE)).isEqualTo(runShell(data.resolve("m"), DESCRIBE));
+        assertThat(runShell(copy, "stat -c '%a %u:%g' .; du -m m/holes")).matches("750 70:71\n[01]\t.*\n");
         assertThat(Files.readAllLines(copy.resolve("n/a")).size()
                         - Files.readAllLines(copy.resolve("n/z")).size())
                 .isBetween(0, 1);
@@ -180,22 +180,22 @@ class VolumeBackupsTest extends SharedEngineFixture {
     }
 
     @Test
-    void onlyAWholeDumpIsKeptAndOneThatHangsEnds() throws Exception {
+    void onlyACompleteDumpIsKeptAndAHangingDumpIsAborted() throws Exception {
         String broken = "seq 99999; echo broke >&2; exit 4";
-        Path data = labelled("broken", "base", "backup.dump=" + broken);
+        Path data = startWithMountLabel("broken", "base", "backup.dump=" + broken);
         assertThatThrownBy(() -> backUp(data, settings("dump", broken))).hasMessageContainingAll("status 4", "broke");
-        labelled("whole", "base", "backup.dump=seq 300000");
+        startWithMountLabel("whole", "base", "backup.dump=seq 300000");
         String id = backUp(data, settings("dump", "seq 300000")).snapshot();
         assertThat(snapshots("base")).extracting(Backup::id).containsExactly(id);
 
-        labelled("hanging", "base", "backup.dump=echo first; sleep 1000");
+        startWithMountLabel("hanging", "base", "backup.dump=echo first; sleep 1000");
         assertThatThrownBy(() -> backUp(data, settings("dump", "echo first; sleep 1000")))
                 .hasMessageContaining("5s");
         assertThat(host.docker.run("top", "hanging").out()).containsOnlyOnce("sleep 1000");
     }
 
     /// Starts a container whose mount has a label of Panal, as a task's does. Only Compose may do that.
-    private static Path labelled(String name, String volume, String label) throws Exception {
+    private static Path startWithMountLabel(String name, String volume, String label) throws Exception {
         String mount = "type=volume,src=%s,dst=/v,volume-label=io.panal.%s".formatted(volume, label);
         assertThat(host.docker
                         .run(
@@ -220,10 +220,10 @@ class VolumeBackupsTest extends SharedEngineFixture {
 
     @ParameterizedTest
     @CsvSource({"backup.dump", "volume.flush"})
-    void aCommandRunsOnlyWhereItWasWritten(String label) throws Exception {
+    void aBackupCommandRunsOnlyInTheContainerThatDeclaresIt(String label) throws Exception {
         String command = "cat /etc/hostname >>/v/ran; exit 127";
-        Path data = labelled("writer." + label, label, label + "=" + command);
-        labelled("other." + label, label, label + "=true");
+        Path data = startWithMountLabel("writer." + label, label, label + "=" + command);
+        startWithMountLabel("other." + label, label, label + "=true");
         assertThatThrownBy(() -> backUp(data, VolumeSettings.of(Map.of("io.panal." + label, command))))
                 .hasMessageContaining("status 127");
         assertThat(data.resolve("ran")).hasContent("writer." + label);
@@ -240,15 +240,15 @@ class VolumeBackupsTest extends SharedEngineFixture {
 
         assertThat(saved.notice()).isEmpty();
         assertThat(snapshots("empty")).extracting(Backup::id).containsExactly(saved.snapshot());
-        assertThat(restored("other")).isEmptyDirectory();
+        assertThat(restoreLatest("other")).isEmptyDirectory();
         assertThatThrownBy(() ->
-                        backUp(backups, empty, repository(host.directory + "/repository", "a wrong one"), settings()))
+                        backUp(backups, empty, repositorySecret(host.directory + "/repository", "a wrong one"), settings()))
                 .hasMessageContaining("correct RESTIC_PASSWORD")
                 .hasMessageNotContaining("a wrong one");
     }
 
     @Test
-    void anotherSwarmNeitherDeletesSnapshotsNorAnEmptyOneTheGoodOnes() throws Exception {
+    void neitherAnotherSwarmNorAnEmptyBackupDeletesGoodSnapshots() throws Exception {
         Path data = Files.createDirectories(host.directory.resolve("volumes/drilled/_data"));
         VolumeSettings settings = settings("by", "live", "keep", "last=1");
         Files.writeString(data.resolve("row"), "production");
@@ -262,11 +262,11 @@ class VolumeBackupsTest extends SharedEngineFixture {
         Files.delete(data.resolve("row"));
         assertThat(backUp(data, settings).sizeBytes()).isZero();
         assertThat(snapshots("drilled")).extracting(Backup::author).containsExactly("ours", "theirs", "ours");
-        assertThat(restored(backups, "drilled", good).resolve("row")).hasContent("production");
+        assertThat(restore(backups, "drilled", good).resolve("row")).hasContent("production");
     }
 
     @Test
-    void aShrunkenBackupDeletesNoSnapshotNotEvenOfItsCompanion() throws Exception {
+    void aShrunkenBackupDeletesNoSnapshotOfAnyVolumeInItsGroup() throws Exception {
         VolumeSettings settings = settings("by", "live", "keep", "last=1");
         List<VolumeBackups.Part> parts = new ArrayList<>();
         for (String name : List.of("companion", "shrunken")) {
@@ -287,13 +287,13 @@ class VolumeBackupsTest extends SharedEngineFixture {
 
     @Test
     void onBtrfsASnapshotIsSavedUnlessItWouldLackASubvolume() throws Exception {
-        shell(host.directory, """
+        runShell(host.directory, """
                 truncate -s 200M disk.img; mkfs.btrfs -q -K disk.img; mkdir disk; mount -o loop disk.img disk; mkdir disk/tree
                 cd disk/tree; btrfs subvolume create _data; echo row >_data/file; btrfs subvolume create _data/inner""");
         Path disk = host.directory.resolve("disk");
         try {
             var there = new VolumeBackups(
-                    host.containers, disk.resolve("work"), setup(RESTIC, 45), VolumeBackups.SILENCE_LIMIT);
+                    host.containers, disk.resolve("work"), resticSetup(RESTIC, 45), VolumeBackups.SILENCE_LIMIT);
             Path data = disk.resolve("tree/_data");
             assertThatThrownBy(() -> backUp(there, data, repository, settings()))
                     .hasMessageContaining("subvolume inner");
@@ -302,14 +302,14 @@ class VolumeBackupsTest extends SharedEngineFixture {
             backUp(there, data, repository, settings());
 
             assertThat(disk.resolve("work")).isEmptyDirectory();
-            assertThat(restored("tree").resolve("file")).hasContent("row");
+            assertThat(restoreLatest("tree").resolve("file")).hasContent("row");
         } finally {
             HostMounts.unmount(disk);
         }
     }
 
     @Test
-    void noLinkInAVolumeLeadsResticToTheHost() throws Exception {
+    void resticCannotFollowASymlinkFromAVolumeToTheHost() throws Exception {
         Path data = Files.createDirectories(host.directory.resolve("volumes/linked/_data"));
         Path outside = Files.createDirectories(host.directory.resolve("outside"));
         Files.writeString(outside.resolve("marker"), "host");
@@ -320,17 +320,17 @@ class VolumeBackupsTest extends SharedEngineFixture {
                 #!/bin/sh
                 case $* in *snapshots*) echo [];; *--tag*) cat _data/marker _data/swapped/marker >%s/read; exit 1; esac
                 """.formatted(host.directory));
-        shell(host.directory, "chmod +x reader");
+        runShell(host.directory, "chmod +x reader");
 
         assertThatThrownBy(
-                        () -> backUp(backups(setup(reader.toString(), 45)), data, repository, settings("by", "live")))
+                        () -> backUp(backups(resticSetup(reader.toString(), 45)), data, repository, settings("by", "live")))
                 .isInstanceOf(IOException.class);
 
         assertThat(host.directory.resolve("read")).hasContent("volume");
     }
 
     /// Restores with a script in restic's place, which runs in the target as a forged snapshot would.
-    private static Path forged(String method, String script) throws Exception {
+    private static Path restoreForgedSnapshot(String method, String script) throws Exception {
         Path program = Files.writeString(host.directory.resolve("forger"), """
                 #!/bin/sh
                 case $* in
@@ -339,23 +339,23 @@ class VolumeBackupsTest extends SharedEngineFixture {
                 *--target*) for target; do :; done; cd "$target"; %s; true;;
                 esac
                 """.formatted(method, script));
-        shell(host.directory, "chmod +x forger");
-        return restored(backups(setup(program.toString(), 45)), "forged", "12345678");
+        runShell(host.directory, "chmod +x forger");
+        return restore(backups(resticSetup(program.toString(), 45)), "forged", "12345678");
     }
 
     @Test
     void aForgedSnapshotReachesNeitherTheHostNorTheDaemonsFilesNorItsMemory() throws Exception {
         Path marker = Files.writeString(host.directory.resolve("forged-marker"), "host");
 
-        Path data = forged("live", "ln -s %s _data/link; echo changed >_data/link; touch whole dump".formatted(marker));
+        Path data = restoreForgedSnapshot("live", "ln -s %s _data/link; echo changed >_data/link; touch whole dump".formatted(marker));
 
         assertThat(marker).hasContent("host");
-        assertThat(shell(data, "ls . ..")).isEqualTo(".:\nlink\n\n..:\n_data\n");
-        assertThatThrownBy(() -> forged("dump", "ln -s %s dump".formatted(marker)))
+        assertThat(runShell(data, "ls . ..")).isEqualTo(".:\nlink\n\n..:\n_data\n");
+        assertThatThrownBy(() -> restoreForgedSnapshot("dump", "ln -s %s dump".formatted(marker)))
                 .hasMessageContaining("has no file dump");
-        assertThatThrownBy(() -> forged("live", "rmdir _data; ln -s %s _data".formatted(host.directory)))
+        assertThatThrownBy(() -> restoreForgedSnapshot("live", "rmdir _data; ln -s %s _data".formatted(host.directory)))
                 .hasMessageContaining("has no directory _data");
-        assertThatThrownBy(() -> forged("live", "exec yes")).hasMessageContaining("too much for the daemon's memory");
+        assertThatThrownBy(() -> restoreForgedSnapshot("live", "exec yes")).hasMessageContaining("too much for the daemon's memory");
     }
 
     @Test
@@ -364,12 +364,12 @@ class VolumeBackupsTest extends SharedEngineFixture {
         host.docker.run(
                 "run -d --name checked --health-cmd true --health-interval 1ms --health-retries 1 busybox sleep 1000"
                         .split(" "));
-        String id = host.containers.named("checked").orElseThrow().id();
-        host.await("(healthy)", "ps", "--filter", "name=checked");
+        String id = host.containers.findByName("checked").orElseThrow().id();
+        host.awaitOutput("(healthy)", "ps", "--filter", "name=checked");
 
         for (int round = 0; round < 10; round++) {
-            long before = host.containers.probes();
-            while (host.containers.probes() == before) {
+            long before = host.containers.healthCheckCount();
+            while (host.containers.healthCheckCount() == before) {
                 Thread.yield();
             }
             // Each round meets the next check at another point.
@@ -388,12 +388,12 @@ class VolumeBackupsTest extends SharedEngineFixture {
 
     @Test
     void frequentPausesPreventNeitherHealthChecksNorCommands() throws Exception {
-        Path data = running("often", "exec sleep 1000");
+        Path data = startContainer("often", "exec sleep 1000");
         host.docker.run(
                 "run -d --name sick -v often:/v --health-cmd false --health-interval 3s --health-retries 1 busybox sleep 1000"
                         .split(" "));
         var commands = new FutureTask<>(() -> {
-            host.await("(unhealthy)", "ps", "--filter", "name=sick");
+            host.awaitOutput("(unhealthy)", "ps", "--filter", "name=sick");
             var said = new StringBuilder();
             for (String word : List.of("a", "b", "c")) {
                 while (!isPaused("sick")) {
@@ -406,7 +406,7 @@ class VolumeBackupsTest extends SharedEngineFixture {
         Thread.ofVirtual().start(commands);
 
         while (!commands.isDone()) {
-            assertThat(backups.whileFrozen(List.of(data), () -> LockSupport.parkNanos(700_000_000))
+            assertThat(backups.runWhileFrozen(List.of(data), () -> LockSupport.parkNanos(700_000_000))
                             .isDisturbed())
                     .isFalse();
             LockSupport.parkNanos(700_000_000);
@@ -417,9 +417,9 @@ class VolumeBackupsTest extends SharedEngineFixture {
     }
 
     @Test
-    void theNextDaemonThawsWhatAKilledOneHasFrozen() throws Exception {
-        running("frozen", "exec sleep 1000");
-        String id = host.containers.named("frozen").orElseThrow().id();
+    void aRestartedDaemonUnpausesContainersThatABackupLeftPaused() throws Exception {
+        startContainer("frozen", "exec sleep 1000");
+        String id = host.containers.findByName("frozen").orElseThrow().id();
         Files.writeString(
                 Files.createDirectories(host.directory.resolve("work")).resolve("paused"), "gone\n" + id);
         host.containers.pause(id);
@@ -430,12 +430,12 @@ class VolumeBackupsTest extends SharedEngineFixture {
     }
 
     @Test
-    void aRepositoryThatDoesNotAnswerEndsTheBackupAndItsRestic() throws Exception {
+    void anUnresponsiveRepositoryFailsTheBackupAndStopsRestic() throws Exception {
         try (var silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            String away = repository("s3:http://127.0.0.1:%d/bucket".formatted(silent.getLocalPort()), "p");
+            String away = repositorySecret("s3:http://127.0.0.1:%d/bucket".formatted(silent.getLocalPort()), "p");
 
             assertThatThrownBy(() ->
-                            backUp(backups(setup(RESTIC, 1)), host.directory.resolve("none/_data"), away, settings()))
+                            backUp(backups(resticSetup(RESTIC, 1)), host.directory.resolve("none/_data"), away, settings()))
                     .hasMessageContaining("does not respond");
         }
         assertThat(ProcessHandle.current().children())

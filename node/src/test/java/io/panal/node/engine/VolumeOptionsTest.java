@@ -19,15 +19,15 @@ class VolumeOptionsTest extends SharedEngineFixture {
         return host.docker.run(words);
     }
 
-    private static void make(String name, String type, String device, String options) throws Exception {
+    private static void createVolume(String name, String type, String device, String options) throws Exception {
         assertThat(docker(
                         "volume", "create", "-o", "type=" + type, "-o", "device=" + device, "-o", "o=" + options, name))
                 .isEqualTo(new StockDocker.Outcome(0, name + "\n", ""));
     }
 
     @Test
-    void aVolumeInMemoryExistsWhileAContainerUsesIt() throws Exception {
-        make("memory", "tmpfs", "tmpfs", "size=1m,mode=1777");
+    void aTmpfsVolumeIsMountedWhileAContainerUsesIt() throws Exception {
+        createVolume("memory", "tmpfs", "tmpfs", "size=1m,mode=1777");
         Path data = host.directory.resolve("volumes/memory/_data");
 
         docker(
@@ -59,7 +59,7 @@ class VolumeOptionsTest extends SharedEngineFixture {
     void removingAVolumeKeepsItsHostDirectory() throws Exception {
         Path files = Files.createDirectory(host.directory.resolve("srv"));
         Files.writeString(files.resolve("a"), "here");
-        make("srv", "none", files.toString(), "bind");
+        createVolume("srv", "none", files.toString(), "bind");
 
         assertThat(docker("run", "--rm", "-v", "srv:/s", "busybox", "sh", "-c", "cat /s/a; touch /s/b")
                         .out())
@@ -80,13 +80,13 @@ class VolumeOptionsTest extends SharedEngineFixture {
     @ParameterizedTest
     @CsvSource({"rslave, false", "private, false", "rshared, true"})
     void aPropagationAmongTheOptionsIsAppliedToTheMount(String propagation, boolean isShared) throws Exception {
-        make(propagation, "tmpfs", "tmpfs", "size=1m," + propagation);
+        createVolume(propagation, "tmpfs", "tmpfs", "size=1m," + propagation);
 
         assertThat(docker("run", "-d", "--name", propagation, "-v", propagation + ":/m", "busybox", "sleep", "1000")
                         .err())
                 .isEmpty();
 
-        assertThat(MountTable.read().under(host.directory.resolve("volumes/%s/_data".formatted(propagation))))
+        assertThat(MountTable.read().findMountOf(host.directory.resolve("volumes/%s/_data".formatted(propagation))))
                 .get()
                 .extracting(MountTable.Mount::type, MountTable.Mount::isShared)
                 .containsExactly("tmpfs", isShared);
@@ -96,7 +96,7 @@ class VolumeOptionsTest extends SharedEngineFixture {
 
     @Test
     void aMissingDeviceIsReportedAtTheStart() throws Exception {
-        make("nowhere", "none", host.directory + "/nowhere", "bind");
+        createVolume("nowhere", "none", host.directory + "/nowhere", "bind");
 
         assertThat(docker("run", "--name", "lost", "-v", "nowhere:/n", "busybox", "true")
                         .err())
@@ -118,8 +118,8 @@ class VolumeOptionsTest extends SharedEngineFixture {
         docker("volume", "create", "--label", "spare", "db.replaced-20261231-061435");
         docker("volume", "create", "--label", "spare", "-o", "type=tmpfs", "-o", "device=tmpfs", "elsewhere");
 
-        assertThat(SdkCallsTest.askIn("1.42", "POST", only, "")).contains("\"VolumesDeleted\":[]");
-        assertThat(SdkCallsTest.askIn("1.41", "POST", only, "")).contains("\"VolumesDeleted\":[\"named\"]");
+        assertThat(SdkCallsTest.sendVersionedRequest("1.42", "POST", only, "")).contains("\"VolumesDeleted\":[]");
+        assertThat(SdkCallsTest.sendVersionedRequest("1.41", "POST", only, "")).contains("\"VolumesDeleted\":[\"named\"]");
     }
 
     @Test

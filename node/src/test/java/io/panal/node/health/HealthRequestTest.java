@@ -25,7 +25,7 @@ class HealthRequestTest {
     /// That of release 0.2.0.
     record PreviousReply(boolean isUnderstood, List<Problem> problems, String error) {}
 
-    private static byte[] previousLeader(byte[] request) {
+    private static byte[] respondAsPreviousRelease(byte[] request) {
         String text = new String(request, UTF_8);
         if (text.startsWith("/")) {
             return ("scaling of " + text.substring(1)).getBytes(UTF_8);
@@ -36,7 +36,7 @@ class HealthRequestTest {
                         : new PreviousReply(true, List.of(), "no " + text));
     }
 
-    private static byte[] leader(byte[] request) {
+    private static byte[] respondAsCurrentRelease(byte[] request) {
         return HealthRequest.respond(request, question -> switch (question) {
             case HealthRequest.ShowTraffic _ -> new HealthRequest.Reply(List.of(), "", "");
             case ListProblems _ -> new Reply(PROBLEMS, "", "");
@@ -47,29 +47,29 @@ class HealthRequestTest {
 
     @ParameterizedTest(name = "of 0.2.0: {0}")
     @ValueSource(booleans = {false, true})
-    void aLeaderOfEitherReleaseAnswersEachQuestion(boolean isPrevious) throws Exception {
-        HealthRequest.LeaderTransport leader = request -> Optional.of(isPrevious ? previousLeader(request) : leader(request));
-        assertThat(new ListProblems().askOf(leader).map(Reply::problems)).contains(PROBLEMS);
-        assertThat(new ShowScaling(new Id<>("web")).askOf(leader).map(Reply::scaling))
+    void aLeaderOfEitherReleaseRespondsToEachQuery(boolean isPrevious) throws Exception {
+        HealthRequest.LeaderTransport leader = request -> Optional.of(isPrevious ? respondAsPreviousRelease(request) : respondAsCurrentRelease(request));
+        assertThat(new ListProblems().sendTo(leader).map(Reply::problems)).contains(PROBLEMS);
+        assertThat(new ShowScaling(new Id<>("web")).sendTo(leader).map(Reply::scaling))
                 .contains("scaling of web");
-        assertThat(new HealthRequest.ShowTraffic("").askOf(leader).map(Reply::traffic))
+        assertThat(new HealthRequest.ShowTraffic("").sendTo(leader).map(Reply::traffic))
                 .contains(List.of());
-        assertThat(new TestReceiver("ops").askOf(leader).map(Reply::error)).contains("no ops");
+        assertThat(new TestReceiver("ops").sendTo(leader).map(Reply::error)).contains("no ops");
     }
 
     @Test
-    void aManagerOfThePreviousReleaseGetsWhatItExpects() {
+    void aManagerOfThePreviousReleaseGetsThePreviousReplyFormat() {
         for (String text : List.of("", "o", "ops")) {
-            assertThat(Codec.BINARY.read(leader(text.getBytes(UTF_8)), PreviousReply.class))
-                    .isEqualTo(Codec.BINARY.read(previousLeader(text.getBytes(UTF_8)), PreviousReply.class));
+            assertThat(Codec.BINARY.read(respondAsCurrentRelease(text.getBytes(UTF_8)), PreviousReply.class))
+                    .isEqualTo(Codec.BINARY.read(respondAsPreviousRelease(text.getBytes(UTF_8)), PreviousReply.class));
         }
-        assertThat(leader("/web".getBytes(UTF_8))).asString(UTF_8).isEqualTo("scaling of web");
+        assertThat(respondAsCurrentRelease("/web".getBytes(UTF_8))).asString(UTF_8).isEqualTo("scaling of web");
     }
 
     @Test
-    void aReceiversNameAsksNoOtherQuestion() throws Exception {
+    void aReceiverNameIsNotMistakenForAnotherQuery() throws Exception {
         assertThat(new TestReceiver("/web")
-                        .askOf(request -> Optional.of(leader(request)))
+                        .sendTo(request -> Optional.of(respondAsCurrentRelease(request)))
                         .map(Reply::error))
                 .contains("no /web");
     }

@@ -20,13 +20,13 @@ class ContainerVolumesTest {
     }
 
     @Test
-    void aDeployersTaskGetsNoCopyThatAMoveHasLeft(@TempDir Path directory) throws IOException {
+    void aDeployersTaskCannotMountTheLeftoverCopyOfAMovedVolume(@TempDir Path directory) throws IOException {
         var volumes = new Volumes(directory.resolve("volumes"));
         var mounted = new ContainerVolumes(volumes, new EventFeed());
-        mounted.requireOwn(mount("shop_vault"));
+        mounted.requireStackVolume(mount("shop_vault"));
         String copy = "shop_vault.moved-20270101-120000";
         volumes.rename("shop_vault", copy);
 
-        assertThatThrownBy(() -> mounted.requireOwn(mount(copy))).hasMessageContaining("is a copy");
+        assertThatThrownBy(() -> mounted.requireStackVolume(mount(copy))).hasMessageContaining("is a copy");
     }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SecurityOptionsTest {
-    private static HostConfig host(String text) {
+    private static HostConfig parseHostConfig(String text) {
         return HostRequests.read(text.replace('\'', '"'), HostConfig.class).body();
     }
 
@@ -34,7 +34,7 @@ class SecurityOptionsTest {
     }
 
     @Test
-    void aProfileIsReadCompletely() throws Exception {
+    void aSeccompProfileIsReadCompletely() throws Exception {
         var profile = "{\"defaultAction\":\"SCMP_ACT_ALLOW\",\"comment\":\"a=b\"}";
 
         assertThat(SecurityOptions.of(List.of("seccomp=" + profile)).seccomp()).contains(profile);
@@ -51,16 +51,16 @@ class SecurityOptionsTest {
 
     @Test
     void aLabelIsRefusedOnHostsWithSelinux() {
-        assumeTrue(SecurityOptions.hasLabels(), "this kernel has no SELinux");
+        assumeTrue(SecurityOptions.hasSelinux(), "this kernel has no SELinux");
         assertThatThrownBy(() -> SecurityOptions.of(List.of("label=type:web_t")))
                 .hasMessageContaining("label=type:web_t");
     }
 
     @Test
     void aLabelIsIgnoredWithAWarningOnOtherHosts() throws Exception {
-        assumeFalse(SecurityOptions.hasLabels(), "this kernel has SELinux");
+        assumeFalse(SecurityOptions.hasSelinux(), "this kernel has SELinux");
         assertThat(SecurityOptions.of(List.of("label=type:web_t"))).isEqualTo(SecurityOptions.of(List.of()));
-        assertThat(UnsupportedCombinations.warnings(host("{'SecurityOpt':['label=type:web_t']}")))
+        assertThat(UnsupportedCombinations.warnings(parseHostConfig("{'SecurityOpt':['label=type:web_t']}")))
                 .containsExactly("this host has no SELinux: --security-opt label is ignored.");
     }
 
@@ -68,9 +68,9 @@ class SecurityOptionsTest {
     void systemPathsAreMaskedUnlessBothListsAreEmpty() throws Exception {
         var none = SecurityOptions.of(List.of());
 
-        assertThat(IsolationOptions.of(host("{'MaskedPaths':null}"), none).paths())
+        assertThat(IsolationOptions.of(parseHostConfig("{'MaskedPaths':null}"), none).paths())
                 .isEmpty();
-        assertThat(IsolationOptions.of(host("{'MaskedPaths':[],'ReadonlyPaths':[]}"), none)
+        assertThat(IsolationOptions.of(parseHostConfig("{'MaskedPaths':[],'ReadonlyPaths':[]}"), none)
                         .paths())
                 .contains(new IsolationPlan.Paths(List.of(), List.of()));
     }
@@ -88,7 +88,7 @@ class SecurityOptionsTest {
                 "{'NanoCpus':5,'CpuQuota':5000} | Conflicting options: Nano CPUs and CPU Quota",
             })
     void anInvalidLimitIsRefusedWithDockersMessage(String host, String text) {
-        assertThatThrownBy(() -> IsolationOptions.limits(host(host).resources(), 0))
+        assertThatThrownBy(() -> IsolationOptions.limits(parseHostConfig(host).resources(), 0))
                 .hasMessageContaining(text);
     }
 
@@ -96,7 +96,7 @@ class SecurityOptionsTest {
     void devicesAndTheirRulesAreReadOrRefused() throws Exception {
         var none = SecurityOptions.of(List.of());
         var isolation = IsolationOptions.of(
-                host(
+                parseHostConfig(
                         "{'Devices':[{'PathOnHost':'/dev/fuse'}],'DeviceCgroupRules':['c 10:* rw'],'CgroupParent':'jobs'}"),
                 none);
 
@@ -104,9 +104,9 @@ class SecurityOptionsTest {
         assertThat(isolation.rules())
                 .containsExactly(new IsolationPlan.DeviceRule('c', Optional.of(10L), Optional.empty(), "rw"));
         assertThat(isolation.parentGroup()).contains("/jobs");
-        assertThatThrownBy(() -> IsolationOptions.of(host("{'DeviceCgroupRules':['x 10:200 rwm']}"), none))
+        assertThatThrownBy(() -> IsolationOptions.of(parseHostConfig("{'DeviceCgroupRules':['x 10:200 rwm']}"), none))
                 .hasMessageContaining("invalid device cgroup rule format: 'x 10:200 rwm'");
-        assertThatThrownBy(() -> IsolationOptions.of(host("{'CgroupParent':'/../other'}"), none))
+        assertThatThrownBy(() -> IsolationOptions.of(parseHostConfig("{'CgroupParent':'/../other'}"), none))
                 .hasMessageContaining("invalid cgroup parent");
     }
 }

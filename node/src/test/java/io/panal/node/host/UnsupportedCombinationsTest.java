@@ -11,12 +11,12 @@ import org.junit.jupiter.api.Test;
 
 class UnsupportedCombinationsTest {
     private static CreateContainer body(String text) {
-        return HostRequests.creation(text.replace('\'', '"'), 47).body();
+        return HostRequests.readContainerCreate(text.replace('\'', '"'), 47).body();
     }
 
     @Test
     void anUnknownStopSignalIsRefused() {
-        assertThatThrownBy(() -> UnsupportedCombinations.refuse(body("{'StopSignal':'FOO'}")))
+        assertThatThrownBy(() -> UnsupportedCombinations.validate(body("{'StopSignal':'FOO'}")))
                 .hasMessageContaining("invalid signal: FOO");
     }
 
@@ -26,8 +26,8 @@ class UnsupportedCombinationsTest {
                 {'MacAddress':'02:42:ac:11:00:02','HostConfig':{},
                 'NetworkingConfig':{'EndpointsConfig':{'bridge':{'MacAddress':'02:42:ac:11:00:02'}}}}""";
 
-        assertThatCode(() -> UnsupportedCombinations.refuse(body(again))).doesNotThrowAnyException();
-        assertThatThrownBy(() -> UnsupportedCombinations.refuse(body("{'MacAddress':'01:00:00:00:00:07'}")))
+        assertThatCode(() -> UnsupportedCombinations.validate(body(again))).doesNotThrowAnyException();
+        assertThatThrownBy(() -> UnsupportedCombinations.validate(body("{'MacAddress':'01:00:00:00:00:07'}")))
                 .hasMessageContaining("invalid MAC address 01:00:00:00:00:07");
     }
 

@@ -43,7 +43,7 @@ class InvitationsTest {
     private record ProcessResult(int status, String out) {}
 
     @BeforeEach
-    void make() throws IOException {
+    void setUp() throws IOException {
         packer = directory.resolve("pack");
         Files.writeString(packer, """
                 #!/bin/sh
@@ -53,10 +53,10 @@ class InvitationsTest {
         try (var free = new ServerSocket(0, 1, InetAddress.ofLiteral("::1"))) {
             port = free.getLocalPort();
         }
-        invitations = at("[::1]:2377");
+        invitations = createInvitations("[::1]:2377");
     }
 
-    private Invitations at(String manager) {
+    private Invitations createInvitations(String manager) {
         return new Invitations(
                 packer,
                 directory,
@@ -128,7 +128,7 @@ class InvitationsTest {
     }
 
     @Test
-    void aWrongSecretIsAnsweredLikeAnExpiredOne() throws Exception {
+    void wrongAndExpiredSecretsGetTheSameResponse() throws Exception {
         Invitations.Invitation invitation = open(NodeRole.MANAGER, HOUR);
         String whole = invitation.url();
 
@@ -166,7 +166,7 @@ class InvitationsTest {
     /// @param next the swarm's token; empty for a node that was demoted or has left
     @ParameterizedTest
     @ValueSource(strings = {"TOKEN-2", ""})
-    void anInvitationEndsForGoodWithItsTokenOrItsManager(String next) throws Exception {
+    void anInvitationIsPermanentlyRevokedByTokenRotationOrDemotion(String next) throws Exception {
         Invitations.Invitation invitation = open(NodeRole.MANAGER, HOUR);
 
         token.set(next);
@@ -181,7 +181,7 @@ class InvitationsTest {
     }
 
     @Test
-    void errorsSayWhatToDo() throws Exception {
+    void errorsIncludeARemedy() throws Exception {
         try (var _ = new ServerSocket(port, 1, InetAddress.ofLiteral("::1"))) {
             assertThatThrownBy(() -> open(NodeRole.WORKER, HOUR))
                     .isInstanceOf(HttpRefusal.class)

@@ -58,11 +58,11 @@ class SharedImagesTest {
     private final SharingCluster town = new SharingCluster();
 
     @AfterEach
-    void end() throws IOException {
+    void tearDown() throws IOException {
         town.close();
     }
 
-    private static List<Future<String>> ensureAtOnce(List<SharingCluster.Member> members, String image) {
+    private static List<Future<String>> ensureImageConcurrently(List<SharingCluster.Member> members, String image) {
         List<Future<String>> fetched = new ArrayList<>();
         try (ExecutorService scope = Executors.newVirtualThreadPerTaskExecutor()) {
             members.forEach(
@@ -71,7 +71,7 @@ class SharedImagesTest {
         return fetched;
     }
 
-    private static void assertWhole(SharingCluster.Member member, StoredImage image, String name) throws IOException {
+    private static void assertImageComplete(SharingCluster.Member member, StoredImage image, String name) throws IOException {
         StoredImage there = member.store.describe(image.digest());
         assertThat(there.names()).containsExactly(name);
         assertThat(there.layers()).zipSatisfy(image.layers(), (copy, original) -> {
@@ -90,13 +90,13 @@ class SharedImagesTest {
         List<SharingCluster.Member> others = List.of(town.join("one"), town.join("two"));
         StoredImage image = builder.build(NAME);
         String pinned = NAME + ":latest@" + image.digest();
-        town.order(pinned);
+        town.assignImage(pinned);
 
-        for (Future<String> one : ensureAtOnce(others, pinned)) {
+        for (Future<String> one : ensureImageConcurrently(others, pinned)) {
             assertThat(one.get()).isEqualTo(NAME + "@" + image.digest());
         }
         for (SharingCluster.Member member : others) {
-            assertWhole(member, image, NAME + "@" + image.digest());
+            assertImageComplete(member, image, NAME + "@" + image.digest());
         }
         assertThat(builder.images.ensure(new TaskImage(pinned, "", ""))).isEqualTo(NAME + "@" + image.digest());
     }
@@ -111,24 +111,24 @@ class SharedImagesTest {
     }
 
     @Test
-    void aTagAloneMeansTheManagersImageUnlessARegistryHasGivenAnother() throws Exception {
+    void aBareTagResolvesToTheManagersImageUnlessAnotherCameFromARegistry() throws Exception {
         SharingCluster.Member manager = town.join("manager");
         SharingCluster.Member worker = town.join("worker");
         String name;
-        try (RegistryServer registry = registry()) {
+        try (RegistryServer registry = startRegistry()) {
             name = "127.0.0.1:" + registry.address().getPort() + "/app";
-            push(worker, name);
+            buildAndPush(worker, name);
         }
         var pulled = new TaskImage(name, "", manager.build(name, 5, 1).digest());
-        town.order(pulled);
+        town.assignImage(pulled);
         assertThat(worker.images.ensure(pulled)).isEqualTo(name + ":latest");
 
         for (int build = 6; build <= 7; build++) {
             StoredImage image = manager.build(NAME, build, 1);
             var desired = new TaskImage(NAME, "", image.digest());
-            town.order(desired);
+            town.assignImage(desired);
 
-            assertWhole(worker, image, worker.images.ensure(desired));
+            assertImageComplete(worker, image, worker.images.ensure(desired));
             assertThat(manager.images.ensure(desired)).isEqualTo(NAME + ":latest");
             // The next build meets another image under its tag.
             worker.build(NAME, 8, 1);
@@ -136,7 +136,7 @@ class SharedImagesTest {
     }
 
     @Test
-    void aNodeWithoutAPermitGetsNothing() throws Exception {
+    void aNodeWithoutAPermitCannotDownloadPieces() throws Exception {
         SharingCluster.Member builder = town.join("builder");
         StoredImage image = builder.build(NAME);
         var lender = new LeaderImageMessage.Lender(new Id<>("builder"), "127.0.0.1", builder.port);
@@ -157,7 +157,7 @@ class SharedImagesTest {
         SharingCluster.Member wanting = town.join("wanting");
         StoredImage image = builder.build(NAME);
         String pinned = NAME + "@" + image.digest();
-        town.order(pinned);
+        town.assignImage(pinned);
         List<Socket> idle = new ArrayList<>();
         try {
             for (int i = 0; i < count; i++) {
@@ -172,13 +172,13 @@ class SharedImagesTest {
         }
     }
 
-    private RegistryServer registry() throws IOException {
+    private RegistryServer startRegistry() throws IOException {
         return RegistryServer.start(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), folder.resolve("registry"));
     }
 
     /// @return the image, which is now on this node and in the registry
-    private StoredImage push(SharingCluster.Member builder, String name) throws Exception {
+    private StoredImage buildAndPush(SharingCluster.Member builder, String name) throws Exception {
         StoredImage image = builder.build(name);
         Descriptor pushed =
                 builder.local.push(Reference.parse(name + ":latest"), image, RegistryCredentials.anonymous(), _ -> {});
@@ -186,15 +186,15 @@ class SharedImagesTest {
     }
 
     @Test
-    void lowerLayersAreUnpackedWhileTheLastIsOnItsWayAndWrongBytesNever() throws Exception {
-        try (RegistryServer registry = registry()) {
+    void lowerLayersAreUnpackedDuringThePullButACorruptLayerIsNot() throws Exception {
+        try (RegistryServer registry = startRegistry()) {
             String name = "127.0.0.1:%d/app".formatted(registry.address().getPort());
             SharingCluster.Member builder = town.join("builder");
-            List<ImageLayer> layers = builder.store.layers(push(builder, name));
+            List<ImageLayer> layers = builder.store.layers(buildAndPush(builder, name));
             SharingCluster.Member wanting = town.join("wanting");
             var order = new Puller.Order(Reference.parse(name), RegistryCredentials.anonymous());
             var origin = new DelayedLayerOrigin(wanting.local.registry(order), layers.getLast(), bytes -> {
-                while (wanting.unpackedFiles() < layers.size() - 1) {
+                while (wanting.countUnpackedFiles() < layers.size() - 1) {
                     RetryDelays.sleep(Duration.ofMillis(50));
                 }
                 // The time in the gzip header.
@@ -204,7 +204,7 @@ class SharedImagesTest {
             assertThatThrownBy(() -> wanting.local.pull(order, origin, _ -> {}))
                     .hasMessageContaining("verification failed");
 
-            assertThat(wanting.unpackedFiles()).isLessThan(layers.size());
+            assertThat(wanting.countUnpackedFiles()).isLessThan(layers.size());
             assertThat(wanting.store.list()).isEmpty();
             assertThat(wanting.images.ensure(new TaskImage(name, "", ""))).isEqualTo(name + ":latest");
         }
@@ -212,10 +212,10 @@ class SharedImagesTest {
 
     @Test
     void aPullKeepsTheLayersThatItSharesWithAnImageThatIsRemovedMeanwhile() throws Exception {
-        try (RegistryServer registry = registry()) {
+        try (RegistryServer registry = startRegistry()) {
             String name = "127.0.0.1:%d/app".formatted(registry.address().getPort());
             SharingCluster.Member builder = town.join("builder");
-            List<ImageLayer> layers = builder.store.layers(push(builder, name));
+            List<ImageLayer> layers = builder.store.layers(buildAndPush(builder, name));
             Reference base = Reference.parse(name + ":base");
             StoredImage lower = builder.build("base", 0, layers.size() - 1);
             var _ = builder.local.push(base, lower, RegistryCredentials.anonymous(), _ -> {});
@@ -225,7 +225,7 @@ class SharedImagesTest {
             var found = new CountDownLatch(layers.size() - 1);
             var origin = new DelayedLayerOrigin(wanting.local.registry(order), layers.getLast(), _ -> {
                 assertThat(found.await(1, TimeUnit.MINUTES)).isTrue();
-                wanting.forgetImages();
+                wanting.removeAllImages();
             });
 
             var _ = wanting.local.pull(order, origin, line -> {
@@ -237,9 +237,9 @@ class SharedImagesTest {
             for (ImageLayer layer : layers) {
                 assertThat(wanting.store.size(layer.digest())).isPresent();
             }
-            assertThat(wanting.unpackedFiles()).isEqualTo(layers.size());
-            wanting.forgetImages();
-            assertThat(wanting.unpackedFiles()).isZero();
+            assertThat(wanting.countUnpackedFiles()).isEqualTo(layers.size());
+            wanting.removeAllImages();
+            assertThat(wanting.countUnpackedFiles()).isZero();
         }
     }
 
@@ -267,10 +267,10 @@ class SharedImagesTest {
         }
 
         @Override
-        public void arrived(Descriptor part) {}
+        public void onStored(Descriptor part) {}
 
         @Override
-        public Optional<Duration> again(Descriptor blob, int failures, IOException reason) {
+        public Optional<Duration> retryDelay(Descriptor blob, int failures, IOException reason) {
             return Optional.empty();
         }
     }
@@ -278,47 +278,47 @@ class SharedImagesTest {
     /// Its first layer has wrong bytes, its second is incomplete, and its third is missing.
     @Test
     void missingPiecesAreFetchedFromTheRegistry() throws Exception {
-        try (RegistryServer registry = registry()) {
+        try (RegistryServer registry = startRegistry()) {
             String name = "127.0.0.1:%d/app".formatted(registry.address().getPort());
             SharingCluster.Member bad = town.join("bad");
             SharingCluster.Member wanting = town.join("wanting");
-            StoredImage image = push(bad, name);
+            StoredImage image = buildAndPush(bad, name);
             List<ImageLayer> layers = bad.store.layers(image);
-            try (FileChannel file = FileChannel.open(bad.file(layers.get(0).digest()), StandardOpenOption.WRITE)) {
+            try (FileChannel file = FileChannel.open(bad.blobFile(layers.get(0).digest()), StandardOpenOption.WRITE)) {
                 int _ = file.write(ByteBuffer.wrap(new byte[] {1, 2, 3}), SharingCluster.LAYER_BYTES / 2);
             }
-            try (FileChannel file = FileChannel.open(bad.file(layers.get(1).digest()), StandardOpenOption.WRITE)) {
+            try (FileChannel file = FileChannel.open(bad.blobFile(layers.get(1).digest()), StandardOpenOption.WRITE)) {
                 FileChannel _ = file.truncate(SharingCluster.LAYER_BYTES / 2);
             }
-            Files.delete(bad.file(layers.get(2).digest()));
+            Files.delete(bad.blobFile(layers.get(2).digest()));
             String pinned = name + "@" + image.digest();
-            town.order(pinned);
+            town.assignImage(pinned);
 
             assertThat(wanting.images.ensure(new TaskImage(pinned, "", ""))).isEqualTo(pinned);
 
-            assertWhole(wanting, image, pinned);
-            assertThat(layers).allMatch(layer -> town.registryTurns(layer.digest()) == 1);
+            assertImageComplete(wanting, image, pinned);
+            assertThat(layers).allMatch(layer -> town.registryFetchCount(layer.digest()) == 1);
         }
     }
 
     @Test
     void aPullFromTheRegistryIsSharedToo() throws Exception {
-        try (RegistryServer registry = registry()) {
+        try (RegistryServer registry = startRegistry()) {
             String name = "127.0.0.1:%d/app".formatted(registry.address().getPort());
             List<SharingCluster.Member> members = List.of(town.join("one"), town.join("two"), town.join("three"));
             SharingCluster.Member builder = town.join("builder");
-            StoredImage image = push(builder, name);
+            StoredImage image = buildAndPush(builder, name);
             List<ImageLayer> layers = builder.store.layers(image);
-            builder.forgetImages();
+            builder.removeAllImages();
             String pinned = name + "@" + image.digest();
-            town.order(pinned);
+            town.assignImage(pinned);
 
-            for (Future<String> one : ensureAtOnce(members, pinned)) {
+            for (Future<String> one : ensureImageConcurrently(members, pinned)) {
                 assertThat(one.get()).isEqualTo(pinned);
             }
 
             for (ImageLayer layer : layers) {
-                assertThat(town.registryTurns(layer.digest())).isBetween(1L, 2L);
+                assertThat(town.registryFetchCount(layer.digest())).isBetween(1L, 2L);
             }
         }
     }

@@ -76,14 +76,14 @@ final class SharingCluster implements AutoCloseable {
     private final Map<String, Member> members = new ConcurrentHashMap<>();
     private volatile View view = View.EMPTY;
     private final ActorLoop<SharingEvent, SharingEffect> leader = new ActorLoop<SharingEvent, SharingEffect>(
-                    "sharing", new ImageDistribution(), () -> new SharingEvent.Woken(view), this::tell, reason -> {
+                    "sharing", new ImageDistribution(), () -> new SharingEvent.Woken(view), this::deliver, reason -> {
                         throw new IllegalStateException(reason);
                     })
             .start();
 
-    private void tell(SharingEffect effect) {
+    private void deliver(SharingEffect effect) {
         told.add(effect);
-        members.get(effect.node().value()).sharing.received(effect.word());
+        members.get(effect.node().value()).sharing.onLeaderMessage(effect.message());
     }
 
     private void put(Change change) {
@@ -97,7 +97,7 @@ final class SharingCluster implements AutoCloseable {
     private Identity identity(String id, NodeRole role) throws IOException {
         KeyPair key = SigningRequest.newKey();
         var certificate = authority.issue(
-                SigningRequest.read(SigningRequest.text(key)).orElseThrow(),
+                SigningRequest.parse(SigningRequest.createPem(key)).orElseThrow(),
                 new NodeName(id, role, "town"),
                 Instant.now(),
                 CertificateAuthority.NODE_VALIDITY);
@@ -106,11 +106,11 @@ final class SharingCluster implements AutoCloseable {
     }
 
     /// Makes all members run the image.
-    void order(String image) {
-        order(new TaskImage(image, "", ""));
+    void assignImage(String image) {
+        assignImage(new TaskImage(image, "", ""));
     }
 
-    void order(TaskImage image) {
+    void assignImage(TaskImage image) {
         TaskSpec spec = Codec.JSON.read(
                 "{\"ContainerSpec\":{\"Image\":\"%s\"}}"
                         .formatted(image.reference())
@@ -120,7 +120,7 @@ final class SharingCluster implements AutoCloseable {
                 .withManagerDigest(image.managerDigest())));
         for (String id : members.keySet()) {
             Task.Origin origin = new Task.Origin(new Id<Service>("service"), 1, REVISION, 0);
-            put(new Change.Put(Task.created(new Id<>("task-" + id), origin, TaskState.RUNNING, Instant.now())
+            put(new Change.Put(Task.create(new Id<>("task-" + id), origin, TaskState.RUNNING, Instant.now())
                     .assignedTo(new Id<>(id), Instant.now())));
         }
     }
@@ -132,14 +132,14 @@ final class SharingCluster implements AutoCloseable {
                         .formatted(name)
                         .getBytes(StandardCharsets.UTF_8),
                 ServiceSpec.class);
-        put(new Change.Put(Service.created(new Id<>("app"), spec.apply(previous), REVISION, Instant.now())
-                .respecified(spec.apply(image), REVISION)));
+        put(new Change.Put(Service.create(new Id<>("app"), spec.apply(previous), REVISION, Instant.now())
+                .withUpdatedSpec(spec.apply(image), REVISION)));
     }
 
     /// Opens the swarm's own registry on a member.
     ///
     /// @param keeper an empty one closes the registry
-    void keepRegistry(String keeper) {
+    void setRegistryNode(String keeper) {
         ObjectNode labelled = (ObjectNode) Codec.JSON.tree(ClusterSpec.DEFAULT);
         labelled.putObject("Labels").put(ClusterSpec.REGISTRY, keeper);
         ClusterSpec spec = Codec.JSON.bind(labelled, ClusterSpec.class);
@@ -152,7 +152,7 @@ final class SharingCluster implements AutoCloseable {
                 nobody,
                 new Cluster.Addressing(List.of(), 24, 4789),
                 Optional.empty())));
-        leader.tell(new SharingEvent.Woken(view));
+        leader.post(new SharingEvent.Woken(view));
     }
 
     Member join(String id) throws IOException {
@@ -161,30 +161,30 @@ final class SharingCluster implements AutoCloseable {
 
     /// Changes a node's role in the swarm's state, but not in its certificate.
     void demote(String id) {
-        put(new Change.Put(view.nodes().require(new Id<>(id)).inRole(Node.Role.WORKER)));
+        put(new Change.Put(view.nodes().require(new Id<>(id)).withRole(Node.Role.WORKER)));
     }
 
     Member join(String id, NodeRole role) throws IOException {
         Member member = new Member(id);
         members.put(id, member);
-        put(new Change.Put(Node.admitted(new Id<>(id), Node.Role.valueOf(role.name()), "127.0.0.1")));
-        member.sharing.swarmEntered(identity(id, role), word -> {
+        put(new Change.Put(Node.create(new Id<>(id), Node.Role.valueOf(role.name()), "127.0.0.1")));
+        member.sharing.onSwarmEntered(identity(id, role), word -> {
             if (word instanceof NodeImageMessage.Seeks seeks) {
                 member.sought.add(seeks.piece() + " " + seeks.request());
             }
             if (word instanceof NodeImageMessage.Lends lends) {
                 member.port = lends.port();
             }
-            leader.tell(new SharingEvent.MessageReceived(new Id<>(id), "session-" + id, word, view));
+            leader.post(new SharingEvent.MessageReceived(new Id<>(id), "session-" + id, word, view));
         });
-        member.sharing.sessionOpened();
+        member.sharing.onSessionOpened();
         return member;
     }
 
     /// How often the leader has let a node fetch a piece from the registry.
-    long registryTurns(String piece) {
+    long registryFetchCount(String piece) {
         return told.stream()
-                .filter(effect -> effect.word() instanceof LeaderImageMessage.Source source
+                .filter(effect -> effect.message() instanceof LeaderImageMessage.Source source
                         && source.lender().isEmpty()
                         && members.get(effect.node().value()).sought.contains(piece + " " + source.request()))
                 .count();
@@ -219,7 +219,7 @@ final class SharingCluster implements AutoCloseable {
             local = new LocalImages(store, registries, Substitutes.NONE);
             images = new TaskImages(local, sharing);
             registry = new SwarmRegistry(sharing, containers, directory.resolve("registry"), 0);
-            registries.use(registry);
+            registries.setOwnRegistry(registry);
         }
 
         /// Creates an image with some layers that cannot be compressed.
@@ -229,7 +229,7 @@ final class SharingCluster implements AutoCloseable {
 
         /// @param first the number of the lowest layer, which decides its content
         StoredImage build(String name, int first, int count) throws IOException {
-            try (ImageImport making = store.begin()) {
+            try (ImageImport making = store.beginImport()) {
                 List<ImageLayer> layers = new ArrayList<>();
                 for (int i = first; i < first + count; i++) {
                     Path archive = directory.resolve("layer-" + i);
@@ -242,9 +242,9 @@ final class SharingCluster implements AutoCloseable {
                                 new ByteArrayInputStream(content));
                         tar.finish();
                     }
-                    layers.add(making.layer(archive));
+                    layers.add(making.addLayer(archive));
                 }
-                return making.compose(
+                return making.createImage(
                         layers,
                         JsonNodeFactory.instance
                                 .objectNode()
@@ -255,13 +255,13 @@ final class SharingCluster implements AutoCloseable {
         }
 
         /// How many files of [#build]'s layers lie on this node's disk. `find` passes over files that vanish.
-        int unpackedFiles() throws IOException {
+        int countUnpackedFiles() throws IOException {
             Process find = new ProcessBuilder("find", directory.toString(), "-path", "*/snapshots/*/file-*").start();
             return find.inputReader().readAllLines().size();
         }
 
         /// Removes the names of all images, and thereby the content that nothing else refers to.
-        void forgetImages() throws IOException {
+        void removeAllImages() throws IOException {
             for (StoredImage image : store.list()) {
                 for (String name : image.names()) {
                     store.remove(name);
@@ -270,7 +270,7 @@ final class SharingCluster implements AutoCloseable {
         }
 
         /// The file in which containerd stores a blob.
-        Path file(String digest) throws IOException {
+        Path blobFile(String digest) throws IOException {
             try (Stream<Path> files = Files.walk(directory.resolve("data"))) {
                 return files.filter(file -> file.endsWith(Path.of("sha256", digest.substring("sha256:".length()))))
                         .findFirst()

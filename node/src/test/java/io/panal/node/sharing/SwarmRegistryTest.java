@@ -45,7 +45,7 @@ class SwarmRegistryTest {
     private final SharingCluster town = new SharingCluster();
 
     @AfterEach
-    void end() throws IOException {
+    void tearDown() throws IOException {
         town.close();
     }
 
@@ -54,7 +54,7 @@ class SwarmRegistryTest {
                 .isEqualTo(new SwarmRegistry.Status(KEEPER, "", true));
     }
 
-    private static String name(SharingCluster.Member member) {
+    private static String imageName(SharingCluster.Member member) {
         return "127.0.0.1:%d/app".formatted(member.registry.port());
     }
 
@@ -64,11 +64,11 @@ class SwarmRegistryTest {
 
     private static StoredImage push(SharingCluster.Member member, StoredImage image) throws Exception {
         Descriptor pushed = member.local.push(
-                Reference.parse(name(member) + ":latest"), image, RegistryCredentials.anonymous(), _ -> {});
+                Reference.parse(imageName(member) + ":latest"), image, RegistryCredentials.anonymous(), _ -> {});
         return member.store.describe(pushed.digest().toString());
     }
 
-    private static HttpResponse<String> ask(SharingCluster.Member member, String method, String path) throws Exception {
+    private static HttpResponse<String> sendRegistryRequest(SharingCluster.Member member, String method, String path) throws Exception {
         try (HttpClient client = HttpClient.newHttpClient()) {
             URI place = URI.create("http://127.0.0.1:%d/v2/%s".formatted(member.registry.port(), path));
             return client.send(
@@ -85,7 +85,7 @@ class SwarmRegistryTest {
         SharingCluster.Member keeper = town.join("keeper", NodeRole.MANAGER);
         SharingCluster.Member pushing = town.join("pushing", NodeRole.MANAGER);
         SharingCluster.Member pulling = town.join("pulling");
-        town.keepRegistry("keeper");
+        town.setRegistryNode("keeper");
         for (SharingCluster.Member member : new SharingCluster.Member[] {keeper, pushing, pulling}) {
             awaitOpen(member);
         }
@@ -93,13 +93,13 @@ class SwarmRegistryTest {
         StoredImage image = push(pushing);
 
         for (SharingCluster.Member member : new SharingCluster.Member[] {keeper, pulling}) {
-            assertThat(member.images.ensure(new TaskImage(name(member) + ":latest", "", "")))
-                    .isEqualTo(name(member) + ":latest");
-            assertThat(member.store.find(name(member) + ":latest").orElseThrow().digest())
+            assertThat(member.images.ensure(new TaskImage(imageName(member) + ":latest", "", "")))
+                    .isEqualTo(imageName(member) + ":latest");
+            assertThat(member.store.find(imageName(member) + ":latest").orElseThrow().digest())
                     .isEqualTo(image.digest());
-            assertThat(ask(member, "POST", "app/blobs/uploads/").statusCode()).isEqualTo(403);
-            assertThat(ask(member, "PUT", "app/manifests/latest").statusCode()).isEqualTo(403);
-            assertThat(ask(member, "DELETE", "app/manifests/latest").body()).contains("`docker push` on a manager");
+            assertThat(sendRegistryRequest(member, "POST", "app/blobs/uploads/").statusCode()).isEqualTo(403);
+            assertThat(sendRegistryRequest(member, "PUT", "app/manifests/latest").statusCode()).isEqualTo(403);
+            assertThat(sendRegistryRequest(member, "DELETE", "app/manifests/latest").body()).contains("`docker push` on a manager");
         }
         assertThatThrownBy(() -> push(pulling)).hasMessageContaining("workers can only read");
         town.demote("pushing");
@@ -111,18 +111,18 @@ class SwarmRegistryTest {
     @Test
     void pushedImagesStayWhenTheHostsImagesAreRemoved() throws Exception {
         SharingCluster.Member keeper = town.join("keeper", NodeRole.MANAGER);
-        town.keepRegistry("keeper");
+        town.setRegistryNode("keeper");
         awaitOpen(keeper);
         StoredImage image = push(keeper);
         ImageLayer layer = keeper.store.layers(image).getFirst();
 
-        keeper.forgetImages();
-        assertThat(ask(keeper, "GET", "app/blobs/" + layer.digest()).body()).isNotEmpty();
+        keeper.removeAllImages();
+        assertThat(sendRegistryRequest(keeper, "GET", "app/blobs/" + layer.digest()).body()).isNotEmpty();
         assertThat(keeper.store.size(layer.digest())).contains(layer.sizeBytes());
 
         assertThat(keeper.registry.clear()).isFalse();
 
-        town.keepRegistry("");
+        town.setRegistryNode("");
         assertThat(keeper.registry.await(now -> now.keeper().isEmpty(), TIMEOUT).keeper())
                 .isEmpty();
         assertThat(keeper.registry.clear()).isTrue();
@@ -133,14 +133,14 @@ class SwarmRegistryTest {
     void clientsGetAnErrorWhenTheRegistrysNodeIsDown() throws Exception {
         SharingCluster.Member keeper = town.join("keeper", NodeRole.MANAGER);
         SharingCluster.Member other = town.join("other");
-        town.keepRegistry("keeper");
+        town.setRegistryNode("keeper");
         awaitOpen(keeper);
         awaitOpen(other);
-        assertThat(ask(other, "GET", "").statusCode()).isEqualTo(200);
+        assertThat(sendRegistryRequest(other, "GET", "").statusCode()).isEqualTo(200);
 
         keeper.sharing.close();
 
-        HttpResponse<String> response = ask(other, "GET", "app/manifests/latest");
+        HttpResponse<String> response = sendRegistryRequest(other, "GET", "app/manifests/latest");
         assertThat(response.statusCode()).isEqualTo(503);
         assertThat(response.body()).contains("the swarm's registry: ");
     }
@@ -148,7 +148,7 @@ class SwarmRegistryTest {
     @Test
     void onlyNodesThatTheLeaderPermitsReachTheRegistry() throws Exception {
         SharingCluster.Member keeper = town.join("keeper", NodeRole.MANAGER);
-        town.keepRegistry("keeper");
+        town.setRegistryNode("keeper");
         awaitOpen(keeper);
 
         assertThatThrownBy(() -> PieceDownload.connect(
@@ -166,13 +166,13 @@ class SwarmRegistryTest {
             SharedImages sharing = SharedImages.none();
             try (SwarmRegistry registry =
                     new SwarmRegistry(sharing, keeper.containers, keeper.directory.resolve("second"), port)) {
-                registry.keptBy(KEEPER, false);
+                registry.onKeeperChanged(KEEPER, false);
                 assertThat(registry.await(now -> now.keeper().equals(KEEPER), TIMEOUT)
                                 .problem())
                         .isEqualTo("port %d is already in use on this node by java (process %d)"
                                 .formatted(port, ProcessHandle.current().pid()));
                 try (var client = new RegistryClient("panal-test")) {
-                    client.use(registry);
+                    client.setOwnRegistry(registry);
                     assertThatThrownBy(() -> client.catalog("localhost:" + port, RegistryCredentials.anonymous()))
                             .as("the other program is not asked")
                             .hasMessageContaining("not open on this node");
@@ -192,7 +192,7 @@ class SwarmRegistryTest {
                         .hasMessageContaining("once a leader responds");
                 assertThat(next.await(_ -> true, TIMEOUT).isKnown()).isFalse();
 
-                sharing.swarmLeft();
+                sharing.onSwarmLeft();
                 next.check("localhost:" + port);
                 assertThat(next.await(SwarmRegistry.Status::isKnown, TIMEOUT))
                         .isEqualTo(new SwarmRegistry.Status(Optional.empty(), "", true));
@@ -211,7 +211,7 @@ class SwarmRegistryTest {
     void onlyImagesThatNoServiceRollbackOrUserNeedsAreCollected() throws Exception {
         SharingCluster.Member keeper = town.join("keeper", NodeRole.MANAGER);
         SharingCluster.Member worker = town.join("worker");
-        town.keepRegistry("keeper");
+        town.setRegistryNode("keeper");
         awaitOpen(keeper);
         awaitOpen(worker);
         List<String> digests = new ArrayList<>();
@@ -220,15 +220,15 @@ class SwarmRegistryTest {
             StoredImage image = push(keeper, keeper.build("app", version, 1));
             digests.add(image.digest());
             layers.add(keeper.store.layers(image).getFirst().digest());
-            String _ = worker.images.ensure(new TaskImage(name(worker) + "@" + image.digest(), "", ""));
+            String _ = worker.images.ensure(new TaskImage(imageName(worker) + "@" + image.digest(), "", ""));
         }
-        worker.store.tag(name(worker) + "@" + digests.get(1), "docker.io/library/mine:latest");
+        worker.store.tag(imageName(worker) + "@" + digests.get(1), "docker.io/library/mine:latest");
         var _ = worker.local.pull(
-                Reference.parse(name(worker) + "@" + digests.get(2)), RegistryCredentials.anonymous(), _ -> {});
+                Reference.parse(imageName(worker) + "@" + digests.get(2)), RegistryCredentials.anonymous(), _ -> {});
         town.deploy("app@" + digests.get(3), "app:1@" + digests.get(4));
         var events = new EventFeed();
 
-        try (var _ = worker.store.begin()) {
+        try (var _ = worker.store.beginImport()) {
             collectAll(worker, events);
             assertThat(worker.store.list()).as("during an import").hasSize(6);
         }
@@ -241,11 +241,11 @@ class SwarmRegistryTest {
                 .containsExactlyInAnyOrderElementsOf(digests.subList(1, 5));
         assertThat(worker.store.size(layers.getFirst())).isEmpty();
         assertThat(keeper.store.list()).hasSize(built);
-        keeper.forgetImages();
+        keeper.removeAllImages();
         assertThat(layers)
                 .map(layer -> keeper.store.size(layer).isPresent())
                 .containsExactly(false, false, false, true, true, true);
-        assertThat(ask(worker, "GET", "app/manifests/" + digests.get(3)).statusCode())
+        assertThat(sendRegistryRequest(worker, "GET", "app/manifests/" + digests.get(3)).statusCode())
                 .isEqualTo(200);
         assertThat(events.count()).isEqualTo(2 + 3);
 

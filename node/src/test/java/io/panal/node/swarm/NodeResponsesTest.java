@@ -13,7 +13,7 @@ import tools.jackson.databind.JsonNode;
 class NodeResponsesTest {
     @ParameterizedTest
     @ValueSource(strings = {"7", "{\"Backups\":7}", "{\"Backups\":[null]}", "{\"Backups\":[{}]}"})
-    void aMalformedListOfSnapshotsIsTheNodesFailure(String json) {
+    void aMalformedSnapshotListIsReportedAsANodeFailure(String json) {
         byte[] content = Codec.BINARY.write(Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), JsonNode.class));
 
         assertThatThrownBy(() -> NodeResponses.read(content, VolumeInquiries.Response.class))

@@ -34,13 +34,13 @@ class OutboxTest {
     }
 
     @Test
-    void aLeaderThatDoesNotReadLosesTheSessionAndTheNextOneIsWhole() throws InterruptedException {
+    void anOverflowClosesTheSessionAndTheNextSessionLosesNoMessage() throws InterruptedException {
         for (int number = 0; number < 3 * MEGABYTES_MAX; number++) {
             outbox.add(MEGABYTE);
         }
         assertThat(endedSessions).hasValue(1);
 
-        outbox.begin(new Upward.Connected(1));
+        outbox.beginSession(new Upward.Connected(1));
         outbox.add(new Upward.Heartbeat());
 
         assertThat(List.of(take(), take())).containsExactly(new Upward.Connected(1), new Upward.Heartbeat());

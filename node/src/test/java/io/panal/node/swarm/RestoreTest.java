@@ -42,7 +42,7 @@ class RestoreTest {
                     throw new IllegalStateException("no work here");
                 },
                 (kind, request, stream) -> {},
-                SwarmAttachments.none(networks),
+                SwarmAttachments.withoutDataplane(networks),
                 SharedImages.none(),
                 NodeListeners.NONE,
                 new EventFeed(),

@@ -29,7 +29,7 @@ class SwarmLogsTest {
         ByteBuffer line =
                 ByteBuffer.allocate(5 + bytes).put(0, (byte) 2).putInt(1, bytes).putLong(6, second);
 
-        assertThatIOException().isThrownBy(() -> SwarmLogs.unpack(line, (_, _, _) -> {}));
+        assertThatIOException().isThrownBy(() -> SwarmLogs.decodeMessage(line, (_, _, _) -> {}));
     }
 
     @ParameterizedTest(name = "{0} bytes, the first line has {1}")
@@ -37,7 +37,7 @@ class SwarmLogsTest {
     void aMalformedPackFailsTheLog(int bytes, int length) {
         ByteBuffer pack = ByteBuffer.allocate(bytes).put(0, (byte) 2).putInt(1, length);
 
-        assertThatIOException().isThrownBy(() -> SwarmLogs.unpack(pack, (_, _, _) -> {}));
+        assertThatIOException().isThrownBy(() -> SwarmLogs.decodeMessage(pack, (_, _, _) -> {}));
     }
 
     @Test
@@ -47,14 +47,14 @@ class SwarmLogsTest {
         List<String> written = new ArrayList<>();
         for (int i = 0; i < 5000; i++) {
             LogStream stream = LogStream.values()[i % 2];
-            sender.line(stream, Instant.ofEpochSecond(i, i), UTF_8.encode("line %d\n".formatted(i)));
+            sender.onLine(stream, Instant.ofEpochSecond(i, i), UTF_8.encode("line %d\n".formatted(i)));
             written.add("%s %s line %d\n".formatted(stream, Instant.ofEpochSecond(i, i), i));
         }
-        sender.pause();
+        sender.flushLines();
 
         List<String> read = new ArrayList<>();
         for (byte[] message : link.messages()) {
-            SwarmLogs.unpack(
+            SwarmLogs.decodeMessage(
                     ByteBuffer.wrap(message),
                     (stream, time, text) -> read.add("%s %s %s".formatted(stream, time, UTF_8.decode(text))));
         }
@@ -66,14 +66,14 @@ class SwarmLogsTest {
     void attributesReachAManagerButNeverReplaceItsOwn() throws Exception {
         var link = new RecordingStream(new ArrayList<>());
         var sender = new SwarmLogs.BatchingSender(link);
-        sender.attributes("asdf=a b,task=forged,zone=1");
-        sender.line(LogStream.STDOUT, Instant.EPOCH, UTF_8.encode("line"));
-        sender.pause();
+        sender.onAttributes("asdf=a b,task=forged,zone=1");
+        sender.onLine(LogStream.STDOUT, Instant.EPOCH, UTF_8.encode("line"));
+        sender.flushLines();
 
         var out = new ByteArrayOutputStream();
-        var lines = new LogFrames(out, true).lines(new LogOptions(LogQuery.all(), false, true), Map.of("task", "true"));
+        var lines = new LogFrames(out, true).logReceiver(new LogOptions(LogQuery.all(), false, true), Map.of("task", "true"));
         for (byte[] message : link.messages()) {
-            SwarmLogs.unpack(ByteBuffer.wrap(message), lines);
+            SwarmLogs.decodeMessage(ByteBuffer.wrap(message), lines);
         }
         assertThat(out.toString(UTF_8)).isEqualTo("asdf=a+b,task=true,zone=1 line");
     }

@@ -36,7 +36,7 @@ class UsageHistoryTest {
     }
 
     @Test
-    void nothingOfTheHourBeforeComesBack() {
+    void samplesOfThePreviousHourDoNotReappear() {
         history.add(1, HOST, Map.of(WEB, new Amount(1, 10)));
         history.add(2, HOST, Map.of(WEB, new Amount(1, 10)));
         history.add(3, HOST, Map.of(WEB, new Amount(1, 10)));
@@ -48,7 +48,7 @@ class UsageHistoryTest {
     }
 
     @Test
-    void aFullHistoryForgetsWhatNoLongerRuns() {
+    void aFullHistoryEvictsStoppedServices() {
         history.add(1, HOST, Map.of(WEB, new Amount(1, 10)));
         Map<Owner, Amount> many = new HashMap<>();
         for (int i = 0; i < UsageHistory.MOST_SERVICES; i++) {
@@ -61,15 +61,15 @@ class UsageHistoryTest {
     }
 
     @Test
-    void aSumNamesTheNodesThatItLacks() {
+    void theAggregateListsNodesThatDidNotReport() {
         List<Node> nodes = List.of("a", "b", "late", "old").stream()
-                .map(id -> Node.admitted(new Id<>(id), Node.Role.WORKER, "10.0.0.1"))
+                .map(id -> Node.create(new Id<>(id), Node.Role.WORKER, "10.0.0.1"))
                 .toList();
         history.add(1, HOST, Map.of(WEB, new Amount(1, 10), DB, new Amount(2, 20)));
         var sum = new UsageAggregator(nodes, Set.of("web"));
         sum.add(nodes.get(0), history.report(Selector.HOST, 1));
         sum.add(nodes.get(1), history.report(Selector.HOST, 1));
-        sum.lacks(nodes.get(3), "this node does not know streams of kind usage");
+        sum.markMissing(nodes.get(3), "this node does not know streams of kind usage");
         ObjectNode json = JsonNodeFactory.instance.objectNode();
         sum.writeTo(json);
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class NetworkPlansTest {
-    private static String firstOf(String nodeAddress) {
+    private static String firstBackendOn(String nodeAddress) {
         List<NetworkOrders.Backend> backends = List.of(
                 new NetworkOrders.Backend("web.1", "10.0.0.5", List.of()),
                 new NetworkOrders.Backend("web.2", "10.0.0.6", List.of()),
@@ -58,9 +58,9 @@ class NetworkPlansTest {
     }
 
     @Test
-    void neighbouringNodesBeginWithDifferentTasks() {
+    void neighbouringNodesStartLoadBalancingAtDifferentTasks() {
         TreeSet<String> firsts =
-                new TreeSet<>(List.of(firstOf("192.168.66.100"), firstOf("192.168.66.101"), firstOf("192.168.66.102")));
+                new TreeSet<>(List.of(firstBackendOn("192.168.66.100"), firstBackendOn("192.168.66.101"), firstBackendOn("192.168.66.102")));
 
         assertThat(firsts).hasSize(3);
     }
@@ -81,7 +81,7 @@ class NetworkPlansTest {
                 List.of());
     }
 
-    private static Assignment order(String spec, String... networks) {
+    private static Assignment assignment(String spec, String... networks) {
         return new Assignment(
                 new Id<>("t1"),
                 1,
@@ -105,11 +105,11 @@ class NetworkPlansTest {
     }
 
     private static boolean reachesOutside(String... networks) {
-        return NetworkPlans.reachesOutside(order("{}", networks), orders());
+        return NetworkPlans.reachesOutside(assignment("{}", networks), orders());
     }
 
     @Test
-    void aTaskReachesOutUnlessAllItsNetworksAreInternal() {
+    void aTaskHasExternalAccessUnlessAllItsNetworksAreInternal() {
         assertThat(reachesOutside()).isTrue();
         assertThat(reachesOutside("inner")).isFalse();
         assertThat(reachesOutside("routes", "inner")).isFalse();
@@ -128,10 +128,10 @@ class NetworkPlansTest {
             web status                       | [false]
             NONE                             | []
             """)
-    void onlyACheckThatCallsItsServiceAlwaysReachesItsOwnTask(String check, String always) {
+    void aServiceNameAlwaysResolvesToTheOwnTaskOnlyIfTheHealthCheckUsesIt(String check, String always) {
         String spec = "{\"ContainerSpec\":{\"Healthcheck\":{\"Test\":[\"%s\"]}}}".formatted(check);
 
-        assertThat(NetworkPlans.ownNames(order(spec, "outer"), orders()).stream()
+        assertThat(NetworkPlans.ownNames(assignment(spec, "outer"), orders()).stream()
                         .map(TaskNetwork.OwnName::isAlways)
                         .toList())
                 .hasToString(always);
@@ -139,7 +139,7 @@ class NetworkPlansTest {
 
     @ParameterizedTest
     @CsvSource({"192.0.2.1,192.0.2.2,1", "192.0.2.1,fd00::2,0", "fd00::1,fd00::2,1", "fd00::1,::ffff:192.0.2.2,0"})
-    void aPeerOfTheOtherFamilyIsLeftOut(String nodeAddress, String peer, int peers) {
+    void aPeerOfTheOtherAddressFamilyIsOmitted(String nodeAddress, String peer, int peers) {
         var overlay = new NetworkOrders.Overlay(
                 new Id<>("app"),
                 "app",

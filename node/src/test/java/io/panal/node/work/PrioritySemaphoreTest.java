@@ -16,22 +16,22 @@ class PrioritySemaphoreTest {
     @Test
     void startsTakePrecedenceOverEarlierCreations() throws Exception {
         PrioritySemaphore room = new PrioritySemaphore(1);
-        room.enter();
+        room.acquire();
         List<String> order = Collections.synchronizedList(new ArrayList<>());
         List<Thread> waiting = new ArrayList<>();
         for (int each = 0; each < 3; each++) {
-            waiting.add(waiting(() -> {
-                room.enter();
+            waiting.add(startBlockedThread(() -> {
+                room.acquire();
                 order.add("creation");
-                room.leave();
+                room.release();
             }));
         }
-        waiting.add(waiting(() -> {
-            room.enterFirst();
+        waiting.add(startBlockedThread(() -> {
+            room.acquireWithPriority();
             order.add("start");
-            room.leave();
+            room.release();
         }));
-        room.leave();
+        room.release();
         for (Thread each : waiting) {
             each.join(TIMEOUT);
         }
@@ -48,16 +48,16 @@ class PrioritySemaphoreTest {
         for (int each = 0; each < 200; each++) {
             boolean first = each % 2 == 0;
             all.add(Thread.ofVirtual()
-                    .start(() -> quietly(() -> {
+                    .start(() -> runUntilInterrupted(() -> {
                         if (first) {
-                            room.enterFirst();
+                            room.acquireWithPriority();
                         } else {
-                            room.enter();
+                            room.acquire();
                         }
                         most.accumulateAndGet(inside.incrementAndGet(), Math::max);
                         Thread.yield();
                         inside.decrementAndGet();
-                        room.leave();
+                        room.release();
                         done.incrementAndGet();
                     })));
         }
@@ -71,20 +71,20 @@ class PrioritySemaphoreTest {
     @Test
     void anInterruptedThreadDoesNotBlockOthers() throws Exception {
         PrioritySemaphore room = new PrioritySemaphore(1);
-        room.enter();
-        Thread start = waiting(() -> {
-            room.enterFirst();
-            room.leave();
+        room.acquire();
+        Thread start = startBlockedThread(() -> {
+            room.acquireWithPriority();
+            room.release();
         });
         AtomicInteger entered = new AtomicInteger();
-        Thread creation = waiting(() -> {
-            room.enter();
+        Thread creation = startBlockedThread(() -> {
+            room.acquire();
             entered.incrementAndGet();
-            room.leave();
+            room.release();
         });
         start.interrupt();
         start.join(TIMEOUT);
-        room.leave();
+        room.release();
         creation.join(TIMEOUT);
         assertThat(entered).hasValue(1);
     }
@@ -93,7 +93,7 @@ class PrioritySemaphoreTest {
         void run() throws InterruptedException;
     }
 
-    private static void quietly(InterruptibleAction piece) {
+    private static void runUntilInterrupted(InterruptibleAction piece) {
         try {
             piece.run();
         } catch (InterruptedException _) {
@@ -102,8 +102,8 @@ class PrioritySemaphoreTest {
     }
 
     /// Waits until a thread is waiting.
-    private static Thread waiting(InterruptibleAction piece) throws InterruptedException {
-        Thread thread = Thread.ofPlatform().daemon().start(() -> quietly(piece));
+    private static Thread startBlockedThread(InterruptibleAction piece) throws InterruptedException {
+        Thread thread = Thread.ofPlatform().daemon().start(() -> runUntilInterrupted(piece));
         Instant deadline = Instant.now().plus(TIMEOUT);
         while (thread.getState() != Thread.State.WAITING) {
             assertThat(Instant.now()).isBefore(deadline);

@@ -17,10 +17,10 @@ class SerialExecutorTest {
     @Test
     void workRunsInOrder() throws Exception {
         try (SerialExecutor work = new SerialExecutor("test")) {
-            work.perform(() -> done.add("first"));
-            work.perform(() -> done.add("second"));
+            work.execute(() -> done.add("first"));
+            work.execute(() -> done.add("second"));
 
-            assertThat(work.await(() -> List.copyOf(done))).containsExactly("first", "second");
+            assertThat(work.call(() -> List.copyOf(done))).containsExactly("first", "second");
         }
     }
 
@@ -30,14 +30,14 @@ class SerialExecutorTest {
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch tried = new CountDownLatch(1);
         AtomicReference<Throwable> thrown = new AtomicReference<>();
-        work.perform(() -> {
+        work.execute(() -> {
             begun.countDown();
             try {
                 new CountDownLatch(1).await();
             } catch (InterruptedException _) {
                 try {
-                    work.performAfter(Duration.ZERO, () -> done.add("again"));
-                    work.perform(() -> done.add("again"));
+                    work.schedule(Duration.ZERO, () -> done.add("again"));
+                    work.execute(() -> done.add("again"));
                 } catch (RuntimeException failed) {
                     thrown.set(failed);
                 }
@@ -59,7 +59,7 @@ class SerialExecutorTest {
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch told = new CountDownLatch(1);
         AtomicReference<Throwable> refusal = new AtomicReference<>();
-        work.perform(() -> {
+        work.execute(() -> {
             begun.countDown();
             try {
                 new CountDownLatch(1).await();
@@ -70,7 +70,7 @@ class SerialExecutorTest {
         begun.await();
         Thread.ofVirtual().start(() -> {
             try {
-                boolean _ = work.await(() -> done.add("never"));
+                boolean _ = work.call(() -> done.add("never"));
             } catch (IOException refused) {
                 refusal.set(refused);
             } catch (InterruptedException _) {
@@ -83,7 +83,7 @@ class SerialExecutorTest {
         told.await();
 
         assertThat(refusal.get()).hasMessage("this node is shutting down");
-        assertThatThrownBy(() -> work.await(() -> done.add("late"))).hasMessage("this node is shutting down");
+        assertThatThrownBy(() -> work.call(() -> done.add("late"))).hasMessage("this node is shutting down");
         assertThat(done).isEmpty();
     }
 }

@@ -32,11 +32,11 @@ class TaskFilesTest {
         files = new TaskFiles(directory);
     }
 
-    private List<MountPlan> written(String containerSpec) throws IOException {
-        return written(containerSpec, "word".getBytes(StandardCharsets.UTF_8));
+    private List<MountPlan> writeFiles(String containerSpec) throws IOException {
+        return writeFiles(containerSpec, "word".getBytes(StandardCharsets.UTF_8));
     }
 
-    private List<MountPlan> written(String containerSpec, byte[] content) throws IOException {
+    private List<MountPlan> writeFiles(String containerSpec, byte[] content) throws IOException {
         String spec = "{\"ContainerSpec\":%s}".formatted(containerSpec);
         Assignment order = new Assignment(
                 new Id<>("t1"),
@@ -53,7 +53,7 @@ class TaskFilesTest {
         return files.write(order, TaskRequests.container(order));
     }
 
-    private static String described(MountPlan mount) throws IOException {
+    private static String describe(MountPlan mount) throws IOException {
         Path file = Path.of(((MountPlan.Bind) mount).source());
         return "%s %s:%s %o %s"
                 .formatted(
@@ -68,7 +68,7 @@ class TaskFilesTest {
     @RequiresRoot
     void eachReferenceToASecretHasItsOwnNameOwnerAndMode() throws IOException {
         List<String> found = new ArrayList<>();
-        for (MountPlan mount : written("""
+        for (MountPlan mount : writeFiles("""
                 {"Secrets": [
                    {"SecretID": "x1", "SecretName": "s",
                     "File": {"Name": "s", "UID": "0", "GID": "0", "Mode": 292}},
@@ -79,7 +79,7 @@ class TaskFilesTest {
                    {"ConfigID": "x1", "ConfigName": "c",
                     "File": {"Name": "/etc/c", "UID": "7", "GID": "0", "Mode": 493}},
                    {"ConfigID": "x1", "ConfigName": "c"}]}""")) {
-            found.add(described(mount));
+            found.add(describe(mount));
         }
 
         assertThat(found)
@@ -101,13 +101,13 @@ class TaskFilesTest {
                         new Entry("d/key", Kind.FILE, 0400, user, "word".getBytes(StandardCharsets.UTF_8)),
                         new Entry(
                                 "out", Kind.LINK, 0777, user, marker.toString().getBytes(StandardCharsets.UTF_8))))
-                .packed();
+                .serialize();
 
-        var mount = (MountPlan.Bind) written("{\"Configs\": [{\"ConfigID\": \"x1\", \"ConfigName\": \"c\"}]}", packed)
+        var mount = (MountPlan.Bind) writeFiles("{\"Configs\": [{\"ConfigID\": \"x1\", \"ConfigName\": \"c\"}]}", packed)
                 .getFirst();
 
         Path top = Path.of(mount.source());
-        assertThat(described(new MountPlan.Bind(top + "/d/key", "key", true, "")))
+        assertThat(describe(new MountPlan.Bind(top + "/d/key", "key", true, "")))
                 .isEqualTo("key 1000:1001 400 word");
         assertThat(Files.getAttribute(top, "unix:mode")).isEqualTo(040750);
         assertThat(Files.readSymbolicLink(top.resolve("out"))).isEqualTo(marker);
@@ -118,8 +118,8 @@ class TaskFilesTest {
     }
 
     @Test
-    void anOwnerIsANumber() {
-        assertThatThrownBy(() -> written("""
+    void aNonNumericUidIsRejected() {
+        assertThatThrownBy(() -> writeFiles("""
                 {"Secrets": [{"SecretID": "x1", "SecretName": "s", "File": {"Name": "s", "UID": "bob"}}]}""")).hasMessageContaining("\"bob\"");
     }
 }

@@ -50,34 +50,34 @@ class TaskReadinessTest {
         return new NetworkOrders("", 4789, List.of(overlays), List.of(), List.of(), List.of());
     }
 
-    private static PortConfig published(PortConfig.Protocol protocol, int target) {
+    private static PortConfig publishedPort(PortConfig.Protocol protocol, int target) {
         return new PortConfig("", protocol, target, 8000 + target, PortConfig.PublishMode.INGRESS);
     }
 
     @Test
     void anotherTaskIsCheckedOnPublishedOrElseExposedPorts() {
-        var ports = List.of(published(PortConfig.Protocol.TCP, 80), published(PortConfig.Protocol.UDP, 53));
+        var ports = List.of(publishedPort(PortConfig.Protocol.TCP, 80), publishedPort(PortConfig.Protocol.UDP, 53));
         NetworkOrders.Overlay inside = overlay("inside", false, List.of(), "10.0.1.5");
 
-        assertThat(TaskReadiness.others(
+        assertThat(TaskReadiness.siblingAddresses(
                         SELF, SERVICE, orders(inside, overlay("in", true, ports, "10.0.0.5")), Set.of(443)))
                 .containsExactly(new InetSocketAddress("10.0.0.5", 80));
-        assertThat(TaskReadiness.others(SELF, SERVICE, orders(inside), Set.of(443)))
+        assertThat(TaskReadiness.siblingAddresses(SELF, SERVICE, orders(inside), Set.of(443)))
                 .containsExactly(new InetSocketAddress("10.0.1.5", 443));
-        assertThat(TaskReadiness.others(SELF, SERVICE, orders(inside), Set.of()))
+        assertThat(TaskReadiness.siblingAddresses(SELF, SERVICE, orders(inside), Set.of()))
                 .isEmpty();
     }
 
     @Test
     void theTaskItselfIsNotChecked() {
-        assertThat(TaskReadiness.others(
+        assertThat(TaskReadiness.siblingAddresses(
                         SELF, SERVICE, orders(overlay("inside", false, List.of(), "10.0.1.9")), Set.of(80)))
                 .isEmpty();
     }
 
     @Test
     @RequiresRoot
-    void aTaskIsAwaitedUntilItListensForOthers() throws Exception {
+    void aTaskIsAwaitedUntilItListensOnANonLoopbackAddress() throws Exception {
         // This socket never listens. It keeps the port free on all addresses, which one on 127.0.0.2 would not.
         try (SocketChannel reservation = SocketChannel.open()
                         .setOption(StandardSocketOptions.SO_REUSEADDR, true)
@@ -89,7 +89,7 @@ class TaskReadinessTest {
             TaskReadiness readiness =
                     TaskReadiness.of(SELF, SERVICE, NetworkNamespace.ofProcess(), orders, Set.of(port), _ -> false);
             // A port on the loopback device alone is not reachable for others.
-            assertThat(readiness.isAwaited()).isTrue();
+            assertThat(readiness.isPending()).isTrue();
 
             CompletableFuture<Void> ready = CompletableFuture.runAsync(() -> await(readiness));
             InetAddress wildcard = InetAddress.getByName("0.0.0.0");
@@ -98,7 +98,7 @@ class TaskReadinessTest {
                     ServerSocketChannel.open().bind(new InetSocketAddress(wildcard, port))) {
                 ready.get(30, TimeUnit.SECONDS);
                 assertThat(listening.isOpen()).isTrue();
-                assertThat(readiness.isAwaited()).isFalse();
+                assertThat(readiness.isPending()).isFalse();
             }
         }
     }
@@ -125,7 +125,7 @@ class TaskReadinessTest {
         }
         NetworkOrders orders = orders(overlay("inside", false, List.of(), "127.0.0.2"));
         assertThat(TaskReadiness.of(SELF, SERVICE, NetworkNamespace.ofProcess(), orders, Set.of(free), _ -> false)
-                        .isAwaited())
+                        .isPending())
                 .isFalse();
     }
 

@@ -59,101 +59,101 @@ final class Challenge {
         if (!Files.exists(directory.resolve("compose.yaml"))) {
             throw CommandFailure.because("%s does not contain the exercise's files".formatted(directory));
         }
-        int _ = new Lab(site).make();
+        int _ = new Lab(site).create();
         String first = LabSettings.MANAGERS.getFirst();
-        String address = LabCommands.must(
+        String address = LabCommands.requireSuccess(
                         LabCommands.machine(site, List.of("ip", first)), "asking for the address of " + first)
                 .strip();
         return new Challenge(site, directory, address).run(address);
     }
 
     private int run(String address) throws CommandFailure {
-        console.say("");
-        console.say(
+        console.println("");
+        console.println(
                 "The challenge: build and deploy a frontend, a backend and a database from %s.".formatted(directory));
-        console.command("cd " + directory);
-        console.command("eval $(panal machine env %s)".formatted(LabSettings.MANAGERS.getFirst()));
-        makeRegistry();
-        build(1);
-        console.step("10. Deploy the stack");
-        type("VERSION=1 docker stack deploy --compose-file compose.yaml challenge");
-        greet(address, 1);
-        console.step("11. Scale the backend");
-        type("docker service scale --detach %s=4".formatted(BACKEND));
-        until(
+        console.printCommand("cd " + directory);
+        console.printCommand("eval $(panal machine env %s)".formatted(LabSettings.MANAGERS.getFirst()));
+        startRegistry();
+        buildAndPush(1);
+        console.beginStep("10. Deploy the stack");
+        runAndPrint("VERSION=1 docker stack deploy --compose-file compose.yaml challenge");
+        verifyGreetings(address, 1);
+        console.beginStep("11. Scale the backend");
+        runAndPrint("docker service scale --detach %s=4".formatted(BACKEND));
+        pollUntil(
                 "4 tasks of " + BACKEND,
                 "docker service ls --filter name=%s --format '{{.Replicas}}'".formatted(BACKEND),
                 said -> said.startsWith("4/4"));
-        greet(address, 1);
-        console.step("12. Update to a second version");
-        build(2);
-        type("docker service update --detach --image %s/backend:2 %s".formatted(REGISTRY, BACKEND));
-        greet(address, 2);
-        pullThePlug(address);
-        greetByName(address);
-        console.say("");
-        console.say("The challenge is done (%s). Open http://%s:%d/".formatted(console.total(), address, PORT));
-        console.say("For https://%s, add \"%s %1$s\" to /etc/hosts, and import `panal route ca` into your browser."
+        verifyGreetings(address, 1);
+        console.beginStep("12. Update to a second version");
+        buildAndPush(2);
+        runAndPrint("docker service update --detach --image %s/backend:2 %s".formatted(REGISTRY, BACKEND));
+        verifyGreetings(address, 2);
+        killWorkerAndVerify(address);
+        verifyHttpsRoute(address);
+        console.println("");
+        console.println("The challenge is done (%s). Open http://%s:%d/".formatted(console.formatTotalTime(), address, PORT));
+        console.println("For https://%s, add \"%s %1$s\" to /etc/hosts, and import `panal route ca` into your browser."
                 .formatted(NAME, address));
-        console.say("docker stack rm challenge removes the stack, panal lab rm the whole lab.");
+        console.println("docker stack rm challenge removes the stack, panal lab rm the whole lab.");
         return 0;
     }
 
-    private void makeRegistry() throws CommandFailure {
-        console.step("8. Start a registry for your images, as a service");
-        if (said("docker service ls --quiet --filter name=registry").isBlank()) {
-            type("docker service create --detach --name registry --publish 5000:5000 registry:2");
+    private void startRegistry() throws CommandFailure {
+        console.beginStep("8. Start a registry for your images, as a service");
+        if (outputOf("docker service ls --quiet --filter name=registry").isBlank()) {
+            runAndPrint("docker service create --detach --name registry --publish 5000:5000 registry:2");
         }
-        until(
+        pollUntil(
                 "the registry",
                 "docker service ls --filter name=registry --format '{{.Replicas}}'",
                 said -> said.startsWith("1/1"));
-        console.done("every node reaches it at " + REGISTRY);
+        console.endStep("every node reaches it at " + REGISTRY);
     }
 
-    private void build(int version) throws CommandFailure {
+    private void buildAndPush(int version) throws CommandFailure {
         if (version == 1) {
-            console.step("9. Build and push");
+            console.beginStep("9. Build and push");
             String maven = "mvn -q -B -f backend package";
-            console.command(maven);
-            String _ = said(maven);
-            console.note("its tests pass");
+            console.printCommand(maven);
+            String _ = outputOf(maven);
+            console.printIndented("its tests pass");
         }
         String backend = "%s/backend:%d".formatted(REGISTRY, version);
-        type("docker build --quiet --build-arg VERSION=%d --tag %s backend".formatted(version, backend));
-        type("docker push --quiet " + backend);
+        runAndPrint("docker build --quiet --build-arg VERSION=%d --tag %s backend".formatted(version, backend));
+        runAndPrint("docker push --quiet " + backend);
         if (version == 1) {
             String frontend = REGISTRY + "/frontend:1";
-            type("docker build --quiet --tag %s frontend".formatted(frontend));
-            type("docker push --quiet " + frontend);
+            runAndPrint("docker build --quiet --tag %s frontend".formatted(frontend));
+            runAndPrint("docker push --quiet " + frontend);
         }
     }
 
     /// A request to the frontend, which asks a backend, which asks the database.
-    private void greet(String address, int version) throws CommandFailure {
+    private void verifyGreetings(String address, int version) throws CommandFailure {
         String url = "http://%s:%d/api/greetings".formatted(address, PORT);
-        until(
+        pollUntil(
                 "version %d".formatted(version),
                 "curl --silent --max-time 5 " + url,
                 said -> said.contains("\"version\":\"%d\"".formatted(version)));
         for (Map.Entry<String, String> greeting : GREETINGS.entrySet()) {
             String line = "curl --silent --max-time 5 %s/%s".formatted(url, greeting.getKey());
-            console.command(line);
-            until(greeting.getValue(), line, said -> said.contains(greeting.getValue()));
-            console.note(greeting.getValue());
+            console.printCommand(line);
+            pollUntil(greeting.getValue(), line, said -> said.contains(greeting.getValue()));
+            console.printIndented(greeting.getValue());
         }
     }
 
-    private void pullThePlug(String address) throws CommandFailure {
-        console.step("13. Cut a machine's power");
-        String registry = said("docker service ps --filter desired-state=running --format '{{.Node}}' registry")
+    private void killWorkerAndVerify(String address) throws CommandFailure {
+        console.beginStep("13. Cut a machine's power");
+        String registry = outputOf("docker service ps --filter desired-state=running --format '{{.Node}}' registry")
                 .strip();
         String victim = LabSettings.WORKERS.stream()
                 .filter(worker -> !worker.equals(registry))
                 .findFirst()
                 .orElseThrow();
-        type("panal machine kill " + victim);
-        until(
+        runAndPrint("panal machine kill " + victim);
+        pollUntil(
                 "4 tasks elsewhere",
                 "docker service ps --filter desired-state=running --format '{{.Node}} {{.CurrentState}}' " + BACKEND,
                 said -> !said.contains(victim)
@@ -161,52 +161,52 @@ final class Challenge {
                                         .filter(line -> line.contains(" Running "))
                                         .count()
                                 == 4);
-        greet(address, 2);
-        type("panal machine start " + victim);
+        verifyGreetings(address, 2);
+        runAndPrint("panal machine start " + victim);
     }
 
     /// The frontend's label gives it a name, and the swarm's own authority a certificate.
-    private void greetByName(String address) throws CommandFailure {
-        console.step("14. Reach the frontend at https://" + NAME);
-        type("panal route ls");
+    private void verifyHttpsRoute(String address) throws CommandFailure {
+        console.beginStep("14. Reach the frontend at https://" + NAME);
+        runAndPrint("panal route ls");
         String line =
                 "panal route ca | curl --silent --max-time 5 --cacert /dev/stdin --resolve %1$s:443:%2$s https://%1$s/api/greetings/es"
                         .formatted(NAME, address);
         String greeting = GREETINGS.getOrDefault("es", "");
-        console.command(line);
-        until("https://" + NAME, line, said -> said.contains(greeting));
-        console.note(greeting);
+        console.printCommand(line);
+        pollUntil("https://" + NAME, line, said -> said.contains(greeting));
+        console.printIndented(greeting);
     }
 
-    private void type(String line) throws CommandFailure {
-        console.command(line);
-        LabCommands.CommandResult ran = sh(line);
-        if (!ran.isWell()) {
+    private void runAndPrint(String line) throws CommandFailure {
+        console.printCommand(line);
+        LabCommands.CommandResult ran = runShell(line);
+        if (!ran.isSuccess()) {
             throw CommandFailure.because(
                     "%s failed:\n%s".formatted(line, ran.output().strip()));
         }
         List<String> lines = ran.output().strip().lines().toList();
-        lines.subList(Math.max(0, lines.size() - SHOWN), lines.size()).forEach(console::note);
+        lines.subList(Math.max(0, lines.size() - SHOWN), lines.size()).forEach(console::printIndented);
     }
 
-    private String said(String line) throws CommandFailure {
-        return LabCommands.must(sh(line), line);
+    private String outputOf(String line) throws CommandFailure {
+        return LabCommands.requireSuccess(runShell(line), line);
     }
 
-    private void until(String what, String line, Predicate<String> isIt) throws CommandFailure {
+    private void pollUntil(String what, String line, Predicate<String> isIt) throws CommandFailure {
         Deadline deadline = Deadline.after(TIMEOUT);
-        LabCommands.CommandResult ran = sh(line);
+        LabCommands.CommandResult ran = runShell(line);
         while (!isIt.test(ran.output())) {
             if (deadline.isOver()) {
                 throw CommandFailure.because("not within %d s: %s\n%s said:\n%s"
                         .formatted(TIMEOUT.toSeconds(), what, line, ran.output().strip()));
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-            ran = sh(line);
+            ran = runShell(line);
         }
     }
 
-    private LabCommands.CommandResult sh(String line) throws CommandFailure {
+    private LabCommands.CommandResult runShell(String line) throws CommandFailure {
         ProcessBuilder builder = new ProcessBuilder("sh", "-c", line)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
@@ -221,7 +221,7 @@ final class Challenge {
             throw CommandFailure.because(line + ": " + failed.getMessage());
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
-            throw CommandFailure.exiting(130, "interrupted: run panal lab challenge again to continue");
+            throw CommandFailure.withExitCode(130, "interrupted: run panal lab challenge again to continue");
         }
     }
 }

@@ -13,7 +13,7 @@ final class Console {
     private final PrintStream out;
     private final boolean terminal;
     private final boolean quiet;
-    private final Stopwatch begin = Stopwatch.started();
+    private final Stopwatch begin = Stopwatch.start();
     private Stopwatch step = begin;
 
     Console(PrintStream out, boolean terminal, boolean quiet) {
@@ -22,26 +22,26 @@ final class Console {
         this.quiet = quiet;
     }
 
-    void step(String title) {
-        step = Stopwatch.started();
-        say("");
-        say(terminal ? BOLD + title + PLAIN : title);
+    void beginStep(String title) {
+        step = Stopwatch.start();
+        println("");
+        println(terminal ? BOLD + title + PLAIN : title);
     }
 
     /// Prints a command that a user would type.
-    void command(String line) {
-        say(terminal ? "  " + DIM + "$ " + PLAIN + line : "  $ " + line);
+    void printCommand(String line) {
+        println(terminal ? "  " + DIM + "$ " + PLAIN + line : "  $ " + line);
     }
 
-    void note(String text) {
-        text.lines().forEach(line -> say("    " + line));
+    void printIndented(String text) {
+        text.lines().forEach(line -> println("    " + line));
     }
 
-    void done(String what) {
-        note("%s (%s)".formatted(what, seconds(step)));
+    void endStep(String what) {
+        printIndented("%s (%s)".formatted(what, seconds(step)));
     }
 
-    String total() {
+    String formatTotalTime() {
         return seconds(begin);
     }
 
@@ -49,7 +49,7 @@ final class Console {
         return String.format(Locale.ROOT, "%.1f s", since.elapsed().toMillis() / 1000.0);
     }
 
-    synchronized void say(String line) {
+    synchronized void println(String line) {
         if (!quiet) {
             out.println(line);
             out.flush();

@@ -31,42 +31,42 @@ final class Lab {
         this.console = new Console(site.session().out(), site.session().isTerminal(), site.quiet());
     }
 
-    int make() throws CommandFailure, IOException {
-        console.say("Panal's lab: 3 managers and 3 workers on this host, joined into a swarm that serves nginx.");
+    int create() throws CommandFailure, IOException {
+        console.println("Panal's lab: 3 managers and 3 workers on this host, joined into a swarm that serves nginx.");
         HostCheck.require();
-        Runtime.getRuntime().addShutdownHook(new Thread(this::interrupted, "interrupted"));
-        site.lines().forEach(console::command);
+        Runtime.getRuntime().addShutdownHook(new Thread(this::onShutdown, "interrupted"));
+        site.shellSetupCommands().forEach(console::printCommand);
         try {
-            makeAll();
+            runAllSteps();
         } catch (CommandFailure failed) {
-            throw CommandFailure.exiting(failed.exitCode(), failed.text() + "\nWhen you have solved this, " + GO_ON);
+            throw CommandFailure.withExitCode(failed.exitCode(), failed.text() + "\nWhen you have solved this, " + GO_ON);
         } finally {
             over = true;
         }
         return 0;
     }
 
-    private void interrupted() {
+    private void onShutdown() {
         if (!over) {
             site.session().err().println("\nInterrupted: " + GO_ON);
         }
     }
 
-    private void makeAll() throws CommandFailure, IOException {
+    private void runAllSteps() throws CommandFailure, IOException {
         makeMachines();
         String image = provideImage();
         makeSwarm();
         joinAll(LabSettings.MANAGERS.subList(1, LabSettings.MANAGERS.size()), "manager");
         joinAll(LabSettings.WORKERS, "worker");
-        serve(image);
+        createService(image);
         scale();
         new PageRequests(site, addresses, console).fetchAll();
-        show();
-        goOn();
+        listNodesAndTasks();
+        printNextSteps();
     }
 
     private void makeMachines() throws CommandFailure {
-        console.step("1. Create six machines");
+        console.beginStep("1. Create six machines");
         List<String> missing = new ArrayList<>();
         List<String> stopped = new ArrayList<>();
         for (String name : LabSettings.machines()) {
@@ -82,46 +82,46 @@ final class Lab {
             List<String> words = new ArrayList<>(List.of("create", "--driver", "local"));
             words.addAll(site.options());
             words.addAll(missing);
-            console.command("panal machine " + String.join(" ", words));
-            String _ = LabCommands.must(LabCommands.machine(site, words), "creating the machines");
+            console.printCommand("panal machine " + String.join(" ", words));
+            String _ = LabCommands.requireSuccess(LabCommands.machine(site, words), "creating the machines");
         }
         if (!stopped.isEmpty()) {
             List<String> words = new ArrayList<>(List.of("start"));
             words.addAll(stopped);
-            console.command("panal machine " + String.join(" ", words));
-            String _ = LabCommands.must(LabCommands.machine(site, words), "starting the machines");
+            console.printCommand("panal machine " + String.join(" ", words));
+            String _ = LabCommands.requireSuccess(LabCommands.machine(site, words), "starting the machines");
         }
         for (String name : LabSettings.machines()) {
             addresses.put(
                     name,
-                    LabCommands.must(
+                    LabCommands.requireSuccess(
                                     LabCommands.machine(site, List.of("ip", name)), "asking for the address of " + name)
                             .strip());
         }
         for (String name : LabSettings.machines()) {
-            new LabReadiness(() -> standing(name)).await(name);
+            new LabReadiness(() -> querySwarmState(name)).await(name);
         }
-        console.command("panal machine ls");
-        console.note(LabCommands.must(LabCommands.machine(site, List.of("ls")), "listing the machines"));
-        console.done("%d created, %d started, %d already running"
+        console.printCommand("panal machine ls");
+        console.printIndented(LabCommands.requireSuccess(LabCommands.machine(site, List.of("ls")), "listing the machines"));
+        console.endStep("%d created, %d started, %d already running"
                 .formatted(
                         missing.size(), stopped.size(), LabSettings.machines().size() - missing.size() - stopped.size()));
     }
 
     private String provideImage() throws CommandFailure, IOException {
-        console.step("2. Get the image nginx");
+        console.beginStep("2. Get the image nginx");
         boolean _ = new RegistryProcess(site).start();
-        console.note("the lab's registry listens on %s, also as a mirror of the public one".formatted(site.registry()));
-        String image = new NginxImage(site).fetch(console::note);
-        console.done("it is available");
+        console.printIndented("the lab's registry listens on %s, also as a mirror of the public one".formatted(site.registry()));
+        String image = new NginxImage(site).fetch(console::printIndented);
+        console.endStep("it is available");
         return image;
     }
 
-    private LabCommands.CommandResult onFirst(String... words) {
-        return on(LabSettings.MANAGERS.getFirst(), words);
+    private LabCommands.CommandResult dockerOnFirstManager(String... words) {
+        return dockerOn(LabSettings.MANAGERS.getFirst(), words);
     }
 
-    private LabCommands.CommandResult on(String machine, String... words) {
+    private LabCommands.CommandResult dockerOn(String machine, String... words) {
         return LabCommands.docker(site, machine, addresses.getOrDefault(machine, ""), words);
     }
 
@@ -129,76 +129,76 @@ final class Lab {
         return addresses.getOrDefault(LabSettings.MANAGERS.getFirst(), "");
     }
 
-    private LabCommands.CommandResult standing(String machine) {
-        return on(machine, "info", "--format", "{{.Swarm.LocalNodeState}}");
+    private LabCommands.CommandResult querySwarmState(String machine) {
+        return dockerOn(machine, "info", "--format", "{{.Swarm.LocalNodeState}}");
     }
 
     private boolean isInSwarm(String machine) {
-        LabCommands.CommandResult ran = standing(machine);
-        return ran.isWell() && ran.output().strip().equals("active");
+        LabCommands.CommandResult ran = querySwarmState(machine);
+        return ran.isSuccess() && ran.output().strip().equals("active");
     }
 
     private void makeSwarm() throws CommandFailure {
-        console.step("3. Create the swarm on the first manager");
-        console.command("eval $(panal machine env %s)".formatted(LabSettings.MANAGERS.getFirst()));
-        console.command("docker swarm init --advertise-addr " + firstAddress());
+        console.beginStep("3. Create the swarm on the first manager");
+        console.printCommand("eval $(panal machine env %s)".formatted(LabSettings.MANAGERS.getFirst()));
+        console.printCommand("docker swarm init --advertise-addr " + firstAddress());
         if (isInSwarm(LabSettings.MANAGERS.getFirst())) {
-            console.done("it already exists");
+            console.endStep("it already exists");
             return;
         }
         Optional<String> other =
                 LabSettings.MANAGERS.stream().skip(1).filter(this::isInSwarm).findFirst();
         if (other.isPresent()) {
             // The first manager is a new machine, and the others already have a swarm.
-            String token = LabCommands.must(
-                            on(other.get(), "swarm", "join-token", "-q", "manager"), "asking " + other.get())
+            String token = LabCommands.requireSuccess(
+                            dockerOn(other.get(), "swarm", "join-token", "-q", "manager"), "asking " + other.get())
                     .strip();
             String place = addresses.getOrDefault(other.get(), "") + ":2377";
-            String _ = LabCommands.must(onFirst("swarm", "join", "--token", token, place), "joining again");
-            console.done("the other managers have a swarm: joined it");
+            String _ = LabCommands.requireSuccess(dockerOnFirstManager("swarm", "join", "--token", token, place), "joining again");
+            console.endStep("the other managers have a swarm: joined it");
             return;
         }
-        console.note(LabCommands.must(onFirst("swarm", "init", "--advertise-addr", firstAddress()), "docker swarm init")
+        console.printIndented(LabCommands.requireSuccess(dockerOnFirstManager("swarm", "init", "--advertise-addr", firstAddress()), "docker swarm init")
                 .lines()
                 .findFirst()
                 .orElse(""));
-        console.done("made");
+        console.endStep("made");
     }
 
     private void joinAll(List<String> machines, String role) throws CommandFailure {
-        console.step("%s. Join the %ss".formatted(role.equals("manager") ? "4" : "5", role));
-        console.command("docker swarm join-token %s".formatted(role));
-        String token = LabCommands.must(onFirst("swarm", "join-token", "-q", role), "docker swarm join-token")
+        console.beginStep("%s. Join the %ss".formatted(role.equals("manager") ? "4" : "5", role));
+        console.printCommand("docker swarm join-token %s".formatted(role));
+        String token = LabCommands.requireSuccess(dockerOnFirstManager("swarm", "join-token", "-q", role), "docker swarm join-token")
                 .strip();
         List<String> outside =
                 machines.stream().filter(name -> !isInSwarm(name)).toList();
         for (String name : machines) {
-            console.command("panal machine ssh %s docker swarm join --token %s... %s:2377"
+            console.printCommand("panal machine ssh %s docker swarm join --token %s... %s:2377"
                     .formatted(name, token.substring(0, 14), firstAddress()));
         }
         if (role.equals("manager")) {
             for (String name : outside) {
-                String _ = LabCommands.must(join(name, token), "joining " + name);
+                String _ = LabCommands.requireSuccess(join(name, token), "joining " + name);
             }
         } else {
-            together(outside, name -> LabCommands.must(join(name, token), "joining " + name));
+            runInParallel(outside, name -> LabCommands.requireSuccess(join(name, token), "joining " + name));
         }
-        console.done("%d joined, %d already in the swarm".formatted(outside.size(), machines.size() - outside.size()));
+        console.endStep("%d joined, %d already in the swarm".formatted(outside.size(), machines.size() - outside.size()));
     }
 
     private LabCommands.CommandResult join(String name, String token) {
-        return on(name, "swarm", "join", "--token", token, firstAddress() + ":2377");
+        return dockerOn(name, "swarm", "join", "--token", token, firstAddress() + ":2377");
     }
 
     /// An action on one machine.
     private interface MachineAction {
-        String to(String machine) throws CommandFailure;
+        String runOn(String machine) throws CommandFailure;
     }
 
-    private static void together(List<String> machines, MachineAction deed) throws CommandFailure {
+    private static void runInParallel(List<String> machines, MachineAction deed) throws CommandFailure {
         try (ExecutorService scope = Executors.newVirtualThreadPerTaskExecutor()) {
             List<Future<String>> done = machines.stream()
-                    .map(name -> scope.submit(() -> deed.to(name)))
+                    .map(name -> scope.submit(() -> deed.runOn(name)))
                     .toList();
             for (Future<String> each : done) {
                 String _ = each.get();
@@ -215,40 +215,40 @@ final class Lab {
         }
     }
 
-    private void serve(String image) throws CommandFailure {
-        console.step("6. Create the service: nginx on port " + PORT);
-        console.command("docker service create --name %s --publish %d:80 %s".formatted(SERVICE, PORT, image));
-        if (onFirst("service", "inspect", SERVICE).isWell()) {
-            console.done("it already exists");
+    private void createService(String image) throws CommandFailure {
+        console.beginStep("6. Create the service: nginx on port " + PORT);
+        console.printCommand("docker service create --name %s --publish %d:80 %s".formatted(SERVICE, PORT, image));
+        if (dockerOnFirstManager("service", "inspect", SERVICE).isSuccess()) {
+            console.endStep("it already exists");
             return;
         }
-        String _ = LabCommands.must(
-                onFirst("service", "create", "--detach", "--name", SERVICE, "--publish", PORT + ":80", image),
+        String _ = LabCommands.requireSuccess(
+                dockerOnFirstManager("service", "create", "--detach", "--name", SERVICE, "--publish", PORT + ":80", image),
                 "docker service create");
-        new TaskWait(this::onFirst).await(SERVICE, 1);
-        console.done("its first task is running");
+        new TaskWait(this::dockerOnFirstManager).await(SERVICE, 1);
+        console.endStep("its first task is running");
     }
 
     private void scale() throws CommandFailure {
-        console.step("7. Scale it to " + REPLICAS);
-        console.command("docker service scale %s=%d".formatted(SERVICE, REPLICAS));
-        String _ = LabCommands.must(
-                onFirst("service", "scale", "--detach", SERVICE + "=" + REPLICAS), "docker service scale");
-        new TaskWait(this::onFirst).await(SERVICE, REPLICAS);
-        console.done(REPLICAS + " tasks run");
+        console.beginStep("7. Scale it to " + REPLICAS);
+        console.printCommand("docker service scale %s=%d".formatted(SERVICE, REPLICAS));
+        String _ = LabCommands.requireSuccess(
+                dockerOnFirstManager("service", "scale", "--detach", SERVICE + "=" + REPLICAS), "docker service scale");
+        new TaskWait(this::dockerOnFirstManager).await(SERVICE, REPLICAS);
+        console.endStep(REPLICAS + " tasks run");
     }
 
-    private void show() throws CommandFailure {
-        console.step("9. List nodes and tasks");
+    private void listNodesAndTasks() throws CommandFailure {
+        console.beginStep("9. List nodes and tasks");
         for (List<String> words : List.of(List.of("node", "ls"), List.of("service", "ps", SERVICE))) {
-            console.command("docker " + String.join(" ", words));
-            console.note(LabCommands.must(onFirst(words.toArray(String[]::new)), "docker " + String.join(" ", words)));
+            console.printCommand("docker " + String.join(" ", words));
+            console.printIndented(LabCommands.requireSuccess(dockerOnFirstManager(words.toArray(String[]::new)), "docker " + String.join(" ", words)));
         }
     }
 
-    private void goOn() {
-        console.step("The lab is ready (%s). Try:".formatted(console.total()));
-        site.lines().forEach(console::command);
+    private void printNextSteps() {
+        console.beginStep("The lab is ready (%s). Try:".formatted(console.formatTotalTime()));
+        site.shellSetupCommands().forEach(console::printCommand);
         Stream.of(
                         "eval $(panal machine env %s)        # your docker client now talks to the first manager"
                                 .formatted(LabSettings.MANAGERS.getFirst()),
@@ -257,25 +257,25 @@ final class Lab {
                         "panal machine stop docker-swarm-worker-1     # its tasks move to other machines",
                         "panal machine ssh docker-swarm-manager-2 docker node ls",
                         "panal lab status        # panal lab rm removes everything")
-                .forEach(console::command);
-        console.say("");
+                .forEach(console::printCommand);
+        console.println("");
     }
 
-    int status() throws CommandFailure {
-        site.session().out().print(LabCommands.must(LabCommands.machine(site, List.of("ls")), "listing the machines"));
+    int printStatus() throws CommandFailure {
+        site.session().out().print(LabCommands.requireSuccess(LabCommands.machine(site, List.of("ls")), "listing the machines"));
         boolean any = false;
         String reason = "";
         for (String manager : LabSettings.MANAGERS) {
             LabCommands.CommandResult ip = LabCommands.machine(site, List.of("ip", manager));
-            if (ip.isWell()) {
+            if (ip.isSuccess()) {
                 any = true;
                 addresses.put(manager, ip.output().strip());
-                LabCommands.CommandResult nodes = on(manager, "node", "ls");
-                if (nodes.isWell()) {
+                LabCommands.CommandResult nodes = dockerOn(manager, "node", "ls");
+                if (nodes.isSuccess()) {
                     site.session().out().printf("%n%s", nodes.output());
-                    LabCommands.CommandResult services = on(manager, "service", "ls");
+                    LabCommands.CommandResult services = dockerOn(manager, "service", "ls");
                     site.session().out().printf("%n%s", services.output());
-                    return services.isWell() ? 0 : 1;
+                    return services.isSuccess() ? 0 : 1;
                 }
                 reason = nodes.output();
             }
@@ -291,8 +291,8 @@ final class Lab {
     }
 
     int remove() throws CommandFailure, IOException {
-        console.step("Removing the lab");
-        List<String> there = LabCommands.must(LabCommands.machine(site, List.of("ls", "-q")), "listing the machines")
+        console.beginStep("Removing the lab");
+        List<String> there = LabCommands.requireSuccess(LabCommands.machine(site, List.of("ls", "-q")), "listing the machines")
                 .lines()
                 .map(String::strip)
                 .filter(LabSettings.machines()::contains)
@@ -300,12 +300,12 @@ final class Lab {
         if (!there.isEmpty()) {
             List<String> words = new ArrayList<>(List.of("rm", "-f", "-y"));
             words.addAll(there);
-            console.command("panal machine " + String.join(" ", words));
-            String _ = LabCommands.must(LabCommands.machine(site, words), "removing the machines");
+            console.printCommand("panal machine " + String.join(" ", words));
+            String _ = LabCommands.requireSuccess(LabCommands.machine(site, words), "removing the machines");
         }
         new RegistryProcess(site).stop();
         FileTrees.delete(site.directory());
-        console.done(there.isEmpty() ? "there was no lab" : "%d machines removed".formatted(there.size()));
+        console.endStep(there.isEmpty() ? "there was no lab" : "%d machines removed".formatted(there.size()));
         return 0;
     }
 }

@@ -37,11 +37,11 @@ public final class LabCommand implements Subcommand.Action {
         List<String> words = arguments.operands();
         LabSettings site = LabSettings.of(arguments, session);
         return switch (words.isEmpty() ? "" : words.getFirst()) {
-            case "" -> new Lab(site).make();
+            case "" -> new Lab(site).create();
             case "challenge" -> Challenge.run(site);
             case "stop" -> new LabPower(site).stop();
             case "start" -> new LabPower(site).start();
-            case "status" -> new Lab(site).status();
+            case "status" -> new Lab(site).printStatus();
             case "rm", "remove", "down" -> new Lab(site).remove();
             case "registry" -> RegistryProcess.serve(words);
             default ->

@@ -20,7 +20,7 @@ final class LabCommands {
     /// @param status exit status of the command
     /// @param output both output streams, in their order
     record CommandResult(int status, String output) {
-        boolean isWell() {
+        boolean isSuccess() {
             return status == 0;
         }
     }
@@ -50,8 +50,8 @@ final class LabCommands {
     }
 
     /// The output of a command that must succeed.
-    static String must(CommandResult ran, String what) throws CommandFailure {
-        if (!ran.isWell()) {
+    static String requireSuccess(CommandResult ran, String what) throws CommandFailure {
+        if (!ran.isSuccess()) {
             throw CommandFailure.because(
                     "%s failed:\n%s".formatted(what, ran.output().strip()));
         }

@@ -15,49 +15,49 @@ record LabPower(LabSettings site) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
 
     int stop() throws CommandFailure {
-        List<String> running = machines("Running");
+        List<String> running = machinesInState("Running");
         if (!running.isEmpty()) {
             // Workers first, so that they can still notify the managers.
             List<String> words = new ArrayList<>(List.of("stop"));
             words.addAll(running.reversed());
-            String _ = LabCommands.must(LabCommands.machine(site, words), "stopping the machines");
+            String _ = LabCommands.requireSuccess(LabCommands.machine(site, words), "stopping the machines");
         }
         new RegistryProcess(site).stop();
-        say("%d machines are off. panal lab start switches them on again.".formatted(running.size()));
+        printUnlessQuiet("%d machines are off. panal lab start switches them on again.".formatted(running.size()));
         return 0;
     }
 
     /// Returns when the swarm has a leader and all nodes are ready.
     int start() throws CommandFailure, IOException {
-        List<String> stopped = machines("Stopped");
+        List<String> stopped = machinesInState("Stopped");
         boolean _ = new RegistryProcess(site).start();
         if (!stopped.isEmpty()) {
             List<String> words = new ArrayList<>(List.of("start"));
             words.addAll(stopped);
-            String _ = LabCommands.must(LabCommands.machine(site, words), "starting the machines");
+            String _ = LabCommands.requireSuccess(LabCommands.machine(site, words), "starting the machines");
         }
         String first = LabSettings.MANAGERS.getFirst();
-        String address = LabCommands.must(LabCommands.machine(site, List.of("ip", first)), "asking for " + first)
+        String address = LabCommands.requireSuccess(LabCommands.machine(site, List.of("ip", first)), "asking for " + first)
                 .strip();
         var timeout = new ProgressTimeout(STALL_TIMEOUT, System::nanoTime);
         LabCommands.CommandResult nodes = LabCommands.docker(site, first, address, "node", "ls");
-        while (!nodes.isWell() || nodes.output().matches("(?s).* (Down|Unknown|Unreachable) .*")) {
+        while (!nodes.isSuccess() || nodes.output().matches("(?s).* (Down|Unknown|Unreachable) .*")) {
             if (timeout.isOver(nodes.output())) {
                 throw CommandFailure.because("the machines are on, but the swarm is still incomplete %s:\n%s"
-                        .formatted(timeout.spent(), nodes.output().strip()));
+                        .formatted(timeout.describeElapsed(), nodes.output().strip()));
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             nodes = LabCommands.docker(site, first, address, "node", "ls");
         }
-        say(nodes.output().strip());
+        printUnlessQuiet(nodes.output().strip());
         return 0;
     }
 
-    private List<String> machines(String state) throws CommandFailure {
+    private List<String> machinesInState(String state) throws CommandFailure {
         List<String> found = new ArrayList<>();
         for (String name : LabSettings.machines()) {
             LabCommands.CommandResult ran = LabCommands.machine(site, List.of("status", name));
-            if (!ran.isWell()) {
+            if (!ran.isSuccess()) {
                 throw CommandFailure.because("the lab is incomplete: panal lab creates what is missing");
             }
             if (ran.output().strip().equals(state)) {
@@ -67,7 +67,7 @@ record LabPower(LabSettings site) {
         return found;
     }
 
-    private void say(String text) {
+    private void printUnlessQuiet(String text) {
         if (!site.quiet()) {
             site.session().out().println(text);
         }

@@ -8,19 +8,19 @@ import java.util.function.Supplier;
 
 /// Waits until a machine's daemon answers and knows whether it is in a swarm. A machine that was just created or
 /// started, perhaps by an interrupted run of the lab, may need some time.
-record LabReadiness(Supplier<LabCommands.CommandResult> standing) {
+record LabReadiness(Supplier<LabCommands.CommandResult> swarmStateQuery) {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /// @throws CommandFailure if this takes too long, with the client's last message
     void await(String machine) throws CommandFailure {
         Deadline deadline = Deadline.after(TIMEOUT);
-        LabCommands.CommandResult ran = standing.get();
+        LabCommands.CommandResult ran = swarmStateQuery.get();
         while (!isSettled(ran) && !deadline.isOver()) {
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-            ran = standing.get();
+            ran = swarmStateQuery.get();
         }
-        if (!ran.isWell()) {
+        if (!ran.isSuccess()) {
             throw CommandFailure.because(
                     "the daemon in %s does not respond after %d s:\n%s\nIts log: panal machine ssh %s tail /var/log/panal.log"
                             .formatted(
@@ -29,6 +29,6 @@ record LabReadiness(Supplier<LabCommands.CommandResult> standing) {
     }
 
     private static boolean isSettled(LabCommands.CommandResult ran) {
-        return ran.isWell() && !ran.output().strip().equals("pending");
+        return ran.isSuccess() && !ran.output().strip().equals("pending");
     }
 }

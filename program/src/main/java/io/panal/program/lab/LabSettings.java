@@ -46,20 +46,20 @@ record LabSettings(Path home, Path storage, String cidr, List<String> options, b
                 options,
                 arguments.isOn("quiet"),
                 session);
-        return arguments.has("cidr") ? asked : asked.whereItIs();
+        return arguments.has("cidr") ? asked : asked.withExistingCidr();
     }
 
     /// The same site with the network of existing machines, so that users need not repeat `--cidr`.
-    private LabSettings whereItIs() {
+    private LabSettings withExistingCidr() {
         for (String name : machines()) {
             LabCommands.CommandResult ran = LabCommands.machine(this, List.of("inspect", "-f", "{{.Driver.HostOnlyCIDR}}", name));
             String known = ran.output().strip();
-            if (ran.isWell() && !known.equals(cidr)) {
+            if (ran.isSuccess() && !known.equals(cidr)) {
                 List<String> there = new ArrayList<>(options);
                 there.addAll(List.of("--cidr", known));
                 return new LabSettings(home, storage, known, there, quiet, session);
             }
-            if (ran.isWell()) {
+            if (ran.isSuccess()) {
                 return this;
             }
         }
@@ -86,7 +86,7 @@ record LabSettings(Path home, Path storage, String cidr, List<String> options, b
     }
 
     /// The commands that a user's shell needs first, so that the printed commands work in it.
-    List<String> lines() {
+    List<String> shellSetupCommands() {
         List<String> lines = new ArrayList<>();
         if (!session.variable("SUDO_USER").isEmpty()) {
             // Only root can use the machines and their keys.

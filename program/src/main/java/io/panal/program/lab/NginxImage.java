@@ -28,8 +28,8 @@ record NginxImage(LabSettings site) {
         try (RegistryClient client =
                 new RegistryClient("panal-lab", List.of(), List.of(site.mirror()), OutboundSettings.direct())) {
             Repository mirror =
-                    client.mirrors(Reference.parse(NAME).taggedByDefault()).getFirst();
-            Manifest image = manifest(mirror, progress);
+                    client.mirrors(Reference.parse(NAME).withDefaultTag()).getFirst();
+            Manifest image = awaitManifest(mirror, progress);
             String description = image.descriptor().annotations().getOrDefault(DESCRIPTION, "");
             progress.accept(
                     description.isEmpty()
@@ -41,13 +41,13 @@ record NginxImage(LabSettings site) {
         }
     }
 
-    private static Manifest manifest(Repository mirror, Consumer<String> progress) throws IOException {
-        Stopwatch waited = Stopwatch.started();
+    private static Manifest awaitManifest(Repository mirror, Consumer<String> progress) throws IOException {
+        Stopwatch waited = Stopwatch.start();
         for (int told = 0; ; ) {
             try {
                 return mirror.manifest("latest");
             } catch (RegistryException busy) {
-                if (!busy.isTooMany() || waited.hasReached(TIMEOUT)) {
+                if (!busy.isRateLimited() || waited.hasReached(TIMEOUT)) {
                     throw busy;
                 }
                 // The mirror holds each request for some seconds.

@@ -13,12 +13,12 @@ record PageRequests(LabSettings site, Map<String, String> addresses, Console con
     private static final int TIMEOUT_MILLIS = 10_000;
 
     void fetchAll() throws CommandFailure {
-        console.step("8. Request the page from all six addresses");
+        console.beginStep("8. Request the page from all six addresses");
         for (String machine : LabSettings.machines()) {
             String url = "http://%s:%d/".formatted(addresses.getOrDefault(machine, ""), Lab.PORT);
-            console.command("curl " + url);
+            console.printCommand("curl " + url);
             try {
-                console.note("%s  %s".formatted(machine, fetch(url)));
+                console.printIndented("%s  %s".formatted(machine, fetch(url)));
             } catch (IOException failed) {
                 throw CommandFailure.because(
                         "%s does not serve the page (%s): %s\nTo find out why:  panal machine ssh %s docker service ps %s"
@@ -26,7 +26,7 @@ record PageRequests(LabSettings site, Map<String, String> addresses, Console con
                                         machine, url, failed.getMessage(), LabSettings.MANAGERS.getFirst(), Lab.SERVICE));
             }
         }
-        console.done("every address serves the same page");
+        console.endStep("every address serves the same page");
     }
 
     private static String fetch(String url) throws IOException {

@@ -46,7 +46,7 @@ record RegistryProcess(LabSettings site) {
                 RegistryServer _ = RegistryServer.start(
                         address,
                         directory,
-                        new PublicImages(client, LabSettings.CACHE, MirrorDiskLimits.on(directory), InstantSource.system()))) {
+                        new PublicImages(client, LabSettings.CACHE, MirrorDiskLimits.defaultsFor(directory), InstantSource.system()))) {
             new CountDownLatch(1).await();
             return 0;
         } catch (InterruptedException _) {
@@ -59,9 +59,9 @@ record RegistryProcess(LabSettings site) {
     ///
     /// @return whether it was started now
     boolean start() throws CommandFailure, IOException {
-        Optional<ProcessHandle> running = process();
+        Optional<ProcessHandle> running = findProcess();
         if (running.isPresent()
-                && CommandLines.of(running.get()).endsWith(line(words()))
+                && CommandLines.of(running.get()).endsWith(toProcCmdline(arguments()))
                 && awaitListening(running.get())) {
             return false;
         }
@@ -75,7 +75,7 @@ record RegistryProcess(LabSettings site) {
         Path log = site.directory().resolve("registry.log");
         List<String> line =
                 new ArrayList<>(List.of("setsid", site.home().resolve("panal").toString()));
-        line.addAll(words());
+        line.addAll(arguments());
         Process started = new ProcessBuilder(line)
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
@@ -111,7 +111,7 @@ record RegistryProcess(LabSettings site) {
     }
 
     void stop() {
-        Optional<ProcessHandle> running = process();
+        Optional<ProcessHandle> running = findProcess();
         if (running.isPresent()) {
             boolean _ = running.get().destroy();
             try {
@@ -124,7 +124,7 @@ record RegistryProcess(LabSettings site) {
         }
     }
 
-    private List<String> words() {
+    private List<String> arguments() {
         return List.of("lab", "registry", site.registry(), directory());
     }
 
@@ -134,9 +134,9 @@ record RegistryProcess(LabSettings site) {
 
     /// Finds the process by its command line, because an interrupted start has not stored its id. The address does
     /// not matter, because `lab rm` does not know it.
-    private Optional<ProcessHandle> process() {
-        String start = line(List.of("", "lab", "registry"));
-        String end = line(List.of("", directory()));
+    private Optional<ProcessHandle> findProcess() {
+        String start = toProcCmdline(List.of("", "lab", "registry"));
+        String end = toProcCmdline(List.of("", directory()));
         try (Stream<ProcessHandle> all = ProcessHandle.allProcesses()) {
             return all.filter(process -> {
                         String line = CommandLines.of(process);
@@ -147,7 +147,7 @@ record RegistryProcess(LabSettings site) {
     }
 
     /// The words in the kernel's format for command lines.
-    private static String line(List<String> words) {
+    private static String toProcCmdline(List<String> words) {
         return String.join("\0", words) + "\0";
     }
 }

@@ -19,7 +19,7 @@ record TaskWait(Function<String[], LabCommands.CommandResult> docker) {
         while (!timeout.isOver(replicas)) {
             LabCommands.CommandResult ran = docker.apply(
                     new String[] {"service", "ls", "--filter", "name=" + service, "--format", "{{.Replicas}}"});
-            replicas = ran.isWell() ? ran.output().strip() : "";
+            replicas = ran.isSuccess() ? ran.output().strip() : "";
             if (replicas.startsWith(tasks + "/" + tasks)) {
                 return;
             }
@@ -29,7 +29,7 @@ record TaskWait(Function<String[], LabCommands.CommandResult> docker) {
                 .formatted(
                         tasks,
                         service,
-                        timeout.spent(),
+                        timeout.describeElapsed(),
                         docker.apply(new String[] {"service", "ps", "--no-trunc", service})
                                 .output()));
     }

@@ -67,7 +67,7 @@ final class CheckRunner {
 
     private CheckResult runWithTimeout(Check check) throws InterruptedException {
         var progress = new CheckProgress(cluster);
-        Stopwatch stopwatch = Stopwatch.started();
+        Stopwatch stopwatch = Stopwatch.start();
         FutureTask<CheckResult> attempt = new FutureTask<>(() -> {
             run(check, progress);
             return CheckResult.ofSuccess(check, stopwatch.elapsed());

@@ -123,7 +123,7 @@ public final class SelfTestCommand implements Subcommand.Action {
         for (Check check : checks) {
             CheckResult result = Interrupts.callOrFail(() -> runner.await(check), "the self-test was interrupted");
             if (cluster.isClosing()) {
-                throw CommandFailure.exiting(INTERRUPTED, "");
+                throw CommandFailure.withExitCode(INTERRUPTED, "");
             }
             if (!cluster.isAlive()) {
                 throw CommandFailure.because("another process has killed the self-test's nodes: run it again");

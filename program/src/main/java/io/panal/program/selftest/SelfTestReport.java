@@ -22,7 +22,7 @@ final class SelfTestReport {
     private final PrintStream out;
     private final boolean isJson;
     private final JsonObject server;
-    private final Stopwatch stopwatch = Stopwatch.started();
+    private final Stopwatch stopwatch = Stopwatch.start();
     private final List<CheckResult> results = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
 
@@ -39,7 +39,7 @@ final class SelfTestReport {
                 .put(
                         "FileSystem",
                         MountTable.read()
-                                .under(directory)
+                                .findMountOf(directory)
                                 .map(MountTable.Mount::type)
                                 .orElse("unknown"));
     }
@@ -87,7 +87,7 @@ final class SelfTestReport {
                             "Checks",
                             results.stream().map(result -> toJson(result).map()).toList())
                     .put("Log", warnings);
-            out.println(Json.indented(report.map(), "    "));
+            out.println(Json.prettyPrint(report.map(), "    "));
             return;
         }
         if (!warnings.isEmpty()) {

@@ -28,7 +28,7 @@ final class ServerRequirements {
 
     static void requireMemory(int nodeCount) throws CommandFailure, IOException {
         long needed = nodeCount * NODE_MEMORY_MEBIBYTES;
-        long available = new CgroupShares().memoryOfHost().left() >> 20;
+        long available = new CgroupShares().memoryOfHost().remaining() >> 20;
         if (available < needed) {
             throw CommandFailure.because(
                     "the self-test needs %d MiB of memory, and only %d are available: drain this node, or stop some containers"
@@ -39,26 +39,26 @@ final class ServerRequirements {
     /// Returns the real path of a directory that can hold the nodes' data.
     static Path requireDirectory(Path directory) throws CommandFailure, IOException {
         if (!Files.isDirectory(directory)) {
-            throw refuse(directory, "there is no such directory");
+            throw unusableDirectoryError(directory, "there is no such directory");
         }
         Path real = directory.toRealPath();
         if (real.startsWith("/run") || real.startsWith("/etc/panal")) {
-            throw refuse(real, "the test's nodes cannot see it");
+            throw unusableDirectoryError(real, "the test's nodes cannot see it");
         }
         if (real.toString().matches("(?s).*[,:\n].*")) {
-            throw refuse(real, "overlayfs takes no path with a comma, a colon or a line break");
+            throw unusableDirectoryError(real, "overlayfs takes no path with a comma, a colon or a line break");
         }
         if (!Files.isWritable(real)) {
-            throw refuse(real, "it is read-only");
+            throw unusableDirectoryError(real, "it is read-only");
         }
         long free = real.toFile().getUsableSpace() >> 20;
         if (free < DISK_MEBIBYTES) {
-            throw refuse(real, "it has %d MiB of free space, and needs %d".formatted(free, DISK_MEBIBYTES));
+            throw unusableDirectoryError(real, "it has %d MiB of free space, and needs %d".formatted(free, DISK_MEBIBYTES));
         }
         return real;
     }
 
-    private static CommandFailure refuse(Path directory, String reason) {
+    private static CommandFailure unusableDirectoryError(Path directory, String reason) {
         return CommandFailure.because("the self-test cannot use %s: %s. Fix that, or choose another --directory"
                 .formatted(directory, reason));
     }

@@ -122,7 +122,7 @@ record SwarmChecks(TestCluster cluster, CheckProgress progress) {
             try (Socket plain = cluster.connect(manager.address(), 443)) {
                 var trust = TlsContexts.trusting(Pem.certificates(manager.panal("route ca")));
                 SSLContext context = TlsContexts.of(Optional.empty(), trust);
-                return validatePage(requestPage(ColdStartHandshake.with(context, plain, HOST_NAME)));
+                return validatePage(requestPage(ColdStartHandshake.connect(context, plain, HOST_NAME)));
             }
         });
     }

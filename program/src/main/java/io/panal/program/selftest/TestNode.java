@@ -113,7 +113,7 @@ record TestNode(int number, long pid, Path clusterDirectory) {
     /// @throws IOException with the daemon's message, if the status is an error
     byte[] send(String method, String path, byte[] body) throws IOException {
         try (var connection = new HttpConnection(DaemonAddress.parse(socket(), Optional.empty()))) {
-            return EngineClient.checked(connection.send(method, "/v" + EngineClient.NEWEST + path, "", body))
+            return EngineClient.requireSuccess(connection.send(method, "/v" + EngineClient.NEWEST + path, "", body))
                     .body()
                     .readAllBytes();
         }

@@ -60,7 +60,7 @@ record CopyFile(Playground playground) implements Subcommand.Action {
     }
 
     private MachineFiles files(Matcher place) throws CommandFailure, IOException {
-        PlaySession chosen = SessionLookup.session(playground, place.group(1));
+        PlaySession chosen = SessionLookup.require(playground, place.group(1));
         return new MachineFiles(chosen.shell(), chosen.machine(place.group(2)));
     }
 }

@@ -45,7 +45,7 @@ record CreateSession(Playground playground) implements Subcommand.Action {
             throw CommandFailure.because("the session could not be created:\n" + failed.getMessage());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            throw CommandFailure.exiting(130, "interrupted");
+            throw CommandFailure.withExitCode(130, "interrupted");
         }
         session.out().println(made.record().number());
         return 0;
@@ -58,6 +58,6 @@ record CreateSession(Playground playground) implements Subcommand.Action {
         }
         return Files.exists(file)
                 ? Templates.parse(Files.readString(file))
-                : playground.templates().named(text);
+                : playground.templates().requireByName(text);
     }
 }

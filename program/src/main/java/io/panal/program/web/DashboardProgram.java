@@ -24,7 +24,7 @@ public final class DashboardProgram {
         var cluster = new DashboardServer.Cluster(
                 managers, arguments.isOn("read-only"), new DockerClient(session.variable("PATH")));
         Path directory = Files.createDirectories(Path.of(session.variable("HOME"), ".panal", "dashboard"));
-        var address = PageAddress.address(arguments, "127.0.0.1:8881");
+        var address = PageAddress.parseListenAddress(arguments, "127.0.0.1:8881");
         var entrance = PageAddress.of(address, directory, Optional.empty());
         PageFiles pages = PageFiles.of(Path.of(session.variable("PANAL_HOME"), "page"));
         var over = new CountDownLatch(1);
@@ -32,7 +32,7 @@ public final class DashboardProgram {
         try (var server = new DashboardServer(cluster, entrance.guard(), pages)) {
             server.prepare();
             int port = server.listen(address, entrance.tls()).getPort();
-            greet(session, entrance, port, managers);
+            printLinks(session, entrance, port, managers);
             over.await();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
@@ -40,7 +40,7 @@ public final class DashboardProgram {
         return 0;
     }
 
-    private static void greet(Session session, PageAddress entrance, int port, List<DaemonAddress> managers)
+    private static void printLinks(Session session, PageAddress entrance, int port, List<DaemonAddress> managers)
             throws IOException {
         RequestAuthenticator.Tokens tokens = entrance.guard().tokens();
         String names =

@@ -27,15 +27,15 @@ record ExecuteInSession(Playground playground) implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        PlaySession chosen = SessionLookup.session(playground, arguments.operand(0));
+        PlaySession chosen = SessionLookup.require(playground, arguments.operand(0));
         boolean hasTerminal = StandardStreams.isTerminal(0) && StandardStreams.isTerminal(1);
         List<String> words =
                 arguments.operands().subList(2, arguments.operands().size());
-        var command = new ArrayList<String>(chosen.command(chosen.machine(arguments.operand(1)), hasTerminal));
+        var command = new ArrayList<String>(chosen.enterCommand(chosen.machine(arguments.operand(1)), hasTerminal));
         // One argument is a shell line, such as `docker node ls` in quotes; several are a program and its
         // arguments.
         command.addAll(words.size() == 1 ? List.of("/bin/sh", "-c", words.getFirst()) : words);
         session.out().flush();
-        return StandardStreams.handTo(command);
+        return StandardStreams.runInForeground(command);
     }
 }

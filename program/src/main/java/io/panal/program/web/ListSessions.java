@@ -34,7 +34,7 @@ record ListSessions(Playground playground) implements Subcommand.Action {
                 session.out().println(number);
                 continue;
             }
-            each.look();
+            each.refresh();
             SessionView view = each.view();
             Duration left = Duration.between(Instant.now(), view.endsAt());
             table.append("%d\t%s\t%d:%02d h\t%s\n"
@@ -46,7 +46,7 @@ record ListSessions(Playground playground) implements Subcommand.Action {
                             String.join(
                                     ", ",
                                     view.machines().stream()
-                                            .map(ListSessions::shown)
+                                            .map(ListSessions::formatMachine)
                                             .toList())));
         }
         if (!arguments.isOn("quiet")) {
@@ -55,7 +55,7 @@ record ListSessions(Playground playground) implements Subcommand.Action {
         return 0;
     }
 
-    private static String shown(SessionView.MachineView machine) {
+    private static String formatMachine(SessionView.MachineView machine) {
         String role = machine.leader() ? "leader" : machine.role();
         String state = machine.state().equals("running") ? role : machine.state();
         return state.isEmpty() ? machine.name() : "%s (%s)".formatted(machine.name(), state);

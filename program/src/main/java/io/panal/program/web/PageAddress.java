@@ -36,28 +36,28 @@ record PageAddress(InetSocketAddress address, RequestAuthenticator guard, Option
             if (arguments.has("tlscert")) {
                 throw CommandFailure.because("--forwarded uses no TLS: leave it out, or --tlscert and --tlskey");
             }
-            return plain(address(arguments, usual));
+            return withoutTls(parseListenAddress(arguments, usual));
         }
         Optional<Tls> givenTls = arguments.has("tlscert")
                 ? Optional.of(new Tls(
                         Optional.empty(), Path.of(arguments.text("tlscert")), Path.of(arguments.text("tlskey"))))
                 : Optional.empty();
-        return of(address(arguments, usual), directory, givenTls);
+        return of(parseListenAddress(arguments, usual), directory, givenTls);
     }
 
     /// @param givenTls the user's server certificate, instead of a self-signed one
     static PageAddress of(InetSocketAddress address, Path directory, Optional<Tls> givenTls) throws IOException {
         if (address.getAddress().isLoopbackAddress()) {
-            return plain(address);
+            return withoutTls(address);
         }
-        Tls tls = givenTls.isPresent() ? givenTls.orElseThrow() : certified(directory.resolve("tls"), address);
-        return new PageAddress(address, new RequestAuthenticator(tokens(directory), true), Optional.of(tls));
+        Tls tls = givenTls.isPresent() ? givenTls.orElseThrow() : createSelfSignedTls(directory.resolve("tls"), address);
+        return new PageAddress(address, new RequestAuthenticator(loadOrCreateTokens(directory), true), Optional.of(tls));
     }
 
     /// For browsers that connect to their own loopback; the guard refuses all others.
-    private static PageAddress plain(InetSocketAddress address) {
+    private static PageAddress withoutTls(InetSocketAddress address) {
         // Any user can take this port when the server has ended, and then gets the token from open pages.
-        return new PageAddress(address, new RequestAuthenticator(new RequestAuthenticator.Tokens(token(), token()), false), Optional.empty());
+        return new PageAddress(address, new RequestAuthenticator(new RequestAuthenticator.Tokens(newToken(), newToken()), false), Optional.empty());
     }
 
     /// The URL for a browser that has this token.
@@ -76,7 +76,7 @@ record PageAddress(InetSocketAddress address, RequestAuthenticator guard, Option
                 : address.getHostString();
     }
 
-    static InetSocketAddress address(Arguments arguments, String usual) throws CommandFailure {
+    static InetSocketAddress parseListenAddress(Arguments arguments, String usual) throws CommandFailure {
         String text = arguments.text("listen", usual);
         int colon = text.lastIndexOf(':');
         String port = text.substring(colon + 1);
@@ -91,10 +91,10 @@ record PageAddress(InetSocketAddress address, RequestAuthenticator guard, Option
         }
     }
 
-    private static Tls certified(Path directory, InetSocketAddress address) throws IOException {
+    private static Tls createSelfSignedTls(Path directory, InetSocketAddress address) throws IOException {
         Files.createDirectories(directory);
-        MachineCa.in(directory)
-                .certify(
+        MachineCa.openOrCreate(directory)
+                .issueServerCertificate(
                         Files.createDirectories(directory.resolve("server")),
                         "Panal play",
                         List.of(
@@ -107,16 +107,16 @@ record PageAddress(InetSocketAddress address, RequestAuthenticator guard, Option
     }
 
     /// Uses the previous tokens, so that links stay valid after a restart.
-    private static RequestAuthenticator.Tokens tokens(Path directory) throws IOException {
+    private static RequestAuthenticator.Tokens loadOrCreateTokens(Path directory) throws IOException {
         Path file = directory.resolve("tokens.json");
         if (!Files.exists(file)) {
-            MachineStorage.writeWhole(
-                    file, JsonRecords.JSON.writeValueAsString(new RequestAuthenticator.Tokens(token(), token())) + "\n");
+            MachineStorage.writeAtomically(
+                    file, JsonRecords.JSON.writeValueAsString(new RequestAuthenticator.Tokens(newToken(), newToken())) + "\n");
         }
         return JsonRecords.JSON.readValue(Files.readAllBytes(file), RequestAuthenticator.Tokens.class);
     }
 
-    private static String token() {
+    private static String newToken() {
         var bytes = new byte[TOKEN_BYTES];
         new SecureRandom().nextBytes(bytes);
         return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);

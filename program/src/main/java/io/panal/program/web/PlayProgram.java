@@ -50,18 +50,18 @@ public final class PlayProgram {
             throw CommandFailure.because("PANAL_HOME is not set: start this program with its launcher, panal");
         }
         var share = MachineLimits.parse(arguments.text("cpus", ""), arguments.text("memory", ""), "")
-                .within(Runtime.getRuntime().availableProcessors());
+                .validateCpus(Runtime.getRuntime().availableProcessors());
         var allowance = new SessionLimits(
-                count(arguments, "machines", "5"),
+                parseCount(arguments, "machines", "5"),
                 lifetime(arguments),
                 MachineLimits.parse("", "", arguments.text("disk-size", "8g")),
                 share,
-                count(arguments, "sessions", "2"));
+                parseCount(arguments, "sessions", "2"));
         Path directory = Path.of(arguments.text("directory", Playground.DIRECTORY.toString()));
         return new Playground(directory, Path.of(home), allowance, InstantSource.system());
     }
 
-    private static int count(Arguments arguments, String option, String usual) throws CommandFailure {
+    private static int parseCount(Arguments arguments, String option, String usual) throws CommandFailure {
         String text = arguments.text(option, usual);
         if (!text.matches("[1-9]\\d?")) {
             throw arguments.invalid(option, text, "a number from 1 to 99");

@@ -33,7 +33,7 @@ record RemoveSession(Playground playground) implements Subcommand.Action {
             throw CommandFailure.because("name a session, or pass --all: panal play ls lists all sessions");
         }
         for (String text : arguments.operands()) {
-            chosen.add(SessionLookup.session(playground, text));
+            chosen.add(SessionLookup.require(playground, text));
         }
         for (PlaySession each : chosen) {
             playground.close(each);

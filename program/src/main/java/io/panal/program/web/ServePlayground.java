@@ -44,17 +44,17 @@ final class ServePlayground {
             lessons.add(Path.of(arguments.text("lessons")));
         }
         var courses = new Courses(lessons);
-        tellProblems(courses);
+        printInvalidCourses(courses);
         var over = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(new Thread(over::countDown, "interrupted"));
         try (PlayServer server = PlayServer.start(
                         playground, courses, entrance.guard(), pages, entrance.address(), entrance.tls(), ports());
                 var mirror = new RegistryMirror(directory.resolve("images"), IMAGE_CACHE)) {
-            playground.provide(mirror);
-            greet(entrance, server.port());
+            playground.attachMirror(mirror);
+            printLinks(entrance, server.port());
             // `panal play create` makes networks too, and their first machine needs more than a second.
             while (!over.await(1, TimeUnit.SECONDS)) {
-                provideAgain(mirror);
+                refreshMirror(mirror);
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
@@ -71,9 +71,9 @@ final class ServePlayground {
         return range;
     }
 
-    private void provideAgain(RegistryMirror mirror) {
+    private void refreshMirror(RegistryMirror mirror) {
         try {
-            playground.provide(mirror);
+            playground.attachMirror(mirror);
         } catch (IOException unreadable) {
             // The server's check for expired sessions reports this.
             LOG.log(Level.DEBUG, () -> "sessions not read reason=" + unreadable.getMessage());
@@ -81,7 +81,7 @@ final class ServePlayground {
     }
 
     /// This is for the courses' authors; students see only valid courses.
-    private void tellProblems(Courses courses) throws IOException {
+    private void printInvalidCourses(Courses courses) throws IOException {
         for (Courses.CatalogEntry found : courses.all()) {
             if (!found.problem().isEmpty()) {
                 session.err().println("The course %s is invalid: %s".formatted(found.name(), found.problem()));
@@ -89,7 +89,7 @@ final class ServePlayground {
         }
     }
 
-    private void greet(PageAddress entrance, int port) throws IOException {
+    private void printLinks(PageAddress entrance, int port) throws IOException {
         RequestAuthenticator.Tokens tokens = entrance.guard().tokens();
         session.out().println("The playground is open: " + entrance.link(port, tokens.teacher()));
         if (entrance.guard().isTls()) {

@@ -11,7 +11,7 @@ final class SessionLookup {
     private SessionLookup() {}
 
     /// @param text a session's number, name or key
-    static PlaySession session(Playground playground, String text) throws CommandFailure, IOException {
+    static PlaySession require(Playground playground, String text) throws CommandFailure, IOException {
         for (PlaySession each : playground.all()) {
             SessionRecord record = each.record();
             if (text.equals(Integer.toString(record.number()))

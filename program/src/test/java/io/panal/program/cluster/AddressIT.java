@@ -32,19 +32,19 @@ class AddressIT {
     @BeforeAll
     void addAddress() throws Exception {
         daemonControl = Files.readString(Path.of("..", "setup", "machine-daemon"));
-        swarm = ThreeManagers.make("nginx");
+        swarm = ThreeManagers.create("nginx");
         place = swarm.place();
         address = place.network() + "10";
         panal(
                         "service create -q --name web -p 8080:80 --constraint node.hostname==one --label io.panal.https=web.test:80 "
                                 + swarm.image())
-                .must();
-        panal("address add " + address + ON_EDGES).must();
+                .requireSuccess();
+        panal("address add " + address + ON_EDGES).requireSuccess();
     }
 
     @BeforeEach
     void awaitTwoCandidates() {
-        Eventually.asserted(() -> assertThat(listed()).contains(address + " " + holder() + " three,two ok"));
+        Eventually.untilAsserted(() -> assertThat(listAddresses()).contains(address + " " + awaitHolder() + " three,two ok"));
     }
 
     @AfterAll
@@ -56,32 +56,32 @@ class AddressIT {
         return place.panal("one", line.split(" "));
     }
 
-    private String listed() {
+    private String listAddresses() {
         return place.panal("one", "address", "ls", "--format", "{{.Address}} {{.Holder}} {{.Candidates}} {{.Status}}")
-                .said();
+                .output();
     }
 
     private List<String> holders(String ip) {
         return EDGES.stream()
                 .filter(machine -> place.isRunning(machine)
-                        && !place.inside(machine, "ip -o address show to " + ip)
+                        && !place.runInside(machine, "ip -o address show to " + ip)
                                 .out()
                                 .isBlank())
                 .toList();
     }
 
-    private String holder() {
-        return Eventually.holds("one holder", () -> holders(address), all -> all.size() == 1)
+    private String awaitHolder() {
+        return Eventually.awaitMatch("one holder", () -> holders(address), all -> all.size() == 1)
                 .getFirst();
     }
 
-    private static String other(String machine) {
+    private static String otherCandidate(String machine) {
         return EDGES.get(1 - EDGES.indexOf(machine));
     }
 
     private void awaitServedBy(String machine) {
-        Eventually.is("the holder", machine, this::holder);
-        Eventually.asserted(() -> Commands.run(
+        Eventually.awaitEqual("the holder", machine, this::awaitHolder);
+        Eventually.untilAsserted(() -> Commands.run(
                         "curl",
                         "-fskm2",
                         "--resolve",
@@ -89,169 +89,169 @@ class AddressIT {
                         "--fail-early",
                         "https://web.test",
                         address + ":8080")
-                .must());
+                .requireSuccess());
     }
 
     private void awaitProblem(String... parts) {
-        Eventually.asserted(
-                () -> assertThat(panal("doctor").said().replaceAll("\\s+", " ")).contains(parts));
+        Eventually.untilAsserted(
+                () -> assertThat(panal("doctor").output().replaceAll("\\s+", " ")).contains(parts));
     }
 
     private void awaitNothingLeft(String machine, String ip) {
-        Eventually.is(
+        Eventually.awaitEqual(
                 "what is left",
                 "",
-                () -> place.inside(machine, """
+                () -> place.runInside(machine, """
                 ip -o address show to %1$s; pgrep -af '[a]ddresses/%1$s/'; ls /run/panal/addresses | grep -x %1$s
                 nft list tables | grep handover""".formatted(ip)).out().strip());
     }
 
-    private void daemon(String machine, String verb) {
-        place.inside(machine, "set -- %s\n%s".formatted(verb, daemonControl)).must();
+    private void controlDaemon(String machine, String verb) {
+        place.runInside(machine, "set -- %s\n%s".formatted(verb, daemonControl)).requireSuccess();
     }
 
-    private void failsNoRequest(Runnable operation) throws InterruptedException {
-        var requests = Requests.to(Collections.nCopies(4, new InetSocketAddress(address, 8081)));
+    private void assertNoRequestFails(Runnable operation) throws InterruptedException {
+        var requests = Requests.start(Collections.nCopies(4, new InetSocketAddress(address, 8081)));
         try (requests) {
             operation.run();
-            long before = requests.made();
-            Eventually.holds("more requests", requests::made, made -> made > before + 200);
+            long before = requests.requestCount();
+            Eventually.awaitMatch("more requests", requests::requestCount, made -> made > before + 200);
         }
-        assertThat(requests.failures()).as("of %d", requests.made()).isEmpty();
+        assertThat(requests.failures()).as("of %d", requests.requestCount()).isEmpty();
     }
 
     @Test
     void refusesAnAddressThatIsOutsideOrInUse() {
-        assertThat(panal("address add 192.0.2.10").said()).contains("outside the nodes' subnets (" + place.network());
-        assertThat(panal("address add " + place.address("two")).said()).contains("in use by node two");
-        assertThat(panal("address add " + place.host()).said()).contains("in use by the host with the MAC");
-        assertThat(panal("address ls -q").must()).isEqualTo(address);
+        assertThat(panal("address add 192.0.2.10").output()).contains("outside the nodes' subnets (" + place.network());
+        assertThat(panal("address add " + place.address("two")).output()).contains("in use by node two");
+        assertThat(panal("address add " + place.host()).output()).contains("in use by the host with the MAC");
+        assertThat(panal("address ls -q").requireSuccess()).isEqualTo(address);
     }
 
     @Test
     void aDrainAndAShutdownFailNoRequest() throws InterruptedException {
         panal("service create -q --name everywhere --mode global -p 8081:80 " + swarm.image())
-                .must();
-        String first = holder();
-        assertThat(panal("node what-if " + first).out()).contains(address + ": it moves to " + other(first));
-        failsNoRequest(() -> {
-            panal("node update --availability drain " + first).must();
-            awaitServedBy(other(first));
+                .requireSuccess();
+        String first = awaitHolder();
+        assertThat(panal("node what-if " + first).out()).contains(address + ": it moves to " + otherCandidate(first));
+        assertNoRequestFails(() -> {
+            panal("node update --availability drain " + first).requireSuccess();
+            awaitServedBy(otherCandidate(first));
             awaitNothingLeft(first, address);
             awaitProblem("a single candidate", "--availability active");
-            assertThat(panal("node what-if " + other(first)).out()).contains(address + ": no other node can hold it");
-            panal("node update --availability active " + first).must();
+            assertThat(panal("node what-if " + otherCandidate(first)).out()).contains(address + ": no other node can hold it");
+            panal("node update --availability active " + first).requireSuccess();
             awaitTwoCandidates();
-            assertThat(holder()).isEqualTo(other(first));
+            assertThat(awaitHolder()).isEqualTo(otherCandidate(first));
 
-            place.machine("stop", other(first)).must();
+            place.machine("stop", otherCandidate(first)).requireSuccess();
             awaitServedBy(first);
-            place.machine("start", other(first)).must();
+            place.machine("start", otherCandidate(first)).requireSuccess();
             awaitTwoCandidates();
         });
-        assertThat(holder()).isEqualTo(first);
-        panal("service rm everywhere").must();
+        assertThat(awaitHolder()).isEqualTo(first);
+        panal("service rm everywhere").requireSuccess();
     }
 
     @Test
     void movesWithoutQuorumOrDaemonAndNotToANodeThatHasJustBooted() {
-        String first = holder();
-        String second = other(first);
-        ThreeManagers.MACHINES.forEach(machine -> daemon(machine, "stop"));
+        String first = awaitHolder();
+        String second = otherCandidate(first);
+        ThreeManagers.MACHINES.forEach(machine -> controlDaemon(machine, "stop"));
         try {
-            place.inside(first, "pkill -KILL -x keepalived").must();
+            place.runInside(first, "pkill -KILL -x keepalived").requireSuccess();
             awaitServedBy(second);
-            place.inside(second, "pkill -STOP -x keepalived").must();
+            place.runInside(second, "pkill -STOP -x keepalived").requireSuccess();
             awaitServedBy(first);
-            place.inside(first, "pkill -KILL -x haproxy").must();
+            place.runInside(first, "pkill -KILL -x haproxy").requireSuccess();
             awaitServedBy(second);
 
-            daemon(first, "start");
-            place.machine("kill", second).must();
+            controlDaemon(first, "start");
+            place.machine("kill", second).requireSuccess();
             awaitServedBy(first);
-            daemon(first, "stop");
-            place.machine("start", second).must();
-            assertThat(place.inside(second, "pgrep -f '[w]atch.sh'").out()).isBlank();
+            controlDaemon(first, "stop");
+            place.machine("start", second).requireSuccess();
+            assertThat(place.runInside(second, "pgrep -f '[w]atch.sh'").out()).isBlank();
             awaitServedBy(first);
         } finally {
-            List.of("one", first).forEach(machine -> daemon(machine, "start"));
+            List.of("one", first).forEach(machine -> controlDaemon(machine, "start"));
         }
     }
 
     @Test
     void aHolderThatWasCutOffDoesNotTakeTheAddressBack() {
         // With equal priorities the higher IP address would win, so each has its turn.
-        for (String cut : List.of(holder(), other(holder()))) {
+        for (String cut : List.of(awaitHolder(), otherCandidate(awaitHolder()))) {
             String link = Commands.run(
                             "sh",
                             "-c",
                             "ip -o link | grep ^$0:",
-                            place.inside(cut, "cat /sys/class/net/eth0/iflink").must())
-                    .must();
+                            place.runInside(cut, "cat /sys/class/net/eth0/iflink").requireSuccess())
+                    .requireSuccess();
             String port = link.split("[ @]", 3)[1];
-            Commands.run("ip", "link", "set", port, "nomaster").must();
-            Eventually.asserted(
-                    () -> assertThat(listed()).contains("%s %2$s %2$s a single".formatted(address, other(cut))));
-            Eventually.is(
+            Commands.run("ip", "link", "set", port, "nomaster").requireSuccess();
+            Eventually.untilAsserted(
+                    () -> assertThat(listAddresses()).contains("%s %2$s %2$s a single".formatted(address, otherCandidate(cut))));
+            Eventually.awaitEqual(
                     "the priority of a holder with company",
                     "252",
-                    () -> place.inside(other(cut), "cat /run/panal/addresses/*/priority")
-                            .must());
+                    () -> place.runInside(otherCandidate(cut), "cat /run/panal/addresses/*/priority")
+                            .requireSuccess());
             Commands.run("ip", "link", "set", port, "master", link.replaceFirst(".* master (\\S+) .*", "$1"))
-                    .must();
+                    .requireSuccess();
             awaitTwoCandidates();
-            assertThat(holder()).isEqualTo(other(cut));
+            assertThat(awaitHolder()).isEqualTo(otherCandidate(cut));
         }
     }
 
     @Test
     void twoHoldersAreAProblemUntilTheFirewallIsOpened() {
-        EDGES.forEach(machine -> place.inside(
+        EDGES.forEach(machine -> place.runInside(
                         machine,
                         "nft 'table ip deaf { chain in { type filter hook prerouting priority 0; ip protocol 112 drop; }; }'")
-                .must());
+                .requireSuccess());
         awaitProblem("2 holders: three, two", "protocol 112");
         EDGES.forEach(
-                machine -> place.inside(machine, "nft delete table ip deaf").must());
+                machine -> place.runInside(machine, "nft delete table ip deaf").requireSuccess());
         awaitTwoCandidates();
     }
 
     private void replaceFirewall(String machine, String hook, String rules) {
-        place.inside(machine, """
+        place.runInside(machine, """
                 nft 'table inet other; delete table inet other
-                table inet other { chain in { type filter hook %s priority 0; %s; }; }'""".formatted(hook, rules)).must();
+                table inet other { chain in { type filter hook %s priority 0; %s; }; }'""".formatted(hook, rules)).requireSuccess();
     }
 
-    private static String blocked(String machine) {
+    private static String blockedPortMessage(String machine) {
         return "on %s, the firewall's chain in of table inet other blocks port 443".formatted(machine);
     }
 
     private List<String> vrrpStateChanges() {
         return EDGES.stream()
-                .map(machine -> place.inside(machine, "stat -c %%y /run/panal/addresses/%s/state".formatted(address))
-                        .must())
+                .map(machine -> place.runInside(machine, "stat -c %%y /run/panal/addresses/%s/state".formatted(address))
+                        .requireSuccess())
                 .toList();
     }
 
     @Test
-    void leavesAHolderWhoseFirewallDropsPort443UnlessAllDo() {
-        String first = holder();
-        String second = other(first);
+    void theAddressLeavesAHolderThatBlocksPort443UnlessAllCandidatesBlockIt() {
+        String first = awaitHolder();
+        String second = otherCandidate(first);
         try {
             replaceFirewall(first, "input", "tcp dport 443 drop");
             awaitServedBy(second);
-            awaitProblem(blocked(first));
+            awaitProblem(blockedPortMessage(first));
             assertThat(panal("node what-if " + second).out()).contains(address + ": no other node can hold it");
 
             List<String> changes = vrrpStateChanges();
             replaceFirewall(second, "prerouting", "iif lo accept; ip daddr %s tcp dport 443 drop".formatted(address));
-            awaitProblem(blocked(first), blocked(second));
-            Commands.run("curl", "-fsm2", address + ":8080").must();
+            awaitProblem(blockedPortMessage(first), blockedPortMessage(second));
+            Commands.run("curl", "-fsm2", address + ":8080").requireSuccess();
 
             String allowlist = "ip saddr != %s tcp dport 443 drop".formatted(place.host());
             replaceFirewall(second, "input", allowlist);
-            Eventually.asserted(
-                    () -> assertThat(listed()).contains(blocked(first)).doesNotContain(blocked(second)));
+            Eventually.untilAsserted(
+                    () -> assertThat(listAddresses()).contains(blockedPortMessage(first)).doesNotContain(blockedPortMessage(second)));
             replaceFirewall(first, "input", allowlist);
             awaitTwoCandidates();
             awaitServedBy(second);
@@ -260,7 +260,7 @@ class AddressIT {
             replaceFirewall(second, "prerouting", "iif lo accept; tcp dport { 80, 443 } drop");
             awaitServedBy(first);
         } finally {
-            EDGES.forEach(machine -> place.inside(machine, "nft delete table inet other"));
+            EDGES.forEach(machine -> place.runInside(machine, "nft delete table inet other"));
         }
     }
 
@@ -268,27 +268,27 @@ class AddressIT {
     private void assertConflictIsFound(String ip, String prefixAndFlags) {
         String mac = "02:00:00:00:81:06";
         try {
-            place.inside("one", """
+            place.runInside("one", """
                     set -e; ip netns add rival; ip link add rival link eth0 address %s netns rival type macvlan
                     ip -n rival link set rival up; ip -n rival address add %s%s dev rival
-                    """.formatted(mac, ip, prefixAndFlags)).must();
+                    """.formatted(mac, ip, prefixAndFlags)).requireSuccess();
             awaitProblem("address %s: another host, with the MAC %s, has it too".formatted(ip, mac));
-            place.inside("one", "ip -n rival address flush to " + ip).must();
-            Eventually.asserted(() -> assertThat(listed()).containsPattern(ip + " \\w+ three,two ok"));
+            place.runInside("one", "ip -n rival address flush to " + ip).requireSuccess();
+            Eventually.untilAsserted(() -> assertThat(listAddresses()).containsPattern(ip + " \\w+ three,two ok"));
 
-            panal("address rm " + ip).must();
-            place.inside("one", "ip -n rival address add %s%s dev rival".formatted(ip, prefixAndFlags))
-                    .must();
-            assertThat(panal("address add " + ip + ON_EDGES).said()).contains("in use by the host with the MAC " + mac);
+            panal("address rm " + ip).requireSuccess();
+            place.runInside("one", "ip -n rival address add %s%s dev rival".formatted(ip, prefixAndFlags))
+                    .requireSuccess();
+            assertThat(panal("address add " + ip + ON_EDGES).output()).contains("in use by the host with the MAC " + mac);
         } finally {
-            place.inside("one", "ip -n rival link delete rival; ip netns delete rival");
+            place.runInside("one", "ip -n rival link delete rival; ip netns delete rival");
         }
     }
 
     @Test
     void anotherHostWithTheAddressIsNamedByItsMac() {
         String contested = place.network() + "13";
-        panal("address add " + contested + ON_EDGES).must();
+        panal("address add " + contested + ON_EDGES).requireSuccess();
         assertConflictIsFound(contested, "/24");
     }
 
@@ -297,34 +297,34 @@ class AddressIT {
         String moving = "fd68::10";
         String foreign = place.network() + "12";
         for (String machine : ThreeManagers.MACHINES) {
-            place.inside(
+            place.runInside(
                             machine,
                             "ip address add fd68::%d/64 dev eth0 nodad"
                                     .formatted(1 + ThreeManagers.MACHINES.indexOf(machine)))
-                    .must();
+                    .requireSuccess();
         }
-        place.inside("two", """
+        place.runInside("two", """
                 printf '%%s\\n' 'vrrp_instance mine {' 'interface eth0' 'virtual_router_id 212' 'virtual_ipaddress {' %s } } \
-                >/etc/keepalived/keepalived.conf; keepalived""".formatted(foreign)).must();
-        Eventually.asserted(() -> panal("address add FD68:0::10" + ON_EDGES).must());
-        Eventually.asserted(() -> assertThat(listed()).containsPattern(moving + " \\w+ three,two ok"));
+                >/etc/keepalived/keepalived.conf; keepalived""".formatted(foreign)).requireSuccess();
+        Eventually.untilAsserted(() -> panal("address add FD68:0::10" + ON_EDGES).requireSuccess());
+        Eventually.untilAsserted(() -> assertThat(listAddresses()).containsPattern(moving + " \\w+ three,two ok"));
         String first = holders(moving).getFirst();
         String request = "curl -fskm2 --resolve 'web.test:443:[%1$s]' https://web.test && curl -fsgm2 '[%1$s]:8080'"
                 .formatted(moving);
-        place.inside("one", request).must();
-        assertThat(place.inside(first, "ip route get fd68::11").must()).doesNotContain("src " + moving);
-        assertThat(place.inside(first, "cat /run/panal/addresses/fd*/vrrp.conf").must())
+        place.runInside("one", request).requireSuccess();
+        assertThat(place.runInside(first, "ip route get fd68::11").requireSuccess()).doesNotContain("src " + moving);
+        assertThat(place.runInside(first, "cat /run/panal/addresses/fd*/vrrp.conf").requireSuccess())
                 .contains("router_id 213");
 
-        place.inside(first, "pkill -KILL -f '[a]ddresses/%s/'".formatted(moving))
-                .must();
-        Eventually.asserted(() -> assertThat(holders(moving)).containsExactly(other(first)));
-        place.inside("one", request).must();
+        place.runInside(first, "pkill -KILL -f '[a]ddresses/%s/'".formatted(moving))
+                .requireSuccess();
+        Eventually.untilAsserted(() -> assertThat(holders(moving)).containsExactly(otherCandidate(first)));
+        place.runInside("one", request).requireSuccess();
 
         assertConflictIsFound(moving, "/64 nodad");
         EDGES.forEach(machine -> awaitNothingLeft(machine, moving));
         assertThat(holders(foreign)).containsExactly("two");
-        place.inside("two", "kill $(cat /run/keepalived.pid)").must();
+        place.runInside("two", "kill $(cat /run/keepalived.pid)").requireSuccess();
     }
 
     @Test
@@ -355,46 +355,46 @@ class AddressIT {
                     "{{.Node.Hostname}}"}
                     """.formatted(
                             place.host(), provider.getAddress().getPort()));
-            panal("secret create cloud " + file).must();
-            assertThat(panal("address add --hook-on-workers " + routed).said()).contains("needs --hook");
-            panal("address add -d --hook cloud " + routed + ON_EDGES).must();
-            assertThat(panal("address ls --format {{.Constraints}}").must()).contains("node.role==manager");
-            Eventually.asserted(() ->
-                    assertThat(listed()).contains("the hook is not accepted: its server responds with status 403"));
+            panal("secret create cloud " + file).requireSuccess();
+            assertThat(panal("address add --hook-on-workers " + routed).output()).contains("needs --hook");
+            panal("address add -d --hook cloud " + routed + ON_EDGES).requireSuccess();
+            assertThat(panal("address ls --format {{.Constraints}}").requireSuccess()).contains("node.role==manager");
+            Eventually.untilAsserted(() ->
+                    assertThat(listAddresses()).contains("the hook is not accepted: its server responds with status 403"));
             status.set(201);
-            Eventually.asserted(() -> assertThat(listed()).containsPattern(routed + " \\w+ three,two ok"));
+            Eventually.untilAsserted(() -> assertThat(listAddresses()).containsPattern(routed + " \\w+ three,two ok"));
             String first = holders(routed).getFirst();
-            place.inside(first, "kill -KILL $(cat /run/panal/addresses/%s/child.pid)".formatted(routed))
-                    .must();
+            place.runInside(first, "kill -KILL $(cat /run/panal/addresses/%s/child.pid)".formatted(routed))
+                    .requireSuccess();
 
             String request = "PUT /" + routed + " s3cret {\"to\":\n\"%s\"}";
-            Eventually.asserted(() ->
-                    assertThat(accepted).containsExactly(request.formatted(first), request.formatted(other(first))));
-            assertThat(panal("secret rm cloud").said()).contains("in use");
+            Eventually.untilAsserted(() ->
+                    assertThat(accepted).containsExactly(request.formatted(first), request.formatted(otherCandidate(first))));
+            assertThat(panal("secret rm cloud").output()).contains("in use");
         } finally {
-            panal("address rm " + routed).must();
+            panal("address rm " + routed).requireSuccess();
             provider.stop(0);
         }
     }
 
     @Test
     void aNodeThatIsRemovedOrLeavesKeepsNothing() {
-        String removed = holder();
-        panal("node demote " + removed).must();
-        Eventually.asserted(() -> panal("node rm --force " + removed).must());
+        String removed = awaitHolder();
+        panal("node demote " + removed).requireSuccess();
+        Eventually.untilAsserted(() -> panal("node rm --force " + removed).requireSuccess());
         awaitNothingLeft(removed, address);
-        awaitServedBy(other(removed));
+        awaitServedBy(otherCandidate(removed));
 
-        panal("node demote " + other(removed)).must();
-        Eventually.asserted(() -> place.docker(other(removed), "swarm", "leave").must());
-        awaitNothingLeft(other(removed), address);
+        panal("node demote " + otherCandidate(removed)).requireSuccess();
+        Eventually.untilAsserted(() -> place.docker(otherCandidate(removed), "swarm", "leave").requireSuccess());
+        awaitNothingLeft(otherCandidate(removed), address);
         awaitProblem("no holder", "add a node in its subnet that meets node.hostname!=one");
 
-        panal("node rm " + other(removed)).must();
-        place.docker(removed, "swarm", "leave", "--force").must();
+        panal("node rm " + otherCandidate(removed)).requireSuccess();
+        place.docker(removed, "swarm", "leave", "--force").requireSuccess();
         for (String machine : EDGES) {
             swarm.join(machine);
-            swarm.awaitWhole(machine);
+            swarm.awaitHealthy(machine);
         }
         awaitTwoCandidates();
     }

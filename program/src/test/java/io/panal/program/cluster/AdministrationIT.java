@@ -26,82 +26,82 @@ class AdministrationIT {
 
     @BeforeAll
     void makeThreeManagers() throws Exception {
-        swarm = ThreeManagers.make("busybox");
+        swarm = ThreeManagers.create("busybox");
         place = swarm.place();
     }
 
     @AfterAll
-    void clear() {
+    void tearDown() {
         swarm.close();
     }
 
     /// Each test leaves the swarm as it found it.
     @AfterEach
-    void leaveAsItWas() {
+    void resetSwarm() {
         place.docker("one", "service", "rm", ThreeManagers.SERVICE);
         place.docker("one", "node", "ls", "--format", "{{.ID}} {{.Status}}")
-                .must()
+                .requireSuccess()
                 .lines()
                 .filter(line -> line.endsWith(" Down"))
                 .forEach(line -> place.docker("one", "node", "rm", "--force", line.split(" ")[0]));
-        ThreeManagers.MACHINES.forEach(swarm::awaitWhole);
+        ThreeManagers.MACHINES.forEach(swarm::awaitHealthy);
     }
 
     @Test
     void aLockedManagerNeedsItsKeyAfterARestart() {
-        place.docker("one", "swarm", "update", "--autolock=true").must();
-        String key = place.docker("one", "swarm", "unlock-key", "-q").must();
+        place.docker("one", "swarm", "update", "--autolock=true").requireSuccess();
+        String key = place.docker("one", "swarm", "unlock-key", "-q").requireSuccess();
         assertThat(key).matches("SWMKEY-1-[A-Za-z0-9+/]{43}");
         String keyFile = "/var/lib/panal/swarm/certificates/swarm-node.key";
         for (String machine : ThreeManagers.MACHINES) {
-            Eventually.holds(
+            Eventually.awaitMatch(
                     "the key on " + machine,
-                    () -> place.inside(machine, "cat " + keyFile).out(),
+                    () -> place.runInside(machine, "cat " + keyFile).out(),
                     text -> !text.contains("PRIVATE KEY"));
         }
         restart("three");
 
         assertThat(place.docker("three", "node", "ls").err()).isEqualTo(LOCKED);
         assertThat(place.docker("three", "info", "--format", "{{.Swarm.LocalNodeState}}")
-                        .must())
+                        .requireSuccess())
                 .isEqualTo("locked");
         assertThat(place.docker("three", "swarm", "leave").err())
                 .contains("Swarm is encrypted and locked. Please unlock it first or use `--force`");
-        assertThat(unlock("three", "foo").said()).contains("invalid key string");
-        assertThat(unlock("three", "SWMKEY-1-" + "A".repeat(43)).said())
+        assertThat(unlock("three", "foo").output()).contains("invalid key string");
+        assertThat(unlock("three", "SWMKEY-1-" + "A".repeat(43)).output())
                 .contains("swarm could not be unlocked: invalid key provided");
-        unlock("three", key).must();
+        unlock("three", key).requireSuccess();
         assertThat(place.docker("three", "node", "ls", "--format", "{{.ManagerStatus}}")
-                        .must()
+                        .requireSuccess()
                         .lines())
                 .contains("Leader");
-        Eventually.is("the manager", "ReadyReachable", () -> swarm.status("three", "three"));
+        Eventually.awaitEqual("the manager", "ReadyReachable", () -> swarm.status("three", "three"));
 
-        assertThat(place.docker("one", "swarm", "unlock-key", "--rotate", "-q").must())
+        assertThat(place.docker("one", "swarm", "unlock-key", "--rotate", "-q").requireSuccess())
                 .isNotEqualTo(key);
-        place.docker("one", "swarm", "update", "--autolock=false").must();
+        place.docker("one", "swarm", "update", "--autolock=false").requireSuccess();
         for (String machine : ThreeManagers.MACHINES) {
-            Eventually.holds(
+            Eventually.awaitMatch(
                     "the key on " + machine,
-                    () -> place.inside(machine, "cat " + keyFile).out(),
+                    () -> place.runInside(machine, "cat " + keyFile).out(),
                     text -> text.contains("PRIVATE KEY"));
         }
         restart("three");
-        Eventually.is("the open manager", "ReadyReachable", () -> swarm.status("three", "three"));
+        Eventually.awaitEqual("the open manager", "ReadyReachable", () -> swarm.status("three", "three"));
         assertThat(place.docker("one", "swarm", "unlock-key").err()).contains("no unlock key is set");
     }
 
     private void restart(String machine) {
-        place.machine("restart", machine).must();
+        place.machine("restart", machine).requireSuccess();
     }
 
     private ProcessResult unlock(String machine, String key) {
-        return place.inside(machine, "echo %s | docker swarm unlock 2>&1".formatted(key));
+        return place.runInside(machine, "echo %s | docker swarm unlock 2>&1".formatted(key));
     }
 
     /// A user's own container on a node of the swarm.
     @Test
-    void containersEndWithTheirHostInTheirOwnWayAndComeBackWithTheirPorts() {
+    void aRebootSendsEachContainersStopSignalAndRestoresPublishedPorts() {
         List<Integer> ports = IntStream.rangeClosed(9101, 9108).boxed().toList();
         for (int port : ports) {
             run(
@@ -118,7 +118,7 @@ class AdministrationIT {
         restart("three");
 
         for (int port : ports) {
-            Eventually.is(
+            Eventually.awaitEqual(
                     "port " + port,
                     "here",
                     () -> Commands.run(
@@ -131,58 +131,58 @@ class AdministrationIT {
                             .strip());
         }
         assertThat(place.docker("three", "inspect", "--format", "{{.State.ExitCode}}", "ends")
-                        .must())
+                        .requireSuccess())
                 .isEqualTo("0");
         assertThat(place.docker("three", "run", "--rm", "--volume=ends:/data", swarm.image(), "cat", "/data/heard")
-                        .must())
+                        .requireSuccess())
                 .isEqualTo("INT");
-        place.inside("three", "docker rm -f $(docker ps -aq)").must();
+        place.runInside("three", "docker rm -f $(docker ps -aq)").requireSuccess();
     }
 
     private void run(String... words) {
         List<String> all = new ArrayList<>(List.of("run", "-d"));
         all.addAll(List.of(words));
-        place.docker("three", all.toArray(String[]::new)).must();
+        place.docker("three", all.toArray(String[]::new)).requireSuccess();
     }
 
     @Test
-    void theRootIsRotatedUnderARunningSwarm() {
-        swarm.service("one", 2);
-        String containers = place.docker("one", "service", "ps", "-q", "sleeps").must();
-        String before = place.docker("one", "swarm", "ca").must();
+    void theRootCaIsRotatedWithoutRestartingTasks() {
+        swarm.createService("one", 2);
+        String containers = place.docker("one", "service", "ps", "-q", "sleeps").requireSuccess();
+        String before = place.docker("one", "swarm", "ca").requireSuccess();
         String token =
-                place.docker("one", "swarm", "join-token", "-q", "worker").must();
+                place.docker("one", "swarm", "join-token", "-q", "worker").requireSuccess();
 
-        place.docker("one", "swarm", "ca", "--rotate", "-q").must();
+        place.docker("one", "swarm", "ca", "--rotate", "-q").requireSuccess();
 
-        String after = place.docker("one", "swarm", "ca").must();
+        String after = place.docker("one", "swarm", "ca").requireSuccess();
         assertThat(after).isNotEqualTo(before).startsWith("-----BEGIN CERTIFICATE-----");
         for (String machine : ThreeManagers.MACHINES) {
             assertThat(place.docker("one", "node", "inspect", "--format", "{{.Description.TLSInfo.TrustRoot}}", machine)
-                            .must())
+                            .requireSuccess())
                     .isEqualTo(after);
         }
-        assertThat(place.docker("one", "swarm", "join-token", "-q", "worker").must())
+        assertThat(place.docker("one", "swarm", "join-token", "-q", "worker").requireSuccess())
                 .isNotEqualTo(token);
-        assertThat(place.docker("one", "service", "ps", "-q", "sleeps").must()).isEqualTo(containers);
+        assertThat(place.docker("one", "service", "ps", "-q", "sleeps").requireSuccess()).isEqualTo(containers);
         // As the manual removes a server: without a pause, and without force.
-        place.docker("one", "node", "demote", "three").must();
-        place.docker("three", "swarm", "leave").must();
-        Eventually.is("the one that left", "Down", () -> swarm.status("one", "three"));
+        place.docker("one", "node", "demote", "three").requireSuccess();
+        place.docker("three", "swarm", "leave").requireSuccess();
+        Eventually.awaitEqual("the one that left", "Down", () -> swarm.status("one", "three"));
         swarm.join("three");
-        place.docker("three", "service", "scale", "-d", "sleeps=3").must();
+        place.docker("three", "service", "scale", "-d", "sleeps=3").requireSuccess();
         swarm.awaitReplicas("three", "3/3");
     }
 
     @Test
     void aMachineThatIsShutDownIsDownAtOnce() {
-        swarm.service("one", 3);
+        swarm.createService("one", 3);
 
-        place.machine("stop", "three").must();
+        place.machine("stop", "three").requireSuccess();
 
         assertThat(swarm.status("one", "three")).startsWith("Down");
         // Do not use REPLICAS: as in Docker, it still counts the last tasks of a node that is down.
-        Eventually.asserted(() -> assertThat(place.panal(
+        Eventually.untilAsserted(() -> assertThat(place.panal(
                                 "one",
                                 "service",
                                 "ps",
@@ -196,9 +196,9 @@ class AdministrationIT {
                 .hasSize(3)
                 .allMatch(line -> line.matches("(one|two) Running .*")));
         assertThat(place.docker("one", "node", "inspect", "--format", "{{.Status.Message}}", "three")
-                        .must())
+                        .requireSuccess())
                 .isEqualTo("the node's host was shut down");
-        place.machine("start", "three").must();
-        Eventually.is("the machine", "ReadyReachable", () -> swarm.status("one", "three"));
+        place.machine("start", "three").requireSuccess();
+        Eventually.awaitEqual("the machine", "ReadyReachable", () -> swarm.status("one", "three"));
     }
 }

@@ -40,10 +40,10 @@ class AlertsIT {
             hooks.start();
             String base =
                     "http://%s:%d".formatted(place.host(), hooks.getAddress().getPort());
-            Process alertmanager = alertmanager(place.host(), base);
+            Process alertmanager = startAlertmanager(place.host(), base);
             try (var deaf = new ServerSocket(0, 1, address.getAddress());
-                    ImageRegistry registry = ImageRegistry.in(place, "busybox")) {
-                form(place, registry);
+                    ImageRegistry registry = ImageRegistry.start(place, "busybox")) {
+                formSwarm(place, registry);
                 for (String receiver : List.of(
                         "--after=5s json %1$s/json",
                         "--after=5s --format=slack chat %1$s/chat",
@@ -51,9 +51,9 @@ class AlertsIT {
                         "--after=5s --format=alertmanager am http://%2$s:9193",
                         "--format=ping deaf http://%2$s:%3$d/password")) {
                     panal(place, "alert add " + receiver.formatted(base, place.host(), deaf.getLocalPort()))
-                            .must();
+                            .requireSuccess();
                 }
-                lose(place);
+                killNodeAndAssertAlerts(place);
             } finally {
                 alertmanager.destroyForcibly().waitFor();
                 hooks.stop(0);
@@ -61,65 +61,65 @@ class AlertsIT {
         }
     }
 
-    private void lose(MachineFixture place) {
-        panal(place, "alert test chat").must();
-        assertThat(about("/chat", "this is a test")).singleElement().asString().startsWith("{\"text\":");
+    private void killNodeAndAssertAlerts(MachineFixture place) {
+        panal(place, "alert test chat").requireSuccess();
+        assertThat(bodiesContaining("/chat", "this is a test")).singleElement().asString().startsWith("{\"text\":");
 
-        place.machine("kill", "lost").must();
-        Eventually.asserted(() -> assertThat(about("/am", "node lost is down")).isNotEmpty());
-        Eventually.asserted(() -> assertThat(panal(place, "doctor").out())
+        place.machine("kill", "lost").requireSuccess();
+        Eventually.untilAsserted(() -> assertThat(bodiesContaining("/am", "node lost is down")).isNotEmpty());
+        Eventually.untilAsserted(() -> assertThat(panal(place, "doctor").out())
                 .contains("service db: a task is not placed", "volume rows is on lost")
                 .doesNotContain("volume forget"));
-        Eventually.asserted(
+        Eventually.untilAsserted(
                 () -> assertThat(panal(place, "secret inspect json").out()).contains("node lost is down"));
-        Eventually.asserted(() -> assertThat(panal(place, "alert ls").out())
+        Eventually.untilAsserted(() -> assertThat(panal(place, "alert ls").out())
                 .containsPattern("deaf .* failing: .* does not respond")
                 .doesNotContain("password"));
-        String metrics = place.inside(
+        String metrics = place.runInside(
                         "two",
                         "curl -s --unix-socket /run/docker.sock http://x/metrics | grep panal_problem | promtool check metrics 2>&1")
-                .must();
+                .requireSuccess();
         assertThat(metrics).isEmpty();
 
-        place.docker("two", "node", "demote", "one").must();
+        place.docker("two", "node", "demote", "one").requireSuccess();
         int pings = bodies("/ping").size();
-        Eventually.holds("three pings of the next leader", () -> bodies("/ping").size(), count -> count > pings + 2);
-        place.machine("start", "lost").must();
+        Eventually.awaitMatch("three pings of the next leader", () -> bodies("/ping").size(), count -> count > pings + 2);
+        place.machine("start", "lost").requireSuccess();
 
-        Eventually.asserted(() -> assertThat(about("/am", "node lost is down"))
+        Eventually.untilAsserted(() -> assertThat(bodiesContaining("/am", "node lost is down"))
                 .hasSize(2)
                 .last()
                 .asString()
                 .contains("\"status\":\"resolved\""));
         for (String path : List.of("/json", "/chat")) {
-            Eventually.asserted(
-                    () -> assertThat(about(path, "RESOLVED: node lost is down")).hasSize(1));
-            assertThat(about(path, "CRITICAL: node lost is down"))
+            Eventually.untilAsserted(
+                    () -> assertThat(bodiesContaining(path, "RESOLVED: node lost is down")).hasSize(1));
+            assertThat(bodiesContaining(path, "CRITICAL: node lost is down"))
                     .singleElement()
                     .asString()
                     .contains("volume/rows");
-            assertThat(about(path, ": volume rows")).isEmpty();
+            assertThat(bodiesContaining(path, ": volume rows")).isEmpty();
         }
-        panal(place, "alert rm json chat watch am deaf").must();
-        assertThat(panal(place, "secret ls -q").must()).isEmpty();
+        panal(place, "alert rm json chat watch am deaf").requireSuccess();
+        assertThat(panal(place, "secret ls -q").requireSuccess()).isEmpty();
     }
 
-    private static void form(MachineFixture place, ImageRegistry registry) {
-        place.docker("one", "swarm", "init").must();
+    private static void formSwarm(MachineFixture place, ImageRegistry registry) {
+        place.docker("one", "swarm", "init").requireSuccess();
         for (String machine : List.of("two", "three", "lost")) {
             String line = place.docker("one", "swarm", "join-token", machine.equals("lost") ? "worker" : "manager")
-                    .must();
+                    .requireSuccess();
             place.docker(machine, line.replaceFirst("(?s).*docker ", "").split(" "))
-                    .must();
+                    .requireSuccess();
         }
         panal(
                         place,
                         "service create -q --name=db --constraint=node.hostname==lost --mount=src=rows,dst=/rows %s sleep 9999"
                                 .formatted(registry.image("busybox")))
-                .must();
+                .requireSuccess();
     }
 
-    private Process alertmanager(String host, String hooks) throws IOException {
+    private Process startAlertmanager(String host, String hooks) throws IOException {
         Path settings = Files.writeString(folder.resolve("alertmanager.yml"), """
                 route: {receiver: test, group_by: ['...'], group_wait: 0s, group_interval: 1s}
                 receivers: [{name: test, webhook_configs: [{url: '%s/am'}]}]
@@ -135,7 +135,7 @@ class AlertsIT {
     }
 
     @Test
-    void prometheusMakesOneAlertOfWhatAllManagersSay() throws IOException {
+    void prometheusRulesDeduplicateAProblemReportedByAllManagers() throws IOException {
         String series = "panal_problem_since_seconds{job=\"panal\", scope=\"swarm\", severity=\"critical\", ";
         Path test = Files.writeString(folder.resolve("test.yml"), """
                 rule_files: [%1$s]
@@ -149,19 +149,19 @@ class AlertsIT {
                       - {expr: 'count(ALERTS{alertname="PanalProblem", alertstate="firing"})', eval_time: 2m, exp_samples: [{labels: '{}', value: 1}]}
                 """.formatted(RULES, series));
 
-        Commands.run("promtool", "check", "rules", RULES.toString()).must();
-        Commands.run("promtool", "test", "rules", test.toString()).must();
+        Commands.run("promtool", "check", "rules", RULES.toString()).requireSuccess();
+        Commands.run("promtool", "test", "rules", test.toString()).requireSuccess();
     }
 
     private List<String> bodies(String path) {
         return received.computeIfAbsent(path, _ -> new CopyOnWriteArrayList<>());
     }
 
-    private List<String> about(String path, String words) {
+    private List<String> bodiesContaining(String path, String words) {
         return bodies(path).stream().filter(body -> body.contains(words)).toList();
     }
 
     private static ProcessResult panal(MachineFixture place, String words) {
-        return MachineFixture.here(place.byNetwork("two"), List.of(words.split(" ")));
+        return MachineFixture.runCliInProcess(place.tlsEnvironment("two"), List.of(words.split(" ")));
     }
 }

@@ -16,31 +16,31 @@ record ApplicationSwarm(MachineFixture place, ImageRegistry registry) implements
     static final List<String> MACHINES = List.of("one", "two", "three");
 
     /// @param images such as `library/mariadb:10.11`
-    static ApplicationSwarm make(String... images) throws IOException {
+    static ApplicationSwarm create(String... images) throws IOException {
         MachineFixture place = MachineFixture.make();
         place.createWithDisks(MACHINES);
-        var swarm = new ApplicationSwarm(place, ImageRegistry.in(place, images));
+        var swarm = new ApplicationSwarm(place, ImageRegistry.start(place, images));
         swarm.panal("swarm init --advertise-addr " + place.address("one"));
         String token = swarm.panal("swarm join-token -q worker");
         for (String worker : List.of("two", "three")) {
             place.panal(worker, "swarm", "join", "--token", token, place.address("one"))
-                    .must();
+                    .requireSuccess();
         }
         return swarm;
     }
 
     String panal(String words) {
-        return place.panal("one", words.split(" ")).must();
+        return place.panal("one", words.split(" ")).requireSuccess();
     }
 
-    void secret(String name, String value) {
-        place.inside("one", "printf %s | docker secret create %s -".formatted(value, name))
-                .must();
+    void createSecret(String name, String value) {
+        place.runInside("one", "printf %s | docker secret create %s -".formatted(value, name))
+                .requireSuccess();
     }
 
     /// Returns when the stack runs.
     void deploy(String application, String stack, Map<String, String> variables, String... overrides) {
-        Map<String, String> environment = new HashMap<>(place.surroundings("one"));
+        Map<String, String> environment = new HashMap<>(place.clientEnvironment("one"));
         environment.putAll(variables);
         Path file = Path.of("../examples/apps", application, "compose.yaml")
                 .toAbsolutePath()
@@ -50,7 +50,7 @@ record ApplicationSwarm(MachineFixture place, ImageRegistry registry) implements
         for (String override : overrides) {
             words.addAll(List.of("-c", file.resolveSibling(override).toString()));
         }
-        MachineFixture.here(environment, words).must();
+        MachineFixture.runCliInProcess(environment, words).requireSuccess();
     }
 
     /// The nodes on which a service's wanted tasks run.
@@ -64,23 +64,23 @@ record ApplicationSwarm(MachineFixture place, ImageRegistry registry) implements
 
     /// Gives each machine a search domain, and a DNS server that only writes its queries to `/run/queries`.
     void silenceNameServers() {
-        MACHINES.forEach(machine -> place.inside(machine, """
+        MACHINES.forEach(machine -> place.runInside(machine, """
                 setsid python3 -uc 'import socket
                 server = socket.socket(type=socket.SOCK_DGRAM)
                 server.bind(("127.0.0.9", 53))
                 while True: print(server.recv(512)[12:])' >>/run/queries 2>&1 </dev/null &
                 printf 'nameserver 127.0.0.9\\nsearch corp.test\\n' >/etc/resolv.conf
-                """).must());
+                """).requireSuccess());
     }
 
     void restartEachDaemon() {
         String daemon = "-f '^[^ ]*java .*Main daemon'";
         for (String machine : MACHINES) {
-            place.inside(
+            place.runInside(
                             machine,
                             "old=$(pgrep %s); kill $old; timeout 90 tail --pid $old -f /dev/null".formatted(daemon))
-                    .must();
-            Eventually.is(
+                    .requireSuccess();
+            Eventually.awaitEqual(
                     machine,
                     "active",
                     () -> place.panal(machine, "info", "-f", "{{.Swarm.LocalNodeState}}")
@@ -91,13 +91,13 @@ record ApplicationSwarm(MachineFixture place, ImageRegistry registry) implements
 
     /// The manager stops first, so that it sees no task end.
     void rebootEverything() {
-        MACHINES.forEach(machine -> place.machine("stop", machine).must());
-        place.machine("start", "one", "two", "three").must();
+        MACHINES.forEach(machine -> place.machine("stop", machine).requireSuccess());
+        place.machine("start", "one", "two", "three").requireSuccess();
     }
 
     /// The machines have this host's clock and programs, whose findings do not count.
     void awaitNoProblem() {
-        Eventually.asserted(() -> assertThat(place.inside("one", "panal doctor").said())
+        Eventually.untilAsserted(() -> assertThat(place.runInside("one", "panal doctor").output())
                 .contains("ok     services", "ok     nodes", "ok     volumes"));
     }
 

@@ -28,40 +28,40 @@ class AttachableIT {
     @BeforeEach
     void makeNetwork() {
         cluster.docker("network", "create", "-d", "overlay", "--attachable", "--subnet", SUBNET, NAME)
-                .must();
+                .requireSuccess();
     }
 
     @AfterEach
-    void clear() {
-        PLACES.forEach(machine -> place.docker(machine, "rm", "-f", called(machine)));
-        cluster.remove(NAME);
-        Eventually.asserted(
-                () -> assertThat(cluster.docker("network", "rm", NAME).isWell()).isTrue());
+    void tearDown() {
+        PLACES.forEach(machine -> place.docker(machine, "rm", "-f", containerName(machine)));
+        cluster.removeService(NAME);
+        Eventually.untilAsserted(
+                () -> assertThat(cluster.docker("network", "rm", NAME).isSuccess()).isTrue());
     }
 
-    private static String called(String machine) {
+    private static String containerName(String machine) {
         return "guest-of-" + machine;
     }
 
     private ProcessResult run(String machine, String... options) {
-        List<String> words = new ArrayList<>(List.of("run", "-d", "--name", called(machine)));
+        List<String> words = new ArrayList<>(List.of("run", "-d", "--name", containerName(machine)));
         words.addAll(List.of(options));
         words.addAll(List.of(cluster.image("busybox"), "sleep", "600"));
         return place.docker(machine, words.toArray(String[]::new));
     }
 
-    private ProcessResult inside(String machine, String... words) {
-        List<String> all = new ArrayList<>(List.of("exec", called(machine)));
+    private ProcessResult execInContainer(String machine, String... words) {
+        List<String> all = new ArrayList<>(List.of("exec", containerName(machine)));
         all.addAll(List.of(words));
         return place.docker(machine, all.toArray(String[]::new));
     }
 
     private ProcessResult ping(String machine, String name) {
-        return inside(machine, "ping", "-c", "1", "-W", "2", name);
+        return execInContainer(machine, "ping", "-c", "1", "-W", "2", name);
     }
 
     @Test
-    void containersOnAllNodesFindEachOtherAndTheServicesAndGiveTheirAddressesBack() {
+    void containersOnAllNodesReachEachOtherAndServicesAndReleaseTheirAddresses() {
         cluster.docker(
                         "service",
                         "create",
@@ -74,127 +74,127 @@ class AttachableIT {
                         "sh",
                         "-c",
                         "echo it works >/tmp/index.html; exec httpd -f -p 80 -h /tmp")
-                .must();
+                .requireSuccess();
         cluster.awaitRunning(NAME, 1);
-        run("manager-2", "--network", NAME, "--network-alias", "first").must();
-        run("worker-1", "--network", NAME).must();
-        run("worker-2").must();
-        place.docker("worker-2", "network", "connect", NAME, called("worker-2")).must();
+        run("manager-2", "--network", NAME, "--network-alias", "first").requireSuccess();
+        run("worker-1", "--network", NAME).requireSuccess();
+        run("worker-2").requireSuccess();
+        place.docker("worker-2", "network", "connect", NAME, containerName("worker-2")).requireSuccess();
 
         for (String from : PLACES) {
             for (String to : PLACES) {
-                Eventually.asserted(() -> ping(from, called(to)).must());
+                Eventually.untilAsserted(() -> ping(from, containerName(to)).requireSuccess());
             }
-            Eventually.asserted(() -> ping(from, "first").must());
-            Eventually.is(
+            Eventually.untilAsserted(() -> ping(from, "first").requireSuccess());
+            Eventually.awaitEqual(
                     "the service's page",
                     "it works",
-                    () -> inside(from, "wget", "-qO-", "http://" + NAME + "/")
+                    () -> execInContainer(from, "wget", "-qO-", "http://" + NAME + "/")
                             .out()
                             .strip());
         }
-        assertThat(cluster.docker("network", "rm", NAME).said()).contains("is in use by");
+        assertThat(cluster.docker("network", "rm", NAME).output()).contains("is in use by");
         assertThat(place.docker("worker-1", "run", "--rm", "--network", NAME, cluster.image("busybox"), "true")
-                        .said())
+                        .output())
                 .contains("network " + NAME + " has no free address: 5 of 5 are in use");
 
-        place.docker("worker-2", "network", "disconnect", NAME, called("worker-2"))
-                .must();
-        Eventually.asserted(
+        place.docker("worker-2", "network", "disconnect", NAME, containerName("worker-2"))
+                .requireSuccess();
+        Eventually.untilAsserted(
                 () -> place.docker("worker-1", "run", "--rm", "--network", NAME, cluster.image("busybox"), "true")
-                        .must());
+                        .requireSuccess());
     }
 
     @Test
-    void whoIsTakenOffAndPutBackAtOnceHasTheAddressThatItAsksFor() {
-        run("manager-2", "--network", NAME).must();
-        run("worker-1", "--network", NAME).must();
-        place.docker("worker-1", "network", "disconnect", NAME, called("worker-1"))
-                .must();
-        assertThat(place.docker("worker-1", "network", "connect", "--ip6", "fd00::5", NAME, called("worker-1"))
+    void anImmediatelyReconnectedContainerGetsTheRequestedAddress() {
+        run("manager-2", "--network", NAME).requireSuccess();
+        run("worker-1", "--network", NAME).requireSuccess();
+        place.docker("worker-1", "network", "disconnect", NAME, containerName("worker-1"))
+                .requireSuccess();
+        assertThat(place.docker("worker-1", "network", "connect", "--ip6", "fd00::5", NAME, containerName("worker-1"))
                         .err())
                 .contains("cannot choose an IPv6 address in network " + NAME);
-        place.docker("worker-1", "network", "connect", NAME, called("worker-1")).must();
+        place.docker("worker-1", "network", "connect", NAME, containerName("worker-1")).requireSuccess();
         for (String address : List.of("10.78.0.6", "10.78.0.5")) {
-            place.docker("worker-1", "network", "disconnect", NAME, called("worker-1"))
-                    .must();
-            place.docker("worker-1", "network", "connect", "--ip", address, NAME, called("worker-1"))
-                    .must();
+            place.docker("worker-1", "network", "disconnect", NAME, containerName("worker-1"))
+                    .requireSuccess();
+            place.docker("worker-1", "network", "connect", "--ip", address, NAME, containerName("worker-1"))
+                    .requireSuccess();
             assertThat(place.docker(
                                     "worker-1",
                                     "inspect",
                                     "-f",
                                     "{{(index .NetworkSettings.Networks \"%s\").IPAddress}}".formatted(NAME),
-                                    called("worker-1"))
-                            .must())
+                                    containerName("worker-1"))
+                            .requireSuccess())
                     .isEqualTo(address);
-            Eventually.asserted(() ->
-                    assertThat(ping("manager-2", called("worker-1")).must()).contains(address));
+            Eventually.untilAsserted(() ->
+                    assertThat(ping("manager-2", containerName("worker-1")).requireSuccess()).contains(address));
         }
     }
 
     @Test
-    void aKilledDaemonKeepsItsContainersConnectedAndGivesBackWhatEndedMeanwhile() {
-        run("manager-2", "--network", NAME).must();
-        run("worker-1", "--network", NAME).must();
-        Eventually.asserted(() -> ping("manager-2", called("worker-1")).must());
+    void aKilledDaemonKeepsContainersConnectedAndReleasesAddressesOfExitedContainers() {
+        run("manager-2", "--network", NAME).requireSuccess();
+        run("worker-1", "--network", NAME).requireSuccess();
+        Eventually.untilAsserted(() -> ping("manager-2", containerName("worker-1")).requireSuccess());
 
-        place.inside("worker-1", FaultIT.toDaemon("KILL")).must();
-        ping("manager-2", called("worker-1")).must();
-        Eventually.asserted(() -> place.panal("worker-1", "version").must());
-        ping("manager-2", called("worker-1")).must();
+        place.runInside("worker-1", FaultIT.signalDaemonScript("KILL")).requireSuccess();
+        ping("manager-2", containerName("worker-1")).requireSuccess();
+        Eventually.untilAsserted(() -> place.panal("worker-1", "version").requireSuccess());
+        ping("manager-2", containerName("worker-1")).requireSuccess();
 
-        String process = place.docker("worker-1", "inspect", "-f", "{{.State.Pid}}", called("worker-1"))
-                .must()
+        String process = place.docker("worker-1", "inspect", "-f", "{{.State.Pid}}", containerName("worker-1"))
+                .requireSuccess()
                 .strip();
-        place.inside("worker-1", FaultIT.toDaemon("KILL") + "; kill -9 " + process)
-                .must();
-        Eventually.asserted(
-                () -> assertThat(ping("manager-2", called("worker-1")).said()).contains("bad address"));
-        place.docker("manager-2", "rm", "-f", called("manager-2")).must();
-        Eventually.asserted(() -> assertThat(cluster.docker("network", "inspect", "-f", "{{len .Peers}}", NAME)
+        place.runInside("worker-1", FaultIT.signalDaemonScript("KILL") + "; kill -9 " + process)
+                .requireSuccess();
+        Eventually.untilAsserted(
+                () -> assertThat(ping("manager-2", containerName("worker-1")).output()).contains("bad address"));
+        place.docker("manager-2", "rm", "-f", containerName("manager-2")).requireSuccess();
+        Eventually.untilAsserted(() -> assertThat(cluster.docker("network", "inspect", "-f", "{{len .Peers}}", NAME)
                         .out()
                         .strip())
                 .isEqualTo("0"));
-        cluster.awaitWhole();
+        cluster.awaitHealthy();
     }
 
     @Test
     void noLookupFailsWhileTheDaemonRestarts() {
-        run("manager-2", "--network", NAME).must();
+        run("manager-2", "--network", NAME).requireSuccess();
         // Two attempts last only for a restart of five seconds, and a busy host may need more.
-        run("worker-1", "--network", NAME, "--dns-option", "attempts:5").must();
-        Eventually.asserted(() -> ping("worker-1", called("manager-2")).must());
+        run("worker-1", "--network", NAME, "--dns-option", "attempts:5").requireSuccess();
+        Eventually.untilAsserted(() -> ping("worker-1", containerName("manager-2")).requireSuccess());
         String lookups = "until [ -e /stop ]; do ping -c 1 -W 5 %s 2>&1 | head -n 1; usleep 100000; done >/lookups"
-                .formatted(called("manager-2"));
-        place.docker("worker-1", "exec", "-d", called("worker-1"), "sh", "-c", lookups + "; echo end >>/lookups")
-                .must();
-        String daemon = place.inside("worker-1", "pgrep -o -x java").must();
+                .formatted(containerName("manager-2"));
+        place.docker("worker-1", "exec", "-d", containerName("worker-1"), "sh", "-c", lookups + "; echo end >>/lookups")
+                .requireSuccess();
+        String daemon = place.runInside("worker-1", "pgrep -o -x java").requireSuccess();
 
-        place.inside("worker-1", FaultIT.toDaemon("TERM")).must();
+        place.runInside("worker-1", FaultIT.signalDaemonScript("TERM")).requireSuccess();
 
-        Eventually.holds(
+        Eventually.awaitMatch(
                 "another daemon",
-                () -> place.inside("worker-1", "pgrep -o -x java").out().strip(),
+                () -> place.runInside("worker-1", "pgrep -o -x java").out().strip(),
                 now -> !now.isEmpty() && !now.equals(daemon));
-        Eventually.asserted(() -> inside("worker-1", "touch", "/stop").must());
-        Eventually.asserted(
-                () -> assertThat(inside("worker-1", "cat", "/lookups").out()).contains("end"));
-        assertThat(inside("worker-1", "cat", "/lookups").must())
+        Eventually.untilAsserted(() -> execInContainer("worker-1", "touch", "/stop").requireSuccess());
+        Eventually.untilAsserted(
+                () -> assertThat(execInContainer("worker-1", "cat", "/lookups").out()).contains("end"));
+        assertThat(execInContainer("worker-1", "cat", "/lookups").requireSuccess())
                 .contains("PING")
                 .doesNotContain("bad address");
-        cluster.awaitWhole();
+        cluster.awaitHealthy();
     }
 
     @Test
-    void aNetworkThatIsNotAttachableIsRefusedInDockersWords() {
-        cluster.docker("network", "create", "-d", "overlay", "closed").must();
+    void aNonAttachableNetworkIsRejectedWithDockersMessage() {
+        cluster.docker("network", "create", "-d", "overlay", "closed").requireSuccess();
         try {
-            assertThat(run("worker-1", "--network", "closed").said())
+            assertThat(run("worker-1", "--network", "closed").output())
                     .contains("Could not attach to network closed: rpc error: code = PermissionDenied desc ="
                             + " network closed not manually attachable");
         } finally {
-            cluster.docker("network", "rm", "closed").must();
+            cluster.docker("network", "rm", "closed").requireSuccess();
         }
     }
 }

@@ -25,13 +25,13 @@ class BadInputIT {
     }
 
     @BeforeEach
-    void note() {
-        daemon = daemon();
+    void recordDaemonPid() {
+        daemon = daemonPid();
     }
 
     @AfterEach
-    void theDaemonLives() {
-        assertThat(daemon()).isEqualTo(daemon);
+    void assertDaemonSurvived() {
+        assertThat(daemonPid()).isEqualTo(daemon);
         assertThat(wire().get("/_ping").status()).isEqualTo(200);
     }
 
@@ -54,7 +54,7 @@ class BadInputIT {
             GET    | /v1.44/nothing         | ``                                          | 404 | page not found
             GET    | /v1.99/services        | ``                                          | 400 | client version 1.99 is too new
             """)
-    void isRefused(String method, String path, String body, int status, @Nullable String text) {
+    void anInvalidRequestIsRejectedWithAMessage(String method, String path, String body, int status, @Nullable String text) {
         Wire.Response response = wire().request(method, path, body);
         assertThat(response.status()).as(response.text()).isEqualTo(status);
         assertThat(response.text())
@@ -67,7 +67,7 @@ class BadInputIT {
     }
 
     @Test
-    void noiseIsNotHttp() {
+    void malformedHttpIsRejected() {
         assertThat(wire().send("\0\1\2 this is no request\r\n\r\n").status()).isIn(0, 400);
         assertThat(wire().send("GET " + "/long".repeat(300_000) + " HTTP/1.1\r\n\r\n")
                         .status())
@@ -80,22 +80,22 @@ class BadInputIT {
     }
 
     @Test
-    void aClientThatHangsUpInTheMiddleLeavesNothing() {
+    void aClientThatDisconnectsMidRequestLeavesNoState() {
         for (int i = 0; i < 20; i++) {
             wire().abandon(
                             "POST /v1.44/services/create HTTP/1.1\r\nHost: x\r\nContent-Length: 400\r\n\r\n{\"Name\":\"half");
             wire().abandon("GET /v1.44/events HTTP/1.1\r\nHost: x\r\n\r\n");
         }
-        assertThat(cluster.docker("service", "ls", "--format", "{{.Name}}").must())
+        assertThat(cluster.docker("service", "ls", "--format", "{{.Name}}").requireSuccess())
                 .doesNotContain("half");
     }
 
     @Test
-    void namesAndPortsAreNotGivenTwice() {
+    void duplicateNamesAndPortsAreRejected() {
         String image = cluster.image("busybox");
         try {
             cluster.docker("service", "create", "-d", "--name", "one", "-p", PORT + ":80", image, "sleep", "1000")
-                    .must();
+                    .requireSuccess();
             ProcessResult again = cluster.docker("service", "create", "-d", "--name", "one", image);
             assertThat(again.status()).isEqualTo(1);
             assertThat(again.err()).contains("name conflicts with an existing object");
@@ -105,8 +105,8 @@ class BadInputIT {
             assertThat(wire().post("/v1.44/services/create", """
                             {"Name":"one","TaskTemplate":{"ContainerSpec":{"Image":"i"}}}""").status()).isEqualTo(409);
         } finally {
-            cluster.remove("one");
-            cluster.remove("two");
+            cluster.removeService("one");
+            cluster.removeService("two");
         }
     }
 
@@ -114,7 +114,7 @@ class BadInputIT {
     @Test
     void theHostsNetworkMayBeNamedByItsId() {
         String id =
-                cluster.docker("network", "inspect", "-f", "{{.Id}}", "host").must();
+                cluster.docker("network", "inspect", "-f", "{{.Id}}", "host").requireSuccess();
         try {
             assertThat(wire().post("/v1.44/services/create", """
                             {"Name":"near","Mode":{"Replicated":{"Replicas":0}},
@@ -122,16 +122,16 @@ class BadInputIT {
                             "EndpointSpec":{"Ports":[{"TargetPort":80,"Protocol":"TCP","PublishMode":"HOST"}]}}
                             """.formatted(id)).status())
                     .isEqualTo(201);
-            assertThat(cluster.docker("service", "inspect", "--pretty", "near").must())
+            assertThat(cluster.docker("service", "inspect", "--pretty", "near").requireSuccess())
                     .contains("PublishMode = host", "Networks: host");
         } finally {
-            cluster.remove("near");
+            cluster.removeService("near");
         }
     }
 
     /// Whatever a service asks for, its node's own networks have no meaning for the swarm.
     @Test
-    void aWorkerSaysThatItIsNoManager() {
+    void aWorkerRejectsServiceCreationAsNotAManager() {
         Wire.Response response = Wire.to(place.socket("worker-1")).post("/v1.44/services/create", """
                         {"Name":"near","TaskTemplate":{"ContainerSpec":{"Image":"i"},"Networks":[{"Target":"host"}]}}
                         """);
@@ -156,10 +156,10 @@ class BadInputIT {
             node update --availability sleepy worker-1  | invalid Availability
             swarm leave                                 | You are attempting to leave the swarm on a node that is participating as a manager
             """)
-    void isToldByWhateverClient(String words, String text) {
+    void theDockerClientPrintsTheErrorWithoutAStackTrace(String words, String text) {
         ProcessResult ran = place.docker(
                 "manager-1", words.replace("IMAGE", cluster.image("busybox")).split(" "));
-        assertThat(ran.status()).as(ran.said()).isEqualTo(1);
+        assertThat(ran.status()).as(ran.output()).isEqualTo(1);
         assertThat(ran.err()).contains(text).doesNotContain("Exception").doesNotContain("\tat ");
     }
 
@@ -183,10 +183,10 @@ class BadInputIT {
             node update --availability sleepy worker-1  | Error response from daemon: invalid Availability: "sleepy"
             swarm leave                                 | Error response from daemon: You are attempting to leave the swarm on a node that is participating as a manager. The only way to restore a swarm that has lost consensus is to reinitialize it with `--force-new-cluster`. Use `--force` to suppress this message.
             """)
-    void isToldInDockersWords(String words, String text) {
+    void panalsClientPrintsDockersExactErrorMessage(String words, String text) {
         ProcessResult ran = place.panal(
                 "manager-1", words.replace("IMAGE", cluster.image("busybox")).split(" "));
-        assertThat(ran.status()).as(ran.said()).isEqualTo(1);
+        assertThat(ran.status()).as(ran.output()).isEqualTo(1);
         assertThat(ran.err().strip().replaceAll("\\b[a-z0-9]{25}\\b", "ID")).isEqualTo(text);
     }
 
@@ -195,8 +195,8 @@ class BadInputIT {
     }
 
     /// The process of the first manager's daemon.
-    private String daemon() {
-        return ProcessHandle.of(place.process("manager-1")).stream()
+    private String daemonPid() {
+        return ProcessHandle.of(place.initPid("manager-1")).stream()
                 .flatMap(ProcessHandle::children)
                 .filter(child -> child.info()
                         .command()

@@ -43,16 +43,16 @@ class CarryIT {
         docker = MachineDocker.fetch();
         place = MachineFixture.make();
         place.create("one", "two");
-        registry = ImageRegistry.in(place, "busybox");
+        registry = ImageRegistry.start(place, "busybox");
         image = registry.image("busybox");
         // On the worker, `rename` meets two mounts of one file system.
-        on("two", "mkdir /var/lib/panal/.docker; mount --bind /var/lib/panal/.docker /var/lib/docker");
+        runOn("two", "mkdir /var/lib/panal/.docker; mount --bind /var/lib/panal/.docker /var/lib/docker");
         docker.start(place, "one");
         docker.start(place, "two");
-        panal("swarm init --advertise-addr " + place.address("one")).must();
-        String token = panal("swarm join-token -q worker").must();
+        panal("swarm init --advertise-addr " + place.address("one")).requireSuccess();
+        String token = panal("swarm join-token -q worker").requireSuccess();
         place.panal("two", "swarm", "join", "--token", token, place.address("one") + ":2377")
-                .must();
+                .requireSuccess();
         awaitWorker();
     }
 
@@ -68,24 +68,24 @@ class CarryIT {
         return place.panal("one", line.split(" "));
     }
 
-    private String on(String machine, String script) {
-        return place.inside(machine, "set -e; " + script).must();
+    private String runOn(String machine, String script) {
+        return place.runInside(machine, "set -e; " + script).requireSuccess();
     }
 
     private void awaitWorker() {
-        Eventually.asserted(() -> panal("volume carry --list").must());
+        Eventually.untilAsserted(() -> panal("volume carry --list").requireSuccess());
     }
 
     /// Gives Docker a volume whose one row is the machine's name.
-    private void fill(String machine, String names) {
-        on(
+    private void createDockerVolumes(String machine, String names) {
+        runOn(
                 machine,
                 "for v in %s; do docker volume create $v; hostname >%s$v/_data/rows; done".formatted(names, DOCKER));
     }
 
     /// A service without an image starts nothing while the leader does not know yet.
     private void awaitRefusal(String volume, String servers) {
-        Eventually.asserted(() -> {
+        Eventually.untilAsserted(() -> {
             ProcessResult created = panal(
                     "service create -d --name probe --mode global --no-resolve-image --mount src=%s,dst=/data %s-absent"
                             .formatted(volume, image));
@@ -94,20 +94,20 @@ class CarryIT {
         });
     }
 
-    private ProcessResult service(String name, String options) {
+    private ProcessResult createService(String name, String options) {
         return panal(
                 "service create -d --stop-signal KILL --name %s %s %s sleep 100000".formatted(name, options, image));
     }
 
     private void awaitTasks(String service, String text) {
-        Eventually.asserted(() -> assertThat(
+        Eventually.untilAsserted(() -> assertThat(
                         panal("service ps --no-trunc --format {{.Node}}:{{.CurrentState}}:{{.Error}} " + service)
-                                .must())
+                                .requireSuccess())
                 .contains(text));
     }
 
     private void awaitRows(String volume, String rows) {
-        Eventually.is("the rows", rows, () -> on("two", "xargs <" + PANAL + volume + "/_data/rows"));
+        Eventually.awaitEqual("the rows", rows, () -> runOn("two", "xargs <" + PANAL + volume + "/_data/rows"));
     }
 
     private static void assertRefused(ProcessResult ran, String... words) {
@@ -116,129 +116,129 @@ class CarryIT {
     }
 
     @Test
-    void aDatabaseKeepsItsRowsThereAndBackAndThereAgain() throws IOException {
+    void aDatabaseKeepsItsRowsWhenCarriedToPanalBackToDockerAndAgain() throws IOException {
         String file = Files.writeString(place.storage().resolve("shop.yml"), STACK.formatted(image))
                 .toString();
         Supplier<ProcessResult> deploy = () -> place.docker("one", "stack", "deploy", "-c", file, "shop");
-        fill("one", "shop_db");
-        fill("two", "shop_db");
-        on("two", "docker run -d --name db --network none -v shop_db:/data " + image + " sleep 100000");
+        createDockerVolumes("one", "shop_db");
+        createDockerVolumes("two", "shop_db");
+        runOn("two", "docker run -d --name db --network none -v shop_db:/data " + image + " sleep 100000");
         String identity = "stat -c '%%i %%u %%a' %sshop_db/_data/{.,rows}";
-        String before = on("two", "chown -R 70 " + DOCKER + "shop_db/_data; " + identity.formatted(DOCKER));
+        String before = runOn("two", "chown -R 70 " + DOCKER + "shop_db/_data; " + identity.formatted(DOCKER));
         awaitRefusal("shop_db", "one and two");
 
         assertRefused(deploy.get(), "`panal volume carry --node NODE shop_db`");
-        assertThat(panal("volume carry --list shop_db").must())
+        assertThat(panal("volume carry --list shop_db").requireSuccess())
                 .containsPattern("one +shop_db +Unused *\ntwo +shop_db +In use +db:/data");
         assertRefused(panal("volume carry shop_db"), "on one and two", "--node");
         assertRefused(panal("volume carry --node two shop_db"), "Docker's container db runs");
-        on("two", "docker kill db; docker wait db");
-        assertThat(panal("volume carry --node two shop_db").must()).isEqualTo("Volume shop_db is now in Panal on two.");
-        deploy.get().must();
+        runOn("two", "docker kill db; docker wait db");
+        assertThat(panal("volume carry --node two shop_db").requireSuccess()).isEqualTo("Volume shop_db is now in Panal on two.");
+        deploy.get().requireSuccess();
         awaitRows("shop_db", "two panal");
-        assertThat(on("two", identity.formatted(PANAL))).isEqualTo(before);
-        assertRefused(place.inside("two", "docker start db"), "no such file");
-        assertThat(panal("volume carry --node two shop_db").must()).contains("already");
+        assertThat(runOn("two", identity.formatted(PANAL))).isEqualTo(before);
+        assertRefused(place.runInside("two", "docker start db"), "no such file");
+        assertThat(panal("volume carry --node two shop_db").requireSuccess()).contains("already");
         assertRefused(panal("volume carry --node one shop_db"), "Panal has volume shop_db on two");
         place.awaitStandby("one", "shop_db");
 
         assertRefused(panal("volume carry --back shop_db"), "runs with volume shop_db");
-        panal("service scale -d shop_db=0").must();
-        Eventually.asserted(() -> panal("volume carry --back shop_db").must());
-        assertThat(panal("volume ls").must()).containsPattern("shop_db +No node");
+        panal("service scale -d shop_db=0").requireSuccess();
+        Eventually.untilAsserted(() -> panal("volume carry --back shop_db").requireSuccess());
+        assertThat(panal("volume ls").requireSuccess()).containsPattern("shop_db +No node");
         assertRefused(deploy.get(), "`panal volume carry --node NODE shop_db`");
         assertRefused(place.docker("two", "run", "-v", "shop_db:/data", image, "true"), "panal volume carry shop_db");
-        Eventually.is("the standby's files", "", () -> on("one", "ls " + PANAL + ".incoming"));
-        on("one", "test ! -e " + PANAL + "shop_db");
-        assertThat(panal("volume carry --back --node two shop_db").must()).contains("already");
-        on("two", "docker start db; docker exec db sh -c 'echo docker >>/data/rows'; docker rm -f db");
+        Eventually.awaitEqual("the standby's files", "", () -> runOn("one", "ls " + PANAL + ".incoming"));
+        runOn("one", "test ! -e " + PANAL + "shop_db");
+        assertThat(panal("volume carry --back --node two shop_db").requireSuccess()).contains("already");
+        runOn("two", "docker start db; docker exec db sh -c 'echo docker >>/data/rows'; docker rm -f db");
 
-        panal("volume carry --node two shop_db").must();
-        deploy.get().must();
+        panal("volume carry --node two shop_db").requireSuccess();
+        deploy.get().requireSuccess();
         awaitRows("shop_db", "two panal docker panal");
         place.awaitStandby("one", "shop_db");
-        panal("service rm shop_db").must();
+        panal("service rm shop_db").requireSuccess();
     }
 
     @Test
     void eachServerHasItsOwnVolumeOfAGlobalService() {
-        fill("one", "logs");
-        fill("two", "logs of-two");
-        panal("volume carry --node one logs").must();
+        createDockerVolumes("one", "logs");
+        createDockerVolumes("two", "logs of-two");
+        panal("volume carry --node one logs").requireSuccess();
         awaitRefusal("logs", "two");
         // Only the node knows this name.
-        service("named", "--mode global --mount src=of-{{.Node.Hostname}},dst=/data")
-                .must();
+        createService("named", "--mode global --mount src=of-{{.Node.Hostname}},dst=/data")
+                .requireSuccess();
         awaitTasks("named", "`panal volume carry of-two`");
-        on("two", "test ! -e " + PANAL + "of-two");
+        runOn("two", "test ! -e " + PANAL + "of-two");
 
-        place.panal("two", "volume", "carry", "logs", "of-two").must();
+        place.panal("two", "volume", "carry", "logs", "of-two").requireSuccess();
         awaitTasks("named", "two:Running");
         awaitRows("of-two", "two");
-        service("logs", "--mode global --mount src=logs,dst=/data").must();
-        panal("service rm named logs").must();
+        createService("logs", "--mode global --mount src=logs,dst=/data").requireSuccess();
+        panal("service rm named logs").requireSuccess();
     }
 
     @Test
-    void aTaskThatFindsANodeLaterWaitsForTheFiles() {
-        fill("two", "queue");
+    void aTaskThatIsScheduledLaterWaitsForTheCarry() {
+        createDockerVolumes("two", "queue");
         awaitRefusal("queue", "two");
-        service("queue", "--constraint node.labels.open==yes --mount src=queue,dst=/data")
-                .must();
-        panal("node update --label-add open=yes one").must();
+        createService("queue", "--constraint node.labels.open==yes --mount src=queue,dst=/data")
+                .requireSuccess();
+        panal("node update --label-add open=yes one").requireSuccess();
         awaitTasks("queue", "`panal volume carry --node two queue`");
-        assertThat(panal("volume ls -q").must()).doesNotContain("queue");
+        assertThat(panal("volume ls -q").requireSuccess()).doesNotContain("queue");
 
-        panal("volume carry queue").must();
-        panal("node update --label-add open=yes two").must();
+        panal("volume carry queue").requireSuccess();
+        panal("node update --label-add open=yes two").requireSuccess();
         awaitTasks("queue", "two:Running");
         awaitRows("queue", "two");
-        panal("service rm queue").must();
+        panal("service rm queue").requireSuccess();
     }
 
     @Test
     void aLabelLetsAVolumeBeginEmptyAndThenNeitherSideIsOverwritten() {
-        fill("two", "cache");
+        createDockerVolumes("two", "cache");
         awaitRefusal("cache", "two");
-        service(
+        createService(
                         "cache",
                         "--constraint node.hostname==two --mount src=cache,dst=/data,volume-label=io.panal.volume.ignore-docker=true")
-                .must();
+                .requireSuccess();
         awaitTasks("cache", "two:Running");
-        panal("service rm cache").must();
-        on("two", "echo panal >>" + PANAL + "cache/_data/rows");
+        panal("service rm cache").requireSuccess();
+        runOn("two", "echo panal >>" + PANAL + "cache/_data/rows");
 
         assertRefused(panal("volume carry cache"), "nothing is overwritten");
-        Eventually.asserted(() -> assertRefused(panal("volume carry --back cache"), "nothing is overwritten"));
-        assertThat(on("two", "cat {%s,%s}cache/_data/rows".formatted(DOCKER, PANAL)))
+        Eventually.untilAsserted(() -> assertRefused(panal("volume carry --back cache"), "nothing is overwritten"));
+        assertThat(runOn("two", "cat {%s,%s}cache/_data/rows".formatted(DOCKER, PANAL)))
                 .isEqualTo("two\npanal");
     }
 
     @Test
     void anAnonymousVolumeGetsAName() {
-        String name = on("two", """
+        String name = runOn("two", """
                 docker run --name forgotten --network none -v /data %s sh -c 'echo row >/data/rows'
                 docker inspect -f '{{(index .Mounts 0).Name}}' forgotten""".formatted(image));
-        assertThat(panal("volume carry --list").must()).containsPattern(name + " +Unused +forgotten:/data");
+        assertThat(panal("volume carry --list").requireSuccess()).containsPattern(name + " +Unused +forgotten:/data");
 
-        panal("volume carry --as found " + name).must();
-        assertThat(panal("volume carry --as found " + name).must()).contains("already");
+        panal("volume carry --as found " + name).requireSuccess();
+        assertThat(panal("volume carry --as found " + name).requireSuccess()).contains("already");
         assertRefused(panal("volume carry --as other " + name), "Docker has no files");
         assertRefused(panal("volume carry --as ../up " + name), "no name for a volume");
         assertThat(place.docker("two", "run", "--name", "reader", "-v", "found:/data", image, "cat", "/data/rows")
-                        .must())
+                        .requireSuccess())
                 .isEqualTo("row");
-        panal("volume carry --back --node two found").must();
+        panal("volume carry --back --node two found").requireSuccess();
         assertThat(place.docker("two", "start", "reader").status()).isNotZero();
-        on("two", "test ! -e " + PANAL + "found/_data");
-        assertThat(on("two", "docker volume prune -f >&2; cat " + DOCKER + "found/_data/rows"))
+        runOn("two", "test ! -e " + PANAL + "found/_data");
+        assertThat(runOn("two", "docker volume prune -f >&2; cat " + DOCKER + "found/_data/rows"))
                 .isEqualTo("row");
     }
 
     @Test
-    void whatCannotBeRenamedStaysWhereItIs() {
-        fill("two", "far bound");
-        on("two", """
+    void aVolumeThatCannotBeRenamedIsLeftInPlace() {
+        createDockerVolumes("two", "far bound");
+        runOn("two", """
                 docker volume create -o type=tmpfs -o device=tmpfs share
                 docker run -d --name user --network none -v share:/share -v %1$sbound/_data:/data %3$s sleep 100000
                 docker exec user touch /share/file
@@ -246,27 +246,27 @@ class CarryIT {
 
         assertRefused(
                 panal("volume carry far bound absent"), "different file systems", "has it mounted", "has no files");
-        assertThat(panal("volume carry --list").said()).contains("Warning: far on two", "Nothing to carry");
-        service("share", "--constraint node.hostname==two --mount src=share,dst=/data")
-                .must();
+        assertThat(panal("volume carry --list").output()).contains("Warning: far on two", "Nothing to carry");
+        createService("share", "--constraint node.hostname==two --mount src=share,dst=/data")
+                .requireSuccess();
         awaitTasks("share", "two:Running");
-        panal("service rm share").must();
-        on("two", "docker rm -f user; cat " + DOCKER + "{far,bound}/_data/rows");
+        panal("service rm share").requireSuccess();
+        runOn("two", "docker rm -f user; cat " + DOCKER + "{far,bound}/_data/rows");
         assertRefused(panal("volume carry share"), "nothing to carry");
     }
 
     @Test
-    void twoCommandsAtOnceFinishWhatAKilledDaemonHasBegun() throws Exception {
+    void twoConcurrentCommandsCompleteACarryInterruptedByADaemonKill() throws Exception {
         String names = IntStream.range(0, 20).mapToObj(i -> "many" + i).collect(Collectors.joining(" "));
-        fill("two", names);
+        createDockerVolumes("two", names);
         String killer = """
                 daemon=$(grep -lx java /proc/[0-9]*/comm | cut -d/ -f3 | sort -n | head -1)
                 touch /run/armed
                 until [ -e %smany0/docker ]; do sleep 0.002; done
                 kill -KILL $daemon""".formatted(PANAL);
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            Future<String> killed = threads.submit(() -> on("two", killer));
-            Eventually.asserted(() -> on("two", "test -e /run/armed"));
+            Future<String> killed = threads.submit(() -> runOn("two", killer));
+            Eventually.untilAsserted(() -> runOn("two", "test -e /run/armed"));
             assertRefused(panal("volume carry --node two " + names), "could not carry");
             killed.get();
             awaitWorker();
@@ -274,11 +274,11 @@ class CarryIT {
             for (String side : List.of(PANAL, DOCKER)) {
                 String line = "volume carry --node two " + (side.equals(DOCKER) ? "--back " : "") + names;
                 Future<ProcessResult> rival = threads.submit(() -> panal(line));
-                String said = panal(line).must() + "\n" + rival.get().must();
+                String said = panal(line).requireSuccess() + "\n" + rival.get().requireSuccess();
                 assertThat(said.lines().filter(each -> each.contains("is now")))
                         .isNotEmpty()
                         .doesNotHaveDuplicates();
-                assertThat(on("two", "cat " + side + "many*/_data/rows").lines())
+                assertThat(runOn("two", "cat " + side + "many*/_data/rows").lines())
                         .hasSize(20)
                         .containsOnly("two");
             }
@@ -286,28 +286,28 @@ class CarryIT {
     }
 
     @Test
-    void aHungOrStoppedDockerHoldsNoDeploymentUp() throws Exception {
-        fill("one", "late");
-        on("one", "kill -STOP $(cat /run/docker.pid)");
+    void aHungOrStoppedDockerBlocksNoDeployment() throws Exception {
+        createDockerVolumes("one", "late");
+        runOn("one", "kill -STOP $(cat /run/docker.pid)");
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             Future<ProcessResult> carry = threads.submit(() -> panal("volume carry --node one late"));
-            service("fresh", "--constraint node.hostname==one --mount src=fresh,dst=/data")
-                    .must();
+            createService("fresh", "--constraint node.hostname==one --mount src=fresh,dst=/data")
+                    .requireSuccess();
             awaitTasks("fresh", "one:Running");
             assertRefused(carry.get(), "Docker does not respond");
         } finally {
-            on("one", "kill -CONT $(cat /run/docker.pid)");
+            runOn("one", "kill -CONT $(cat /run/docker.pid)");
         }
-        on("one", docker.script() + " stop");
+        runOn("one", docker.script() + " stop");
         try {
             awaitRefusal("late", "one");
-            panal("volume carry late").must();
+            panal("volume carry late").requireSuccess();
             assertRefused(panal("volume carry --back late"), "start it first");
         } finally {
             docker.start(place, "one");
         }
-        on("one", "test ! -e " + DOCKER + "late/_data");
-        panal("volume carry --back --node self late").must();
-        assertThat(on("one", "cat " + DOCKER + "late/_data/rows")).isEqualTo("one");
+        runOn("one", "test ! -e " + DOCKER + "late/_data");
+        panal("volume carry --back --node self late").requireSuccess();
+        assertThat(runOn("one", "cat " + DOCKER + "late/_data/rows")).isEqualTo("one");
     }
 }

@@ -27,11 +27,11 @@ final class Cluster implements AutoCloseable {
         this.registry = registry;
     }
 
-    static Cluster make() throws IOException {
+    static Cluster create() throws IOException {
         MachineFixture place = MachineFixture.make();
         try {
             place.createWithDisks(MACHINES);
-            ImageRegistry registry = ImageRegistry.in(place, "busybox", "nginx");
+            ImageRegistry registry = ImageRegistry.start(place, "busybox", "nginx");
             Cluster cluster = new Cluster(place, registry);
             cluster.join();
             return cluster;
@@ -44,20 +44,20 @@ final class Cluster implements AutoCloseable {
     private void join() {
         String first = MANAGERS.getFirst();
         place.docker(first, "swarm", "init", "--advertise-addr", place.address(first))
-                .must();
+                .requireSuccess();
         for (String name : MANAGERS.subList(1, MANAGERS.size())) {
             place.docker(name, "swarm", "join", "--token", token("manager"), place.address(first) + ":2377")
-                    .must();
+                    .requireSuccess();
         }
         for (String name : WORKERS) {
             place.docker(name, "swarm", "join", "--token", token("worker"), place.address(first) + ":2377")
-                    .must();
+                    .requireSuccess();
         }
-        awaitWhole();
+        awaitHealthy();
     }
 
     String token(String role) {
-        return docker("swarm", "join-token", "-q", role).must();
+        return docker("swarm", "join-token", "-q", role).requireSuccess();
     }
 
     MachineFixture place() {
@@ -70,25 +70,25 @@ final class Cluster implements AutoCloseable {
     }
 
     /// A port that no other test publishes.
-    int port() {
+    int allocatePort() {
         return ports.getAndIncrement();
     }
 
     /// Runs the docker client on the first manager that answers.
     ProcessResult docker(String... words) {
-        return place.docker(manager(), words);
+        return place.docker(respondingManager(), words);
     }
 
     /// Asks the API of the same manager with panal's client, which starts no process.
     ProcessResult panal(String... words) {
-        return place.panal(manager(), words);
+        return place.panal(respondingManager(), words);
     }
 
     String address(String machine) {
         return place.address(machine);
     }
 
-    private String manager() {
+    private String respondingManager() {
         return MANAGERS.stream().filter(this::responds).findFirst().orElse(MANAGERS.getFirst());
     }
 
@@ -102,7 +102,7 @@ final class Cluster implements AutoCloseable {
 
     /// The leader's machine.
     String leader() {
-        return Eventually.holds(
+        return Eventually.awaitMatch(
                 "the swarm's leader",
                 () -> panal("node", "ls", "--format", "{{.Hostname}} {{.ManagerStatus}}")
                         .out()
@@ -120,11 +120,11 @@ final class Cluster implements AutoCloseable {
     }
 
     /// Waits until every manager reports all nodes as ready and all managers as reachable.
-    void awaitWhole() {
+    void awaitHealthy() {
         for (String manager : MANAGERS) {
-            Eventually.asserted(() -> {
+            Eventually.untilAsserted(() -> {
                 List<String> nodes = place.panal(manager, "node", "ls", "--format", "{{.Status}} {{.ManagerStatus}}")
-                        .must()
+                        .requireSuccess()
                         .lines()
                         .map(String::strip)
                         .sorted()
@@ -136,7 +136,7 @@ final class Cluster implements AutoCloseable {
     }
 
     /// The states of a service's current tasks, such as `Running`.
-    List<String> states(String service) {
+    List<String> taskStates(String service) {
         return panal("service", "ps", "--filter", "desired-state=running", "--format", "{{.CurrentState}}", service)
                 .out()
                 .lines()
@@ -164,7 +164,7 @@ final class Cluster implements AutoCloseable {
 
     /// Waits until this number of a service's tasks is running.
     void awaitRunning(String service, int tasks) {
-        Eventually.is(
+        Eventually.awaitEqual(
                 "running tasks of " + service,
                 "%d/%d".formatted(tasks, tasks),
                 () -> panal("service", "ls", "--filter", "name=" + service, "--format", "{{.Name}} {{.Replicas}}")
@@ -177,7 +177,7 @@ final class Cluster implements AutoCloseable {
     }
 
     /// Removes a service at the end of its test.
-    void remove(String service) {
+    void removeService(String service) {
         docker("service", "rm", service);
     }
 

@@ -51,11 +51,11 @@ class CommandLineIT {
     CommandLineIT(Cluster cluster) {
         this.cluster = cluster;
         this.place = cluster.place();
-        this.isOld = isOld();
+        this.isOld = isOldClient();
     }
 
     @BeforeAll
-    void make() {
+    void createServices() {
         String image = cluster.image("busybox");
         String script = "echo one; echo two >&2; exec sleep 100000";
         String create =
@@ -63,15 +63,15 @@ class CommandLineIT {
                         + " --mount type=tmpfs,target=/t --constraint node.role==worker --limit-memory 64m --reserve-cpu 0.1"
                         + " --restart-delay 7s --update-delay 2s --update-parallelism 2 --rollback-monitor 3s --host h:10.1.1.1"
                         + " --stop-grace-period 1s --health-cmd true --health-interval 5s --publish %d:80 %s sh -c";
-        cluster.docker(words(create.formatted(SERVICE, cluster.port(), image), script))
-                .must();
+        cluster.docker(words(create.formatted(SERVICE, cluster.allocatePort(), image), script))
+                .requireSuccess();
         cluster.docker(words("service create -d --mode global --name %s %s sh -c".formatted(EVERYWHERE, image), script))
-                .must();
+                .requireSuccess();
         cluster.awaitRunning(SERVICE, 2);
         cluster.awaitRunning(EVERYWHERE, Cluster.MACHINES.size());
         place.panal(MANAGER, "service", "update", "-d", "--env-add", "C=3", SERVICE)
-                .must();
-        Eventually.is(
+                .requireSuccess();
+        Eventually.awaitEqual(
                 "the update of " + SERVICE,
                 "completed",
                 () -> cluster.docker("service", "inspect", "--format", "{{.UpdateStatus.State}}", SERVICE)
@@ -82,8 +82,8 @@ class CommandLineIT {
 
     @AfterAll
     void remove() {
-        cluster.remove(SERVICE);
-        cluster.remove(EVERYWHERE);
+        cluster.removeService(SERVICE);
+        cluster.removeService(EVERYWHERE);
     }
 
     private static String[] words(String line, String... more) {
@@ -138,8 +138,8 @@ class CommandLineIT {
                 "network inspect ingress",
                 "stack ls",
             })
-    void showsTheSame(String line) {
-        showSame(words(line));
+    void bothClientsPrintTheSameOutput(String line) {
+        assertSameResult(words(line));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -192,34 +192,34 @@ class CommandLineIT {
                 "swarm leave",
                 "swarm unlock",
             })
-    void refusesTheSame(String line) {
-        showSame(words(line));
+    void bothClientsPrintTheSameError(String line) {
+        assertSameResult(words(line));
     }
 
     /// The output contains ages in seconds, which may change between the two commands. Clients older than the
     /// recorded one have other words and columns, so only the exit code is compared.
-    private void showSame(String... words) {
-        Eventually.asserted(() -> {
+    private void assertSameResult(String... words) {
+        Eventually.untilAsserted(() -> {
             ProcessResult docker = place.docker(MANAGER, words);
             ProcessResult panal = place.panal(MANAGER, words);
             if (isOld) {
-                assertThat(panal.isWell()).isEqualTo(docker.isWell());
+                assertThat(panal.isSuccess()).isEqualTo(docker.isSuccess());
                 return;
             }
-            assertThat(panal.out()).isEqualTo(named(docker.out()));
-            assertThat(panal.err()).isEqualTo(named(docker.err()));
+            assertThat(panal.out()).isEqualTo(toPanalOutput(docker.out()));
+            assertThat(panal.err()).isEqualTo(toPanalOutput(docker.err()));
             assertThat(panal.status()).isEqualTo(docker.status());
         });
     }
 
-    private boolean isOld() {
+    private boolean isOldClient() {
         String version = place.docker(MANAGER, "version", "--format", "{{.Client.Version}}")
-                .must();
+                .requireSuccess();
         return Integer.parseInt(version.strip().replaceAll("\\..*", "")) < RECORDED;
     }
 
     /// Docker's output with panal's name.
-    private static String named(String text) {
+    private static String toPanalOutput(String text) {
         return text.replace("  join        Join a swarm", INVITE + "  join        Join a swarm")
                 .replace("  rm          Remove one or more nodes", REBALANCE + "  rm          Remove one or more nodes")
                 .replace("  update      Update a node\n", "  update      Update a node\n" + WHAT_IF)
@@ -241,16 +241,16 @@ class CommandLineIT {
         "swarm join-token man, manager",
         "service cr, create"
     })
-    void completesWhatTheSwarmHas(String begun, String completed) {
+    void shellCompletionOffersTheSwarmsObjects(String begun, String completed) {
         String[] words = Stream.concat(Stream.of("__complete"), Stream.of(begun.split(" ")))
                 .toArray(String[]::new);
-        assertThat(place.panal(MANAGER, words).must().lines()).containsExactlyInAnyOrder(completed.split(" "));
+        assertThat(place.panal(MANAGER, words).requireSuccess().lines()).containsExactlyInAnyOrder(completed.split(" "));
     }
 
     @Test
-    void endsQuietlyWhenNobodyReadsOn() {
+    void exitsQuietlyOnABrokenPipe() {
         ProcessResult ran = Commands.run(
-                place.surroundings(MANAGER),
+                place.clientEnvironment(MANAGER),
                 List.of(
                         "bash",
                         "-c",
@@ -262,15 +262,15 @@ class CommandLineIT {
     }
 
     @Test
-    void pruneTakesTheSwarmsUnusedNetworks() {
+    void pruneRemovesUnusedOverlayNetworks() {
         cluster.docker("network", "create", "-d", "overlay", "--label", "prune=me", "unused")
-                .must();
-        cluster.docker("network", "create", "-d", "overlay", "kept").must();
+                .requireSuccess();
+        cluster.docker("network", "create", "-d", "overlay", "kept").requireSuccess();
 
         assertThat(cluster.docker("network", "prune", "-f", "--filter", "label=prune")
-                        .must())
+                        .requireSuccess())
                 .isEqualTo("Deleted Networks:\nunused");
-        assertThat(cluster.docker("network", "rm", "kept").must()).isEqualTo("kept");
+        assertThat(cluster.docker("network", "rm", "kept").requireSuccess()).isEqualTo("kept");
     }
 
     /// Progress output only shows what is happening; the operation itself continues.
@@ -279,7 +279,7 @@ class CommandLineIT {
         String name = "left-alone";
         try {
             ProcessResult ran = Commands.run(
-                    place.surroundings(MANAGER),
+                    place.clientEnvironment(MANAGER),
                     List.of(
                             "timeout",
                             "-s",
@@ -297,10 +297,10 @@ class CommandLineIT {
             assertThat(ran.out()).contains("Operation continuing in background.", "panal service ps");
             assertThat(ran.err()).doesNotContain("Exception", "\tat ");
             assertThat(cluster.docker("service", "ls", "-q", "--filter", "name=" + name)
-                            .must())
+                            .requireSuccess())
                     .isNotEmpty();
         } finally {
-            cluster.remove(name);
+            cluster.removeService(name);
         }
     }
 }

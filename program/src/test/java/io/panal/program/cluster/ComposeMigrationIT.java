@@ -41,7 +41,7 @@ class ComposeMigrationIT {
         MachineDocker docker = MachineDocker.fetch();
         place = MachineFixture.make();
         place.create("one");
-        registry = ImageRegistry.in(place, "library/postgres:15", "busybox");
+        registry = ImageRegistry.start(place, "library/postgres:15", "busybox");
         docker.start(place, "one");
         DockerSwarm.openFirewalls(place, List.of("one"));
         run("REGISTRY=%s:5000\n".formatted(place.host())
@@ -59,19 +59,19 @@ class ComposeMigrationIT {
     }
 
     private ProcessResult attempt(String script) {
-        ProcessResult ran = place.inside("one", "set -e; cd /root; " + script);
-        System.out.printf("$ %s%n%s", script, ran.said());
+        ProcessResult ran = place.runInside("one", "set -e; cd /root; " + script);
+        System.out.printf("$ %s%n%s", script, ran.output());
         return ran;
     }
 
     private String run(String script) {
-        return attempt(script).must();
+        return attempt(script).requireSuccess();
     }
 
     private String expectRefusal(String script) {
         ProcessResult ran = attempt(script);
-        assertThat(ran.status()).as(ran.said()).isOne();
-        return ran.said();
+        assertThat(ran.status()).as(ran.output()).isOne();
+        return ran.output();
     }
 
     private String readGuideBlock(int number) throws IOException {
@@ -99,7 +99,7 @@ class ComposeMigrationIT {
                 .isEqualTo(rows);
         assertThat(run(engine + DESCRIBE)).isEqualTo(description);
         assertThat(Commands.run("curl", "-sSf", "-m", "20", place.address("one") + ":8080")
-                        .must())
+                        .requireSuccess())
                 .isEqualTo("bound");
         assertThat(run((engine.equals(PANAL) ? DOCKER : PANAL) + "docker ps -q"))
                 .isEmpty();
@@ -179,7 +179,7 @@ class ComposeMigrationIT {
     void aProjectBecomesAStackAndCanStillGoBack() throws IOException {
         run(PANAL + readGuideBlock(4));
         assertThat(attempt("panal stack diff --read-as compose -c compose.yaml shop")
-                        .said())
+                        .output())
                 .contains("+ service shop_db");
         assertThat(expectRefusal("panal stack deploy --read-as compose -c compose.yaml shop"))
                 .contains("shop_default already exists");

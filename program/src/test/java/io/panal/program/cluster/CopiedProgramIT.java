@@ -25,20 +25,20 @@ class CopiedProgramIT {
     @Test
     void aCopyStartsItsOwnDaemonWithOrWithoutTheOriginal() throws IOException {
         String original = Distribution.launcher().getParent().toString();
-        Path place = Scratch.directory("copy-");
+        Path place = Scratch.createDirectory("copy-");
         try {
             // With the jars' times, because Java would otherwise not use the caches.
-            Commands.run("cp", "-a", original, place + "/copy").must();
+            Commands.run("cp", "-a", original, place + "/copy").requireSuccess();
             Files.writeString(place.resolve("copy/commit"), "c0ffee1\n");
 
             for (String state : new String[] {"removed", "present"}) {
                 ProcessResult ran = Commands.run(
                         "unshare", "--net", "--mount", "sh", "-c", DAEMON, "sh", place.toString(), original, state);
 
-                assertThat(ran.must().lines()).as(state).containsExactly("c0ffee1", place + "/copy/lib");
+                assertThat(ran.requireSuccess().lines()).as(state).containsExactly("c0ffee1", place + "/copy/lib");
             }
         } finally {
-            Commands.run("rm", "-rf", place.toString()).must();
+            Commands.run("rm", "-rf", place.toString()).requireSuccess();
         }
     }
 }

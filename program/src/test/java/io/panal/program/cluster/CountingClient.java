@@ -29,7 +29,7 @@ final class CountingClient implements AutoCloseable {
         thread = Thread.ofPlatform().daemon().start(() -> {
             for (int row = 1; row <= MOST_ROWS && !isClosed; row++) {
                 ProcessResult ran = request.apply(row);
-                boolean _ = ran.isWell() ? acknowledged.add(Integer.toString(row)) : failures.add(ran.said());
+                boolean _ = ran.isSuccess() ? acknowledged.add(Integer.toString(row)) : failures.add(ran.output());
                 LockSupport.parkNanos(PAUSE.toNanos());
             }
         });
@@ -38,27 +38,27 @@ final class CountingClient implements AutoCloseable {
     /// Runs an operation, waits until the application answers again, and checks that it has every acknowledged row.
     ///
     /// @return the errors of the requests that have failed meanwhile
-    List<String> during(String name, Runnable operation) {
+    List<String> failuresDuring(String name, Runnable operation) {
         awaitRows();
         failures.clear();
         int before = acknowledged.size();
         operation.run();
         awaitRows();
         List<String> rows = List.copyOf(acknowledged);
-        Eventually.asserted(
+        Eventually.untilAsserted(
                 () -> assertThat(stored.get()).as("the rows after " + name).containsAll(rows));
         System.out.printf(
                 "%s: %d rows written, %d requests failed, no row lost%n", name, rows.size() - before, failures.size());
         return List.copyOf(failures);
     }
 
-    List<String> acknowledged() {
+    List<String> acknowledgedRows() {
         return List.copyOf(acknowledged);
     }
 
     void awaitRows() {
         int expected = acknowledged.size() + 3;
-        Eventually.asserted(() -> assertThat(acknowledged.size())
+        Eventually.untilAsserted(() -> assertThat(acknowledged.size())
                 .as(() -> "rows; the last failure: "
                         + failures.reversed().stream().findFirst())
                 .isGreaterThanOrEqualTo(expected));

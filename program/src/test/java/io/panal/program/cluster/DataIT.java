@@ -20,12 +20,12 @@ class DataIT {
     DataIT(Cluster cluster) {
         this.cluster = cluster;
         this.place = cluster.place();
-        this.name = "data-" + cluster.port();
+        this.name = "data-" + cluster.allocatePort();
     }
 
     @AfterEach
-    void clear() {
-        cluster.remove(name);
+    void tearDown() {
+        cluster.removeService(name);
     }
 
     private void create(String... options) {
@@ -33,33 +33,33 @@ class DataIT {
                 List.of("service", "create", "-d", "--name", name, "--constraint", "node.hostname==worker-1"));
         words.addAll(List.of(options));
         words.addAll(List.of(cluster.image("busybox"), "sleep", "1000"));
-        cluster.docker(words.toArray(String[]::new)).must();
+        cluster.docker(words.toArray(String[]::new)).requireSuccess();
     }
 
     private String container() {
         return place.docker("worker-1", "ps", "-q", "--filter", "name=" + name + ".")
-                .must();
+                .requireSuccess();
     }
 
-    private String reason() {
+    private String taskStateAndError() {
         return cluster.panal("service", "ps", "--no-trunc", "--format", "{{.CurrentState}} {{.Error}}", name)
-                .must();
+                .requireSuccess();
     }
 
     @Test
-    void configsAndSecretsThatAreTemplatesSayWhatTheTaskIs() throws IOException {
+    void templatedConfigsAndSecretsAreExpandedForTheTask() throws IOException {
         Path text = place.storage().resolve("template.txt");
         Files.writeString(text, "{{.Service.Name}}.{{.Task.Slot}} on {{.Node.Hostname}} is {{env \"COLOUR\"}}");
         cluster.docker("config", "create", "--template-driver", "golang", name, text.toString())
-                .must();
+                .requireSuccess();
         cluster.docker("secret", "create", "--template-driver", "golang", name, text.toString())
-                .must();
+                .requireSuccess();
         create("--env", "COLOUR=blue", "--config", "source=" + name + ",target=/said", "--secret", name);
         cluster.awaitRunning(name, 1);
 
         String said = name + ".1 on worker-1 is blue";
         assertThat(place.docker("worker-1", "exec", container(), "cat", "/said", "/run/secrets/" + name)
-                        .must())
+                        .requireSuccess())
                 .isEqualTo(said + said);
 
         Files.writeString(text, "{{range .Networks}}");
@@ -74,7 +74,7 @@ class DataIT {
         cluster.awaitRunning(name, 1);
 
         assertThat(place.docker("worker-1", "volume", "ls", "-q", "--filter", "label=course=swarm")
-                        .must())
+                        .requireSuccess())
                 .isEqualTo(name);
     }
 
@@ -82,7 +82,7 @@ class DataIT {
     void aServiceGoesToTheNodeThatHasItsVolumeAndNeverStartsWithoutItsFiles() {
         String mount = name + ":/kept";
         place.docker("worker-2", "run", "--rm", "-v", mount, cluster.image("busybox"), "touch", "/kept/mark")
-                .must();
+                .requireSuccess();
         cluster.docker(
                         "service",
                         "create",
@@ -96,36 +96,36 @@ class DataIT {
                         cluster.image("busybox"),
                         "sleep",
                         "1000")
-                .must();
+                .requireSuccess();
         cluster.awaitRunning(name, 1);
-        assertThat(cluster.docker("exec", name + ".1", "ls", "/kept").must()).isEqualTo("mark");
+        assertThat(cluster.docker("exec", name + ".1", "ls", "/kept").requireSuccess()).isEqualTo("mark");
 
         String folder = place.docker("worker-2", "volume", "inspect", "-f", "{{.Mountpoint}}", name)
-                .must()
+                .requireSuccess()
                 .replace("/_data", "");
-        place.inside("worker-2", "mv %1$s %1$s-lost".formatted(folder)).must();
-        cluster.docker("service", "update", "-d", "--force", name).must();
-        Eventually.asserted(() -> assertThat(reason()).contains("volume %s is missing on worker-2".formatted(name)));
-        place.inside("worker-2", "mv -T %1$s-lost %1$s".formatted(folder)).must();
+        place.runInside("worker-2", "mv %1$s %1$s-lost".formatted(folder)).requireSuccess();
+        cluster.docker("service", "update", "-d", "--force", name).requireSuccess();
+        Eventually.untilAsserted(() -> assertThat(taskStateAndError()).contains("volume %s is missing on worker-2".formatted(name)));
+        place.runInside("worker-2", "mv -T %1$s-lost %1$s".formatted(folder)).requireSuccess();
         cluster.awaitRunning(name, 1);
-        assertThat(cluster.docker("exec", name + ".1", "ls", "/kept").must()).isEqualTo("mark");
+        assertThat(cluster.docker("exec", name + ".1", "ls", "/kept").requireSuccess()).isEqualTo("mark");
 
-        cluster.remove(name);
-        Eventually.asserted(() -> place.docker("worker-2", "volume", "rm", name).must());
-        Eventually.asserted(
-                () -> assertThat(place.panal("manager-1", "volume", "ls", "-q").must())
+        cluster.removeService(name);
+        Eventually.untilAsserted(() -> place.docker("worker-2", "volume", "rm", name).requireSuccess());
+        Eventually.untilAsserted(
+                () -> assertThat(place.panal("manager-1", "volume", "ls", "-q").requireSuccess())
                         .doesNotContain(name));
     }
 
     /// Otherwise the data would be stored where its user does not expect it.
     @Test
-    void aVolumeThatCannotBeAsAskedIsNotMade() {
+    void aVolumeWithAnUnusableDriverOrOptionsIsNotCreated() {
         create("--mount", "type=volume,source=" + name + ",target=/kept,volume-opt=type=nosuch,volume-opt=device=/srv");
-        Eventually.asserted(() -> assertThat(reason()).contains("failed to mount local volume", "no such device"));
-        cluster.remove(name);
+        Eventually.untilAsserted(() -> assertThat(taskStateAndError()).contains("failed to mount local volume", "no such device"));
+        cluster.removeService(name);
 
         create("--mount", "type=volume,source=" + name + ",target=/kept,volume-driver=nosuch");
-        Eventually.asserted(() -> assertThat(reason()).startsWith("Pending").contains("missing plugin on "));
+        Eventually.untilAsserted(() -> assertThat(taskStateAndError()).startsWith("Pending").contains("missing plugin on "));
         for (String asked : List.of("volume-driver=nosuch", "volume-opt=type=nfs")) {
             assertThat(place.docker(
                                     "worker-1",
@@ -138,6 +138,6 @@ class DataIT {
                             .err())
                     .containsAnyOf("plugin \"nosuch\" not found", "missing required option: \"device\"");
         }
-        assertThat(place.docker("worker-1", "volume", "ls", "-q").must()).doesNotContain(name + "-here");
+        assertThat(place.docker("worker-1", "volume", "ls", "-q").requireSuccess()).doesNotContain(name + "-here");
     }
 }

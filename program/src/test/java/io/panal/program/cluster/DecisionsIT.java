@@ -37,13 +37,13 @@ class DecisionsIT {
 
     @BeforeAll
     void failOverAndRestart() throws Exception {
-        managers = ThreeManagers.make("nginx");
+        managers = ThreeManagers.create("nginx");
         place = managers.place();
         address = place.network() + "10";
         deployOnFirstManager();
 
-        place.machine("kill", "one").must();
-        Eventually.asserted(() -> panal("two", "volume takeover -f shop_rows"));
+        place.machine("kill", "one").requireSuccess();
+        Eventually.untilAsserted(() -> panal("two", "volume takeover -f shop_rows"));
         failover = panal("two", "events --json shop")
                 .lines()
                 .filter(line -> line.contains("failed over"))
@@ -51,20 +51,20 @@ class DecisionsIT {
                 .orElseThrow();
         logs = readLog("two") + "\n" + readLog("three");
 
-        place.machine("kill", "two", "three").must();
-        place.machine("start", "one", "two", "three").must();
-        ThreeManagers.MACHINES.forEach(managers::awaitWhole);
+        place.machine("kill", "two", "three").requireSuccess();
+        place.machine("start", "one", "two", "three").requireSuccess();
+        ThreeManagers.MACHINES.forEach(managers::awaitHealthy);
     }
 
     private void deployOnFirstManager() throws Exception {
         Path file = Files.writeString(place.storage().resolve("shop.yml"), SHOP.formatted(managers.image()));
         panal("one", "stack deploy -c %s shop".formatted(file));
         if (!panal("one", "service ps --format {{.Node}} shop_db").equals("one")) {
-            Eventually.asserted(() -> panal("one", "volume move shop_rows one"));
+            Eventually.untilAsserted(() -> panal("one", "volume move shop_rows one"));
         }
-        setOthers("drain");
+        setAvailabilityOfOtherNodes("drain");
         panal("one", "address add " + address);
-        setOthers("active");
+        setAvailabilityOfOtherNodes("active");
         panal(
                 "one",
                 "service create -d --name bank_idle -l com.docker.stack.namespace=bank --constraint node.hostname==none "
@@ -79,7 +79,7 @@ class DecisionsIT {
                 place.storage().resolve("machines").resolve(machine).resolve("panal.log"));
     }
 
-    private void setOthers(String availability) {
+    private void setAvailabilityOfOtherNodes(String availability) {
         List.of("two", "three")
                 .forEach(node -> panal("one", "node update --availability " + availability + " " + node));
     }
@@ -90,13 +90,13 @@ class DecisionsIT {
     }
 
     private String panal(String machine, String command) {
-        return place.panal(machine, command.split(" ")).must();
+        return place.panal(machine, command.split(" ")).requireSuccess();
     }
 
     @Test
     void eachManagerShowsTheDecisionsOfAllLeaders() {
         for (String manager : ThreeManagers.MACHINES) {
-            Eventually.asserted(
+            Eventually.untilAsserted(
                     () -> assertThat(panal(manager, "events --since 7d").replaceAll(" +", " "))
                             .containsSubsequence(
                                     "service/bank_idle scaled from=1 to=2",
@@ -124,32 +124,32 @@ class DecisionsIT {
         String script = "%s -H unix://%s user add otto --deploy bank | docker context import otto -"
                 .formatted(place.launcher(), place.socket("two"));
         Commands.run(Map.of("DOCKER_CONFIG", home.toString()), List.of("bash", "-ec", script))
-                .must();
+                .requireSuccess();
         Map<String, String> otto = Map.of("DOCKER_CONFIG", home.toString(), "DOCKER_CONTEXT", "otto");
 
-        Eventually.asserted(() -> assertThat(MachineFixture.here(otto, List.of("events")).must())
+        Eventually.untilAsserted(() -> assertThat(MachineFixture.runCliInProcess(otto, List.of("events")).requireSuccess())
                 .contains("service/bank_idle", "node/one")
                 .doesNotContain("shop"));
-        assertThat(MachineFixture.here(otto, List.of("events", "shop")).err()).contains("no services and no events");
+        assertThat(MachineFixture.runCliInProcess(otto, List.of("events", "shop")).err()).contains("no services and no events");
     }
 
     @Test
     void dockerEventsHasNoDecisions() {
         panal("two", "service scale -d bank_idle=3");
         // The client rounds `--until` down to a second.
-        Eventually.asserted(() -> assertThat(place.docker("two", "events", "--since", "1h", "--until", "0s")
-                        .must())
+        Eventually.untilAsserted(() -> assertThat(place.docker("two", "events", "--since", "1h", "--until", "0s")
+                        .requireSuccess())
                 .contains("replicas.new=3")
                 .doesNotContain("scaled"));
     }
 
     @TestFactory
-    Stream<DynamicTest> theDashboardShowsThem() throws Exception {
+    Stream<DynamicTest> theDashboardShowsTheDecisions() throws Exception {
         try (var server = PageServer.start(
                 place.storage().resolve("dashboard.log"),
                 Map.of("DOCKER_HOST", "unix://" + place.socket("three")),
                 "dashboard")) {
-            return server.tests("decisions.mjs");
+            return server.runTests("decisions.mjs");
         }
     }
 }

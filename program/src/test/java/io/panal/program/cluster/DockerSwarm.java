@@ -17,71 +17,71 @@ record DockerSwarm(MachineFixture place, ImageRegistry registry, String password
     static final List<String> MACHINES = List.of("one", "two", "three");
     private static final String TRAEFIK = "/var/cache/panal/traefik";
 
-    static DockerSwarm make() throws IOException {
+    static DockerSwarm create() throws IOException {
         MachineDocker docker = MachineDocker.fetch();
-        Commands.run("../setup/test-program", "traefik", TRAEFIK).must();
+        Commands.run("../setup/test-program", "traefik", TRAEFIK).requireSuccess();
         MachineFixture place = MachineFixture.make();
         place.create(MACHINES.toArray(String[]::new));
         MACHINES.forEach(machine -> docker.start(place, machine, "--insecure-registry", place.cidr()));
         return new DockerSwarm(
                 place,
-                ImageRegistry.in(place, "library/wordpress:6", "library/mariadb:10.11", "busybox"),
+                ImageRegistry.start(place, "library/wordpress:6", "library/mariadb:10.11", "busybox"),
                 UUID.randomUUID().toString());
     }
 
     /// Returns when both sites answer through Traefik.
     void deploy() throws IOException {
-        on("docker swarm init --advertise-addr eth0").must();
+        runOnManager("docker swarm init --advertise-addr eth0").requireSuccess();
         String join = "docker swarm join --token %s %s"
-                .formatted(on("docker swarm join-token -q worker").must(), place.address("one"));
-        MACHINES.subList(1, 3).forEach(worker -> place.inside(worker, join).must());
-        Path home = Path.of("/proc/%d/root/root".formatted(place.process("one")));
+                .formatted(runOnManager("docker swarm join-token -q worker").requireSuccess(), place.address("one"));
+        MACHINES.subList(1, 3).forEach(worker -> place.runInside(worker, join).requireSuccess());
+        Path home = Path.of("/proc/%d/root/root".formatted(place.initPid("one")));
         for (String file : List.of("compose.yaml", "migrate.php")) {
             Files.copy(Path.of("../examples/apps/wordpress", file), home.resolve(file));
         }
         Files.copy(Path.of("src/test/resources/migration/stacks.sh"), home.resolve("stacks.sh"));
         var gone = new InetSocketAddress(place.host(), 5001);
         try (var _ = RegistryServer.start(gone, place.storage().resolve("gone"))) {
-            on("REGISTRY=%1$s:5000 GONE=%1$s:5001 TRAEFIK=%2$s/bin/traefik PASSWORD=%3$s bash stacks.sh"
+            runOnManager("REGISTRY=%1$s:5000 GONE=%1$s:5001 TRAEFIK=%2$s/bin/traefik PASSWORD=%3$s bash stacks.sh"
                             .formatted(place.host(), TRAEFIK, password))
-                    .must();
+                    .requireSuccess();
             installPanal();
-            Eventually.asserted(() -> assertThat(on("docker service ls --format '{{.Name}} {{.Replicas}}'")
-                            .must()
+            Eventually.untilAsserted(() -> assertThat(runOnManager("docker service ls --format '{{.Name}} {{.Replicas}}'")
+                            .requireSuccess()
                             .lines())
                     .allMatch(line -> line.matches(".* (1/1|3/3)")));
         }
-        String node = on("docker service ps -f desired-state=running --format {{.Node}} blog_web")
-                .must();
-        Eventually.asserted(() -> place.inside(node, "docker exec $(docker ps -qf name=blog_web) php /migrate.php")
-                .must());
-        Eventually.asserted(() -> assertThat(get("blog.test/").must()).contains("Hello world!"));
-        Eventually.asserted(() -> get("notes.test/?first").must());
+        String node = runOnManager("docker service ps -f desired-state=running --format {{.Node}} blog_web")
+                .requireSuccess();
+        Eventually.untilAsserted(() -> place.runInside(node, "docker exec $(docker ps -qf name=blog_web) php /migrate.php")
+                .requireSuccess());
+        Eventually.untilAsserted(() -> assertThat(get("blog.test/").requireSuccess()).contains("Hello world!"));
+        Eventually.untilAsserted(() -> get("notes.test/?first").requireSuccess());
     }
 
     /// Does on each server what the package does beside Docker: it starts the daemon, and opens the firewall.
     /// The first one gets a small package for its invitations.
     private void installPanal() throws IOException {
-        on(InviteIT.PACKAGE.formatted(Files.readString(Path.of("../setup/package/pack"))))
-                .must();
+        runOnManager(InviteIT.PACKAGE.formatted(Files.readString(Path.of("../setup/package/pack"))))
+                .requireSuccess();
         openFirewalls(place, MACHINES);
     }
 
     /// Restarts Panal's daemons with the permission to open Docker's firewall, which the package gives.
     static void openFirewalls(MachineFixture place, List<String> machines) {
         for (String machine : machines) {
-            place.inside(machine, """
+            place.runInside(machine, """
                     touch /etc/panal/open-firewall
                     old=$(pgrep -f '^[^ ]*java .*Main daemon'); kill $old; tail --pid $old -s 0.1 -f /dev/null
-                    """).must();
+                    """).requireSuccess();
         }
         machines.forEach(machine ->
-                Eventually.asserted(() -> place.panal(machine, "info").must()));
+                Eventually.untilAsserted(() -> place.panal(machine, "info").requireSuccess()));
     }
 
     /// Runs a script on the manager.
-    ProcessResult on(String script) {
-        return place.inside("one", "cd /root; " + script);
+    ProcessResult runOnManager(String script) {
+        return place.runInside("one", "cd /root; " + script);
     }
 
     /// A page with its headers, from whichever proxy the first server has.

@@ -25,12 +25,12 @@ class DoctorIT {
     }
 
     @AfterEach
-    void makeWhole() {
+    void restoreCluster() {
         if (!place.isRunning(STOPPED)) {
-            place.machine("start", STOPPED).must();
+            place.machine("start", STOPPED).requireSuccess();
         }
-        cluster.awaitWhole();
-        awaitWell(cluster.leader());
+        cluster.awaitHealthy();
+        awaitNoDifferences(cluster.leader());
     }
 
     private ProcessResult doctor(String machine, String... more) {
@@ -39,13 +39,13 @@ class DoctorIT {
         return place.panal(machine, words.toArray(String[]::new));
     }
 
-    private void awaitWell(String machine) {
-        Eventually.asserted(() -> assertThat(doctor(machine).must().strip()).isEqualTo(WELL));
+    private void awaitNoDifferences(String machine) {
+        Eventually.untilAsserted(() -> assertThat(doctor(machine).requireSuccess().strip()).isEqualTo(WELL));
     }
 
-    private String reported() {
-        return place.inside(BROKEN, "grep -c 'network repaired' /var/log/panal.log || true")
-                .must();
+    private String loggedRepairCount() {
+        return place.runInside(BROKEN, "grep -c 'network repaired' /var/log/panal.log || true")
+                .requireSuccess();
     }
 
     /// The machine repairs problems within seconds, so cause the problem again until one check sees it.
@@ -56,44 +56,44 @@ class DoctorIT {
             sysctl -qw net.ipv4.ip_forward=0   | setting net.ipv4.ip_forward | 0       | 1
             for o in /run/panal/network/overlays/*-*; do nsenter --net=$o ip link del vx0; done | interface vx0 | missing | panal
             """)
-    void whatIsBrokenOnOneNodeIsSeenOnAnotherAndMended(String command, String what, String found, String expected) {
+    void networkDamageOnOneNodeIsReportedOnAnotherAndRepaired(String command, String what, String found, String expected) {
         String asked = Cluster.otherManager(cluster.leader());
-        awaitWell(asked);
-        String before = reported();
-        ProcessResult seen = Eventually.holds(
+        awaitNoDifferences(asked);
+        String before = loggedRepairCount();
+        ProcessResult seen = Eventually.awaitMatch(
                 "what differs",
                 () -> {
-                    place.inside(BROKEN, command);
+                    place.runInside(BROKEN, command);
                     return doctor(asked, "--format", "json", "--node", BROKEN);
                 },
                 ran -> ran.out().contains("\"What\":\"%s\"".formatted(what)));
-        assertThat(seen.isWell()).isFalse();
+        assertThat(seen.isSuccess()).isFalse();
         assertThat(seen.out())
                 .contains(
                         "\"Node\":\"%s\"".formatted(BROKEN),
                         "\"Found\":\"%s\"".formatted(found),
                         "\"Wanted\":\"%s".formatted(expected));
-        awaitWell(asked);
-        assertThat(reported()).isNotEqualTo(before);
+        awaitNoDifferences(asked);
+        assertThat(loggedRepairCount()).isNotEqualTo(before);
     }
 
     @Test
     void aNodeThatIsDownIsNamedAndTheOthersAreStillCompared() {
         String asked = cluster.leader();
-        place.machine("kill", STOPPED).must();
-        Eventually.asserted(() -> {
+        place.machine("kill", STOPPED).requireSuccess();
+        Eventually.untilAsserted(() -> {
             ProcessResult ran = doctor(asked);
-            assertThat(ran.isWell()).isFalse();
+            assertThat(ran.isSuccess()).isFalse();
             assertThat(ran.err()).contains("node " + STOPPED + " did not respond: it is down");
         });
-        assertThat(doctor(asked, "--node", BROKEN, "--node", "self").must().strip())
+        assertThat(doctor(asked, "--node", BROKEN, "--node", "self").requireSuccess().strip())
                 .isEqualTo("The networks of 2 nodes have no differences.");
     }
 
     @Test
-    void aWorkerLooksAtItselfAndSaysSo() {
+    void aWorkerChecksOnlyItsOwnNetworksAndPrintsANotice() {
         ProcessResult ran = doctor(BROKEN);
-        assertThat(ran.must().strip()).isEqualTo("The networks of worker-1 have no differences.");
+        assertThat(ran.requireSuccess().strip()).isEqualTo("The networks of worker-1 have no differences.");
         assertThat(ran.err()).contains("it checked only its own networks");
         assertThat(doctor(BROKEN, "--node", STOPPED).err()).contains("run this command on a manager");
     }

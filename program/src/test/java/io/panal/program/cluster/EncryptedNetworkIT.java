@@ -23,33 +23,33 @@ class EncryptedNetworkIT {
     }
 
     @AfterEach
-    void clear() {
-        cluster.remove(CALLER);
-        cluster.remove(NAME);
-        Eventually.asserted(
-                () -> assertThat(cluster.docker("network", "rm", NAME).isWell()).isTrue());
+    void tearDown() {
+        cluster.removeService(CALLER);
+        cluster.removeService(NAME);
+        Eventually.untilAsserted(
+                () -> assertThat(cluster.docker("network", "rm", NAME).isSuccess()).isTrue());
     }
 
     @Test
     void aConnectionInAnEncryptedNetworkOutlivesADaemonThatIsKilled() {
         cluster.docker("network", "create", "-d", "overlay", "--opt", "encrypted", NAME)
-                .must();
-        serve(NAME, "worker-1", "while true; do nc -l -p 7000 -e cat; done");
-        serve(CALLER, "worker-2", TALK.formatted(NAME));
-        awaitMore();
+                .requireSuccess();
+        createService(NAME, "worker-1", "while true; do nc -l -p 7000 -e cat; done");
+        createService(CALLER, "worker-2", TALK.formatted(NAME));
+        awaitMoreEchoes();
 
-        assertThat(place.inside("worker-1", "cat /proc/net/udp").out()).contains(":12B6 ");
-        place.inside("worker-1", FaultIT.toDaemon("KILL")).must();
-        Eventually.asserted(() -> place.panal("worker-1", "version").must());
-        awaitMore();
+        assertThat(place.runInside("worker-1", "cat /proc/net/udp").out()).contains(":12B6 ");
+        place.runInside("worker-1", FaultIT.signalDaemonScript("KILL")).requireSuccess();
+        Eventually.untilAsserted(() -> place.panal("worker-1", "version").requireSuccess());
+        awaitMoreEchoes();
 
-        assertThat(cluster.docker("service", "ps", "-q", CALLER).must().lines()).hasSize(1);
-        assertThat(cluster.docker("service", "ps", "-q", NAME).must().lines()).hasSize(1);
-        assertThat(cluster.docker("network", "inspect", NAME).must()).contains("\"encrypted\": \"\"");
-        cluster.awaitWhole();
+        assertThat(cluster.docker("service", "ps", "-q", CALLER).requireSuccess().lines()).hasSize(1);
+        assertThat(cluster.docker("service", "ps", "-q", NAME).requireSuccess().lines()).hasSize(1);
+        assertThat(cluster.docker("network", "inspect", NAME).requireSuccess()).contains("\"encrypted\": \"\"");
+        cluster.awaitHealthy();
     }
 
-    private void serve(String name, String machine, String script) {
+    private void createService(String name, String machine, String script) {
         cluster.docker(
                         "service",
                         "create",
@@ -66,16 +66,16 @@ class EncryptedNetworkIT {
                         "sh",
                         "-c",
                         script)
-                .must();
+                .requireSuccess();
         cluster.awaitRunning(name, 1);
     }
 
-    private long beats() {
+    private long echoCount() {
         return cluster.docker("service", "logs", "--raw", CALLER).out().lines().count();
     }
 
-    private void awaitMore() {
-        long before = beats();
-        Eventually.asserted(() -> assertThat(beats()).isGreaterThan(before + 2));
+    private void awaitMoreEchoes() {
+        long before = echoCount();
+        Eventually.untilAsserted(() -> assertThat(echoCount()).isGreaterThan(before + 2));
     }
 }

@@ -17,20 +17,20 @@ final class Eventually {
 
     private Eventually() {}
 
-    static void is(String what, String expected, Supplier<String> look) {
-        String seen = last(look, expected::equals);
+    static void awaitEqual(String what, String expected, Supplier<String> look) {
+        String seen = pollUntil(look, expected::equals);
         assertThat(seen).as(what).isEqualTo(expected);
     }
 
     /// @return the first value that fulfils the condition
-    static <T> T holds(String what, Supplier<T> look, Predicate<T> matches) {
-        T seen = last(look, matches);
+    static <T> T awaitMatch(String what, Supplier<T> look, Predicate<T> matches) {
+        T seen = pollUntil(look, matches);
         assertThat(seen).as(what).matches(matches, "comes true in " + TIMEOUT.toSeconds() + " s");
         return seen;
     }
 
     /// Repeats assertions until all succeed.
-    static void asserted(Runnable assertions) {
+    static void untilAsserted(Runnable assertions) {
         Supplier<Optional<AssertionError>> look = () -> {
             try {
                 assertions.run();
@@ -39,7 +39,7 @@ final class Eventually {
                 return Optional.of(notYet);
             }
         };
-        last(look, Optional::isEmpty).ifPresent(fail());
+        pollUntil(look, Optional::isEmpty).ifPresent(fail());
     }
 
     private static Consumer<AssertionError> fail() {
@@ -48,7 +48,7 @@ final class Eventually {
         };
     }
 
-    private static <T> T last(Supplier<T> look, Predicate<T> matches) {
+    private static <T> T pollUntil(Supplier<T> look, Predicate<T> matches) {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
         T seen = look.get();
         while (!matches.test(seen) && System.nanoTime() < deadline) {

@@ -20,9 +20,9 @@ class ExtensionsIT {
     }
 
     @AfterEach
-    void clear() {
-        cluster.remove(NAME);
-        cluster.remove(OTHER);
+    void tearDown() {
+        cluster.removeService(NAME);
+        cluster.removeService(OTHER);
     }
 
     private ProcessResult create(String name, String command, String... options) {
@@ -34,10 +34,10 @@ class ExtensionsIT {
     }
 
     @Test
-    void aTaskWaitsForAServiceUntilItIsHealthyAndSaysSo() {
+    void aTaskWaitsForAHealthyDependencyAndReportsTheReason() {
         create(NAME, "sleep 1000", "--label", "io.panal.depends-on={\"db\":{\"condition\":\"service_healthy\"}}")
-                .must();
-        Eventually.asserted(() -> assertThat(states(NAME)).isEqualTo("waits for service db to be created"));
+                .requireSuccess();
+        Eventually.untilAsserted(() -> assertThat(taskErrors(NAME)).isEqualTo("waits for service db to be created"));
 
         create(
                         OTHER,
@@ -48,17 +48,17 @@ class ExtensionsIT {
                         "1s",
                         "--health-retries",
                         "60")
-                .must();
-        Eventually.asserted(() -> assertThat(states(NAME)).contains("to be healthy: 0 of 1 tasks"));
+                .requireSuccess();
+        Eventually.untilAsserted(() -> assertThat(taskErrors(NAME)).contains("to be healthy: 0 of 1 tasks"));
         cluster.awaitRunning(NAME, 1);
         assertThat(cluster.docker("service", "ls", "--format", "{{.Name}} {{.Replicas}}")
-                        .must())
+                        .requireSuccess())
                 .contains("db 1/1");
     }
 
-    private String states(String service) {
+    private String taskErrors(String service) {
         return cluster.panal("service", "ps", "--no-trunc", "--format", "{{.Error}}", service)
-                .must()
+                .requireSuccess()
                 .replace("\"", "");
     }
 
@@ -76,45 +76,45 @@ class ExtensionsIT {
                         "type=volume,source=told,target=/data",
                         "--stop-grace-period",
                         "5s")
-                .must();
+                .requireSuccess();
         cluster.awaitRunning(NAME, 1);
-        Eventually.asserted(() -> assertThat(logs()).contains("prepared").contains("started"));
+        Eventually.untilAsserted(() -> assertThat(logs()).contains("prepared").contains("started"));
 
         cluster.docker("service", "update", "-d", "--replicas", "1", "--env-add", "A=1", NAME)
-                .must();
-        Eventually.asserted(() -> assertThat(logs()).contains("stopping"));
+                .requireSuccess();
+        Eventually.untilAsserted(() -> assertThat(logs()).contains("stopping"));
     }
 
     private String logs() {
-        return cluster.docker("service", "logs", "--raw", NAME).must();
+        return cluster.docker("service", "logs", "--raw", NAME).requireSuccess();
     }
 
     @Test
-    void aCommandBeforeTheStartThatFailsIsTold() {
+    void aFailingPreStartHookIsReported() {
         create(
                         NAME,
                         "sleep 1000",
                         "--label",
                         "io.panal.hooks={\"pre_start\":[{\"command\":[\"sh\",\"-c\",\"echo no table; exit 3\"]}]}")
-                .must();
-        Eventually.asserted(
-                () -> assertThat(states(NAME)).contains("echo no table; exit 3").contains("exit code 3: no table"));
+                .requireSuccess();
+        Eventually.untilAsserted(
+                () -> assertThat(taskErrors(NAME)).contains("echo no table; exit 3").contains("exit code 3: no table"));
     }
 
     @Test
-    void whatIsAskedOfHostsIsGivenOnceItIsAllowed() {
+    void privilegedHostOptionsApplyOnceTheSwarmAllowsThem() {
         String wishes = "io.panal.host={\"Privileged\":true,\"ShmSize\":16777216}";
         ProcessResult refused = create(NAME, "true", "--label", wishes);
         assertThat(refused.err()).contains("type: panal swarm update --allow privileged");
 
         place.panal(Cluster.MACHINES.getFirst(), "swarm", "update", "--allow", "privileged")
-                .must();
-        cluster.docker("swarm", "update", "--task-history-limit", "5").must();
+                .requireSuccess();
+        cluster.docker("swarm", "update", "--task-history-limit", "5").requireSuccess();
         create(NAME, "df -k /dev/shm; grep CapEff /proc/self/status; sleep 1000", "--label", wishes)
-                .must();
-        Eventually.asserted(() -> assertThat(logs()).contains("16384").contains("000001ff"));
+                .requireSuccess();
+        Eventually.untilAsserted(() -> assertThat(logs()).contains("16384").contains("000001ff"));
         place.panal(Cluster.MACHINES.getFirst(), "swarm", "update", "--allow", "")
-                .must();
+                .requireSuccess();
     }
 
     @Test
@@ -128,10 +128,10 @@ class ExtensionsIT {
                         "none",
                         "--label",
                         "io.panal.schedule={\"cron\":\"* * * * *\"}")
-                .must();
-        assertThat(cluster.docker("service", "ps", "-q", NAME).must()).isEmpty();
-        Eventually.asserted(() -> assertThat(cluster.panal("service", "ps", "--format", "{{.CurrentState}}", NAME)
-                        .must())
+                .requireSuccess();
+        assertThat(cluster.docker("service", "ps", "-q", NAME).requireSuccess()).isEmpty();
+        Eventually.untilAsserted(() -> assertThat(cluster.panal("service", "ps", "--format", "{{.CurrentState}}", NAME)
+                        .requireSuccess())
                 .startsWith("Complete"));
     }
 }

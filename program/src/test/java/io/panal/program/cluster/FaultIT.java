@@ -31,14 +31,14 @@ class FaultIT {
     }
 
     @AfterEach
-    void makeWhole() {
+    void restoreCluster() {
         for (String machine : Cluster.MACHINES) {
             if (!place.isRunning(machine)) {
-                place.machine("start", machine).must();
+                place.machine("start", machine).requireSuccess();
             }
         }
-        cluster.awaitWhole();
-        cluster.remove(NAME);
+        cluster.awaitHealthy();
+        cluster.removeService(NAME);
     }
 
     @Test
@@ -47,28 +47,28 @@ class FaultIT {
         String other = Cluster.otherManager(leader);
         create("--constraint", "node.role==worker", "--replicas", "2");
 
-        place.machine("kill", leader).must();
+        place.machine("kill", leader).requireSuccess();
 
-        Eventually.holds(
+        Eventually.awaitMatch(
                 "another leader",
                 () -> place.panal(other, "node", "ls", "--format", "{{.Hostname}} {{.ManagerStatus}}")
                         .out(),
                 said -> said.contains(" Leader") && !said.contains(leader + " Leader"));
         assertThat(place.docker(other, "service", "inspect", "--format", "{{.Spec.Name}}", NAME)
-                        .must())
+                        .requireSuccess())
                 .isEqualTo(NAME);
-        Eventually.asserted(
-                () -> place.docker(other, "service", "scale", "-d", NAME + "=3").must());
-        Eventually.is(
+        Eventually.untilAsserted(
+                () -> place.docker(other, "service", "scale", "-d", NAME + "=3").requireSuccess());
+        Eventually.awaitEqual(
                 "tasks",
                 "3/3",
                 () -> place.panal(other, "service", "ls", "--filter", "name=" + NAME, "--format", "{{.Replicas}}")
                         .out()
                         .strip());
-        place.machine("start", leader).must();
-        cluster.awaitWhole();
+        place.machine("start", leader).requireSuccess();
+        cluster.awaitHealthy();
         assertThat(place.docker(leader, "service", "ls", "--filter", "name=" + NAME, "--format", "{{.Replicas}}")
-                        .must())
+                        .requireSuccess())
                 .isEqualTo("3/3");
     }
 
@@ -95,17 +95,17 @@ class FaultIT {
         try (ExecutorService four = Executors.newFixedThreadPool(4)) {
             List<Future<ProcessResult>> running = requests.stream().map(four::submit).toList();
             begun.await();
-            place.inside(leader, toDaemon("KILL")).must();
+            place.runInside(leader, signalDaemonScript("KILL")).requireSuccess();
             for (Future<ProcessResult> each : running) {
-                each.get().must();
+                each.get().requireSuccess();
             }
         }
         List<String> made = cluster.docker("config", "ls", "--filter", "name=burst-", "--format", "{{.Name}}")
-                .must()
+                .requireSuccess()
                 .lines()
                 .toList();
         assertThat(made).hasSize(30).doesNotHaveDuplicates();
-        made.forEach(name -> cluster.docker("config", "rm", name).must());
+        made.forEach(name -> cluster.docker("config", "rm", name).requireSuccess());
     }
 
     @Test
@@ -113,65 +113,65 @@ class FaultIT {
         create("--constraint", "node.role==worker", "--replicas", "4");
         assertThat(cluster.machinesOf(NAME)).contains("worker-2");
 
-        place.machine("stop", "worker-2").must();
-        Eventually.is(
+        place.machine("stop", "worker-2").requireSuccess();
+        Eventually.awaitEqual(
                 "machines of the tasks",
                 "[worker-1, worker-1, worker-1, worker-1]",
                 () -> cluster.machinesOf(NAME).toString());
 
-        place.machine("start", "worker-2").must();
-        cluster.awaitWhole();
-        Eventually.asserted(() -> assertThat(containers("worker-2")).isEmpty());
+        place.machine("start", "worker-2").requireSuccess();
+        cluster.awaitHealthy();
+        Eventually.untilAsserted(() -> assertThat(containers("worker-2")).isEmpty());
         assertThat(cluster.machinesOf(NAME)).hasSize(4).containsOnly("worker-1");
     }
 
     @Test
-    void aMachineThatWasCutOffIsWholeAgainWithoutHelp() {
+    void aPartitionedMachineRecoversAutomatically() {
         create("--publish", PORT + ":80", "--replicas", "5");
         String cutOff = "worker-1";
         String rules = "add table inet cut; add chain inet cut in { type filter hook input priority 0; };"
                 + " add rule inet cut in iifname eth0 drop";
-        place.inside(cutOff, "nft '%s'".formatted(rules)).must();
+        place.runInside(cutOff, "nft '%s'".formatted(rules)).requireSuccess();
         try {
-            Eventually.asserted(
+            Eventually.untilAsserted(
                     () -> assertThat(cluster.panal("node", "inspect", "--format", "{{.Status.State}}", cutOff)
-                                    .must())
+                                    .requireSuccess())
                             .isEqualTo("down"));
-            Eventually.asserted(
+            Eventually.untilAsserted(
                     () -> assertThat(cluster.machinesOf(NAME)).hasSize(5).doesNotContain(cutOff));
         } finally {
-            place.inside(cutOff, "nft delete table inet cut").must();
+            place.runInside(cutOff, "nft delete table inet cut").requireSuccess();
         }
 
-        cluster.awaitWhole();
-        Eventually.asserted(() ->
-                assertThat(place.panal("manager-1", "network", "doctor").must()).contains("no differences"));
-        Eventually.asserted(() -> Commands.run(
+        cluster.awaitHealthy();
+        Eventually.untilAsserted(() ->
+                assertThat(place.panal("manager-1", "network", "doctor").requireSuccess()).contains("no differences"));
+        Eventually.untilAsserted(() -> Commands.run(
                         "curl", "-sf", "--max-time", "5", "http://%s:%d/".formatted(cluster.address(cutOff), PORT))
-                .must());
+                .requireSuccess());
     }
 
     @Test
-    void aFollowerThatHearsNothingDoesNotDeposeTheLeader() {
+    void aFollowerThatReceivesNoPacketsDoesNotDeposeTheLeader() {
         String leader = cluster.leader();
         String deaf = Cluster.otherManager(leader);
         String term = "grep -h ^term= /var/lib/panal/swarm/raft/log/*/current/raft-meta";
-        String before = place.inside(leader, term).must();
+        String before = place.runInside(leader, term).requireSuccess();
         String rules = "add table inet cut; add chain inet cut in { type filter hook input priority 0; };"
                 + " add rule inet cut in iifname eth0 drop";
-        place.inside(deaf, "nft '%s'".formatted(rules)).must();
+        place.runInside(deaf, "nft '%s'".formatted(rules)).requireSuccess();
         try {
-            Eventually.holds(
+            Eventually.awaitMatch(
                     "the follower's opinion",
                     () -> place.docker(deaf, "info", "--format", "{{.Swarm.Error}}")
                             .out(),
                     said -> said.contains("does not have a leader"));
         } finally {
-            place.inside(deaf, "nft delete table inet cut").must();
+            place.runInside(deaf, "nft delete table inet cut").requireSuccess();
         }
 
-        Eventually.asserted(() -> place.panal(deaf, "node", "ls").must());
-        assertThat(place.inside(deaf, term).must()).isEqualTo(before);
+        Eventually.untilAsserted(() -> place.panal(deaf, "node", "ls").requireSuccess());
+        assertThat(place.runInside(deaf, term).requireSuccess()).isEqualTo(before);
         assertThat(cluster.leader()).isEqualTo(leader);
     }
 
@@ -181,52 +181,52 @@ class FaultIT {
         create("--constraint", "node.hostname==" + damaged, "--replicas", "1");
         List<String> running = containers(damaged);
         String member = "tail -c +13 /var/lib/panal/swarm/raft/member";
-        String before = place.inside(damaged, member).must();
+        String before = place.runInside(damaged, member).requireSuccess();
 
         // The task stays only if its daemon is back within three heartbeats.
         place.withCpuPriority(() -> {
-            place.inside(
+            place.runInside(
                             damaged,
                             "for f in /var/lib/panal/swarm/raft/log/*/current/log_*; do"
-                                    + " printf XXXX | dd of=$f bs=1 seek=20 conv=notrunc; done; " + toDaemon("KILL"))
-                    .must();
+                                    + " printf XXXX | dd of=$f bs=1 seek=20 conv=notrunc; done; " + signalDaemonScript("KILL"))
+                    .requireSuccess();
 
-            Eventually.asserted(() -> {
-                assertThat(place.inside(damaged, member).must()).isNotEqualTo(before);
-                assertThat(place.panal(damaged, "service", "ls").must()).contains(NAME);
+            Eventually.untilAsserted(() -> {
+                assertThat(place.runInside(damaged, member).requireSuccess()).isNotEqualTo(before);
+                assertThat(place.panal(damaged, "service", "ls").requireSuccess()).contains(NAME);
             });
         });
         place.docker(damaged, "service", "update", "-d", "--label-add", "after=damage", NAME)
-                .must();
-        place.inside(damaged, "grep -rq XXXX /var/lib/panal/swarm/raft-damaged").must();
+                .requireSuccess();
+        place.runInside(damaged, "grep -rq XXXX /var/lib/panal/swarm/raft-damaged").requireSuccess();
         assertThat(containers(damaged)).isEqualTo(running);
     }
 
     @Test
     void aMachineWithoutPowerLosesItsTasksToOthers() {
         create("--constraint", "node.role==worker", "--replicas", "2");
-        place.machine("kill", "worker-1").must();
-        Eventually.is(
+        place.machine("kill", "worker-1").requireSuccess();
+        Eventually.awaitEqual(
                 "machines of the tasks",
                 "[worker-2, worker-2]",
                 () -> cluster.machinesOf(NAME).toString());
-        place.machine("start", "worker-1").must();
-        cluster.awaitWhole();
-        Eventually.asserted(() -> assertThat(containers("worker-1")).isEmpty());
+        place.machine("start", "worker-1").requireSuccess();
+        cluster.awaitHealthy();
+        Eventually.untilAsserted(() -> assertThat(containers("worker-1")).isEmpty());
     }
 
     /// With a heartbeat of an hour, only the kernels' answers show the difference.
     @Test
     void aMachineWithoutPowerIsDownAndOneWhoseDaemonHangsIsNot() {
-        cluster.docker("swarm", "update", "--dispatcher-heartbeat", "1h").must();
-        place.inside("worker-2", toDaemon("STOP")).must();
+        cluster.docker("swarm", "update", "--dispatcher-heartbeat", "1h").requireSuccess();
+        place.runInside("worker-2", signalDaemonScript("STOP")).requireSuccess();
         try {
-            place.machine("kill", "worker-1").must();
-            Eventually.is("the state of worker-1", "down", () -> state("worker-1"));
+            place.machine("kill", "worker-1").requireSuccess();
+            Eventually.awaitEqual("the state of worker-1", "down", () -> state("worker-1"));
             assertThat(state("worker-2")).isEqualTo("ready");
         } finally {
-            cluster.docker("swarm", "update", "--dispatcher-heartbeat", "5s").must();
-            place.inside("worker-2", toDaemon("CONT")).must();
+            cluster.docker("swarm", "update", "--dispatcher-heartbeat", "5s").requireSuccess();
+            place.runInside("worker-2", signalDaemonScript("CONT")).requireSuccess();
         }
     }
 
@@ -237,23 +237,23 @@ class FaultIT {
     }
 
     @Test
-    void aMachineWithoutPowerGetsNoNewConnectionsEvenWhenNoManagerCanSaySo() {
+    void aMachineWithoutPowerGetsNoNewConnectionsEvenWithoutManagers() {
         create("--constraint", "node.role==worker", "-p", PORT + ":80", "--replicas", "2");
-        Eventually.is("six requests in turn", "answered", () -> sixRequests("worker-2"));
+        Eventually.awaitEqual("six requests in turn", "answered", () -> sendSixRequests("worker-2"));
         for (String manager : Cluster.MANAGERS) {
-            place.inside(manager, toDaemon("STOP")).must();
+            place.runInside(manager, signalDaemonScript("STOP")).requireSuccess();
         }
         try {
-            place.machine("kill", "worker-1").must();
-            Eventually.is("six requests in turn", "answered", () -> sixRequests("worker-2"));
+            place.machine("kill", "worker-1").requireSuccess();
+            Eventually.awaitEqual("six requests in turn", "answered", () -> sendSixRequests("worker-2"));
         } finally {
             for (String manager : Cluster.MANAGERS) {
-                place.inside(manager, toDaemon("CONT")).must();
+                place.runInside(manager, signalDaemonScript("CONT")).requireSuccess();
             }
         }
     }
 
-    private String sixRequests(String machine) {
+    private String sendSixRequests(String machine) {
         return IntStream.range(0, 6)
                         .mapToObj(_ -> Commands.run(
                                 "curl",
@@ -269,24 +269,24 @@ class FaultIT {
     @Test
     void containersOutliveTheirDaemonAndItsContainerd() {
         create("--constraint", "node.hostname==worker-1", "--replicas", "1");
-        String process = containerProcess();
+        String process = containerPid();
         for (String killed : List.of("panal daemon", "containerd")) {
-            place.inside("worker-1", killed.equals("containerd") ? killContainerd() : toDaemon("KILL"))
-                    .must();
+            place.runInside("worker-1", killed.equals("containerd") ? killContainerd() : signalDaemonScript("KILL"))
+                    .requireSuccess();
 
-            Eventually.asserted(() -> place.panal("worker-1", "version").must());
-            Eventually.is("the container after " + killed + " was killed", process, this::containerProcess);
-            cluster.awaitWhole();
+            Eventually.untilAsserted(() -> place.panal("worker-1", "version").requireSuccess());
+            Eventually.awaitEqual("the container after " + killed + " was killed", process, this::containerPid);
+            cluster.awaitHealthy();
             cluster.awaitRunning(NAME, 1);
-            assertThat(cluster.docker("service", "ps", "-q", NAME).must().lines())
+            assertThat(cluster.docker("service", "ps", "-q", NAME).requireSuccess().lines())
                     .hasSize(1);
         }
-        cluster.docker("service", "rm", NAME).must();
-        Eventually.asserted(() -> assertThat(containers("worker-1")).isEmpty());
+        cluster.docker("service", "rm", NAME).requireSuccess();
+        Eventually.untilAsserted(() -> assertThat(containers("worker-1")).isEmpty());
     }
 
     /// Quotes a word for a shell on a machine.
-    static String toDaemon(String signal) {
+    static String signalDaemonScript(String signal) {
         return "for p in /proc/[0-9]*; do case $(tr '\\0' ' ' <$p/cmdline) in *io.panal.program.Main\\ daemon*)"
                 + " kill -" + signal + " ${p#/proc/};; esac; done";
     }
@@ -295,7 +295,7 @@ class FaultIT {
         return "kill -9 $(cat /run/panal/containerd/containerd.pid)";
     }
 
-    private String containerProcess() {
+    private String containerPid() {
         List<String> containers = containers("worker-1");
         return containers.size() == 1
                 ? place.docker("worker-1", "inspect", "--format", "{{.State.Pid}}", containers.getFirst())
@@ -315,7 +315,7 @@ class FaultIT {
         List<String> words = new ArrayList<>(List.of("service", "create", "-d", "--name", NAME));
         words.addAll(List.of(options));
         words.add(cluster.image("nginx"));
-        cluster.docker(words.toArray(String[]::new)).must();
+        cluster.docker(words.toArray(String[]::new)).requireSuccess();
         cluster.awaitRunning(NAME, Integer.parseInt(options[options.length - 1]));
     }
 }

@@ -43,18 +43,18 @@ class FenceIT {
 
     @BeforeAll
     void deploy() throws Exception {
-        swarm = ThreeManagers.make("postgres");
+        swarm = ThreeManagers.create("postgres");
         place = swarm.place();
-        device = here("truncate -s 1G %1$s && mkfs.ext4 -q %1$s && losetup --find --show %1$s"
+        device = runOnTestHost("truncate -s 1G %1$s && mkfs.ext4 -q %1$s && losetup --find --show %1$s"
                 .formatted(place.storage().resolve("shared")));
-        String numbers = here("stat -c '0x%t 0x%T' " + device);
+        String numbers = runOnTestHost("stat -c '0x%t 0x%T' " + device);
         for (String machine : ThreeManagers.MACHINES) {
-            on(machine, "mknod /dev/shared b %s && docker pull -q %s".formatted(numbers, swarm.image()));
+            runOn(machine, "mknod /dev/shared b %s && docker pull -q %s".formatted(numbers, swarm.image()));
         }
-        assertThat(place.panal("one", "stack", "deploy", "--detach", "-c", file(), "shop")
-                        .said())
+        assertThat(place.panal("one", "stack", "deploy", "--detach", "-c", writeComposeFile(), "shop")
+                        .output())
                 .contains("a second task starts while the first still writes");
-        Eventually.asserted(() -> query(home("one"), "create table if not exists orders (id bigint primary key)"));
+        Eventually.untilAsserted(() -> query(databaseNode("one"), "create table if not exists orders (id bigint primary key)"));
         ThreeManagers.MACHINES.forEach(
                 machine -> clients.add(Thread.ofPlatform().daemon().start(() -> insertRows(machine))));
     }
@@ -63,12 +63,12 @@ class FenceIT {
     void remove() {
         clients.forEach(Thread::interrupt);
         if (!device.isEmpty()) {
-            here("losetup --detach " + device);
+            runOnTestHost("losetup --detach " + device);
         }
         swarm.close();
     }
 
-    private String file() throws IOException {
+    private String writeComposeFile() throws IOException {
         return Files.writeString(place.storage().resolve("compose.yaml"), """
                 services:
                   db:
@@ -84,21 +84,21 @@ class FenceIT {
 
     @Test
     @Order(1)
-    void theLabelAndRestartsOfAllDaemonsStopNothing() {
-        String home = home("one");
+    void addingTheFenceLabelAndRestartingAllDaemonsStopsNoTask() {
+        String home = databaseNode("one");
         List<String> started = query(home, "select pg_postmaster_start_time()");
         assertThat(place.docker("one", "service", "update", "-d", "--label-add", "io.panal.fence=true", "shop_db")
-                        .said())
+                        .output())
                 .contains("without a quorum of managers, its tasks stop");
-        Eventually.asserted(() -> on(home, "kill -9 " + WATCHER));
-        Eventually.asserted(() -> on(home, "kill -0 " + WATCHER));
+        Eventually.untilAsserted(() -> runOn(home, "kill -9 " + WATCHER));
+        Eventually.untilAsserted(() -> runOn(home, "kill -0 " + WATCHER));
         for (String machine : ThreeManagers.MACHINES) {
-            String previous = on(machine, "echo " + DAEMON);
-            on(machine, "kill -%s %s".formatted(machine.equals(home) ? "KILL" : "TERM", previous));
-            Eventually.asserted(() -> on(machine, "! kill -0 %s && docker node ls".formatted(previous)));
-            String lease = on(home, "cat /run/panal/fences/*.lease");
-            Eventually.asserted(
-                    () -> assertThat(on(home, "cat /run/panal/fences/*.lease")).isNotEqualTo(lease));
+            String previous = runOn(machine, "echo " + DAEMON);
+            runOn(machine, "kill -%s %s".formatted(machine.equals(home) ? "KILL" : "TERM", previous));
+            Eventually.untilAsserted(() -> runOn(machine, "! kill -0 %s && docker node ls".formatted(previous)));
+            String lease = runOn(home, "cat /run/panal/fences/*.lease");
+            Eventually.untilAsserted(
+                    () -> assertThat(runOn(home, "cat /run/panal/fences/*.lease")).isNotEqualTo(lease));
         }
         assertThat(query(home, "select pg_postmaster_start_time()")).isEqualTo(started);
     }
@@ -106,46 +106,46 @@ class FenceIT {
     @Test
     @Order(2)
     void aNodeThatIsCutOffLosesNoCommittedRow() {
-        String home = home("one");
+        String home = databaseNode("one");
         String other = others(home).getFirst();
         String peers = others(home).stream().map(place::address).collect(Collectors.joining(", "));
-        on(home, """
+        runOn(home, """
                 nft 'add table inet cut; add chain inet cut in { type filter hook input priority -10; };
                     add chain inet cut out { type filter hook output priority -10; };
                     add rule inet cut in ip saddr { %1$s } drop; add rule inet cut out ip daddr { %1$s } drop'
                 """.formatted(peers));
-        Eventually.asserted(
+        Eventually.untilAsserted(
                 () -> assertThat(tasks(other)).contains("waits for the fence to end the previous task on " + home));
         assertSuccessorHasAllRows(home);
         assertThat(tasks(other)).contains("ended by its fence");
-        assertThat(place.inside(other, "panal doctor").said()).contains("its fence has ended a task");
-        on(home, "nft delete table inet cut");
-        swarm.awaitWhole(home);
-        Eventually.asserted(() -> on(home, "! kill -0 " + WATCHER));
+        assertThat(place.runInside(other, "panal doctor").output()).contains("its fence has ended a task");
+        runOn(home, "nft delete table inet cut");
+        swarm.awaitHealthy(home);
+        Eventually.untilAsserted(() -> runOn(home, "! kill -0 " + WATCHER));
     }
 
     @Test
     @Order(3)
     void aPausedTaskEndsAlthoughItsDaemonAndContainerdHang() {
-        String home = home("one");
-        on(home, "docker pause $(docker ps -q) && kill -STOP %s $(pgrep -x containerd)".formatted(DAEMON));
+        String home = databaseNode("one");
+        runOn(home, "docker pause $(docker ps -q) && kill -STOP %s $(pgrep -x containerd)".formatted(DAEMON));
         assertSuccessorHasAllRows(home);
-        on(home, "kill -CONT %s $(pgrep -x containerd)".formatted(DAEMON));
-        swarm.awaitWhole(home);
-        Eventually.is("its containers", "", () -> on(home, "docker ps -q"));
+        runOn(home, "kill -CONT %s $(pgrep -x containerd)".formatted(DAEMON));
+        swarm.awaitHealthy(home);
+        Eventually.awaitEqual("its containers", "", () -> runOn(home, "docker ps -q"));
     }
 
     @Test
     @Order(4)
     void withoutAQuorumAndAWatcherTheKernelCutsTheTaskOffAndItReturnsWithTheQuorum() {
-        String home = home("one");
-        ThreeManagers.MACHINES.forEach(machine -> on(machine, "kill -STOP " + DAEMON));
-        on(home, "kill -9 " + WATCHER);
-        Eventually.asserted(() -> assertThatThrownBy(() -> new Postgres(place.address(home), PORT).close())
+        String home = databaseNode("one");
+        ThreeManagers.MACHINES.forEach(machine -> runOn(machine, "kill -STOP " + DAEMON));
+        runOn(home, "kill -9 " + WATCHER);
+        Eventually.untilAsserted(() -> assertThatThrownBy(() -> new Postgres(place.address(home), PORT).close())
                 .isInstanceOf(SocketTimeoutException.class));
-        on(home, "pgrep -x postgres && kill -CONT " + DAEMON);
-        Eventually.asserted(() -> on(home, "! pgrep -x postgres"));
-        others(home).forEach(machine -> on(machine, "kill -CONT " + DAEMON));
+        runOn(home, "pgrep -x postgres && kill -CONT " + DAEMON);
+        Eventually.untilAsserted(() -> runOn(home, "! pgrep -x postgres"));
+        others(home).forEach(machine -> runOn(machine, "kill -CONT " + DAEMON));
         assertAllRows("one");
         assertThat(tasks("one").lines().filter(line -> line.contains("ended by its fence")))
                 .hasSize(3);
@@ -154,29 +154,29 @@ class FenceIT {
     @Test
     @Order(5)
     void withoutTheLabelTheTaskRunsOnWithoutALease() {
-        String home = home("one");
+        String home = databaseNode("one");
         String tables = "nsenter -n -t $(pgrep -ox postgres) nft list tables";
-        assertThat(on(home, tables)).contains("panal_fence");
-        String container = on(home, "docker ps -q");
+        assertThat(runOn(home, tables)).contains("panal_fence");
+        String container = runOn(home, "docker ps -q");
         place.panal("one", "service", "update", "-d", "--label-rm", "io.panal.fence", "shop_db")
-                .must();
-        Eventually.asserted(() -> on(home, "! kill -0 " + WATCHER));
-        assertThat(on(home, tables)).doesNotContain("panal_fence");
-        assertThat(on(home, "docker ps -q")).isEqualTo(container);
+                .requireSuccess();
+        Eventually.untilAsserted(() -> runOn(home, "! kill -0 " + WATCHER));
+        assertThat(runOn(home, tables)).doesNotContain("panal_fence");
+        assertThat(runOn(home, "docker ps -q")).isEqualTo(container);
     }
 
     private void assertSuccessorHasAllRows(String lost) {
         String asked = others(lost).getFirst();
-        Eventually.asserted(() -> assertThat(home(asked)).isNotEqualTo(lost));
-        on(lost, "! pgrep -x -r D,R,S postgres");
+        Eventually.untilAsserted(() -> assertThat(databaseNode(asked)).isNotEqualTo(lost));
+        runOn(lost, "! pgrep -x -r D,R,S postgres");
         assertAllRows(asked);
     }
 
     private void assertAllRows(String asked) {
         int before = committed.size();
-        Eventually.holds("new rows", committed::size, now -> now > before + 10);
+        Eventually.awaitMatch("new rows", committed::size, now -> now > before + 10);
         Set<String> missing = new TreeSet<>(committed);
-        Eventually.asserted(() -> query(home(asked), "select id from orders").forEach(missing::remove));
+        Eventually.untilAsserted(() -> query(databaseNode(asked), "select id from orders").forEach(missing::remove));
         assertThat(missing).as("committed rows that are missing").isEmpty();
     }
 
@@ -212,10 +212,10 @@ class FenceIT {
                         "--format",
                         "{{.Node}} {{.DesiredState}} {{.CurrentState}} {{.Error}}",
                         "shop_db")
-                .said();
+                .output();
     }
 
-    private String home(String asked) {
+    private String databaseNode(String asked) {
         String tasks = tasks(asked);
         return ThreeManagers.MACHINES.stream()
                 .filter(machine -> tasks.contains(machine + " Running Running"))
@@ -229,12 +229,12 @@ class FenceIT {
                 .toList();
     }
 
-    private String on(String machine, String script) {
-        return place.inside(machine, script).must();
+    private String runOn(String machine, String script) {
+        return place.runInside(machine, script).requireSuccess();
     }
 
-    private static String here(String script) {
+    private static String runOnTestHost(String script) {
         return Commands.run(Map.of(), List.of("sh", "-c", "PATH=$PATH:/usr/sbin; " + script))
-                .must();
+                .requireSuccess();
     }
 }

@@ -119,7 +119,7 @@ final class FullStack {
         }
         Stream.of(StackLimit.FILES, StackLimit.VOLUMES, StackLimit.ROUTES).forEach(this::fillLimit);
         accepted.forEach(this::inflate);
-        addSpeciality();
+        addCostlyCombination();
         Stream.of(StackLimit.values()).forEach(this::fillLimit);
         fillDownFrom(1, size -> create((_, _) -> {}, size));
     }
@@ -130,7 +130,7 @@ final class FullStack {
             case NETWORKS ->
                 () -> fillDownFrom(
                         1,
-                        _ -> post("/networks/create", named("net" + ++objects).put("Driver", "overlay")));
+                        _ -> post("/networks/create", newStackObject("net" + ++objects).put("Driver", "overlay")));
             case FILES ->
                 () -> fillDownFrom(1, _ -> {
                     Reply reply = createFile("config", "file" + ++objects, "x");
@@ -201,7 +201,7 @@ final class FullStack {
     }
 
     /// Fills the rest with a combination whose cost is a product of two limits.
-    private void addSpeciality() {
+    private void addCostlyCombination() {
         String prefix = largestVolumeGroup();
         switch (number) {
             case 0 ->
@@ -265,7 +265,7 @@ final class FullStack {
                 .put("GID", "0");
     }
 
-    private ObjectNode named(String suffix) {
+    private ObjectNode newStackObject(String suffix) {
         ObjectNode object = JsonNodeFactory.instance.objectNode().put("Name", name + "_" + suffix);
         object.putObject("Labels").put(Deployment.STACK, name);
         return object;
@@ -274,7 +274,7 @@ final class FullStack {
     /// Creates a secret or config with all labels of its kind; a template if it has a placeholder.
     Reply createFile(String kind, String suffix, String text) {
         ObjectNode file =
-                named(suffix).put("Data", Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8)));
+                newStackObject(suffix).put("Data", Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8)));
         if (text.contains("{{")) {
             file.putObject("Templating").put("Name", "golang");
         }
@@ -287,7 +287,7 @@ final class FullStack {
     }
 
     private ObjectNode buildSpec(String service, LargeSpecs.Inflation inflation, int size) {
-        ObjectNode spec = named("").put("Name", service);
+        ObjectNode spec = newStackObject("").put("Name", service);
         spec.withObject(LargeSpecs.CONTAINER).put("Image", image);
         spec.withObject("/TaskTemplate/RestartPolicy")
                 .put("Delay", Duration.ofMinutes(10).toNanos());

@@ -46,10 +46,10 @@ class FullStacksIT {
     private int created;
 
     @Test
-    void noDaemonAndNoLeaseEnds() throws Exception {
+    void noDaemonExitsAndNoLeaseExpires() throws Exception {
         try (place) {
             place.create("--memory=2g", "one", "two", "three");
-            try (var registry = ImageRegistry.in(place, "busybox");
+            try (var registry = ImageRegistry.start(place, "busybox");
                     var clients = Executors.newCachedThreadPool()) {
                 joinSwarm();
                 place.docker(
@@ -63,10 +63,10 @@ class FullStacksIT {
                                 registry.image("busybox"),
                                 "sleep",
                                 "100000")
-                        .must();
+                        .requireSuccess();
                 List<String> processes = findProcesses();
                 place.docker("one", "node", "update", "--availability=pause", "one")
-                        .must();
+                        .requireSuccess();
                 FullStack.Api root = connect(DaemonAddress.parse("unix://" + place.socket("one"), Optional.empty()));
                 root.send("POST", "/secrets/create", FullStack.sharedSecret()).require();
                 List<FullStack> stacks = new ArrayList<>();
@@ -95,7 +95,7 @@ class FullStacksIT {
                         .as("the daemons and the fenced tasks")
                         .isEqualTo(processes);
                 assertThat(place.panal("one", "node", "ls", "--format={{.Status}}")
-                                .must()
+                                .requireSuccess()
                                 .lines())
                         .containsOnly("Ready");
             }
@@ -134,7 +134,7 @@ class FullStacksIT {
     /// Creates and removes a service, and returns the milliseconds that the creation took.
     private long timeCreation(FullStack.Api root, Consumer<String> creation) {
         String name = "probe" + ++created;
-        Stopwatch stopwatch = Stopwatch.started();
+        Stopwatch stopwatch = Stopwatch.start();
         creation.accept(name);
         long millis = stopwatch.elapsed().toMillis();
         root.send("DELETE", "/services/" + name, "").require();
@@ -146,7 +146,7 @@ class FullStacksIT {
         Commands.run(
                         Map.of(),
                         List.of(command.formatted(place.socket("one"), name).split(" ")))
-                .must();
+                .requireSuccess();
     }
 
     private static String summarize(List<Long> millis) {
@@ -157,12 +157,12 @@ class FullStacksIT {
 
     private void joinSwarm() {
         place.panal("one", "swarm", "init", "--advertise-addr", place.address("one"))
-                .must();
+                .requireSuccess();
         String token =
-                place.docker("one", "swarm", "join-token", "-q", "worker").must();
+                place.docker("one", "swarm", "join-token", "-q", "worker").requireSuccess();
         for (String machine : List.of("two", "three")) {
             place.docker(machine, "swarm", "join", "--token", token, place.address("one") + ":2377")
-                    .must();
+                    .requireSuccess();
         }
         assertThat(place.readMetric("one", "heap_limit_bytes")).isBetween(250e6, 270e6);
     }
@@ -178,7 +178,7 @@ class FullStacksIT {
                                 FullStack.SHARED_SECRET,
                                 String.join(",", Grant.words()));
         Commands.run(Map.of("DOCKER_CONFIG", home.toString()), List.of("sh", "-c", script))
-                .must();
+                .requireSuccess();
         return connect(new DockerContexts(home).address("u" + number));
     }
 
@@ -187,7 +187,7 @@ class FullStacksIT {
         var connection = new HttpConnection(address);
         return (method, target, body) -> {
             var reply = new AtomicReference<FullStack.Reply>();
-            Eventually.asserted(() -> {
+            Eventually.untilAsserted(() -> {
                 reply.set(exchange(connection, method, target, body));
                 assertThat(reply.get().status())
                         .as("%s %s: %s", method, target, reply.get().body().path("message"))
@@ -215,10 +215,10 @@ class FullStacksIT {
 
     private List<String> findProcesses() {
         return MACHINES.stream()
-                .map(machine -> place.inside(
+                .map(machine -> place.runInside(
                                 machine,
                                 "grep -slx java /proc/[0-9]*/comm | grep . && grep -slzx 10000[0] /proc/[0-9]*/cmdline | grep .")
-                        .must())
+                        .requireSuccess())
                 .toList();
     }
 }

@@ -23,16 +23,16 @@ class GaleraIT {
 
     @BeforeAll
     void deploy() throws IOException {
-        swarm = ApplicationSwarm.make("library/mariadb:10.11");
-        swarm.secret("galera_password", "secret");
+        swarm = ApplicationSwarm.create("library/mariadb:10.11");
+        swarm.createSecret("galera_password", "secret");
         swarm.deploy("galera", "galera", Map.of());
         swarm.place()
                 .docker(
                         "one",
                         "run -d --name client --restart always --stop-signal KILL --network galera_default --entrypoint sleep mariadb:10.11 99999"
                                 .split(" "))
-                .must();
-        sql("db", "create table orders (id int primary key)").must();
+                .requireSuccess();
+        sql("db", "create table orders (id int primary key)").requireSuccess();
         client = new CountingClient(
                 row -> sql(
                         "db", "insert into orders values (%d); select id from orders where id = %1$d".formatted(row)),
@@ -42,27 +42,27 @@ class GaleraIT {
     /// Enters the client's container without the daemon, which may be restarting.
     private ProcessResult sql(String host, String statement) {
         return swarm.place()
-                .inside(
+                .runInside(
                         "one",
                         "timeout 60 nsenter -t $(pgrep -fx 'sleep 99999') -m -n mariadb -h %s -ushop -psecret shop -Ne \"%s\""
                                 .formatted(host, statement));
     }
 
     private void awaitMembers(int count) {
-        Eventually.asserted(() -> {
+        Eventually.untilAsserted(() -> {
             assertThat(swarm.nodesOf("galera_db")).hasSize(count);
-            assertThat(sql("db", "show status like 'wsrep_cluster_size'").must())
+            assertThat(sql("db", "show status like 'wsrep_cluster_size'").requireSuccess())
                     .endsWith("\t" + count);
         });
     }
 
     @AfterAll
-    void clear() throws InterruptedException {
+    void tearDown() throws InterruptedException {
         try (var _ = swarm;
                 var _ = client) {
             System.out.println(swarm.place()
                     .panal("one", "stack", "ps", "--no-trunc", "galera")
-                    .said());
+                    .output());
         }
     }
 
@@ -70,7 +70,7 @@ class GaleraIT {
     @Order(1)
     void membersJoinByTheirHostNamesAndAnUpdateFailsNoRequest() {
         awaitMembers(3);
-        assertThat(client.during("an update", () -> swarm.panal("service update -q --force galera_db")))
+        assertThat(client.failuresDuring("an update", () -> swarm.panal("service update -q --force galera_db")))
                 .isEmpty();
         awaitMembers(3);
     }
@@ -78,13 +78,13 @@ class GaleraIT {
     @Test
     @Order(2)
     void aRestartOfEachDaemonFailsNoRequest() {
-        assertThat(client.during("restarts", swarm::restartEachDaemon)).isEmpty();
+        assertThat(client.failuresDuring("restarts", swarm::restartEachDaemon)).isEmpty();
     }
 
     @Test
     @Order(3)
     void aDrainFailsNoRequest() {
-        assertThat(client.during("a drain", () -> {
+        assertThat(client.failuresDuring("a drain", () -> {
                     swarm.panal("node update --availability drain two");
                     awaitMembers(2);
                     swarm.panal("node update --availability active two");
@@ -96,39 +96,39 @@ class GaleraIT {
     @Test
     @Order(4)
     void twoMembersGoOnAfterAPowerCutAndTheThirdReturns() {
-        client.during("a power cut", () -> {
-            swarm.place().machine("kill", "three").must();
+        client.failuresDuring("a power cut", () -> {
+            swarm.place().machine("kill", "three").requireSuccess();
             awaitMembers(2);
         });
-        swarm.place().machine("start", "three").must();
+        swarm.place().machine("start", "three").requireSuccess();
         awaitMembers(3);
     }
 
     @Test
     @Order(5)
-    void itReturnsAfterARebootOfEverything() {
-        client.during("a reboot", swarm::rebootEverything);
+    void galeraRecoversAfterAllNodesReboot() {
+        client.failuresDuring("a reboot", swarm::rebootEverything);
         awaitMembers(3);
         swarm.awaitNoProblem();
     }
 
     @Test
     @Order(6)
-    void theGuidesCommandsStartItAfterAPowerCutOfEverything() throws IOException {
+    void theGuidesCommandsRestartGaleraAfterAllNodesLosePower() throws IOException {
         String[] blocks = Files.readString(Guide.page("guides/galera.md"))
                 .split("## Bootstrap the cluster", 2)[1]
                 .split("```(bash)?", -1);
-        client.during("a power cut of all", () -> {
-            swarm.place().machine("kill", "one", "two", "three").must();
-            swarm.place().machine("start", "one", "two", "three").must();
+        client.failuresDuring("a power cut of all", () -> {
+            swarm.place().machine("kill", "one", "two", "three").requireSuccess();
+            swarm.place().machine("start", "one", "two", "three").requireSuccess();
             var byPosition = new TreeMap<Long, String>();
             for (String machine : ApplicationSwarm.MACHINES) {
-                String line = Eventually.holds(
-                                "a position", () -> swarm.place().inside(machine, blocks[1]), ProcessResult::isWell)
-                        .must();
+                String line = Eventually.awaitMatch(
+                                "a position", () -> swarm.place().runInside(machine, blocks[1]), ProcessResult::isSuccess)
+                        .requireSuccess();
                 byPosition.put(Long.valueOf(line.substring(line.lastIndexOf(':') + 1)), machine);
             }
-            swarm.place().inside(byPosition.lastEntry().getValue(), blocks[3]).must();
+            swarm.place().runInside(byPosition.lastEntry().getValue(), blocks[3]).requireSuccess();
         });
         awaitMembers(3);
     }

@@ -89,7 +89,7 @@ List<String> script = new ArrayList<>(PRELUDE.lines().toList());
                         document.subList(start + 1, end).stream().map(adapted).toList();
                 boolean hasOutput =
                         end + 2 < document.size() && document.get(end + 2).equals("```text");
-                script.addAll(block(fence, lines, hasOutput));
+                script.addAll(translateBlock(fence, lines, hasOutput));
                 start = end;
             }
         }
@@ -103,7 +103,7 @@ List<String> script = new ArrayList<>(PRELUDE.lines().toList());
     static void compare(Path page, String printed) throws IOException {
         Iterator<List<String>> outputs = PRINTED.matcher(printed)
                 .results()
-                .map(output -> shortened(output.group(1)))
+                .map(output -> abbreviate(output.group(1)))
                 .iterator();
         boolean rewrites = Boolean.getBoolean("panal.rewrite");
         String rewritten = SHOWN.matcher(Files.readString(page)).replaceAll(block -> {
@@ -126,7 +126,7 @@ List<String> script = new ArrayList<>(PRELUDE.lines().toList());
                 .toList();
     }
 
-    private static List<String> shortened(String output) {
+    private static List<String> abbreviate(String output) {
         List<String> lines = output.strip()
                 .lines()
                 .filter(line -> !line.startsWith("$ "))
@@ -141,14 +141,14 @@ List<String> script = new ArrayList<>(PRELUDE.lines().toList());
                         .toList();
     }
 
-    private static List<String> block(String fence, List<String> lines, boolean hasOutput) {
+    private static List<String> translateBlock(String fence, List<String> lines, boolean hasOutput) {
         List<String> script = new ArrayList<>();
         if (fence.contains(" title=")) {
             script.add("cat >%s <<'END_OF_FILE'".formatted(fence.replaceFirst(".* title=", "")));
             script.addAll(lines);
             script.add("END_OF_FILE");
         } else if (fence.equals("```sh")) {
-            lines.stream().filter(line -> !line.isBlank()).forEach(line -> script.addAll(told(line)));
+            lines.stream().filter(line -> !line.isBlank()).forEach(line -> script.addAll(translateCommand(line)));
             if (hasOutput) {
                 script.addFirst("echo " + BEGIN);
                 script.add("echo " + END);
@@ -157,25 +157,25 @@ List<String> script = new ArrayList<>(PRELUDE.lines().toList());
         return script;
     }
 
-    private static List<String> told(String line) {
+    private static List<String> translateCommand(String line) {
         int hash = line.indexOf(" # ");
         String command = hash < 0 ? line : line.substring(0, hash).stripTrailing();
         String comment = hash < 0 ? "" : line.substring(hash + 3);
-        String quoted = quoted(command);
+        String quoted = shellQuote(command);
         String told = command;
         if (comment.startsWith("refused:") || comment.startsWith("fails:")) {
             told = "refused " + quoted;
         } else if (comment.startsWith("once ")) {
             told = "once " + quoted;
         } else if (comment.startsWith("shows ")) {
-            told = "shows %s %s".formatted(quoted(comment.substring("shows ".length())), quoted);
+            told = "shows %s %s".formatted(shellQuote(comment.substring("shows ".length())), quoted);
         }
         // Do not print lines inside a loop; the loop prints them.
         boolean isWhole = !command.startsWith(" ") && !command.startsWith("done");
-        return isWhole ? List.of("echo " + quoted("$ " + command), told) : List.of(told);
+        return isWhole ? List.of("echo " + shellQuote("$ " + command), told) : List.of(told);
     }
 
-    private static String quoted(String words) {
+    private static String shellQuote(String words) {
         return "'" + words.replace("'", "'\\''") + "'";
     }
 }

@@ -29,31 +29,31 @@ class GuideIT {
     private boolean isTurnOfDocker;
 
     @AfterEach
-    void clear() {
+    void tearDown() {
         Commands.run(environment(), List.of(launcher(), "lab", "rm"), TIMEOUT);
         place.close();
     }
 
     @Test
-    void theLabsPageIsTrueOfTheDockerClientAndOfOurOwn() throws IOException {
+    void theLabPageWorksWithBothDockerAndPanal() throws IOException {
         List<String> page = Guide.read(LAB)
                 .replaceFirst(WHOLE_LAB, "")
                 .lines()
-                .flatMap(line -> said(line).stream())
+                .flatMap(line -> clientVariants(line).stream())
                 .toList();
         int end = page.indexOf("## 10. Clean up");
         // The challenge writes files beside its sources.
-        Commands.run("cp", "-R", "../examples", place.storage().toString()).must();
-        String script = Guide.script(page.subList(0, end), place.storage(), this::inPlace)
+        Commands.run("cp", "-R", "../examples", place.storage().toString()).requireSuccess();
+        String script = Guide.script(page.subList(0, end), place.storage(), this::adaptToTestEnvironment)
                 + Guide.LONGER_WAITS
-                + Guide.script(Guide.read(CHALLENGE).lines().toList(), place.storage(), this::inPlace)
+                + Guide.script(Guide.read(CHALLENGE).lines().toList(), place.storage(), this::adaptToTestEnvironment)
                 + "unset wait_seconds\n"
-                + Guide.script(page.subList(end, page.size()), place.storage(), this::inPlace);
+                + Guide.script(page.subList(end, page.size()), place.storage(), this::adaptToTestEnvironment);
         Path file = Files.writeString(place.storage().resolve("guide.sh"), script);
 
         ProcessResult ran = Commands.run(environment(), List.of("bash", file.toString()), TIMEOUT);
 
-        assertThat(ran.must())
+        assertThat(ran.requireSuccess())
                 .contains("$ docker node ls")
                 .contains("$ panal node ls")
                 .contains("docker-swarm-worker-3")
@@ -63,7 +63,7 @@ class GuideIT {
 
     /// Without a docker client, readers type panal instead of docker. Commands that may be repeated run with both
     /// clients; the others alternate between them. Only docker has commands for containers.
-    private List<String> said(String line) {
+    private List<String> clientVariants(String line) {
         if (!line.startsWith("docker ") || line.contains("docker ps")) {
             return List.of(line);
         }
@@ -76,7 +76,7 @@ class GuideIT {
     }
 
     /// Replaces the page's network and program by the test's own.
-    private String inPlace(String line) {
+    private String adaptToTestEnvironment(String line) {
         return line.replace("192.168.66.", place.network())
                 .replace(
                         "machine create --driver local docker",

@@ -27,16 +27,16 @@ class HandoverIT {
 
     HandoverIT(Cluster cluster) {
         this.cluster = cluster;
-        this.port = cluster.port();
+        this.port = cluster.allocatePort();
     }
 
     @AfterEach
-    void clear() {
-        availability("active");
-        cluster.remove(CALLER);
-        cluster.remove(NAME);
-        Eventually.asserted(
-                () -> assertThat(cluster.docker("network", "rm", NAME).isWell()).isTrue());
+    void tearDown() {
+        setAvailability("active");
+        cluster.removeService(CALLER);
+        cluster.removeService(NAME);
+        Eventually.untilAsserted(
+                () -> assertThat(cluster.docker("network", "rm", NAME).isSuccess()).isTrue());
     }
 
     @Test
@@ -45,40 +45,40 @@ class HandoverIT {
         List<InetSocketAddress> entries = Stream.of("manager-2", "worker-1")
                 .map(machine -> new InetSocketAddress(cluster.address(machine), port))
                 .toList();
-        Requests requests = Requests.to(entries);
+        Requests requests = Requests.start(entries);
         try (requests) {
             cluster.docker("service", "update", "-d", "--env-add", "STEP=2", NAME)
-                    .must();
+                    .requireSuccess();
             awaitUpdate("completed");
-            cluster.docker("service", "update", "-d", "--rollback", NAME).must();
+            cluster.docker("service", "update", "-d", "--rollback", NAME).requireSuccess();
             awaitUpdate("rollback_completed");
-            availability("drain");
-            Eventually.asserted(
+            setAvailability("drain");
+            Eventually.untilAsserted(
                     () -> assertThat(cluster.panal("node", "ps", "--filter", "desired-state=running", "-q", DRAINED)
-                                    .must())
+                                    .requireSuccess())
                             .isEmpty());
-            Eventually.is("tasks elsewhere", "4", this::running);
-            availability("active");
-            cluster.docker("service", "scale", "-d", NAME + "=2").must();
-            Eventually.is("tasks that still run", "2", this::running);
+            Eventually.awaitEqual("tasks elsewhere", "4", this::runningTaskCount);
+            setAvailability("active");
+            cluster.docker("service", "scale", "-d", NAME + "=2").requireSuccess();
+            Eventually.awaitEqual("tasks that still run", "2", this::runningTaskCount);
         }
 
         assertThat(requests.failures()).isEmpty();
-        assertThat(requests.made()).isGreaterThan(100);
+        assertThat(requests.requestCount()).isGreaterThan(100);
         List<String> asked = cluster.docker("service", "logs", "--raw", CALLER)
-                .must()
+                .requireSuccess()
                 .lines()
                 .toList();
         assertThat(asked).hasSizeGreaterThan(20).containsOnly("asked");
     }
 
-    private void availability(String availability) {
+    private void setAvailability(String availability) {
         cluster.docker("node", "update", "--availability", availability, DRAINED)
-                .must();
+                .requireSuccess();
     }
 
     private void create() {
-        cluster.docker("network", "create", "-d", "overlay", NAME).must();
+        cluster.docker("network", "create", "-d", "overlay", NAME).requireSuccess();
         cluster.docker(
                         "service",
                         "create",
@@ -105,7 +105,7 @@ class HandoverIT {
                         "sh",
                         "-c",
                         SERVE)
-                .must();
+                .requireSuccess();
         cluster.awaitRunning(NAME, 4);
         cluster.docker(
                         "service",
@@ -123,14 +123,14 @@ class HandoverIT {
                         "sh",
                         "-c",
                         ASK)
-                .must();
+                .requireSuccess();
         cluster.awaitRunning(CALLER, 1);
-        Eventually.asserted(() -> assertThat(
+        Eventually.untilAsserted(() -> assertThat(
                         cluster.docker("service", "logs", "--raw", CALLER).out())
                 .contains("asked"));
     }
 
-    private String running() {
+    private String runningTaskCount() {
         List<String> states = cluster.panal("service", "ps", "--format", "{{.CurrentState}}", NAME)
                 .out()
                 .lines()
@@ -140,7 +140,7 @@ class HandoverIT {
     }
 
     private void awaitUpdate(String state) {
-        Eventually.is(
+        Eventually.awaitEqual(
                 "the update",
                 state,
                 () -> cluster.panal("service", "inspect", "--format", "{{.UpdateStatus.State}}", NAME)

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /// Tasks whose files lie on their hosts: on shares that are missing or silent, and on local disks.
 class HostPathsIT extends OnApplicationSwarm {
     @Test
-    void aMissingSourceIsCreatedOnlyIfTheFileAsksOrNamesTheNode() throws IOException {
+    void aMissingBindSourceIsCreatedOnlyOnRequestOrOnANamedNode() throws IOException {
         deploy("""
                 services:
                   db: {<<: *idle, volumes: ["/mnt/cephfs/db:/data"]}
@@ -20,39 +20,39 @@ class HostPathsIT extends OnApplicationSwarm {
         awaitRunning("s_named");
         awaitRunning("s_asked");
         awaitTask("s_db", "bind source path does not exist: /mnt/cephfs/db");
-        ApplicationSwarm.MACHINES.forEach(machine -> on(machine, "test ! -e /mnt/cephfs"));
+        ApplicationSwarm.MACHINES.forEach(machine -> runOn(machine, "test ! -e /mnt/cephfs"));
     }
 
     @Test
     void aShareThatIsNoLongerMountedDoesNotBecomeAnEmptyDirectory() throws IOException {
         String mount = "mkdir -p /mnt/share/db && mount -t tmpfs share /mnt/share";
-        on("two", mount);
+        runOn("two", mount);
         deploy(
                 "services: {db: {<<: *idle, volumes: ['/mnt/share/db:/data'], deploy: {placement: {constraints: [node.hostname==two]}}}}");
         awaitRunning("s_db");
 
-        on("two", "umount /mnt/share");
+        runOn("two", "umount /mnt/share");
         swarm.panal("service update -d --force s_db");
 
         awaitTask("s_db", "/mnt/share is not mounted");
-        on("two", "docker volume create -o type=none -o o=bind -o device=/mnt/share/db made");
+        runOn("two", "docker volume create -o type=none -o o=bind -o device=/mnt/share/db made");
         swarm.panal(
                 "service create -d --name other --constraint node.hostname==two --mount src=made,dst=/data busybox sleep 9999");
         awaitTask("other", "/mnt/share is not mounted");
-        on("two", mount);
+        runOn("two", mount);
         awaitRunning("s_db");
     }
 
     @Test
     void aTaskWaitsForTheDiskThatItsVolumeBindsAndChangedOptionsGetAWarning() throws IOException {
-        ApplicationSwarm.MACHINES.forEach(machine -> on(machine, "mkdir /srv/rows"));
+        ApplicationSwarm.MACHINES.forEach(machine -> runOn(machine, "mkdir /srv/rows"));
         String file = """
                 services: {db: {<<: *idle, volumes: ["rows:/data"]}}
                 volumes: {rows: {driver_opts: {type: none, o: bind, device: /srv/rows}}}
                 """;
         deploy(file);
         String home = awaitRunning("s_db");
-        on("one", "docker exec s_db.1 touch /data/row");
+        runOn("one", "docker exec s_db.1 touch /data/row");
 
         swarm.panal("node update --availability drain " + home);
         try {
@@ -62,14 +62,14 @@ class HostPathsIT extends OnApplicationSwarm {
         }
 
         assertThat(awaitRunning("s_db")).isEqualTo(home);
-        assertThat(on("one", "docker exec s_db.1 ls /data")).isEqualTo("row");
-        assertThat(deploy(file.replace("/srv/rows", "/srv/other")).said())
+        assertThat(runOn("one", "docker exec s_db.1 ls /data")).isEqualTo("row");
+        assertThat(deploy(file.replace("/srv/rows", "/srv/other")).output())
                 .contains("keeps the previous driver_opts of volume s_rows");
     }
 
     @Test
-    void aStoppedFuseServerHoldsOnlyItsOwnTasksAndIsAProblem() throws IOException {
-        on(
+    void aStoppedFuseServerBlocksOnlyItsOwnTasksAndIsReported() throws IOException {
+        runOn(
                 "one",
                 "mkdir /srv/real /mnt/fuse; [ -e /dev/fuse ] || mknod /dev/fuse c 10 229; bindfs /srv/real /mnt/fuse");
         deploy("""
@@ -82,18 +82,18 @@ class HostPathsIT extends OnApplicationSwarm {
         awaitRunning("s_bind");
         awaitRunning("s_volume");
 
-        on("one", "pkill -STOP -x bindfs");
+        runOn("one", "pkill -STOP -x bindfs");
         try {
-            Eventually.asserted(() -> assertThat(swarm.place()
-                            .inside("one", "timeout 60 panal doctor")
-                            .said())
+            Eventually.untilAsserted(() -> assertThat(swarm.place()
+                            .runInside("one", "timeout 60 panal doctor")
+                            .output())
                     .contains("the file system of /mnt/fuse does not respond"));
             swarm.restartEachDaemon();
-            assertThat(on("one", "cat /var/log/panal.log")).doesNotContain("step=Adopt");
-            on("one", "for n in 1 2 3; do timeout 30 docker system df && timeout 30 docker volume ls || exit 1; done");
+            assertThat(runOn("one", "cat /var/log/panal.log")).doesNotContain("step=Adopt");
+            runOn("one", "for n in 1 2 3; do timeout 30 docker system df && timeout 30 docker volume ls || exit 1; done");
             assertThat(swarm.place()
-                            .inside("one", "timeout 60 docker run --rm -v s_fuse:/data busybox true")
-                            .said())
+                            .runInside("one", "timeout 60 docker run --rm -v s_fuse:/data busybox true")
+                            .output())
                     .contains("does not respond");
             for (String service : List.of("s_bind", "s_volume")) {
                 swarm.panal("service update -d --force --replicas 10 " + service);
@@ -104,7 +104,7 @@ class HostPathsIT extends OnApplicationSwarm {
             assertThat(swarm.panal("node ls")).doesNotContain("Down");
             swarm.panal("service scale -d s_bind=1 s_volume=1");
         } finally {
-            on("one", "pkill -CONT -x bindfs");
+            runOn("one", "pkill -CONT -x bindfs");
         }
         awaitRunning("s_bind");
         awaitRunning("s_volume");
@@ -112,7 +112,7 @@ class HostPathsIT extends OnApplicationSwarm {
 
     @Test
     void anImagesVolumeBelowAMountExistsWithItsFiles() throws IOException {
-        on("one", """
+        runOn("one", """
                 printf 'FROM busybox\\nRUN mkdir -p /store/seed && touch /store/seed/file && chown 7 /store/seed\\nVOLUME /store/rows /store/seed' |
                     DOCKER_BUILDKIT=0 docker build -q -t store - && docker run --rm -v s_store:/store busybox touch /store/older
                 """);
@@ -122,17 +122,17 @@ class HostPathsIT extends OnApplicationSwarm {
                 """);
         awaitRunning("s_db");
 
-        on("one", "docker exec s_db.1 touch /store/rows/row");
+        runOn("one", "docker exec s_db.1 touch /store/rows/row");
 
-        assertThat(on("one", "docker run --rm -v s_store:/store busybox find /store -type f -o -user 7")
+        assertThat(runOn("one", "docker run --rm -v s_store:/store busybox find /store -type f -o -user 7")
                         .lines())
                 .containsExactlyInAnyOrder("/store/older", "/store/rows/row", "/store/seed", "/store/seed/file");
     }
 
     @Test
     void aStandbyGoesOnlyToAHostThatHasAllThatItsTaskNeeds() throws IOException {
-        ApplicationSwarm.MACHINES.forEach(machine -> on(machine, "mknod /dev/token c 1 3"));
-        on("three", "mkdir /srv/certs");
+        ApplicationSwarm.MACHINES.forEach(machine -> runOn(machine, "mknod /dev/token c 1 3"));
+        runOn("three", "mkdir /srv/certs");
         swarm.panal("swarm update --allow devices");
         deploy("""
                 services:
@@ -147,20 +147,20 @@ class HostPathsIT extends OnApplicationSwarm {
         awaitOutput("doctor", "lacks the bind source /srv/certs");
         awaitOutput("node what-if three", "lacks the bind source /srv/certs");
 
-        on("two", "mkdir /srv/certs");
+        runOn("two", "mkdir /srv/certs");
         awaitOutput("node what-if three", "its standby on two");
 
         swarm.panal("service create -d --name other --constraint node.hostname==two busybox sleep 9999");
         awaitRunning("other");
-        on(
+        runOn(
                 "two",
                 "docker run -d --name squatter -p 5432:80 $(docker inspect -f '{{.Image}}' $(docker ps -lq)) sleep 9999");
         awaitOutput("node what-if three", "two, which lacks a free port 5432/tcp");
-        on("two", "docker rm -f squatter; rm /dev/token");
+        runOn("two", "docker rm -f squatter; rm /dev/token");
         awaitOutput("node what-if three", "two, which lacks the device /dev/token");
-        on("two", "rmdir /srv/certs");
+        runOn("two", "rmdir /srv/certs");
         awaitOutput("doctor", "two, which lacks the bind source /srv/certs");
-        assertThat(swarm.place().panal("one", "volume", "move", "s_db", "two").said())
+        assertThat(swarm.place().panal("one", "volume", "move", "s_db", "two").output())
                 .contains("lacks the bind source /srv/certs");
     }
 
@@ -169,28 +169,28 @@ class HostPathsIT extends OnApplicationSwarm {
         String file = "services: {db: {<<: *idle, volumes: ['%1$s:/data']}}\nvolumes: {%1$s: {}}";
         deploy(file.formatted("old"));
         String home = awaitRunning("s_db");
-        on("one", "docker exec s_db.1 touch /data/row");
+        runOn("one", "docker exec s_db.1 touch /data/row");
         deploy(file.formatted("new"));
         awaitOutput("service inspect s_db", "update completed");
         String task = swarm.panal("service ps -q -f desired-state=running s_db");
-        assertThat(on(home, "docker ps -aq -f volume=s_old -f status=exited")).isNotEmpty();
+        assertThat(runOn(home, "docker ps -aq -f volume=s_old -f status=exited")).isNotEmpty();
 
         swarm.panal("volume rm s_old");
 
-        on(home, "test ! -e /var/lib/panal/volumes/s_old && docker inspect $(docker ps -aq) && docker system df");
-        assertThat(swarm.place().panal("one", "stack", "rollback", "s", "1").said())
+        runOn(home, "test ! -e /var/lib/panal/volumes/s_old && docker inspect $(docker ps -aq) && docker system df");
+        assertThat(swarm.place().panal("one", "stack", "rollback", "s", "1").output())
                 .contains("nothing was changed", "volume s_old was removed");
-        assertThat(swarm.place().docker("one", "service", "rollback", "s_db").said())
+        assertThat(swarm.place().docker("one", "service", "rollback", "s_db").output())
                 .contains("volume s_old was removed");
         assertThat(swarm.panal("service ps -q -f desired-state=running s_db")).isEqualTo(task);
         swarm.panal("service rm s_db");
-        Eventually.asserted(
-                () -> assertThat(on(home, "docker ps -aq -f name=s_db")).isEmpty());
+        Eventually.untilAsserted(
+                () -> assertThat(runOn(home, "docker ps -aq -f name=s_db")).isEmpty());
     }
 
     private void awaitOutput(String command, String expected) {
-        Eventually.asserted(
-                () -> assertThat(swarm.place().panal("one", command.split(" ")).said())
+        Eventually.untilAsserted(
+                () -> assertThat(swarm.place().panal("one", command.split(" ")).output())
                         .contains(expected));
     }
 }

@@ -39,32 +39,32 @@ class HttpsIT {
     @BeforeAll
     void makeSwarm() throws IOException {
         programs = Path.of(Commands.run("sh", "-c", ". ../setup/host.sh && panal_https_programs")
-                .must());
+                .requireSuccess());
         place.create(MACHINES.toArray(String[]::new));
-        place.inside("c", "mkdir -p /usr/local/sbin && cp %s/haproxy /usr/local/sbin/".formatted(programs))
-                .must();
+        place.runInside("c", "mkdir -p /usr/local/sbin && cp %s/haproxy /usr/local/sbin/".formatted(programs))
+                .requireSuccess();
         // Beside other tests a killed daemon is away for 20 s. A node that is down loses its tasks, and their
         // WebSockets.
         docker("swarm init --dispatcher-heartbeat 15s --advertise-addr " + place.address("a"))
-                .must();
-        String token = docker("swarm join-token -q manager").must();
+                .requireSuccess();
+        String token = docker("swarm join-token -q manager").requireSuccess();
         Path archive = place.storage().resolve("web.tar");
         Commands.run("sh", "-ec", """
-                mkdir "$0.d"; cp src/test/resources/web.js "$0.d"; cd "$0.d"; ln -s usr/lib usr/lib64 .; tar -cf "$0" *""", archive.toString()).must();
+                mkdir "$0.d"; cp src/test/resources/web.js "$0.d"; cd "$0.d"; ln -s usr/lib usr/lib64 .; tar -cf "$0" *""", archive.toString()).requireSuccess();
         for (String machine : MACHINES) {
             if (!machine.equals("a")) {
                 place.docker(machine, "swarm", "join", "--token", token, place.address("a") + ":2377")
-                        .must();
+                        .requireSuccess();
             }
-            place.docker(machine, "import", archive.toString(), "web").must();
-            assertThat(place.inside(machine, HAPROXY).out())
+            place.docker(machine, "import", archive.toString(), "web").requireSuccess();
+            assertThat(place.runInside(machine, HAPROXY).out())
                     .as("without routes")
                     .isEmpty();
         }
-        create("web", "--replicas=2 --label=io.panal.https=web.test:8080").must();
+        create("web", "--replicas=2 --label=io.panal.https=web.test:8080").requireSuccess();
         Files.writeString(
                 root,
-                Eventually.holds("the root", () -> panal("route ca"), ProcessResult::isWell)
+                Eventually.awaitMatch("the root", () -> panal("route ca"), ProcessResult::isSuccess)
                         .out());
         awaitResponse("web.test", "/", "\"name\":\"web\"");
     }
@@ -72,13 +72,13 @@ class HttpsIT {
     @AfterAll
     void leaveSwarm() {
         try (place) {
-            docker("service rm " + docker("service ls -q").must().replace('\n', ' '))
-                    .must();
+            docker("service rm " + docker("service ls -q").requireSuccess().replace('\n', ' '))
+                    .requireSuccess();
             for (String machine : MACHINES) {
-                Eventually.is(
+                Eventually.awaitEqual(
                         "HAProxy and keys without routes",
                         "",
-                        () -> place.inside(machine, HAPROXY + "; ls /run/panal/https")
+                        () -> place.runInside(machine, HAPROXY + "; ls /run/panal/https")
                                 .out());
             }
         }
@@ -119,20 +119,20 @@ class HttpsIT {
 
     private void awaitResponse(Path authority, String url, String part) {
         for (String machine : MACHINES) {
-            Eventually.asserted(() ->
-                    assertThat(curl(machine, authority, url).said()).as(machine).contains(part));
+            Eventually.untilAsserted(() ->
+                    assertThat(curl(machine, authority, url).output()).as(machine).contains(part));
         }
     }
 
     private void awaitListed(String pattern) {
-        Eventually.asserted(() -> assertThat(panal("route ls").said()).containsPattern(pattern));
+        Eventually.untilAsserted(() -> assertThat(panal("route ls").output()).containsPattern(pattern));
     }
 
     @Test
-    void everyNodeRedirectsAndNamesTheClient() {
+    void everyNodeRedirectsToHttpsAndForwardsTheClientAddress() {
         for (String machine : MACHINES) {
             assertThat(curl(machine, root, "http://web.test/a?b", "-w", "%{http_code} %{redirect_url}")
-                            .must())
+                            .requireSuccess())
                     .isEqualTo("308 https://web.test/a?b");
             assertThat(curl(
                                     machine,
@@ -150,17 +150,17 @@ class HttpsIT {
                                     "X-Real-IP: 203.0.113.9",
                                     "-H",
                                     "X.Forwarded.For: 203.0.113.9")
-                            .must())
+                            .requireSuccess())
                     .contains("\"x-forwarded-for\":\"%s\"".formatted(place.host()), "\"x-forwarded-proto\":\"https\"")
                     .doesNotContain("203.0.113.9")
                     .endsWith("HTTP/2");
-            assertThat(curl(machine, root, "https://other.test/").isWell()).isFalse();
-            assertThat(curl(machine, root, "http://other.test/").must()).isEqualTo("No route has this name.");
-            assertThat(place.inside(machine, "ps -o user= -p $(%s -n)".formatted(HAPROXY))
-                            .must())
+            assertThat(curl(machine, root, "https://other.test/").isSuccess()).isFalse();
+            assertThat(curl(machine, root, "http://other.test/").requireSuccess()).isEqualTo("No route has this name.");
+            assertThat(place.runInside(machine, "ps -o user= -p $(%s -n)".formatted(HAPROXY))
+                            .requireSuccess())
                     .isEqualTo("haproxy");
         }
-        assertThat(panal("route logs").must())
+        assertThat(panal("route logs").requireSuccess())
                 .containsPattern("Z c %s 200 .* \"web.test\" \"/seen\"".formatted(place.host()))
                 .doesNotContain("token");
         assertThat(Wire.to(place.socket("b")).get("/metrics").text())
@@ -191,7 +191,7 @@ class HttpsIT {
                                 "-D-",
                                 "-o",
                                 received.toString())
-                        .must();
+                        .requireSuccess();
                 assertThat(Files.mismatch(sent, received)).isEqualTo(-1);
                 assertThat(head).startsWith("HTTP/2 100");
                 assertThat(head.contains("grpc-status: 0")).isEqualTo(type.endsWith("grpc"));
@@ -205,7 +205,7 @@ class HttpsIT {
                             received.toString(),
                             root.toString(),
                             place.address(machine))
-                    .must();
+                    .requireSuccess();
             assertThat(heads).startsWith("HTTP/1.1 100").contains("HTTP/1.1 200");
             assertThat(Files.mismatch(sent, received)).isEqualTo(-1);
             try (var client = new TlsClient(place.address(machine), "web.test", root)) {
@@ -216,8 +216,8 @@ class HttpsIT {
     }
 
     @Test
-    void aPostWithoutAnAnswerIsNotSentAgainAndACrashGives503() {
-        create("pay", "--restart-delay=1h --label=io.panal.https=pay.test:8080").must();
+    void aPostWithoutAResponseIsNotRetriedAndACrashGives503() {
+        create("pay", "--restart-delay=1h --label=io.panal.https=pay.test:8080").requireSuccess();
         awaitResponse("pay.test", "/", "pay");
         for (String machine : MACHINES) {
             assertThat(curl(
@@ -228,25 +228,25 @@ class HttpsIT {
                                     "x",
                                     "-w",
                                     "%{http_code} HTTP/%{http_version}")
-                            .must())
+                            .requireSuccess())
                     .endsWith("502 HTTP/2");
         }
-        assertThat(curl("a", root, "https://pay.test/drops").must()).isEqualTo("3");
+        assertThat(curl("a", root, "https://pay.test/drops").requireSuccess()).isEqualTo("3");
 
         MACHINES.forEach(machine -> place.docker(machine, "ps", "-q", "-f", "name=pay")
-                .must()
+                .requireSuccess()
                 .lines()
-                .forEach(id -> place.docker(machine, "kill", id).must()));
+                .forEach(id -> place.docker(machine, "kill", id).requireSuccess()));
         for (String machine : MACHINES) {
-            assertThat(curl(machine, root, "https://pay.test/").must()).contains("no task");
+            assertThat(curl(machine, root, "https://pay.test/").requireSuccess()).contains("no task");
         }
-        docker("service rm pay").must();
+        docker("service rm pay").requireSuccess();
     }
 
     /// HAProxy 2.6 does neither.
     @Test
-    void theEndOfOneSideReachesTheOther() throws Exception {
-        create("poll", "--label=io.panal.https=poll.test:8080").must();
+    void aDisconnectPropagatesBetweenClientAndTask() throws Exception {
+        create("poll", "--label=io.panal.https=poll.test:8080").requireSuccess();
         awaitResponse("poll.test", "/held", "held 0");
         assertThat(curl("c", root, "https://poll.test/cut").err()).contains("was not closed cleanly");
 
@@ -264,12 +264,12 @@ class HttpsIT {
         client.destroy();
 
         awaitResponse("poll.test", "/held", "held 0");
-        docker("service rm poll").must();
+        docker("service rm poll").requireSuccess();
     }
 
     @Test
     void chromiumTrustsTheSwarmsRoot() {
-        create("page", "--label=io.panal.https=page.internal:8080").must();
+        create("page", "--label=io.panal.https=page.internal:8080").requireSuccess();
         awaitResponse("page.internal", "/", "page");
         assertThat(Commands.run(
                                 "sh",
@@ -282,26 +282,26 @@ class HttpsIT {
                                 place.storage().resolve("browser").toString(),
                                 root.toString(),
                                 place.address("b"))
-                        .must())
+                        .requireSuccess())
                 .contains("<body>echo true h2</body>");
     }
 
     @Test
     void theLongestPathWinsAndHasOneOwner() {
         create("api", "--label=io.panal.https=web.test/api:8080,*.any.test:8080")
-                .must();
+                .requireSuccess();
         awaitResponse("web.test", "/api/x", "\"name\":\"api\",\"url\":\"/api/x\"");
         awaitResponse("web.test", "/apiary", "\"name\":\"web\"");
         awaitResponse("x.any.test", "/", "\"name\":\"api\"");
-        assertThat(curl("a", root, "https://web.test/api/../x", "--path-as-is").must())
+        assertThat(curl("a", root, "https://web.test/api/../x", "--path-as-is").requireSuccess())
                 .contains("two dots");
         assertThat(create("second", "--label=io.panal.https=WEB.test/api/:80").err())
                 .contains("route web.test/api is already in use by service 'api'");
 
-        docker("service scale -d api=0").must();
+        docker("service scale -d api=0").requireSuccess();
         awaitResponse("web.test", "/api", "This service has no task that is ready");
         awaitListed("web.test/api +api +8080 +0 +this swarm .* no task is ready");
-        docker("service rm api").must();
+        docker("service rm api").requireSuccess();
         awaitResponse("web.test", "/api", "\"name\":\"web\"");
     }
 
@@ -311,17 +311,17 @@ class HttpsIT {
                         .err())
                 .contains("no effect here", "deploy.labels");
         create("typo", "--constraint=node.hostname==b --label=io.panal.https=typo.test:80")
-                .must();
+                .requireSuccess();
         awaitListed("typo.test +typo +80 +1 .* task typo.1 listens on 8080, not on the label's port 80\n");
-        Eventually.asserted(() ->
+        Eventually.untilAsserted(() ->
                 assertThat(panal("doctor").out()).contains("WRONG  routes: typo.test: task typo.1 listens on 8080"));
-        assertThat(panal("route settings --traefik-labels").must()).contains("leads to typo (but task typo.1 listens");
-        panal("route settings --traefik-labels=false").must();
+        assertThat(panal("route settings --traefik-labels").requireSuccess()).contains("leads to typo (but task typo.1 listens");
+        panal("route settings --traefik-labels=false").requireSuccess();
 
         docker("service update -d --no-resolve-image --label-add=io.panal.https=typo.test:8080 typo")
-                .must();
+                .requireSuccess();
         awaitListed("typo.test +typo +8080 +1 .* ok\n");
-        docker("service rm typo").must();
+        docker("service rm typo").requireSuccess();
     }
 
     /// Posts to all nodes without a pause, on kept connections and on new ones; some requests take a second.
@@ -334,12 +334,12 @@ class HttpsIT {
         LoadGenerator() {
             for (String machine : MACHINES) {
                 String address = place.address(machine);
-                threads.add(Thread.startVirtualThread(() -> ask(address, "/slow=10", 50)));
-                threads.add(Thread.startVirtualThread(() -> ask(address, "/slow=1000", 5)));
+                threads.add(Thread.startVirtualThread(() -> sendRequests(address, "/slow=10", 50)));
+                threads.add(Thread.startVirtualThread(() -> sendRequests(address, "/slow=1000", 5)));
             }
         }
 
-        private void ask(String address, String path, int each) {
+        private void sendRequests(String address, String path, int each) {
             while (!isOver && failures.size() < 20) {
                 try (var client = new TlsClient(address, "web.test", root)) {
                     for (int i = 0; i < each && !isOver && !client.isClosedByServer(); i++) {
@@ -355,14 +355,14 @@ class HttpsIT {
         @Override
         public void close() {
             isOver = true;
-            Eventually.holds("the load ends", () -> threads.stream().noneMatch(Thread::isAlive), ended -> ended);
+            Eventually.awaitMatch("the load ends", () -> threads.stream().noneMatch(Thread::isAlive), ended -> ended);
             assertThat(failures).isEmpty();
             assertThat(answered).hasValueGreaterThan(100);
         }
     }
 
     private void awaitUpdate(String state) {
-        Eventually.is(
+        Eventually.awaitEqual(
                 "the update",
                 state,
                 () -> panal("service inspect -f {{.UpdateStatus.State}} web")
@@ -374,29 +374,29 @@ class HttpsIT {
     @ParameterizedTest(name = "replicas: {0}")
     @ValueSource(ints = {1, 2})
     void noRequestFailsWhileTasksAreReplaced(int replicas) {
-        docker("service scale -d web=" + replicas).must();
-        Eventually.is(
+        docker("service scale -d web=" + replicas).requireSuccess();
+        Eventually.awaitEqual(
                 "the tasks",
                 replicas + "/" + replicas,
-                () -> panal("service ls -f name=web --format {{.Replicas}}").must());
+                () -> panal("service ls -f name=web --format {{.Replicas}}").requireSuccess());
         try (var _ = new LoadGenerator()) {
             // The new tasks have another port, and the only one starts more slowly than HAProxy repeats a refused
             // connection.
             docker(
                             "service update -d --no-resolve-image --env-add=START=%d --env-add=PORT=9090 --label-add=io.panal.https=web.test:9090 --update-monitor=1s --rollback-monitor=1s web"
                                     .formatted(replicas == 1 ? 4000 : 500))
-                    .must();
+                    .requireSuccess();
             awaitUpdate("completed");
-            docker("service rollback -d web").must();
+            docker("service rollback -d web").requireSuccess();
             awaitUpdate("rollback_completed");
             String tasks = "service ps --format {{.Node}}={{.CurrentState}} web";
             String node = docker("service ps --filter desired-state=running --format {{.Node}} web")
-                    .must()
+                    .requireSuccess()
                     .lines()
                     .findFirst()
                     .orElseThrow();
-            docker("node update --availability drain " + node).must();
-            Eventually.holds(
+            docker("node update --availability drain " + node).requireSuccess();
+            Eventually.awaitMatch(
                     "all tasks elsewhere",
                     () -> panal(tasks).out(),
                     now -> !now.contains(node + "=Running")
@@ -404,31 +404,31 @@ class HttpsIT {
                                             .filter(line -> line.contains("=Running"))
                                             .count()
                                     == replicas);
-            docker("node update --availability active " + node).must();
+            docker("node update --availability active " + node).requireSuccess();
         }
     }
 
     @Test
     void webSocketsSurviveNewRoutesARenewalAndRestartsOfDaemons() throws IOException {
         try (var _ = new LoadGenerator();
-                var older = new TlsClient(place.address("b"), "web.test", root).upgraded();
-                var newer = new TlsClient(place.address("c"), "web.test", root).upgraded()) {
+                var older = new TlsClient(place.address("b"), "web.test", root).upgradeToWebSocket();
+                var newer = new TlsClient(place.address("c"), "web.test", root).upgradeToWebSocket()) {
             Supplier<List<String>> processes = () -> MACHINES.stream()
-                    .map(machine -> place.inside(machine, HAPROXY + " -n").must())
+                    .map(machine -> place.runInside(machine, HAPROXY + " -n").requireSuccess())
                     .toList();
             List<String> first = processes.get();
-            create("one", "--replicas=0 --label=io.panal.https=one.test:80").must();
+            create("one", "--replicas=0 --label=io.panal.https=one.test:80").requireSuccess();
             awaitResponse("one.test", "/", "no task");
             X509Certificate previous = TlsClient.certificate(place.address("a"), "web.test", root);
-            panal("route renew https://web.test/").must();
+            panal("route renew https://web.test/").requireSuccess();
             for (String machine : MACHINES) {
-                Eventually.asserted(() -> assertThat(TlsClient.certificate(place.address(machine), "web.test", root))
+                Eventually.untilAsserted(() -> assertThat(TlsClient.certificate(place.address(machine), "web.test", root))
                         .isNotEqualTo(previous));
             }
             restartDaemon("b", "KILL");
             restartDaemon("c", "TERM");
             docker("service update -d --no-resolve-image --label-add=io.panal.https=two.test:80 one")
-                    .must();
+                    .requireSuccess();
             awaitResponse("two.test", "/", "no task");
             assertThat(processes.get()).as("none of this needs a reload").isEqualTo(first);
 
@@ -438,7 +438,7 @@ class HttpsIT {
             for (TlsClient client : kept) {
                 client.post("/slow=0");
             }
-            create("long", "--label=io.panal.https=long.test:8080").must();
+            create("long", "--label=io.panal.https=long.test:8080").requireSuccess();
             awaitResponse("long.test", "/held", "held 0");
             Map<String, CompletableFuture<ProcessResult>> held = Stream.of("b", "c")
                     .collect(Collectors.toMap(
@@ -454,11 +454,11 @@ class HttpsIT {
                                     + IntStream.rangeClosed(1, 60)
                                             .mapToObj(n -> "many.test/%d:%d".formatted(n, n))
                                             .collect(Collectors.joining(",")))
-                    .must();
+                    .requireSuccess();
             awaitResponse("many.test", "/60", "no task");
             assertThat(processes.get()).isNotEqualTo(first);
             docker("service update -d --no-resolve-image --label-add=io.panal.https=web.test/moved:80 one")
-                    .must();
+                    .requireSuccess();
             awaitResponse("web.test", "/moved", "no task");
             for (TlsClient client : kept) {
                 try (client) {
@@ -467,31 +467,31 @@ class HttpsIT {
                             .startsWith("http/1.1 503");
                 }
             }
-            curl("a", root, "https://long.test/release=4000").must();
-            docker("service scale -d long=0").must();
-            held.forEach((machine, response) -> assertThat(response.join().said())
+            curl("a", root, "https://long.test/release=4000").requireSuccess();
+            docker("service scale -d long=0").requireSuccess();
+            held.forEach((machine, response) -> assertThat(response.join().output())
                     .as("a request in the former process of %s, to a task that must stop", machine)
                     .contains("released"));
-            assertThat(place.inside("b", "cat /var/lib/panal/https/access.log")
-                            .must()
+            assertThat(place.runInside("b", "cat /var/lib/panal/https/access.log")
+                            .requireSuccess()
                             .lines())
                     .as("two processes append")
                     .allMatch(line -> line.matches("(20[0-9T:-]+Z [0-9.]+|Proxy) .*"));
-            older.echo();
-            newer.echo();
+            older.assertEcho();
+            newer.assertEcho();
         } finally {
             docker("service rm one many long");
         }
     }
 
     private void restartDaemon(String machine, String signal) {
-        String before = place.inside(machine, "pgrep -o -x java").must();
-        place.inside(machine, "kill -%s %s".formatted(signal, before)).must();
-        Eventually.holds(
+        String before = place.runInside(machine, "pgrep -o -x java").requireSuccess();
+        place.runInside(machine, "kill -%s %s".formatted(signal, before)).requireSuccess();
+        Eventually.awaitMatch(
                 "another daemon",
-                () -> place.inside(machine, "pgrep -o -x java").out().strip(),
+                () -> place.runInside(machine, "pgrep -o -x java").out().strip(),
                 now -> !now.isEmpty() && !now.equals(before));
-        Eventually.is(
+        Eventually.awaitEqual(
                 "all nodes",
                 "Ready\nReady\nReady",
                 () -> place.panal(machine, "node", "ls", "--format", "{{.Status}}")
@@ -500,38 +500,38 @@ class HttpsIT {
     }
 
     @Test
-    void haproxyComesBackAndNamesWhoHasItsPort() {
-        place.inside("c", "rm /run/panal/https/*.pem; kill -KILL $(%s)".formatted(HAPROXY))
-                .must();
-        place.inside("a", "kill -STOP $(%s)".formatted(HAPROXY)).must();
+    void haproxyIsRestartedAndAPortConflictNamesTheProcess() {
+        place.runInside("c", "rm /run/panal/https/*.pem; kill -KILL $(%s)".formatted(HAPROXY))
+                .requireSuccess();
+        place.runInside("a", "kill -STOP $(%s)".formatted(HAPROXY)).requireSuccess();
         awaitResponse("web.test", "/", "web");
 
-        place.inside("b", """
+        place.runInside("b", """
                 daemon=$(pgrep -o -x java); kill -STOP $daemon; kill -KILL $(%s)
-                until busybox httpd -p 80 2>/dev/null; do sleep 0.05; done; kill -CONT $daemon""".formatted(HAPROXY)).must();
+                until busybox httpd -p 80 2>/dev/null; do sleep 0.05; done; kill -CONT $daemon""".formatted(HAPROXY)).requireSuccess();
         awaitListed("Warning: node b: .* port 80/tcp is in use by busybox");
-        Eventually.asserted(() -> assertThat(panal("doctor").out()).contains("WRONG  routes: node b"));
-        place.inside("b", "pkill -x busybox").must();
+        Eventually.untilAsserted(() -> assertThat(panal("doctor").out()).contains("WRONG  routes: node b"));
+        place.runInside("b", "pkill -x busybox").requireSuccess();
         awaitResponse("web.test", "/", "web");
 
-        place.inside("b", "pkill -f '^cat /proc/'").must();
-        Eventually.asserted(() -> {
-            curl("b", root, "https://web.test/logged-again").must();
-            assertThat(panal("route logs").must()).contains("/logged-again");
+        place.runInside("b", "pkill -f '^cat /proc/'").requireSuccess();
+        Eventually.untilAsserted(() -> {
+            curl("b", root, "https://web.test/logged-again").requireSuccess();
+            assertThat(panal("route logs").requireSuccess()).contains("/logged-again");
         });
     }
 
     @Test
-    void yourOwnCertificateMustFitAndCannotCloseOtherRoutes() {
+    void aCustomCertificateIsValidatedAndCannotBreakOtherRoutes() {
         Path files = place.storage();
         Commands.run("sh", "-ec", """
                 cd "$0"; make() { openssl req -x509 -newkey $2 -nodes -subj /CN=$1 -addext subjectAltName=DNS:*.example.com -keyout $1.key -out $1.crt; }
                 make own rsa:2048; make other rsa:2048; make weak rsa:1024
                 cat own.crt own.key >own; cat own.crt other.key >unfit; cat own.crt weak.crt own.key >weak
-                cat weak.crt weak.key >short""", files.toString()).must();
+                cat weak.crt weak.key >short""", files.toString()).requireSuccess();
         Stream.of("own", "unfit", "weak", "short")
                 .forEach(name -> docker("secret create %s %s".formatted(name, files.resolve(name)))
-                        .must());
+                        .requireSuccess());
         String labels = "--replicas=0 --label=io.panal.https=%s:80 --label=io.panal.https.certificate=%s";
 
         assertThat(create("unfit", labels.formatted("a.example.com", "unfit")).err())
@@ -540,150 +540,150 @@ class HttpsIT {
                 .contains("is for *.example.com, not for example.org");
         assertThat(create("short", labels.formatted("a.example.com", "short")).err())
                 .contains("2048 bits or more");
-        create("weak", labels.formatted("weak.example.com", "weak")).must();
+        create("weak", labels.formatted("weak.example.com", "weak")).requireSuccess();
         awaitListed("HAProxy cannot load the certificate of weak.example.com");
         Commands.run("sh", "-ec", """
                 cd "$0"; echo 'secrets: {tls: {file: own}}
                 services: {a: {image: web, x-ports: [a.example.com:80], deploy: {replicas: 0, labels: {io.panal.https.certificate: tls}}}}' >own.yaml
-                """, files.toString()).must();
+                """, files.toString()).requireSuccess();
         assertThat(panal("stack deploy --resolve-image never -c %s own".formatted(files.resolve("own.yaml")))
-                        .must())
+                        .requireSuccess())
                 .contains("https://a.example.com leads to own_a");
 
         awaitResponse(files.resolve("own.crt"), "https://a.example.com/", "no task");
         awaitResponse("web.test", "/", "web");
         assertThat(docker("secret rm own_tls").err()).contains("in use by the following service: own_a");
-        docker("service rm own_a weak").must();
+        docker("service rm own_a weak").requireSuccess();
     }
 
     /// `GuardsTest` has the guards themselves.
     @Test
     void everyNodeGetsThePasswordsAndFindsTheAuthService() {
         Path users = place.storage().resolve("users");
-        Commands.run("htpasswd", "-cbB", users.toString(), "ana", "secret").must();
-        docker("secret create users " + users).must();
+        Commands.run("htpasswd", "-cbB", users.toString(), "ana", "secret").requireSuccess();
+        docker("secret create users " + users).requireSuccess();
         create(
                         "staff",
                         "-l io.panal.https=staff.test:8080 -l io.panal.https.users=users -l io.panal.https.auth=login:8080/auth -l io.panal.https.auth.headers=X-User")
-                .must();
+                .requireSuccess();
         awaitListed("staff.test .* the auth service login is not found");
-        create("login", "--replicas=1").must();
+        create("login", "--replicas=1").requireSuccess();
         awaitResponse("staff.test", "/", "needs a password");
         awaitResponse("ana:secret@staff.test", "/", "sign in");
-        Eventually.asserted(() -> assertThat(curl("c", root, "https://ana:secret@staff.test/", "-b", "user=ana")
+        Eventually.untilAsserted(() -> assertThat(curl("c", root, "https://ana:secret@staff.test/", "-b", "user=ana")
                         .out())
                 .contains("\"x-user\":\"ana\""));
         docker("service update -d --no-resolve-image --label-add=io.panal.https.auth=login staff")
-                .must();
+                .requireSuccess();
         awaitListed("staff.test .* task login.1 listens on 8080, not on the label's port 80\n");
         assertThat(docker("secret rm users").err()).contains("in use by the following service: staff");
-        docker("service rm staff login").must();
+        docker("service rm staff login").requireSuccess();
     }
 
     @Test
-    void traefiksLabelsCountOnceTheyAreSwitchedOn() {
+    void traefikLabelsTakeEffectOnceEnabled() {
         String labels =
                 "-l traefik.enable=true -l traefik.http.routers.r.rule=Host(`%s`) -l traefik.http.services.s.loadbalancer.server.port=8080";
-        create("blog", labels.formatted("blog.test")).must();
+        create("blog", labels.formatted("blog.test")).requireSuccess();
         create(
                         "admin",
                         labels.formatted("admin.test")
                                 + " --replicas=0 -l traefik.http.routers.r.middlewares=password -l traefik.http.routers.p.rule=Host(`blog.test`)&&PathPrefix(`/admin`)")
-                .must();
-        create("inner", "--replicas=0 --container-label=traefik.enable=true").must();
-        Eventually.is(
+                .requireSuccess();
+        create("inner", "--replicas=0 --container-label=traefik.enable=true").requireSuccess();
+        Eventually.awaitEqual(
                 "blog",
                 "1/1",
-                () -> panal("service ls -f name=blog --format {{.Replicas}}").must());
-        assertThat(panal("route ls").must()).doesNotContain("blog", "admin", "inner");
-        assertThat(panal("route preview").must())
+                () -> panal("service ls -f name=blog --format {{.Replicas}}").requireSuccess());
+        assertThat(panal("route ls").requireSuccess()).doesNotContain("blog", "admin", "inner");
+        assertThat(panal("route preview").requireSuccess())
                 .containsPattern("blog +blog.test +8080 +ok")
                 .containsPattern("admin +\\(no route\\) +no service defines");
 
-        panal("route settings --traefik-labels").must();
+        panal("route settings --traefik-labels").requireSuccess();
 
         awaitResponse("blog.test", "/", "\"name\":\"blog\"");
         awaitListed("\\(no route\\) +admin .*no service defines the middleware password");
         awaitListed("\\(no route\\) +inner .*under deploy.labels");
-        assertThat(curl("a", root, "http://admin.test/").must()).contains("No route");
+        assertThat(curl("a", root, "http://admin.test/").requireSuccess()).contains("No route");
         awaitResponse("blog.test", "/admin", "no task");
 
-        create("any", labels.replace("Host(`%s`)", "PathPrefix(`/anywhere`)")).must();
+        create("any", labels.replace("Host(`%s`)", "PathPrefix(`/anywhere`)")).requireSuccess();
         awaitResponse("blog.test", "/anywhere", "\"name\":\"any\"");
         awaitResponse("default.panal.internal", "/anywhere", "\"name\":\"any\"");
-        assertThat(curl("a", root, "http://unknown.test/anywhere").must()).contains("\"name\":\"any\"");
-        docker("service rm blog admin inner any").must();
+        assertThat(curl("a", root, "http://unknown.test/anywhere").requireSuccess()).contains("\"name\":\"any\"");
+        docker("service rm blog admin inner any").requireSuccess();
     }
 
     @Test
     void traefiksFilesGuardRoutesAfterTraefikIsGone() throws IOException {
-        String user = Commands.run("htpasswd", "-nbB", "ana", "secret").must().strip();
+        String user = Commands.run("htpasswd", "-nbB", "ana", "secret").requireSuccess().strip();
         Path rules = Files.writeString(place.storage().resolve("rules.toml"), """
                 http.middlewares.password.basicAuth.users = ["%s"]
                 http.middlewares.sso.forwardAuth.address = "http://judge:8080/auth"
                 """.formatted(user));
-        docker("config create rules " + rules).must();
+        docker("config create rules " + rules).requireSuccess();
         docker("service create -d --no-resolve-image --name=edge --replicas=0 --network=host"
                         + " --mount=type=bind,src=/run,dst=/run --config=src=rules,target=/rules/a.toml traefik:v3"
                         + " --providers.swarm --providers.file.directory=/rules --entrypoints.safe.address=:443"
                         + " --entrypoints.safe.http.middlewares=password@file")
-                .must();
-        create("judge", "--replicas=1").must();
+                .requireSuccess();
+        create("judge", "--replicas=1").requireSuccess();
         create(
                         "wiki",
                         "-l traefik.http.routers.r.rule=Host(`wiki.test`) -l traefik.http.routers.r.middlewares=sso@file"
                                 + " -l traefik.http.services.s.loadbalancer.server.port=8080")
-                .must();
-        assertThat(panal("route preview").must()).containsPattern("wiki.test +8080 +users, auth +ok");
+                .requireSuccess();
+        assertThat(panal("route preview").requireSuccess()).containsPattern("wiki.test +8080 +users, auth +ok");
 
-        assertThat(place.inside(
+        assertThat(place.runInside(
                                 "a",
                                 "panal route settings --traefik-labels --traefik-from unix:///run/panal/docker.sock")
-                        .must())
+                        .requireSuccess())
                 .contains("wiki.test leads to wiki");
-        panal("route settings --traefik-labels=false").must();
-        assertThat(panal("route settings --traefik-service=edge").must()).containsPattern("labels: +no");
-        docker("service rm edge").must();
-        panal("route settings --traefik-labels").must();
+        panal("route settings --traefik-labels=false").requireSuccess();
+        assertThat(panal("route settings --traefik-service=edge").requireSuccess()).containsPattern("labels: +no");
+        docker("service rm edge").requireSuccess();
+        panal("route settings --traefik-labels").requireSuccess();
 
         awaitResponse("wiki.test", "/", "needs a password");
-        Eventually.asserted(() -> assertThat(curl("b", root, "https://wiki.test/", "-u", "ana:secret", "-b", "user=ana")
-                        .said())
+        Eventually.untilAsserted(() -> assertThat(curl("b", root, "https://wiki.test/", "-u", "ana:secret", "-b", "user=ana")
+                        .output())
                 .contains("\"name\":\"wiki\""));
-        assertThat(curl("b", root, "https://wiki.test/", "-u", "ana:secret").must())
+        assertThat(curl("b", root, "https://wiki.test/", "-u", "ana:secret").requireSuccess())
                 .contains("sign in");
-        assertThat(docker("info --format json").must())
+        assertThat(docker("info --format json").requireSuccess())
                 .contains("traefik-files")
                 .doesNotContain(user, "traefik-labels");
-        String secret = docker("secret ls -q -f name=panal-traefik").must().strip();
+        String secret = docker("secret ls -q -f name=panal-traefik").requireSuccess().strip();
         assertThat(secret).hasLineCount(1);
         assertThat(docker("secret rm " + secret).err()).contains("in use by `panal route settings`");
         assertThat(panal("route settings --traefik-file=" + rules).err()).contains("static file too");
 
-        docker("service rm wiki judge").must();
-        assertThat(panal("route settings --traefik-file=").must()).containsPattern("labels: +no");
-        assertThat(docker("secret ls").must()).doesNotContain("panal-traefik");
+        docker("service rm wiki judge").requireSuccess();
+        assertThat(panal("route settings --traefik-file=").requireSuccess()).containsPattern("labels: +no");
+        assertThat(docker("secret ls").requireSuccess()).doesNotContain("panal-traefik");
     }
 
     @Test
-    void aNewLeaderFinishesTheOrderAndNobodyOrdersTwice() throws IOException {
+    void aNewLeaderCompletesTheAcmeOrderWithoutADuplicate() throws IOException {
         String leader = docker("node ls --format {{.Hostname}}={{.ManagerStatus}}")
-                .must()
+                .requireSuccess()
                 .replaceFirst("(?s).*?(\\w+)=Leader.*", "$1");
         String validated = leader.equals("c") ? "b" : "c";
         for (String machine : MACHINES) {
-            place.inside(
+            place.runInside(
                             machine,
                             "printf '%s shop.example.net\\n%s stray.example.net\\n' >>/etc/hosts"
                                     .formatted(place.address(leader), place.host()))
-                    .must();
+                    .requireSuccess();
         }
         create("shop", "--replicas=0 --label=io.panal.https=shop.example.net:80,stray.example.net:80,lost.invalid:80")
-                .must();
+                .requireSuccess();
         awaitListed("shop.example.net .* accept the CA's terms");
         // Nothing listens on this port.
         panal("route settings --accept-terms --directory https://%s:14001/dir".formatted(place.host()))
-                .must();
+                .requireSuccess();
         awaitListed("shop.example.net .* does not respond");
         awaitListed("stray.example.net points to %s, which is no node".formatted(place.host()));
         awaitListed("lost.invalid does not resolve");
@@ -691,35 +691,35 @@ class HttpsIT {
         try (var pebble =
                 new Pebble(programs, place.storage().resolve("pebble"), place.host(), place.address(validated))) {
             // The validation waits for this node, so the leader dies in the middle of the order.
-            place.inside(
+            place.runInside(
                             validated,
                             "nft 'table ip slow { chain in { type filter hook input priority 0; ip saddr %s tcp dport 80 drop; }; }'"
                                     .formatted(place.host()))
-                    .must();
+                    .requireSuccess();
             panal("route settings --accept-terms --directory %s --directory-ca %s"
                             .formatted(pebble.url(), pebble.certificate()))
-                    .must();
-            Eventually.holds("a validation", () -> pebble.count("Attempting to validate"), count -> count > 0);
-            place.inside(leader, "pkill -KILL -x java").must();
-            place.inside(validated, "nft delete table ip slow").must();
+                    .requireSuccess();
+            Eventually.awaitMatch("a validation", () -> pebble.countLogLines("Attempting to validate"), count -> count > 0);
+            place.runInside(leader, "pkill -KILL -x java").requireSuccess();
+            place.runInside(validated, "nft delete table ip slow").requireSuccess();
 
             awaitResponse(pebble.root(), "https://shop.example.net/", "no task");
-            assertThat(pebble.count("Added order")).isEqualTo(1);
-            assertThat(pebble.count("Issued certificate")).isEqualTo(1);
-            assertThat(pebble.count("renewalInfo")).isPositive();
+            assertThat(pebble.countLogLines("Added order")).isEqualTo(1);
+            assertThat(pebble.countLogLines("Issued certificate")).isEqualTo(1);
+            assertThat(pebble.countLogLines("renewalInfo")).isPositive();
 
-            Eventually.asserted(() -> panal("route ls").must());
+            Eventually.untilAsserted(() -> panal("route ls").requireSuccess());
             X509Certificate previous = TlsClient.certificate(place.address("a"), "shop.example.net", pebble.root());
-            panal("route renew shop.example.net").must();
-            Eventually.asserted(
+            panal("route renew shop.example.net").requireSuccess();
+            Eventually.untilAsserted(
                     () -> assertThat(TlsClient.certificate(place.address("a"), "shop.example.net", pebble.root()))
                             .isNotEqualTo(previous));
 
-            docker("service rm shop").must();
+            docker("service rm shop").requireSuccess();
             create("shop", "--replicas=0 --label=io.panal.https=shop.example.net:80")
-                    .must();
+                    .requireSuccess();
             awaitResponse(pebble.root(), "https://shop.example.net/", "no task");
-            assertThat(pebble.count("Issued certificate")).isEqualTo(2);
+            assertThat(pebble.countLogLines("Issued certificate")).isEqualTo(2);
         } finally {
             docker("service rm shop");
         }
@@ -738,16 +738,16 @@ class HttpsIT {
             """.formatted(Commands.require("node")));
         String deploy = "stack deploy --detach --resolve-image=never -c %s lazy".formatted(file);
         Supplier<String> replicas =
-                () -> docker("service ls -f name=lazy --format {{.Replicas}}").must();
-        panal(deploy).must();
+                () -> docker("service ls -f name=lazy --format {{.Replicas}}").requireSuccess();
+        panal(deploy).requireSuccess();
         awaitResponse("lazy.test", "/", "url");
-        Eventually.is("its tasks", "", () -> docker("service ps -q lazy_web").must());
+        Eventually.awaitEqual("its tasks", "", () -> docker("service ps -q lazy_web").requireSuccess());
         awaitListed("lazy.test .* asleep");
         assertThat(panal("stack diff --resolve-image=never -c %s lazy".formatted(file))
-                        .must())
+                        .requireSuccess())
                 .doesNotContain("replicas");
 
-        assertThat(curl("c", root, "https://lazy.test/echo", "-d", "awake").must())
+        assertThat(curl("c", root, "https://lazy.test/echo", "-d", "awake").requireSuccess())
                 .isEqualTo("awake");
 
         Process clients = new ProcessBuilder(
@@ -758,14 +758,14 @@ class HttpsIT {
                         "https://lazy.test/slow=99999[1-3]")
                 .start();
         try {
-            Eventually.is("its count", "3/3", replicas::get);
-            docker(deploy).must();
+            Eventually.awaitEqual("its count", "3/3", replicas::get);
+            docker(deploy).requireSuccess();
             assertThat(replicas.get()).endsWith("/3");
-            assertThat(place.panal("b", "service", "why", "lazy_web").must())
+            assertThat(place.panal("b", "service", "why", "lazy_web").requireSuccess())
                     .contains("open requests, 1 for each task: 3", "a request waits");
         } finally {
             clients.destroy();
-            docker("stack rm lazy").must();
+            docker("stack rm lazy").requireSuccess();
         }
     }
 }

@@ -28,14 +28,14 @@ class ImageIT {
     }
 
     @AfterEach
-    void clear() {
-        cluster.remove(NAME);
+    void tearDown() {
+        cluster.removeService(NAME);
     }
 
     @Test
-    void anImageComesByTagAndByDigest() {
+    void anImageIsPulledByTagAndByDigest() {
         String pulled =
-                place.docker("manager-1", "pull", cluster.image("busybox")).must();
+                place.docker("manager-1", "pull", cluster.image("busybox")).requireSuccess();
         assertThat(pulled).contains("Digest: sha256:").endsWith(cluster.image("busybox") + ":latest");
         String digest = pulled.lines()
                 .filter(line -> line.startsWith("Digest: "))
@@ -44,19 +44,19 @@ class ImageIT {
                 .orElseThrow();
         String exact = cluster.image("busybox") + "@" + digest;
         cluster.docker("service", "create", "-d", "--name", NAME, exact, "sleep", "1000")
-                .must();
+                .requireSuccess();
         cluster.awaitRunning(NAME, 1);
         assertThat(cluster.docker("service", "inspect", "--format", "{{.Spec.TaskTemplate.ContainerSpec.Image}}", NAME)
-                        .must())
+                        .requireSuccess())
                 .isEqualTo(exact);
     }
 
     @Test
     void aTagPushedFromOneMachineRunsOnAnother() {
         String image = cluster.image("own/tool") + ":2";
-        place.docker("manager-2", "pull", cluster.image("busybox")).must();
-        place.docker("manager-2", "tag", cluster.image("busybox"), image).must();
-        assertThat(place.docker("manager-2", "push", image).must()).contains("digest: sha256:");
+        place.docker("manager-2", "pull", cluster.image("busybox")).requireSuccess();
+        place.docker("manager-2", "tag", cluster.image("busybox"), image).requireSuccess();
+        assertThat(place.docker("manager-2", "push", image).requireSuccess()).contains("digest: sha256:");
         cluster.docker(
                         "service",
                         "create",
@@ -68,18 +68,18 @@ class ImageIT {
                         image,
                         "sleep",
                         "1000")
-                .must();
+                .requireSuccess();
         cluster.awaitRunning(NAME, 1);
         assertThat(cluster.machinesOf(NAME)).containsExactly("worker-2");
     }
 
     /// Several clients pull it at once on one machine, and all machines do so.
     @Test
-    void anImageThatIsNowhereYetComesForSixServicesAtOnce() throws Exception {
+    void anUncachedImageIsPulledForSixServicesConcurrently() throws Exception {
         List<String> services = IntStream.rangeClosed(1, 6)
                 .mapToObj(number -> NAME + "-" + number)
                 .toList();
-        String image = pushedFresh();
+        String image = pushUncachedImage();
         try (ExecutorService scope = Executors.newVirtualThreadPerTaskExecutor()) {
             for (String service : services) {
                 String manager = Cluster.MANAGERS.get(services.indexOf(service) % 3);
@@ -95,23 +95,23 @@ class ImageIT {
                                 image,
                                 "sleep",
                                 "1000")
-                        .must());
+                        .requireSuccess());
             }
         }
         try {
             for (String service : services) {
                 cluster.awaitRunning(service, 5);
-                assertThat(cluster.docker("service", "ps", "-q", service).must().lines())
+                assertThat(cluster.docker("service", "ps", "-q", service).requireSuccess().lines())
                         .as("no task of %s was rejected and replaced", service)
                         .hasSize(5);
             }
         } finally {
-            services.forEach(cluster::remove);
+            services.forEach(cluster::removeService);
         }
     }
 
     /// An image with a layer that no machine has.
-    private String pushedFresh() throws IOException {
+    private String pushUncachedImage() throws IOException {
         String image = cluster.image("fresh") + ":1";
         Path context = Files.createDirectory(place.storage().resolve("context"));
         byte[] layer = new byte[4 << 20];
@@ -119,9 +119,9 @@ class ImageIT {
         Files.write(context.resolve("layer"), layer);
         Files.writeString(
                 context.resolve("Dockerfile"), "FROM %s%nCOPY layer /layer%n".formatted(cluster.image("busybox")));
-        place.docker("manager-1", "build", "-t", image, context.toString()).must();
-        place.docker("manager-1", "push", image).must();
-        place.docker("manager-1", "rmi", image).must();
+        place.docker("manager-1", "build", "-t", image, context.toString()).requireSuccess();
+        place.docker("manager-1", "push", image).requireSuccess();
+        place.docker("manager-1", "rmi", image).requireSuccess();
         return image;
     }
 
@@ -129,32 +129,32 @@ class ImageIT {
     @Test
     void anImageThatWasBuiltOnOneManagerRunsOnAllMachines() throws IOException {
         String image = "built-here";
-        place.docker("worker-1", "pull", cluster.image("busybox")).must();
-        place.docker("worker-1", "tag", cluster.image("busybox"), image).must();
+        place.docker("worker-1", "pull", cluster.image("busybox")).requireSuccess();
+        place.docker("worker-1", "tag", cluster.image("busybox"), image).requireSuccess();
         Path context = Files.createDirectory(place.storage().resolve("built"));
         byte[] layer = new byte[4 << 20];
         new SplittableRandom(2).nextBytes(layer);
         Files.write(context.resolve("layer"), layer);
         Files.writeString(
                 context.resolve("Dockerfile"), "FROM %s%nCOPY layer /layer%n".formatted(cluster.image("busybox")));
-        place.docker("manager-2", "build", "-t", image, context.toString()).must();
+        place.docker("manager-2", "build", "-t", image, context.toString()).requireSuccess();
 
         ProcessResult created = place.docker(
                 "manager-2", "service", "create", "-d", "--name", NAME, "--mode", "global", image, "sleep", "1000");
 
-        created.must();
+        created.requireSuccess();
         assertThat(created.err()).isEmpty();
         cluster.awaitRunning(NAME, 5);
         assertThat(cluster.docker("service", "inspect", "--format", "{{.Spec.TaskTemplate.ContainerSpec.Image}}", NAME)
-                        .must())
+                        .requireSuccess())
                 .startsWith(image + ":latest@sha256:");
         String id = place.docker("manager-2", "image", "inspect", "--format", "{{.Id}}", image)
-                .must();
+                .requireSuccess();
         String container = place.docker(
                         "worker-1", "ps", "-q", "--filter", "label=com.docker.swarm.service.name=" + NAME)
-                .must();
+                .requireSuccess();
         assertThat(place.docker("worker-1", "inspect", "--format", "{{.Image}}", container)
-                        .must())
+                        .requireSuccess())
                 .isEqualTo(id);
     }
 
@@ -170,11 +170,11 @@ class ImageIT {
                     context.resolve("Dockerfile"),
                     "FROM %s%nCMD echo %s; sleep 1000%n".formatted(cluster.image("busybox"), word));
             place.docker("manager-2", "build", "-t", "by-tag", context.toString())
-                    .must();
+                    .requireSuccess();
 
-            place.docker("manager-2", command.formatted(NAME).split(" ")).must();
+            place.docker("manager-2", command.formatted(NAME).split(" ")).requireSuccess();
 
-            Eventually.holds(
+            Eventually.awaitMatch(
                     "the task's output",
                     () -> cluster.docker("service", "logs", NAME).out(),
                     said -> said.contains(word));
@@ -185,12 +185,12 @@ class ImageIT {
     void aTaskWithoutItsImageIsRejectedWithTheReason() {
         String missing = cluster.image("none") + ":9";
         ProcessResult ran = cluster.docker("service", "create", "-d", "--name", NAME, missing);
-        ran.must();
+        ran.requireSuccess();
         assertThat(ran.err()).contains("image %s could not be accessed on a registry to record".formatted(missing));
-        Eventually.holds(
+        Eventually.awaitMatch(
                 "the task's error",
                 () -> cluster.panal("service", "ps", "--no-trunc", "--format", "{{.CurrentState}} {{.Error}}", NAME)
-                        .must(),
+                        .requireSuccess(),
                 said -> said.contains("Rejected") && (said.contains("unknown") || said.contains("No such image")));
     }
 }

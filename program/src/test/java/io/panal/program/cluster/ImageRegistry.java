@@ -21,17 +21,17 @@ record ImageRegistry(RegistryServer server, String host) implements AutoCloseabl
     /// The place must have a machine, because only then this host has its address.
     ///
     /// @param names such as `nginx`; machines pull `library/postgres:15` as `postgres:15`
-    static ImageRegistry in(MachineFixture place, String... names) throws IOException {
+    static ImageRegistry start(MachineFixture place, String... names) throws IOException {
         var address = new InetSocketAddress(place.host(), PORT);
         var registry =
                 new ImageRegistry(RegistryServer.start(address, place.storage().resolve("registry")), place.host());
         try (var client = new RegistryClient("panal-it", List.of(), List.of(), OutboundSettings.direct())) {
             for (String name : names) {
-                Reference made = Reference.parse(name).taggedByDefault();
+                Reference made = Reference.parse(name).withDefaultTag();
                 DebianImages.push(
                         DebianImages.find(made.path(), made.tag().orElseThrow(), CACHE, _ -> {})
                                 .orElseThrow(),
-                        Reference.parse(registry.image(name)).taggedByDefault(),
+                        Reference.parse(registry.image(name)).withDefaultTag(),
                         client);
             }
         } catch (IOException | InvalidReferenceException failed) {

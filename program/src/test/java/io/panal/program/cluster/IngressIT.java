@@ -18,7 +18,7 @@ class IngressIT {
     private final MachineFixture place = MachineFixture.make();
 
     @AfterEach
-    void clear() {
+    void tearDown() {
         place.close();
     }
 
@@ -33,7 +33,7 @@ class IngressIT {
                         place.address("old"),
                         "--default-addr-pool-mask-length=29",
                         "--default-addr-pool=10.0.0.0/8")
-                .must();
+                .requireSuccess();
         importImage("old");
         importImage("new");
         place.docker(
@@ -49,14 +49,14 @@ class IngressIT {
                         "sh",
                         "-c",
                         SERVE)
-                .must();
+                .requireSuccess();
         Set<String> first = awaitResponses("old", place.address("old"), 3);
 
         String token =
-                place.docker("old", "swarm", "join-token", "-q", "worker").must();
+                place.docker("old", "swarm", "join-token", "-q", "worker").requireSuccess();
         place.docker("new", "swarm", "join", "--token", token, place.address("old") + ":2377")
-                .must();
-        place.docker("old", "service", "scale", "-d", "web=10").must();
+                .requireSuccess();
+        place.docker("old", "service", "scale", "-d", "web=10").requireSuccess();
 
         for (String machine : List.of("old", "new")) {
             for (String address : List.of(place.address("old"), place.address("new"), "127.0.0.1", "[::1]")) {
@@ -70,7 +70,7 @@ class IngressIT {
                                 "-f",
                                 "{{range .IPAM.Config}}{{.Subnet}} {{end}}",
                                 "ingress")
-                        .must()
+                        .requireSuccess()
                         .strip())
                 .isEqualTo("10.0.0.0/29 10.0.0.8/29 10.0.0.16/28");
     }
@@ -81,9 +81,9 @@ class IngressIT {
             Commands.run("sh", "-ec", """
                     mkdir -p "$0.d/bin"; cd "$0.d"; cp /bin/busybox bin
                     for name in sh mkdir hostname httpd; do ln -s busybox bin/$name; done; tar -cf "$0" bin
-                    """, archive.toString()).must();
+                    """, archive.toString()).requireSuccess();
         }
-        place.docker(machine, "import", archive.toString(), "web").must();
+        place.docker(machine, "import", archive.toString(), "web").requireSuccess();
     }
 
     /// Waits until thirty requests in a row succeed, and all tasks answer some of them.
@@ -91,10 +91,10 @@ class IngressIT {
     /// @return the tasks' host names
     private Set<String> awaitResponses(String machine, String address, int tasks) {
         Set<String> names = new HashSet<>();
-        Eventually.asserted(() -> {
+        Eventually.untilAsserted(() -> {
             String script = "for i in $(seq 30); do curl -gsSf --max-time 2 http://%s:8000/ || exit; done";
-            names.addAll(place.inside(machine, script.formatted(address))
-                    .must()
+            names.addAll(place.runInside(machine, script.formatted(address))
+                    .requireSuccess()
                     .lines()
                     .toList());
             assertThat(names).as("%s from %s", address, machine).hasSize(tasks);

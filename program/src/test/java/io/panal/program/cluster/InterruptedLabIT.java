@@ -20,36 +20,36 @@ class InterruptedLabIT extends OnOneLab {
 
     @Test
     @Order(1)
-    void aLabThatCannotBeFinishedSaysWhyAndHowToGoOn() throws Exception {
+    void aFailedLabReportsTheReasonAndHowToResume() throws Exception {
         ProcessResult failed = lab("--cidr", place.network() + "1/29");
         assertThat(failed.status()).isEqualTo(1);
         assertThat(failed.err().lines())
                 .anyMatch(line -> line.contains("no free address"))
                 .last()
                 .isEqualTo("When you have solved this, panal lab continues from here, panal lab rm removes the lab.");
-        lab("rm").must();
-        leavesNothing();
+        lab("rm").requireSuccess();
+        assertNoLeftovers();
     }
 
     @Test
     @Order(2)
-    void anInterruptedLabSaysHowToGoOnAndGoesOn() throws Exception {
+    void anInterruptedLabExplainsHowToResumeAndResumes() throws Exception {
         for (String moment : MOMENTS) {
             interruptAt(moment);
         }
 
         ProcessResult ran = lab("--cidr", place.cidr());
 
-        assertThat(ran.must()).contains("every address serves the same page").contains("The lab is ready");
+        assertThat(ran.requireSuccess()).contains("every address serves the same page").contains("The lab is ready");
         assertThat(ran.out()).contains("5. Join the workers").contains("6 already running");
-        assertThat(lab("status").must()).contains("docker-swarm-worker-3", " Leader ", "10/10");
+        assertThat(lab("status").requireSuccess()).contains("docker-swarm-worker-3", " Leader ", "10/10");
     }
 
     @Test
     @Order(3)
     void aStoppedLabStartsAgain() {
-        assertThat(lab("stop").must()).contains("6 machines are off");
-        assertThat(lab("start").must()).contains(" Leader ").doesNotContain(" Down ");
+        assertThat(lab("stop").requireSuccess()).contains("6 machines are off");
+        assertThat(lab("start").requireSuccess()).contains(" Leader ").doesNotContain(" Down ");
     }
 
     @Test
@@ -60,10 +60,10 @@ class InterruptedLabIT extends OnOneLab {
                   frontend: {image: nginx, deploy: {replicas: 2, labels: {io.panal.https: "greetings.test:80"}}}
                 """);
         place.docker(FIRST, "stack", "deploy", "-c", file.toString(), "challenge")
-                .must();
+                .requireSuccess();
         awaitReplicas(FIRST, "challenge_frontend", "2/2");
-        try (var dashboard = PageServer.start(outputs.resolve("dashboard.log"), place.byNetwork(FIRST), "dashboard")) {
-            dashboard.run("lab.mjs").must();
+        try (var dashboard = PageServer.start(outputs.resolve("dashboard.log"), place.tlsEnvironment(FIRST), "dashboard")) {
+            dashboard.run("lab.mjs").requireSuccess();
         }
         awaitReplicas(FIRST, "challenge_frontend", "3/3");
     }
@@ -71,8 +71,8 @@ class InterruptedLabIT extends OnOneLab {
     @Test
     @Order(5)
     void aRemovedLabLeavesNothing() throws IOException {
-        assertThat(lab("rm").must()).contains("6 machines removed");
-        leavesNothing();
+        assertThat(lab("rm").requireSuccess()).contains("6 machines removed");
+        assertNoLeftovers();
     }
 
     /// Does what a terminal does at Ctrl-C: signals every process in the foreground. In a shell's background, where
@@ -92,10 +92,10 @@ class InterruptedLabIT extends OnOneLab {
                 .redirectError(err.toFile());
         builder.environment().putAll(environment());
         Process lab = builder.start();
-        Eventually.holds(
+        Eventually.awaitMatch(
                 "the line " + moment, () -> read(out), said -> said.lines().anyMatch(line -> line.startsWith(moment)));
         // This process leads the group that setsid created.
-        Commands.run("kill", "-INT", "--", "-" + lab.pid()).must();
+        Commands.run("kill", "-INT", "--", "-" + lab.pid()).requireSuccess();
 
         assertThat(lab.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(lab.exitValue()).as(moment).isEqualTo(130);

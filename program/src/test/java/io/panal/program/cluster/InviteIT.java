@@ -42,44 +42,44 @@ class InviteIT {
     private final MachineFixture place = MachineFixture.make();
 
     @BeforeEach
-    void make() throws IOException {
+    void setUp() throws IOException {
         place.create("first", "fresh");
         Path packer = Path.of("..", "setup", "package", "pack");
-        place.inside("first", PACKAGE.formatted(Files.readString(packer))).must();
-        place.docker("first", "swarm", "init").must();
+        place.runInside("first", PACKAGE.formatted(Files.readString(packer))).requireSuccess();
+        place.docker("first", "swarm", "init").requireSuccess();
     }
 
     @AfterEach
-    void clear() {
+    void tearDown() {
         place.close();
     }
 
     @Test
-    void aHostGetsThePackageAndJoinsByOneLineWhichCanBeRunAgain() {
+    void oneIdempotentCommandInstallsThePackageAndJoinsTheHost() {
         ProcessResult invited = place.panal("first", "swarm", "invite");
-        String line = invited.must();
+        String line = invited.requireSuccess();
         assertThat(line.lines()).hasSize(1);
         // Not every host that tests run on has sudo, and who is root needs none.
         String asRoot = line.replace("| $(command -v sudo) sh", "| sh");
 
-        ProcessResult joined = place.inside("fresh", asRoot);
+        ProcessResult joined = place.runInside("fresh", asRoot);
 
         assertThat(joined.err()).contains("This node joined a swarm as a worker.", "panal: this host is node fresh");
         assertThat(joined.status()).isZero();
-        assertThat(place.inside("fresh", "cat /root/configured /etc/default/panal")
-                        .must()
+        assertThat(place.runInside("fresh", "cat /root/configured /etc/default/panal")
+                        .requireSuccess()
                         .lines())
                 .as("the package's script was run, and its settings are those that were delivered")
                 .containsExactly("configured", "delivered");
-        assertThat(place.inside("fresh", "date -r /usr/lib/panal/old +%F").must())
+        assertThat(place.runInside("fresh", "date -r /usr/lib/panal/old +%F").requireSuccess())
                 .isEqualTo("2001-02-03");
         assertThat(place.docker("first", "node", "ls", "--format", "{{.Hostname}} {{.Status}}")
-                        .must()
+                        .requireSuccess()
                         .lines()
                         .map(String::strip))
                 .containsExactlyInAnyOrder("first Ready", "fresh Ready");
 
-        ProcessResult again = place.inside("fresh", asRoot);
+        ProcessResult again = place.runInside("fresh", asRoot);
         assertThat(again.err())
                 .contains("version 99:1.0+test is installed here", "this host is in the swarm already")
                 .doesNotContain("fetching");
@@ -87,30 +87,30 @@ class InviteIT {
 
         String secret = line.replaceFirst("^.*/join[?]([^']*)'.*$", "$1");
         assertThat(secret).hasSize(43);
-        assertThat(place.inside("first", "cat /var/log/panal.log").must())
+        assertThat(place.runInside("first", "cat /var/log/panal.log").requireSuccess())
                 .contains("host used an invitation")
                 .doesNotContain(secret, "SWMTKN");
 
         String script = line.replace("| $(command -v sudo) sh", "");
-        assertThat(place.inside("fresh", script).out()).contains("SWMTKN");
-        place.docker("first", "swarm", "join-token", "--rotate", "worker").must();
-        assertThat(place.inside("fresh", script).out()).doesNotContain("SWMTKN");
-        assertThat(place.inside("fresh", asRoot).status()).isOne();
+        assertThat(place.runInside("fresh", script).out()).contains("SWMTKN");
+        place.docker("first", "swarm", "join-token", "--rotate", "worker").requireSuccess();
+        assertThat(place.runInside("fresh", script).out()).doesNotContain("SWMTKN");
+        assertThat(place.runInside("fresh", asRoot).status()).isOne();
 
-        String next = place.panal("first", "swarm", "invite").must().replace("| $(command -v sudo) sh", "");
-        assertThat(place.inside("fresh", next).out()).contains("SWMTKN");
-        place.docker("first", "swarm", "leave", "--force").must();
-        place.docker("first", "swarm", "init").must();
-        assertThat(place.inside("fresh", next).out()).doesNotContain("SWMTKN");
+        String next = place.panal("first", "swarm", "invite").requireSuccess().replace("| $(command -v sudo) sh", "");
+        assertThat(place.runInside("fresh", next).out()).contains("SWMTKN");
+        place.docker("first", "swarm", "leave", "--force").requireSuccess();
+        place.docker("first", "swarm", "init").requireSuccess();
+        assertThat(place.runInside("fresh", next).out()).doesNotContain("SWMTKN");
     }
 
     @Test
-    void whoCannotInviteIsToldWhy() {
+    void aNodeThatCannotInviteReportsTheReason() {
         assertThat(place.panal("fresh", "swarm", "invite").err()).contains("This node is not a swarm manager");
-        place.docker("fresh", "swarm", "init").must();
+        place.docker("fresh", "swarm", "init").requireSuccess();
         assertThat(place.panal("fresh", "swarm", "invite").err()).contains("./panal package");
-        place.docker("fresh", "swarm", "leave", "--force").must();
-        place.docker("first", "swarm", "leave", "--force").must();
+        place.docker("fresh", "swarm", "leave", "--force").requireSuccess();
+        place.docker("first", "swarm", "leave", "--force").requireSuccess();
         assertThat(place.panal("first", "swarm", "invite").err()).contains("This node is not a swarm manager");
     }
 }

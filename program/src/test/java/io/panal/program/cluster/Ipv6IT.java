@@ -19,24 +19,24 @@ class Ipv6IT {
     private String image = "";
 
     @BeforeAll
-    void make() throws Exception {
+    void setUp() throws Exception {
         place.create("both", "six");
-        address("both", MANAGER);
-        address("six", WORKER);
-        place.inside(
+        addIpv6Address("both", MANAGER);
+        addIpv6Address("six", WORKER);
+        place.runInside(
                         "six",
                         "ip address flush dev eth0 scope global && ip address add %s/64 dev eth0 nodad"
                                 .formatted(WORKER))
-                .must();
-        try (var registry = ImageRegistry.in(place, "busybox")) {
+                .requireSuccess();
+        try (var registry = ImageRegistry.start(place, "busybox")) {
             image = registry.image("busybox");
-            place.docker("both", "pull", image).must();
+            place.docker("both", "pull", image).requireSuccess();
         }
     }
 
-    private void address(String machine, String address) {
-        place.inside(machine, "ip address add %s/64 dev eth0 nodad".formatted(address))
-                .must();
+    private void addIpv6Address(String machine, String address) {
+        place.runInside(machine, "ip address add %s/64 dev eth0 nodad".formatted(address))
+                .requireSuccess();
     }
 
     @AfterEach
@@ -45,32 +45,32 @@ class Ipv6IT {
     }
 
     @AfterAll
-    void clear() {
+    void tearDown() {
         place.close();
     }
 
     @Test
     void aNodeJoinsByIpv6AndServicesAreReachedOnAllNodes() {
         place.docker("both", "swarm", "init", "--advertise-addr", MANAGER, "--listen-addr", "[::]:2377")
-                .must();
+                .requireSuccess();
         String token =
-                place.docker("both", "swarm", "join-token", "-q", "worker").must();
+                place.docker("both", "swarm", "join-token", "-q", "worker").requireSuccess();
 
         assertThat(place.docker("six", "swarm", "join", "--token", token, "[%s]:2377".formatted(MANAGER))
-                        .must())
+                        .requireSuccess())
                 .isEqualTo("This node joined a swarm as a worker.");
 
         assertThat(place.docker("both", "node", "inspect", "six", "--format", "{{.Status.Addr}} {{.Status.State}}")
-                        .must())
+                        .requireSuccess())
                 .isEqualTo(WORKER + " ready");
-        serve();
+        createWebService();
         for (String machine : List.of("both", "six")) {
             for (String asked : List.of("127.0.0.1", "[%s]".formatted(MANAGER), "[%s]".formatted(WORKER))) {
-                assertThat(place.inside(
+                assertThat(place.runInside(
                                         machine,
                                         "for i in 1 2 3 4; do curl -s -g -m 5 http://%s:8080/; done | sort -u"
                                                 .formatted(asked))
-                                .must()
+                                .requireSuccess()
                                 .lines())
                         .as("%s asked by %s", asked, machine)
                         .containsExactly("both", "six");
@@ -78,7 +78,7 @@ class Ipv6IT {
         }
     }
 
-    private void serve() {
+    private void createWebService() {
         place.docker(
                         "both",
                         "service",
@@ -96,8 +96,8 @@ class Ipv6IT {
                         "sh",
                         "-c",
                         "mkdir /www && hostname >/www/index.html && exec httpd -f -p 80 -h /www")
-                .must();
-        Eventually.is(
+                .requireSuccess();
+        Eventually.awaitEqual(
                 "running tasks",
                 "2/2",
                 () -> place.panal("both", "service", "ls", "--format", "{{.Replicas}}")
@@ -106,20 +106,20 @@ class Ipv6IT {
     }
 
     @Test
-    void aNodeOfTheOtherFamilyIsToldWhatToType() {
+    void aJoinWithTheOtherAddressFamilyIsRejectedWithARemedy() {
         place.docker("both", "swarm", "init", "--advertise-addr", place.address("both"))
-                .must();
+                .requireSuccess();
         String token =
-                place.docker("both", "swarm", "join-token", "-q", "worker").must();
+                place.docker("both", "swarm", "join-token", "-q", "worker").requireSuccess();
 
         ProcessResult refused = place.docker("six", "swarm", "join", "--token", token, "[%s]:2377".formatted(MANAGER));
 
-        assertThat(refused.isWell()).isFalse();
+        assertThat(refused.isSuccess()).isFalse();
         assertThat(refused.err())
                 .contains("the swarm's nodes use IPv4 addresses, such as " + place.address("both"))
                 .contains("join with --advertise-addr");
         assertThat(place.docker("six", "info", "--format", "{{.Swarm.LocalNodeState}}")
-                        .must())
+                        .requireSuccess())
                 .isEqualTo("inactive");
     }
 }

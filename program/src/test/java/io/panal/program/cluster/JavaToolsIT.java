@@ -29,21 +29,21 @@ class JavaToolsIT {
     @BeforeAll
     void copyTheBackend() throws IOException {
         place.create(MACHINE);
-        mirror = ImageRegistry.in(place, "library/" + JAVA, "library/postgres");
+        mirror = ImageRegistry.start(place, "library/" + JAVA, "library/postgres");
         Commands.run("cp", "-r", "../examples/challenge", place.storage().toString())
-                .must();
+                .requireSuccess();
         backend = place.storage().resolve("challenge/backend/pom.xml");
         maven("package", "-DskipTests");
     }
 
     @AfterAll
-    void clear() {
+    void tearDown() {
         place.close();
         mirror.close();
     }
 
     private void maven(String... words) {
-        Map<String, String> environment = new TreeMap<>(place.byNetwork(MACHINE));
+        Map<String, String> environment = new TreeMap<>(place.tlsEnvironment(MACHINE));
         environment.put("JAVA_HOME", System.getProperty("java.home"));
         // Maven and the tests that it starts end before the second compiler pays off.
         environment.put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
@@ -51,19 +51,19 @@ class JavaToolsIT {
         environment.put("TESTCONTAINERS_RYUK_DISABLED", "true");
         List<String> line = new ArrayList<>(List.of("mvn", "-q", "-B", "-f", backend.toString()));
         line.addAll(List.of(words));
-        Commands.run(environment, line).must();
+        Commands.run(environment, line).requireSuccess();
     }
 
     @Test
     void testcontainersStartsADatabase() {
         maven("test", "-Dtest=PostgresIT");
 
-        assertThat(place.docker(MACHINE, "ps", "-q").must()).isEmpty();
+        assertThat(place.docker(MACHINE, "ps", "-q").requireSuccess()).isEmpty();
     }
 
     @Test
     void jibLoadsAnImage() {
-        place.docker(MACHINE, "pull", JAVA).must();
+        place.docker(MACHINE, "pull", JAVA).requireSuccess();
 
         maven(
                 "package",
@@ -73,7 +73,7 @@ class JavaToolsIT {
                 "-Djib.to.image=by-jib");
 
         assertThat(place.docker(MACHINE, "image", "inspect", "--format", "{{.Config.Entrypoint}}", "by-jib")
-                        .must())
+                        .requireSuccess())
                 .contains("greetings.Application");
     }
 
@@ -82,7 +82,7 @@ class JavaToolsIT {
         maven("io.fabric8:docker-maven-plugin:0.49.0:build");
 
         assertThat(place.docker(MACHINE, "run", "--rm", "--entrypoint", "ls", "greetings/backend:1", "/backend.jar")
-                        .must())
+                        .requireSuccess())
                 .isEqualTo("/backend.jar");
     }
 
@@ -92,31 +92,31 @@ class JavaToolsIT {
         String base = "127.0.0.1:5000/java";
         String built = "127.0.0.1:5000/by-buildah";
         place.docker(MACHINE, "swarm", "init", "--advertise-addr", place.address(MACHINE))
-                .must();
-        place.panal(MACHINE, "registry").must();
-        place.docker(MACHINE, "pull", JAVA).must();
-        place.docker(MACHINE, "tag", JAVA, base).must();
-        place.docker(MACHINE, "push", base).must();
+                .requireSuccess();
+        place.panal(MACHINE, "registry").requireSuccess();
+        place.docker(MACHINE, "pull", JAVA).requireSuccess();
+        place.docker(MACHINE, "tag", JAVA, base).requireSuccess();
+        place.docker(MACHINE, "push", base).requireSuccess();
 
         // Machines do not see the storage in which they are.
-        String seen = "/proc/%d/root/root/backend".formatted(place.process(MACHINE));
-        Commands.run("cp", "-r", String.valueOf(backend.getParent()), seen).must();
+        String seen = "/proc/%d/root/root/backend".formatted(place.initPid(MACHINE));
+        Commands.run("cp", "-r", String.valueOf(backend.getParent()), seen).requireSuccess();
         // A machine's root file system is an overlay, on which there can be no other overlay; these directories are
         // exceptions.
         String buildah = "buildah --root /var/lib/panal/buildah --storage-driver overlay ";
         String building = "build --isolation chroot --tls-verify=false --from %s -t %s backend".formatted(base, built);
-        place.inside(MACHINE, buildah + building).must();
-        place.inside(MACHINE, buildah + "push %1$s docker-archive:/root/built.tar:%1$s".formatted(built))
-                .must();
+        place.runInside(MACHINE, buildah + building).requireSuccess();
+        place.runInside(MACHINE, buildah + "push %1$s docker-archive:/root/built.tar:%1$s".formatted(built))
+                .requireSuccess();
         place.docker(
                         MACHINE,
                         "load",
                         "-i",
                         Path.of(seen).resolveSibling("built.tar").toString())
-                .must();
+                .requireSuccess();
 
         assertThat(place.docker(MACHINE, "run", "--rm", "--entrypoint", "ls", built, "/backend.jar")
-                        .must())
+                        .requireSuccess())
                 .isEqualTo("/backend.jar");
     }
 }

@@ -10,28 +10,28 @@ class KeptLogsIT extends OnApplicationSwarm {
     private static final String KILL_DAEMON = "kill -9 $(pgrep -f '^[^ ]*java .*Main daemon')";
 
     private void create(String name, String options, String script) {
-        on(
+        runOn(
                 "one",
                 "docker service create -d --name %s --stop-grace-period 0s %s busybox sh -c '%s; sleep 9999'"
                         .formatted(name, options, script));
     }
 
-    private String said(String script) {
-        return swarm.place().inside("one", script).said().strip();
+    private String outputOf(String script) {
+        return swarm.place().runInside("one", script).output().strip();
     }
 
     private void await(String script, String expected) {
-        Eventually.is(script, expected, () -> said(script));
+        Eventually.awaitEqual(script, expected, () -> outputOf(script));
     }
 
     @Test
-    void linesOutliveTheirTasksAndTheirServiceForThoseWhoSeeTheStack() {
-        on("one", "for s in shop bank; do panal user add $s --view $s | docker context import $s -; done");
+    void logsOfRemovedTasksAndServicesStayReadableForTheStacksUsers() {
+        runOn("one", "for s in shop bank; do panal user add $s --view $s | docker context import $s -; done");
         create(
                 "web",
                 "--replicas 2 --constraint node.hostname==two -l com.docker.stack.namespace=shop -e S={{.Task.Slot}}",
                 "seq ${S}000 ${S}999");
-        String all = on("one", "seq 1000 2999 | md5sum").strip();
+        String all = runOn("one", "seq 1000 2999 | md5sum").strip();
         String sum = " | sed 's/^web.[12].*@two *| //' | sort | md5sum";
         await("docker service logs web" + sum, all);
         String task =
@@ -40,33 +40,33 @@ class KeptLogsIT extends OnApplicationSwarm {
         swarm.panal("service scale -d web=0");
         await("docker service ps -q web", "");
 
-        assertThat(said("docker -c shop service logs web" + sum)).isEqualTo(all);
-        assertThat(said("docker service logs --raw --tail 1001 web").lines()).hasSize(1001);
-        assertThat(said("docker -c shop service logs " + task).lines()).hasSize(1000);
-        assertThat(said("docker -c bank service logs " + task)).contains("no such task");
+        assertThat(outputOf("docker -c shop service logs web" + sum)).isEqualTo(all);
+        assertThat(outputOf("docker service logs --raw --tail 1001 web").lines()).hasSize(1001);
+        assertThat(outputOf("docker -c shop service logs " + task).lines()).hasSize(1000);
+        assertThat(outputOf("docker -c bank service logs " + task)).contains("no such task");
 
-        Eventually.asserted(() -> on("two", "ls /var/lib/panal/kept-logs/*/log.zip"));
+        Eventually.untilAsserted(() -> runOn("two", "ls /var/lib/panal/kept-logs/*/log.zip"));
         swarm.restartEachDaemon();
         await("docker service logs web" + sum, all);
 
         swarm.panal("service rm web");
         create("web", "--constraint node.hostname==two -l com.docker.stack.namespace=bank", "echo new");
         await("docker -c bank service logs --raw web", "new");
-        assertThat(said("DOCKER_CONTEXT=shop panal service logs --removed web" + sum))
+        assertThat(outputOf("DOCKER_CONTEXT=shop panal service logs --removed web" + sum))
                 .isEqualTo(all);
-        assertThat(said("DOCKER_CONTEXT=bank panal service logs --removed web")).contains("no node that responds keeps");
+        assertThat(outputOf("DOCKER_CONTEXT=bank panal service logs --removed web")).contains("no node that responds keeps");
 
-        on("three", KILL_DAEMON);
-        assertThat(on("one", "docker service logs --raw web").strip()).isEqualTo("new");
+        runOn("three", KILL_DAEMON);
+        assertThat(runOn("one", "docker service logs --raw web").strip()).isEqualTo("new");
 
         swarm.panal("swarm update --log-keep-size 1k");
-        Eventually.asserted(
-                () -> assertThat(on("two", "ls /var/lib/panal/kept-logs")).isBlank());
+        Eventually.untilAsserted(
+                () -> assertThat(runOn("two", "ls /var/lib/panal/kept-logs")).isBlank());
         swarm.panal("swarm update --log-keep-size 1g --log-keep 30d");
     }
 
     @Test
-    void aSleepingServiceHasItsLines() {
+    void aServiceScaledToZeroKeepsItsLogs() {
         create(
                 "nap",
                 "--constraint node.hostname==one -l io.panal.https=nap.test:80 -l io.panal.scale.min=0 -l io.panal.scale.max=1 -l io.panal.scale.idle=2s",
@@ -75,13 +75,13 @@ class KeptLogsIT extends OnApplicationSwarm {
 
         await("docker service ps -q nap", "");
 
-        assertThat(said("docker service logs nap").lines()).hasSize(3);
+        assertThat(outputOf("docker service logs nap").lines()).hasSize(3);
     }
 
     @Test
     void aReceiverThatIsDownIsAProblemAndLaterGetsEachLineOnce() {
         String start = "rsyslogd -f /run/r.conf -i /run/r.pid </dev/null >/dev/null 2>&1";
-        on("one", """
+        runOn("one", """
                 cat >/run/r.conf <<'END'
                 module(load="imtcp") input(type="imtcp" address="127.0.0.1" port="5514")
                 module(load="imudp") input(type="imudp" address="127.0.0.1" port="5514")
@@ -97,24 +97,24 @@ class KeptLogsIT extends OnApplicationSwarm {
                 "seq 10"));
         await("grep -cE '^(stays|goes|udp) ' /run/r.log", "30");
 
-        on("one", "p=$(cat /run/r.pid); kill $p; tail --pid $p -f /dev/null");
-        on(
+        runOn("one", "p=$(cat /run/r.pid); kill $p; tail --pid $p -f /dev/null");
+        runOn(
                 "one",
                 "for s in stays goes udp; do docker exec $s.1 sh -c 'seq 11 50 >/proc/1/fd/1'; done; docker service rm goes");
         await("docker ps -aqf name=goes", "");
-        on("one", KILL_DAEMON);
-        Eventually.asserted(() -> assertThat(said("panal doctor"))
+        runOn("one", KILL_DAEMON);
+        Eventually.untilAsserted(() -> assertThat(outputOf("panal doctor"))
                 .contains(
                         "(syslog tcp://127.0.0.1:5514) takes no lines of stays.1",
                         "(syslog udp://",
                         "Connection refused",
                         "start that receiver"));
 
-        on("one", start);
+        runOn("one", start);
 
         for (String name : protocols.keySet()) {
-            await("sed -n 's/^%s //p' /run/r.log | xargs".formatted(name), said("seq 50 | xargs"));
+            await("sed -n 's/^%s //p' /run/r.log | xargs".formatted(name), outputOf("seq 50 | xargs"));
         }
-        Eventually.asserted(() -> assertThat(said("panal doctor")).doesNotContain("log receiver"));
+        Eventually.untilAsserted(() -> assertThat(outputOf("panal doctor")).doesNotContain("log receiver"));
     }
 }

@@ -16,19 +16,19 @@ class LabIT extends OnOneLab {
     @Test
     @Order(1)
     void theLabServesItsPageOnEveryMachine() {
-        assertThat(lab("--cidr", place.cidr()).must())
+        assertThat(lab("--cidr", place.cidr()).requireSuccess())
                 .contains("every address serves the same page", "The lab is ready");
-        assertThat(lab("status").must()).contains("docker-swarm-worker-3", " Leader ", "10/10");
+        assertThat(lab("status").requireSuccess()).contains("docker-swarm-worker-3", " Leader ", "10/10");
     }
 
     /// The exercise itself checks the content of the pages.
     @Test
     @Order(2)
     void theChallengesStackIsBuiltDeployedAndReachedByItsRoute() {
-        assertThat(lab("challenge").must())
+        assertThat(lab("challenge").requireSuccess())
                 .contains("¡Hola, mundo!", "Reach the frontend at https://greetings.test", "The challenge is done");
         // Each backend that the next tests restart costs seconds.
-        place.docker(FIRST, "service", "scale", "-d", "challenge_backend=1").must();
+        place.docker(FIRST, "service", "scale", "-d", "challenge_backend=1").requireSuccess();
     }
 
     /// An empty database would fill itself with the other greetings again, so this test adds one.
@@ -37,7 +37,7 @@ class LabIT extends OnOneLab {
     void theDatabaseMovesWithItsRows() {
         String insert = "INSERT INTO greeting VALUES ('it', 'Ciao, mondo')";
         place.docker(FIRST, "exec", "challenge_database.1", "psql", "-U", "greetings", "-c", insert)
-                .must();
+                .requireSuccess();
         String source = place.panal(
                         FIRST,
                         "service",
@@ -47,17 +47,17 @@ class LabIT extends OnOneLab {
                         "--format",
                         "{{.Node}}",
                         "challenge_database")
-                .must();
-        String target = managerBut(source);
+                .requireSuccess();
+        String target = managerOtherThan(source);
 
-        place.panal(FIRST, "volume", "move", "challenge_data", target).must();
+        place.panal(FIRST, "volume", "move", "challenge_data", target).requireSuccess();
 
-        awaitItalian(target);
+        awaitInsertedGreeting(target);
         assertThat(place.docker(target, "ps", "-q", "-f", "name=challenge_database")
-                        .must())
+                        .requireSuccess())
                 .isNotEmpty();
         assertThat(place.docker(source, "ps", "-q", "-f", "name=challenge_database")
-                        .must())
+                        .requireSuccess())
                 .isEmpty();
     }
 
@@ -65,42 +65,42 @@ class LabIT extends OnOneLab {
     @Order(4)
     void aKilledLeaderIsReplacedAndComesBack() {
         String leader = nodes(FIRST).replaceFirst("(?s).*?(\\S+) Ready Leader.*", "$1");
-        String other = managerBut(leader);
+        String other = managerOtherThan(leader);
 
-        place.machine("kill", leader).must();
+        place.machine("kill", leader).requireSuccess();
 
-        Eventually.asserted(
+        Eventually.untilAsserted(
                 () -> assertThat(nodes(other)).contains(" Leader").doesNotContain(leader + " Ready Leader"));
-        place.docker(other, "service", "scale", "-d", "nginx_server=2").must();
-        place.machine("start", leader).must();
-        Eventually.asserted(() -> assertThat(nodes(leader)).doesNotContain("Down", "Unknown", "Unreachable"));
+        place.docker(other, "service", "scale", "-d", "nginx_server=2").requireSuccess();
+        place.machine("start", leader).requireSuccess();
+        Eventually.untilAsserted(() -> assertThat(nodes(leader)).doesNotContain("Down", "Unknown", "Unreachable"));
         awaitReplicas(leader, "nginx_server", "2/2");
-        awaitItalian(leader);
+        awaitInsertedGreeting(leader);
     }
 
     @Test
     @Order(5)
     void aRemovedLabLeavesNothing() throws IOException {
-        assertThat(lab("rm").must()).contains("6 machines removed");
-        leavesNothing();
+        assertThat(lab("rm").requireSuccess()).contains("6 machines removed");
+        assertNoLeftovers();
     }
 
-    private static String managerBut(String machine) {
+    private static String managerOtherThan(String machine) {
         return machine.equals(FIRST) ? MANAGERS.getLast() : FIRST;
     }
 
     private String nodes(String manager) {
         return place.panal(manager, "node", "ls", "--format", "{{.Hostname}} {{.Status}} {{.ManagerStatus}}")
-                .must();
+                .requireSuccess();
     }
 
     /// The request passes the machine's proxy, a frontend, a backend and the database.
-    private void awaitItalian(String machine) {
-        String root = place.panal(machine, "route", "ca").must();
+    private void awaitInsertedGreeting(String machine) {
+        String root = place.panal(machine, "route", "ca").requireSuccess();
         String curl =
                 "echo \"$0\" | curl -sS -m 5 --cacert /dev/stdin --connect-to ::$1: https://greetings.test/api/greetings/it";
-        Eventually.asserted(() -> assertThat(Commands.run("sh", "-c", curl, root, place.address(machine))
-                        .must())
+        Eventually.untilAsserted(() -> assertThat(Commands.run("sh", "-c", curl, root, place.address(machine))
+                        .requireSuccess())
                 .contains("Ciao, mondo"));
     }
 }

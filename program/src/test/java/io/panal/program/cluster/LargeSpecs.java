@@ -138,11 +138,11 @@ final class LargeSpecs {
                     .isPresent();
             labels.put(label.key(), isList ? String.join(",", elements) : elements.getFirst());
         }
-        completeRules(label, labels, spec);
+        satisfyCrossLabelRules(label, labels, spec);
     }
 
     /// Satisfies the rules about several labels, which the table does not have.
-    private static void completeRules(Setting<?> label, ObjectNode labels, ObjectNode spec) {
+    private static void satisfyCrossLabelRules(Setting<?> label, ObjectNode labels, ObjectNode spec) {
         if (label.equals(Label.SCALE_MAX)) {
             labels.put(Label.SCALE_CPU.key(), "1");
         } else if (List.of(Label.SCALE_REQUESTS, Label.SCALE_IDLE, Label.UPDATE_MAX_5XX, Label.HTTPS_CERTIFICATE)

@@ -58,7 +58,7 @@ class LeaderBudgetTest {
     }
 
     @Test
-    void aFullStackIsRefusedAndReportedWhileOthersGoOn() {
+    void aFullStackIsRejectedAndReportedWithoutAffectingOthers() {
         IntStream.range(0, 5)
                 .forEach(number -> stack.createFile("config", "c" + number, "x".repeat(950_000))
                         .require());
@@ -74,7 +74,7 @@ class LeaderBudgetTest {
     }
 
     @Test
-    void aStackBeyondItsShareTakesAnotherImageAndItsRollback() {
+    void aStackOverItsMemoryShareCanStillChangeAnImageAndRollBack() {
         stack.create(LeaderBudgetTest::addVariables, 3).require();
         for (int number = 0; number < 6; number++) {
             String config = "{'Name':'s0_%d','Labels':{'%s':'s0'},'Data':'%s'}"
@@ -148,7 +148,7 @@ class LeaderBudgetTest {
     }
 
     @Test
-    void theOptionsOfAFileCountAsItsSpec() {
+    void aConfigsTemplatingOptionsCountTowardsTheSpecLimit() {
         String config =
                 "{'Name':'s0_a','Labels':{'%s':'s0'},'Data':'eA==','Templating':{'Name':'','Options':{'a':'%s'}}}"
                         .formatted(Deployment.STACK, "a".repeat(100_000));

@@ -45,21 +45,21 @@ class LessonIT {
             Pattern.compile(" --detach| --quiet| --update-parallelism \\d+| \\|\\| exit|\"");
 
     @Test
-    void eachCheckSeesWhetherItsStepIsDone() throws Exception {
+    void eachCheckFailsBeforeItsStepAndPassesAfterwards() throws Exception {
         Path home = Distribution.launcher().getParent();
-        Path directory = Scratch.directory("lesson-");
+        Path directory = Scratch.createDirectory("lesson-");
         var allowance = new SessionLimits(5, Duration.ofHours(1), MachineLimits.none(), MachineLimits.none(), 1);
         var playground = new Playground(directory, home, allowance, InstantSource.system());
         var courses = new Courses(List.of(Path.of("..", "examples", "lessons")));
         try (var mirror = new RegistryMirror(directory.resolve("images"), ImageRegistry.CACHE)) {
-            playground.provide(mirror);
+            playground.attachMirror(mirror);
             PlaySession session = playground.add("lessons");
             try {
                 LessonCourse first = courses.course(LESSONS.getFirst()).orElseThrow();
-                session.setUp(playground.templates().named(first.template()));
+                session.setUp(playground.templates().requireByName(first.template()));
                 session.await(_ -> {});
                 for (String lesson : LESSONS) {
-                    follow(courses.course(lesson).orElseThrow(), session);
+                    runLesson(courses.course(lesson).orElseThrow(), session);
                     assertThat(session.shell()
                                     .run(session.manager(), LEFT_BEHIND)
                                     .status())
@@ -69,16 +69,16 @@ class LessonIT {
                 playground.close(session);
             }
         }
-        Commands.run("rm", "-r", directory.toString()).must();
+        Commands.run("rm", "-r", directory.toString()).requireSuccess();
     }
 
-    private static void follow(LessonCourse lesson, PlaySession session) throws IOException {
+    private static void runLesson(LessonCourse lesson, PlaySession session) throws IOException {
         var tutor = new CourseRunner(lesson, new LessonMachines(session));
-        tutor.equip();
+        tutor.copyAssets();
         for (int step = 0; step < lesson.steps().size(); step++) {
             Scripts scripts = lesson.steps().get(step).scripts();
             String name = "%s: %s"
-                    .formatted(lesson.name(), lesson.steps().get(step).title().in("en"));
+                    .formatted(lesson.name(), lesson.steps().get(step).title().inLanguage("en"));
             if (scripts.verify().isPresent()) {
                 Verdict before = tutor.verify(step, "en");
                 assertThat(before.passed()).as("before " + name).isFalse();
@@ -96,21 +96,21 @@ class LessonIT {
                 .flatMap(script -> script.parts().stream())
                 .flatMap(part ->
                         part instanceof Part.Commands commands ? commands.text().lines() : Stream.empty())
-                .map(LessonIT::essence)
+                .map(LessonIT::normalizeCommand)
                 .toList();
         Matcher offered = OFFERED.matcher(
-                step.text().in("en") + step.hint().map(hint -> hint.in("en")).orElse(""));
+                step.text().inLanguage("en") + step.hint().map(hint -> hint.inLanguage("en")).orElse(""));
         while (offered.find()) {
             String commands = offered.group(1)
                     .lines()
-                    .filter(line -> !solved.contains(essence(line)))
+                    .filter(line -> !solved.contains(normalizeCommand(line)))
                     .collect(Collectors.joining("\n"));
             MachineShell.ScriptResult ran = shell.run(offered.group(2), "set -e\n" + commands);
             assertThat(ran.status()).as("%s: %s", commands, ran.output()).isZero();
         }
     }
 
-    private static String essence(String command) {
+    private static String normalizeCommand(String command) {
         return HASTE.matcher(command).replaceAll("");
     }
 }

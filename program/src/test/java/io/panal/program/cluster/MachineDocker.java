@@ -7,11 +7,11 @@ record MachineDocker(String script) {
     /// Call it before the machines start: they may not see files that this host gets later.
     static MachineDocker fetch() {
         return new MachineDocker(
-                Commands.run("../setup/machine-docker", "fetch").must());
+                Commands.run("../setup/machine-docker", "fetch").requireSuccess());
     }
 
     /// Returns when Docker answers at `/run/docker.sock`.
     void start(MachineFixture place, String machine, String... options) {
-        place.inside(machine, script + " start " + String.join(" ", options)).must();
+        place.runInside(machine, script + " start " + String.join(" ", options)).requireSuccess();
     }
 }

@@ -45,9 +45,9 @@ final class MachineFixture implements AutoCloseable {
 
     static MachineFixture make() {
         try {
-            Path storage = Scratch.directory("");
+            Path storage = Scratch.createDirectory("");
             MachineLogs.watch(storage);
-            return new MachineFixture(Distribution.launcher(), storage, Scratch.network(), Commands.require("docker"));
+            return new MachineFixture(Distribution.launcher(), storage, Scratch.allocateNetwork(), Commands.require("docker"));
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
@@ -67,7 +67,7 @@ final class MachineFixture implements AutoCloseable {
     }
 
     private MachineSite site() {
-        return MachineSite.installed(storage, launcher.getParent());
+        return MachineSite.forInstallation(storage, launcher.getParent());
     }
 
     /// This host's address in the machines' network.
@@ -91,7 +91,7 @@ final class MachineFixture implements AutoCloseable {
                 storage.toString(),
                 "PANAL_HOME",
                 launcher.getParent().toString());
-        return here(
+        return runCliInProcess(
                 environment,
                 Stream.concat(Stream.of("machine"), Stream.of(words)).toList());
     }
@@ -99,7 +99,7 @@ final class MachineFixture implements AutoCloseable {
     void create(String... names) {
         List<String> words = new ArrayList<>(List.of("create", "--cidr", cidr()));
         words.addAll(List.of(names));
-        machine(words.toArray(String[]::new)).must();
+        machine(words.toArray(String[]::new)).requireSuccess();
     }
 
     /// Creates machines with their own disks, so that `kill` loses all that they have not flushed.
@@ -111,29 +111,29 @@ final class MachineFixture implements AutoCloseable {
     ProcessResult docker(String machine, String... words) {
         List<String> line = new ArrayList<>(List.of(docker.toString()));
         line.addAll(List.of(words));
-        return Commands.run(surroundings(machine), line);
+        return Commands.run(clientEnvironment(machine), line);
     }
 
     /// Runs `docker build` with the classic builder, also on a host that has buildx.
     ProcessResult classicBuild(String machine, String... words) {
         List<String> line = new ArrayList<>(List.of("env", "DOCKER_BUILDKIT=0", docker.toString(), "build"));
         line.addAll(List.of(words));
-        return Commands.run(surroundings(machine), line);
+        return Commands.run(clientEnvironment(machine), line);
     }
 
     /// Runs panal's own client in the same way. It asks the API from this process, so use it to wait for something.
     ProcessResult panal(String machine, String... words) {
-        return here(surroundings(machine), List.of(words));
+        return runCliInProcess(clientEnvironment(machine), List.of(words));
     }
 
     /// Runs a command in a machine as root.
-    ProcessResult inside(String machine, String script) {
-        return inside(machine, script, Commands.TIMEOUT);
+    ProcessResult runInside(String machine, String script) {
+        return runInside(machine, script, Commands.TIMEOUT);
     }
 
-    ProcessResult inside(String machine, String script, Duration timeout) {
+    ProcessResult runInside(String machine, String script, Duration timeout) {
         try {
-            List<String> line = new ArrayList<>(Machines.at(site()).entry(MachineName.of(machine), false, List.of()));
+            List<String> line = new ArrayList<>(Machines.at(site()).execPrefix(MachineName.of(machine), false, List.of()));
             line.addAll(List.of("/bin/bash", "-c", script));
             return Commands.run(Map.of(), line, timeout);
         } catch (IOException failed) {
@@ -163,15 +163,15 @@ final class MachineFixture implements AutoCloseable {
     }
 
     boolean isRunning(String machine) {
-        return machine("status", machine).must().equals("Running");
+        return machine("status", machine).requireSuccess().equals("Running");
     }
 
     String address(String machine) {
-        return addresses.computeIfAbsent(machine, name -> machine("ip", name).must());
+        return addresses.computeIfAbsent(machine, name -> machine("ip", name).requireSuccess());
     }
 
     /// The id of the machine's first process on the host.
-    long process(String machine) {
+    long initPid(String machine) {
         try {
             Path file =
                     site().runDirectory().resolve("machines").resolve(machine).resolve("pid");
@@ -183,12 +183,12 @@ final class MachineFixture implements AutoCloseable {
 
     /// The machine's engine socket, as this host sees it.
     Path socket(String machine) {
-        return Path.of("/proc/%d/root/run/panal/docker.sock".formatted(process(machine)));
+        return Path.of("/proc/%d/root/run/panal/docker.sock".formatted(initPid(machine)));
     }
 
     /// How a client reaches a machine: through its socket while it is running, which saves TLS handshakes,
     /// otherwise as `panal machine env` says.
-    Map<String, String> surroundings(String machine) {
+    Map<String, String> clientEnvironment(String machine) {
         String configuration = storage.resolve("no-docker-config").toString();
         try {
             Path socket = socket(machine);
@@ -198,11 +198,11 @@ final class MachineFixture implements AutoCloseable {
         } catch (UncheckedIOException _) {
             // The machine is not running.
         }
-        return byNetwork(machine);
+        return tlsEnvironment(machine);
     }
 
     /// The variables that `panal machine env` sets.
-    Map<String, String> byNetwork(String machine) {
+    Map<String, String> tlsEnvironment(String machine) {
         Path certificates = storage.resolve("machines").resolve(machine);
         return Map.of(
                 "DOCKER_HOST", "tcp://%s:2376".formatted(address(machine)),
@@ -211,7 +211,7 @@ final class MachineFixture implements AutoCloseable {
                 "DOCKER_CONFIG", storage.resolve("no-docker-config").toString());
     }
 
-    static ProcessResult here(Map<String, String> environment, List<String> words) {
+    static ProcessResult runCliInProcess(Map<String, String> environment, List<String> words) {
         var out = new ByteArrayOutputStream();
         var err = new ByteArrayOutputStream();
         var streams = new Streams(
@@ -233,7 +233,7 @@ final class MachineFixture implements AutoCloseable {
         if (!names.isEmpty()) {
             List<String> words = new ArrayList<>(List.of("rm", "-f", "-y"));
             words.addAll(names.lines().map(String::strip).toList());
-            machine(words.toArray(String[]::new)).must();
+            machine(words.toArray(String[]::new)).requireSuccess();
         }
         try (Stream<Path> left = Files.exists(storage) ? Files.walk(storage) : Stream.empty()) {
             for (Path path : left.sorted(Comparator.reverseOrder()).toList()) {
@@ -247,7 +247,7 @@ final class MachineFixture implements AutoCloseable {
     /// Waits until a volume's standby has all that was written before this call.
     void awaitStandby(String manager, String volume) {
         Instant now = Instant.now();
-        Eventually.asserted(() -> {
+        Eventually.untilAsserted(() -> {
             String at = panal(manager, "volume", "inspect", "-f", "{{.Standby.CopiedAt}}", volume)
                     .out()
                     .strip();
@@ -261,7 +261,7 @@ final class MachineFixture implements AutoCloseable {
         String text = Commands.run(
                         Map.of(),
                         List.of("curl", "-s", "--unix-socket", socket(machine).toString(), "http://x/metrics"))
-                .must();
+                .requireSuccess();
         return text.lines()
                 .filter(line -> line.startsWith("panal_" + name + " "))
                 .mapToDouble(line -> Double.parseDouble(line.split(" ", 2)[1]))

@@ -29,21 +29,21 @@ class MachineIT {
     private final MachineFixture place = MachineFixture.make();
 
     @BeforeAll
-    void makeOne() {
+    void createMachine() {
         place.create("solo");
     }
 
     @AfterEach
     void removeOthers() {
         place.machine("ls", "-q")
-                .must()
+                .requireSuccess()
                 .lines()
                 .filter(name -> !name.equals("solo"))
-                .forEach(name -> place.machine("rm", "-f", "-y", name).must());
+                .forEach(name -> place.machine("rm", "-f", "-y", name).requireSuccess());
     }
 
     @AfterAll
-    void clear() {
+    void tearDown() {
         place.close();
     }
 
@@ -51,151 +51,151 @@ class MachineIT {
     void stopAndStartKeepAddressDataAndContainers(@TempDir Path ofHost) throws IOException {
         String address = place.address("solo");
         Path marker = Files.writeString(ofHost.resolve("marker"), "of the host");
-        place.inside("solo", "echo kept >/root/file && ln -sf %s /usr/local/bin/panal".formatted(marker))
-                .must();
+        place.runInside("solo", "echo kept >/root/file && ln -sf %s /usr/local/bin/panal".formatted(marker))
+                .requireSuccess();
 
-        place.machine("stop", "solo").must();
-        assertThat(place.machine("status", "solo").must()).isEqualTo("Stopped");
-        assertThat(place.docker("solo", "version").isWell()).isFalse();
+        place.machine("stop", "solo").requireSuccess();
+        assertThat(place.machine("status", "solo").requireSuccess()).isEqualTo("Stopped");
+        assertThat(place.docker("solo", "version").isSuccess()).isFalse();
         assertThat(place.machine("stop", "solo").err()).contains("already stopped");
-        place.machine("start", "solo").must();
+        place.machine("start", "solo").requireSuccess();
 
-        assertThat(place.machine("status", "solo").must()).isEqualTo("Running");
-        assertThat(place.machine("ip", "solo").must()).isEqualTo(address).isEqualTo(place.network() + "100");
-        assertThat(place.inside("solo", "cat /root/file").must()).isEqualTo("kept");
+        assertThat(place.machine("status", "solo").requireSuccess()).isEqualTo("Running");
+        assertThat(place.machine("ip", "solo").requireSuccess()).isEqualTo(address).isEqualTo(place.network() + "100");
+        assertThat(place.runInside("solo", "cat /root/file").requireSuccess()).isEqualTo("kept");
         assertThat(marker).as("a machine's link leads to no file of the host").hasContent("of the host");
-        place.inside("solo", "panal version").must();
-        place.docker("solo", "version").must();
+        place.runInside("solo", "panal version").requireSuccess();
+        place.docker("solo", "version").requireSuccess();
     }
 
     @Test
     void environmentPointsTheStockClientAtTheMachine() {
-        String environment = place.machine("env", "--shell", "sh", "solo").must();
+        String environment = place.machine("env", "--shell", "sh", "solo").requireSuccess();
         ProcessResult ran = Commands.run("sh", "-c", environment + "\ndocker info --format '{{.Name}}'");
-        assertThat(ran.must()).isEqualTo("solo");
-        assertThat(place.inside("solo", "docker info --format '{{.Name}}'").must())
+        assertThat(ran.requireSuccess()).isEqualTo("solo");
+        assertThat(place.runInside("solo", "docker info --format '{{.Name}}'").requireSuccess())
                 .isEqualTo("solo");
-        assertThat(place.inside("solo", "hostname; id -u").must().lines()).containsExactly("solo", "0");
+        assertThat(place.runInside("solo", "hostname; id -u").requireSuccess().lines()).containsExactly("solo", "0");
     }
 
     @Test
-    void anEngineAnswersNobodyWithoutItsCertificate() {
+    void anEngineRejectsClientsWithoutACertificate() {
         ProcessResult ran = Commands.run(
                 "curl", "-sk", "--max-time", "10", "https://%s:2376/version".formatted(place.address("solo")));
-        assertThat(ran.isWell()).isFalse();
+        assertThat(ran.isSuccess()).isFalse();
         assertThat(ran.out()).isEmpty();
     }
 
     @Test
     void aKilledMachineComesBackWithItsData() {
-        place.inside("solo", "echo kept >/root/file && sync").must();
+        place.runInside("solo", "echo kept >/root/file && sync").requireSuccess();
         // As `docker pause` does. Version 2 of control groups has no such directory, and kills frozen processes.
-        place.inside("solo", """
+        place.runInside("solo", """
                 cd /sys/fs/cgroup/freezer 2>/dev/null || exit 0
                 setsid sleep 1000 </dev/null >/dev/null 2>&1 &
                 mkdir paused && echo $! >paused/cgroup.procs && echo FROZEN >paused/freezer.state
-                """).must();
-        place.machine("kill", "solo").must();
-        assertThat(place.machine("status", "solo").must()).isEqualTo("Stopped");
-        place.machine("start", "solo").must();
-        assertThat(place.inside("solo", "cat /root/file").must()).isEqualTo("kept");
+                """).requireSuccess();
+        place.machine("kill", "solo").requireSuccess();
+        assertThat(place.machine("status", "solo").requireSuccess()).isEqualTo("Stopped");
+        place.machine("start", "solo").requireSuccess();
+        assertThat(place.runInside("solo", "cat /root/file").requireSuccess()).isEqualTo("kept");
     }
 
     @Test
     void aKilledMachineLosesUnflushedWritesOnlyIfItHasItsOwnDisk() {
         place.createWithDisks(List.of("disk"));
         for (String machine : List.of("solo", "disk")) {
-            place.inside(machine, "echo flushed >a && sync a . && echo unflushed >b")
-                    .must();
-            place.machine("kill", machine).must();
-            place.machine("start", machine).must();
+            place.runInside(machine, "echo flushed >a && sync a . && echo unflushed >b")
+                    .requireSuccess();
+            place.machine("kill", machine).requireSuccess();
+            place.machine("start", machine).requireSuccess();
         }
 
-        assertThat(place.inside("solo", "cat a b").out()).isEqualTo("flushed\nunflushed\n");
-        assertThat(place.inside("disk", "cat a b").out()).isEqualTo("flushed\n");
-        place.machine("rm", "-y", "disk").must();
+        assertThat(place.runInside("solo", "cat a b").out()).isEqualTo("flushed\nunflushed\n");
+        assertThat(place.runInside("disk", "cat a b").out()).isEqualTo("flushed\n");
+        place.machine("rm", "-y", "disk").requireSuccess();
     }
 
     @Test
-    void aKilledMachineEndsNoConnectionAsAHostWithoutPowerDoes() throws IOException {
+    void aKilledMachineLeavesConnectionsHangingLikeAPowerFailure() throws IOException {
         try (Socket connection = new Socket(place.address("solo"), 2376)) {
-            place.machine("kill", "solo").must();
+            place.machine("kill", "solo").requireSuccess();
 
             connection.setSoTimeout(500);
             assertThatThrownBy(() -> connection.getInputStream().read()).isInstanceOf(SocketTimeoutException.class);
         } finally {
-            place.machine("start", "solo").must();
+            place.machine("start", "solo").requireSuccess();
         }
     }
 
     @Test
     void machinesOfAnotherNetworkAreOutOfReach() throws IOException {
-        place.machine("create", "--cidr", Scratch.network() + "1/24", "stranger")
-                .must();
+        place.machine("create", "--cidr", Scratch.allocateNetwork() + "1/24", "stranger")
+                .requireSuccess();
         String connect = "timeout 20 bash -c '</dev/tcp/%s/2376'".formatted(place.address("stranger"));
 
-        Commands.run("sh", "-c", connect).must();
-        assertThat(place.inside("solo", connect).err()).contains("Connection refused");
+        Commands.run("sh", "-c", connect).requireSuccess();
+        assertThat(place.runInside("solo", connect).err()).contains("Connection refused");
     }
 
     @Test
-    void aMachineReachesTheHostAtOnceWhenAnotherCableIsGone() {
+    void aMachineStillReachesTheHostAfterAnotherVethIsDeleted() {
         String connect = "timeout 5 bash -c '</dev/tcp/%s1/1'".formatted(place.network());
         String bridge =
-                Commands.run("ip", "route", "get", place.address("solo")).must().split(" ")[2];
+                Commands.run("ip", "route", "get", place.address("solo")).requireSuccess().split(" ")[2];
         String cable = bridge.replace("panal", "other");
         // The lowest hardware address is the one that a bridge borrows.
         Commands.run("ip", "link", "add", cable, "address", "00:00:00:00:00:02", "master", bridge, "type", "veth")
-                .must();
+                .requireSuccess();
         try {
-            assertThat(place.inside("solo", "ip neighbour flush all; " + connect)
+            assertThat(place.runInside("solo", "ip neighbour flush all; " + connect)
                             .err())
                     .contains("Connection refused");
         } finally {
-            Commands.run("ip", "link", "delete", cable).must();
+            Commands.run("ip", "link", "delete", cable).requireSuccess();
         }
 
-        assertThat(place.inside("solo", connect).err()).contains("Connection refused");
+        assertThat(place.runInside("solo", connect).err()).contains("Connection refused");
     }
 
     @Test
-    void whatIsNotThereIsSaidInDockerMachinesWords() {
+    void aMissingMachineIsReportedWithDockerMachinesMessage() {
         ProcessResult ran = place.machine("ip", "nobody");
         assertThat(ran.status()).isEqualTo(1);
-        assertThat(ran.said()).contains("\"nobody\" does not exist");
-        assertThat(place.machine("create", "--driver", "hyperv", "other").isWell())
+        assertThat(ran.output()).contains("\"nobody\" does not exist");
+        assertThat(place.machine("create", "--driver", "hyperv", "other").isSuccess())
                 .isFalse();
-        assertThat(place.machine("create", "not_a_host_name").isWell()).isFalse();
-        assertThat(place.machine("create", "--cidr", place.cidr(), "solo").said())
+        assertThat(place.machine("create", "not_a_host_name").isSuccess()).isFalse();
+        assertThat(place.machine("create", "--cidr", place.cidr(), "solo").output())
                 .contains("already exists");
     }
 
     @Test
-    void aManagerOnAFullDiskAnswersRefusesChangesAndGoesOnWhenThereIsRoom() {
+    void aManagerOnAFullDiskServesReadsRejectsWritesAndRecovers() {
         place.create("--disk-size", "600", "small");
-        place.docker("small", "swarm", "init").must();
-        network("kept").must();
+        place.docker("small", "swarm", "init").requireSuccess();
+        createNetwork("kept").requireSuccess();
         String fill =
                 "fallocate -l $(($(df -B1 --output=avail /var/lib/panal | tail -1) - 20000000)) /var/lib/panal/fill";
-        place.inside("small", fill).must();
+        place.runInside("small", fill).requireSuccess();
 
-        assertThat(network("refused").err()).contains("the disk of /var/lib/panal/swarm/raft is full");
-        assertThat(place.docker("small", "network", "ls").must())
+        assertThat(createNetwork("refused").err()).contains("the disk of /var/lib/panal/swarm/raft is full");
+        assertThat(place.docker("small", "network", "ls").requireSuccess())
                 .contains("kept")
                 .doesNotContain("refused");
-        assertThat(place.machine("ls").must()).contains("the disk of /var/lib/panal is full");
+        assertThat(place.machine("ls").requireSuccess()).contains("the disk of /var/lib/panal is full");
 
-        place.inside("small", "kill -9 $(pgrep -f [i]o.panal.program.Main)").must();
-        Eventually.asserted(() -> assertThat(place.panal("small", "node", "ls").err())
+        place.runInside("small", "kill -9 $(pgrep -f [i]o.panal.program.Main)").requireSuccess();
+        Eventually.untilAsserted(() -> assertThat(place.panal("small", "node", "ls").err())
                 .contains("the disk of /var/lib/panal/swarm/raft is full"));
-        place.docker("small", "ps").must();
+        place.docker("small", "ps").requireSuccess();
 
-        place.inside("small", "rm /var/lib/panal/fill").must();
-        Eventually.asserted(() -> assertThat(network("later").isWell()).isTrue());
-        assertThat(place.docker("small", "network", "ls").must()).contains("kept", "later");
+        place.runInside("small", "rm /var/lib/panal/fill").requireSuccess();
+        Eventually.untilAsserted(() -> assertThat(createNetwork("later").isSuccess()).isTrue());
+        assertThat(place.docker("small", "network", "ls").requireSuccess()).contains("kept", "later");
     }
 
-    private ProcessResult network(String name) {
+    private ProcessResult createNetwork(String name) {
         return place.docker("small", "network", "create", "-d", "overlay", name);
     }
 
@@ -204,20 +204,20 @@ class MachineIT {
     void removalLeavesNothingOnTheHost() throws IOException {
         String key = place.key();
         String network = hex(place.network() + "0").substring(0, 6);
-        long process = place.process("solo");
+        long process = place.initPid("solo");
 
-        place.machine("rm", "-y", "solo").must();
+        place.machine("rm", "-y", "solo").requireSuccess();
 
-        Eventually.asserted(() -> assertThat(Path.of("/proc/" + process)).doesNotExist());
-        Eventually.asserted(
+        Eventually.untilAsserted(() -> assertThat(Path.of("/proc/" + process)).doesNotExist());
+        Eventually.untilAsserted(
                 () -> assertThat(interfaces()).noneMatch(name -> name.startsWith("panal") && name.contains(network)));
-        assertThat(Commands.run("nft", "list", "tables").must()).doesNotContain("panal_" + network);
+        assertThat(Commands.run("nft", "list", "tables").requireSuccess()).doesNotContain("panal_" + network);
         assertThat(Files.readString(Path.of("/proc/mounts")))
                 .doesNotContain(place.storage().toString());
-        assertThat(groups()).noneMatch(group -> group.endsWith(key));
+        assertThat(cgroups()).noneMatch(group -> group.endsWith(key));
         assertThat(Path.of("/run", key)).doesNotExist();
         assertThat(place.storage().resolve("machines")).doesNotExist();
-        assertThat(place.machine("ls", "-q").must()).isEmpty();
+        assertThat(place.machine("ls", "-q").requireSuccess()).isEmpty();
     }
 
     private static String hex(String address) throws IOException {
@@ -225,10 +225,10 @@ class MachineIT {
     }
 
     private static List<String> interfaces() {
-        return Commands.run("ls", "/sys/class/net").must().lines().toList();
+        return Commands.run("ls", "/sys/class/net").requireSuccess().lines().toList();
     }
 
-    private static List<String> groups() throws IOException {
+    private static List<String> cgroups() throws IOException {
         try (Stream<Path> groups = Files.walk(Path.of("/sys/fs/cgroup"), 2)) {
             return groups.map(Path::toString).toList();
         }

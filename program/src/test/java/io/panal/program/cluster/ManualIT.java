@@ -49,7 +49,7 @@ class ManualIT {
         place.create(SERVERS.toArray(String[]::new));
         // The place remembers them: a machine without power tells none.
         SERVERS.forEach(place::address);
-        registry = ImageRegistry.in(place, "library/nginx", "library/postgres");
+        registry = ImageRegistry.start(place, "library/nginx", "library/postgres");
         s3 = new ProcessBuilder(
                         "../setup/s3-server", place.storage().resolve("s3").toString(), place.host())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
@@ -61,13 +61,13 @@ class ManualIT {
             exchange.close();
         });
         chat.start();
-        manager("swarm", "init", "--advertise-addr", place.address(FIRST));
-        String token = manager("swarm", "join-token", "-q", "manager");
+        runOnManager("swarm", "init", "--advertise-addr", place.address(FIRST));
+        String token = runOnManager("swarm", "join-token", "-q", "manager");
         for (String other : SERVERS.subList(1, 3)) {
             place.panal(other, "swarm", "join", "--token", token, place.address(FIRST) + ":2377")
-                    .must();
+                    .requireSuccess();
         }
-        Eventually.asserted(() -> assertThat(manager("node", "ls", "--format", "{{.Status}}{{.ManagerStatus}}")
+        Eventually.untilAsserted(() -> assertThat(runOnManager("node", "ls", "--format", "{{.Status}}{{.ManagerStatus}}")
                         .lines())
                 .containsExactlyInAnyOrder("ReadyLeader", "ReadyReachable", "ReadyReachable"));
         repository = Files.readString(Path.of(s3.inputReader().readLine())).replaceFirst("RESTIC_PASSWORD=.*\n?", "");
@@ -105,42 +105,42 @@ class ManualIT {
                 "guides/add-a-server.md"
             })
     void aGuideWorks(String page) throws IOException {
-        follow(page);
+        runGuide(page);
     }
 
     @Test
     @Order(2)
     void theShopHasAProvenBackupAnAlertAndAPipelineAndSurvivesAServer() throws IOException {
         messages.clear();
-        follow("start/production.md", () -> {
+        runGuide("start/production.md", () -> {
             assertThatTheShopIsReady();
             awaitFreshStandby("shop_db");
-            place.machine("kill", "server-3").must();
+            place.machine("kill", "server-3").requireSuccess();
         });
 
-        assertThat(manager("volume", "inspect", "-f", "{{.Hostname}}", "shop_db"))
+        assertThat(runOnManager("volume", "inspect", "-f", "{{.Hostname}}", "shop_db"))
                 .isNotEqualTo("server-3");
     }
 
     private void assertThatTheShopIsReady() {
-        assertThat(manager("volume", "ls", "--format", "{{.Name}} {{.Proven}}"))
+        assertThat(runOnManager("volume", "ls", "--format", "{{.Name}} {{.Proven}}"))
                 .contains("shop_db")
                 .doesNotContain("Never");
         assertThat(messages).isNotEmpty();
-        assertThat(manager("service", "ls", "--format", "{{.Name}} {{.Replicas}}"))
+        assertThat(runOnManager("service", "ls", "--format", "{{.Name}} {{.Replicas}}"))
                 .contains("shop_db 1/1")
                 .containsPattern("shop_web \\d+/([3-9]|10)");
     }
 
     @Test
     @Order(0)
-    void aStandbyTakesOverAndTheLastRowIsRescued() throws IOException {
-        follow(
+    void aVolumeFailsOverToItsStandbyAndTheLastRowIsRescued() throws IOException {
+        runGuide(
                 "guides/standby.md",
                 () -> awaitFreshStandby("till_db"),
-                () -> place.machine("kill", "server-3").must(),
-                () -> place.machine("start", "server-3").must());
-        Eventually.asserted(() -> assertThat(manager("volume", "ls", "-q")).isEmpty());
+                () -> place.machine("kill", "server-3").requireSuccess(),
+                () -> place.machine("start", "server-3").requireSuccess());
+        Eventually.untilAsserted(() -> assertThat(runOnManager("volume", "ls", "-q")).isEmpty());
     }
 
     private void awaitFreshStandby(String volume) {
@@ -149,54 +149,54 @@ class ManualIT {
     }
 
     private void moveToLastServer(String volume) {
-        if (!manager("volume", "inspect", "-f", "{{.Hostname}}", volume).equals("server-3")) {
-            manager("volume", "move", volume, "server-3");
+        if (!runOnManager("volume", "inspect", "-f", "{{.Hostname}}", volume).equals("server-3")) {
+            runOnManager("volume", "move", volume, "server-3");
         }
     }
 
     @Test
     @Order(3)
     void aShopWithoutAStandbyIsRestoredAfterTheLossOfItsDatabasesServer() throws IOException {
-        place.machine("start", "server-3").must();
+        place.machine("start", "server-3").requireSuccess();
         String withoutStandby = "sed '/standby:/d; /takeover:/d' /root/compose.yaml | panal stack deploy -c - shop";
-        place.inside(FIRST, withoutStandby, Duration.ofMinutes(5)).must();
-        Eventually.asserted(() -> assertThat(manager("node", "ls", "--format", "{{.Status}}{{.ManagerStatus}}")
+        place.runInside(FIRST, withoutStandby, Duration.ofMinutes(5)).requireSuccess();
+        Eventually.untilAsserted(() -> assertThat(runOnManager("node", "ls", "--format", "{{.Status}}{{.ManagerStatus}}")
                         .lines())
                 .containsExactlyInAnyOrder("ReadyLeader", "ReadyReachable", "ReadyReachable"));
         moveToLastServer("shop_db");
-        place.machine("kill", "server-3").must();
+        place.machine("kill", "server-3").requireSuccess();
 
-        follow("guides/lost-node.md");
+        runGuide("guides/lost-node.md");
     }
 
     @Test
     @Order(4)
     void theSwarmSurvivesTheLossOfItsQuorum() throws IOException {
-        place.machine("kill", "server-2").must();
+        place.machine("kill", "server-2").requireSuccess();
 
-        follow("guides/lost-quorum.md");
+        runGuide("guides/lost-quorum.md");
 
-        assertThat(manager("node", "ls", "-q")).hasLineCount(1);
+        assertThat(runOnManager("node", "ls", "-q")).hasLineCount(1);
     }
 
-    private String manager(String... words) {
-        return place.panal(FIRST, words).must();
+    private String runOnManager(String... words) {
+        return place.panal(FIRST, words).requireSuccess();
     }
 
     /// @param scenes what the reader does before the second part of the page, and before each later one
-    private void follow(String name, Runnable... scenes) throws IOException {
+    private void runGuide(String name, Runnable... scenes) throws IOException {
         Iterator<Runnable> next = List.of(scenes).iterator();
         Path page = Guide.page(name);
         String printed = "";
         for (String part : Guide.read(page).split("(?=" + SERVER + ")", -1)) {
-            String token = first(TOKEN, printed).map(MatchResult::group).orElse("");
+            String token = firstMatch(TOKEN, printed).map(MatchResult::group).orElse("");
             String script = Guide.script(
                     part.lines().toList(),
                     Path.of("/root"),
-                    line -> inPlace(line).replace("--token TOKEN", "--token " + token));
-            String server = first(SERVER, part).map(found -> found.group(1)).orElse(FIRST);
-            printed += place.inside(server, Guide.LONGER_WAITS + script, Duration.ofMinutes(10))
-                            .must() + "\n";
+                    line -> adaptToTestEnvironment(line).replace("--token TOKEN", "--token " + token));
+            String server = firstMatch(SERVER, part).map(found -> found.group(1)).orElse(FIRST);
+            printed += place.runInside(server, Guide.LONGER_WAITS + script, Duration.ofMinutes(10))
+                            .requireSuccess() + "\n";
             if (next.hasNext()) {
                 next.next().run();
             }
@@ -211,12 +211,12 @@ class ManualIT {
         Guide.compare(page, printed);
     }
 
-    private static Optional<MatchResult> first(Pattern pattern, String text) {
+    private static Optional<MatchResult> firstMatch(Pattern pattern, String text) {
         return pattern.matcher(text).results().findFirst();
     }
 
     /// Replaces what the reader fills in by the test's own, and PostgreSQL 15 by that of this host's Debian.
-    private String inPlace(String line) {
+    private String adaptToTestEnvironment(String line) {
         if (line.matches("AWS_\\w+=YOUR_\\w+")) {
             return "";
         }

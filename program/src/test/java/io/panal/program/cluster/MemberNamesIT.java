@@ -20,20 +20,20 @@ class MemberNamesIT {
     private ApplicationSwarm swarm;
 
     @BeforeAll
-    void make() throws IOException {
-        swarm = ApplicationSwarm.make("library/etcd", "library/redis:7");
+    void setUp() throws IOException {
+        swarm = ApplicationSwarm.create("library/etcd", "library/redis:7");
         swarm.silenceNameServers();
         shell("docker network create -d overlay --attachable --subnet 10.9.0.0/24 back");
         shell("docker run -d --name witness --network back redis:7");
     }
 
     @AfterAll
-    void clear() {
+    void tearDown() {
         swarm.close();
     }
 
     private String shell(String script) {
-        return swarm.place().inside("one", script).must();
+        return swarm.place().runInside("one", script).requireSuccess();
     }
 
     private List<String> lookUp(String names) {
@@ -44,11 +44,11 @@ class MemberNamesIT {
 
     @Test
     @Order(1)
-    void allTasksHaveANameAndNoSlotsNameGoesUpstream() {
+    void allTasksHaveADnsNameAndNoSlotNameIsForwardedUpstream() {
         shell("""
                 docker service create -d --name www --network name=back,alias=site --endpoint-mode dnsrr --replicas 3 \
                   --hostname 'db-{{.Task.Slot}}' --health-cmd 'hostname | grep 1' --health-start-period 1h redis:7""");
-        Eventually.asserted(() -> {
+        Eventually.untilAsserted(() -> {
             assertThat(lookUp("tasks.www")).hasSize(1);
             assertThat(lookUp("all-tasks.www all-tasks.site all-tasks.www.back"))
                     .hasSize(9);
@@ -56,13 +56,13 @@ class MemberNamesIT {
         assertThat(lookUp("db-1 db-2 db-3.back")).hasSize(3);
 
         shell(": >/run/queries; docker service scale -d www=0");
-        Eventually.asserted(() -> assertThat(lookUp("all-tasks.www")).isEmpty());
+        Eventually.untilAsserted(() -> assertThat(lookUp("all-tasks.www")).isEmpty());
         assertThat(lookUp("db-1 DB-2.back db-3.corp.test www.1.%s 10.9.0.200".formatted("x".repeat(25))))
                 .isEmpty();
         assertThat(shell("cat /run/queries")).doesNotContainIgnoringCase("db-", "tasks", "xxx", "arpa");
 
         shell("for name in www.corp.test db-1.other.test db-77; do docker exec -d witness getent hosts $name; done");
-        Eventually.asserted(
+        Eventually.untilAsserted(
                 () -> assertThat(shell("cat /run/queries")).contains("'\\x03www\\x04corp", "other", "db-77"));
     }
 
@@ -80,28 +80,28 @@ class MemberNamesIT {
         shell("docker node update --availability drain " + drained);
         String stopped = awaitHooks(2);
         shell("docker node update --availability active " + drained);
-        swarm.place().machine("stop", stopped).must();
+        swarm.place().machine("stop", stopped).requireSuccess();
         assertThat(awaitHooks(3)).isEqualTo(drained);
-        swarm.place().machine("start", stopped).must();
+        swarm.place().machine("start", stopped).requireSuccess();
         shell("docker service scale -d giver=0");
-        Eventually.is("hooks", "4", this::hooks);
+        Eventually.awaitEqual("hooks", "4", this::hookCount);
     }
 
-    private String hooks() {
+    private String hookCount() {
         return shell("docker exec witness redis-cli get hooks");
     }
 
     /// @return the node of the next task
     private String awaitHooks(int count) {
-        Eventually.is("hooks", Integer.toString(count), this::hooks);
-        return Eventually.holds("a task", () -> swarm.nodesOf("giver"), nodes -> nodes.size() == 1)
+        Eventually.awaitEqual("hooks", Integer.toString(count), this::hookCount);
+        return Eventually.awaitMatch("a task", () -> swarm.nodesOf("giver"), nodes -> nodes.size() == 1)
                 .getFirst();
     }
 
     /// The check has no start period, so a member without a majority is killed again and again.
     @Test
     @Order(3)
-    void etcdFormsAndReturnsWithACheckThatNeedsItsQuorum() {
+    void etcdBootstrapsAndRecoversWithAHealthCheckThatNeedsQuorum() {
         shell("""
                 member='etcd-{{.Task.Slot}}'
                 docker service create -d --name etcd --network back --hostname $member --replicas 3 \
@@ -111,17 +111,17 @@ class MemberNamesIT {
                   etcd etcd --data-dir /data/etcd --listen-peer-urls http://0.0.0.0:2380 \
                   --initial-cluster etcd-1=http://etcd-1:2380,etcd-2=http://etcd-2:2380,etcd-3=http://etcd-3:2380""");
         String etcdctl = "docker exec $(docker ps -qf name=etcd) etcdctl ";
-        Eventually.asserted(() -> assertThat(swarm.nodesOf("etcd")).hasSize(3));
+        Eventually.untilAsserted(() -> assertThat(swarm.nodesOf("etcd")).hasSize(3));
         shell(etcdctl + "put row kept");
 
-        swarm.place().machine("kill", "two", "three").must();
-        Eventually.asserted(() -> assertThat(
+        swarm.place().machine("kill", "two", "three").requireSuccess();
+        Eventually.untilAsserted(() -> assertThat(
                         swarm.panal("service ps --no-trunc -f node=one etcd").lines())
                 .filteredOn(line -> line.contains("unhealthy"))
                 .hasSizeGreaterThan(1));
-        swarm.place().machine("start", "two").must();
-        Eventually.asserted(() -> assertThat(shell(etcdctl + "get row")).contains("kept"));
-        swarm.place().machine("start", "three").must();
-        Eventually.asserted(() -> assertThat(swarm.nodesOf("etcd")).hasSize(3));
+        swarm.place().machine("start", "two").requireSuccess();
+        Eventually.untilAsserted(() -> assertThat(shell(etcdctl + "get row")).contains("kept"));
+        swarm.place().machine("start", "three").requireSuccess();
+        Eventually.untilAsserted(() -> assertThat(swarm.nodesOf("etcd")).hasSize(3));
     }
 }

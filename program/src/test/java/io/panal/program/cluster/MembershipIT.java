@@ -41,10 +41,10 @@ class MembershipIT {
     void joinWithoutNamingAddresses() throws IOException {
         control = Files.readString(Path.of("..", "setup", "machine-daemon"));
         place.create("one", "two", "three");
-        registry = ImageRegistry.in(place, "busybox");
-        place.inside("three", "mkdir -p %1$s && mount -t tmpfs -o size=100m small %1$s".formatted(SWARM))
-                .must();
-        docker("one", "swarm init").must();
+        registry = ImageRegistry.start(place, "busybox");
+        place.runInside("three", "mkdir -p %1$s && mount -t tmpfs -o size=100m small %1$s".formatted(SWARM))
+                .requireSuccess();
+        docker("one", "swarm init").requireSuccess();
         join("two", "manager");
         join("three", "manager");
     }
@@ -55,7 +55,7 @@ class MembershipIT {
     }
 
     @AfterAll
-    void clear() {
+    void tearDown() {
         try (place) {
             Optional.ofNullable(registry).ifPresent(ImageRegistry::close);
         }
@@ -63,56 +63,56 @@ class MembershipIT {
 
     @Test
     @Order(1)
-    void aManagerWithAFullDiskHasNoVoteSoNoOtherMayGo() {
-        place.inside("three", "cat /dev/zero >%s/ballast".formatted(SWARM));
-        awaitSaid("three", "info -f {{.Swarm.Error}}", "is full");
+    void aManagerWithAFullDiskHasNoVoteSoNoOtherMayBeDemoted() {
+        place.runInside("three", "cat /dev/zero >%s/ballast".formatted(SWARM));
+        awaitOutput("three", "info -f {{.Swarm.Error}}", "is full");
 
         assertThat(docker("one", "node demote two").err()).contains("loss of quorum");
         awaitNode("three", "ready unreachable");
-        awaitSaid("one", "doctor", "WRONG  quorum: only 2 of 3", "manager three runs, but does not vote: the disk of");
-        assertThat(place.inside("two", "curl -s --unix-socket /run/docker.sock http://x/metrics")
-                        .must())
+        awaitOutput("one", "doctor", "WRONG  quorum: only 2 of 3", "manager three runs, but does not vote: the disk of");
+        assertThat(place.runInside("two", "curl -s --unix-socket /run/docker.sock http://x/metrics")
+                        .requireSuccess())
                 .contains("panal_swarm_managers{state=\"unreachable\"} 1");
 
-        place.inside("three", "rm %s/ballast".formatted(SWARM)).must();
+        place.runInside("three", "rm %s/ballast".formatted(SWARM)).requireSuccess();
         awaitNode("three", "ready reachable");
     }
 
     @Test
     @Order(2)
     void aDaemonThatWasKilledBetweenItsNewKeyAndTheErasureErasesItsLog() {
-        place.inside("three", "cp -a %1$s/raft %1$s/seat /root".formatted(SWARM))
-                .must();
-        docker("three", "node demote three").must();
-        Eventually.asserted(() -> assertThat(place.inside(
+        place.runInside("three", "cp -a %1$s/raft %1$s/seat /root".formatted(SWARM))
+                .requireSuccess();
+        docker("three", "node demote three").requireSuccess();
+        Eventually.untilAsserted(() -> assertThat(place.runInside(
                                 "three",
                                 "openssl x509 -noout -subject -in %s/certificates/swarm-node.crt".formatted(SWARM))
-                        .must())
+                        .requireSuccess())
                 .contains("swarm-worker"));
-        daemon("three", "stop");
-        place.inside("three", "cp -a /root/raft /root/seat " + SWARM).must();
-        daemon("three", "start");
+        controlDaemon("three", "stop");
+        place.runInside("three", "cp -a /root/raft /root/seat " + SWARM).requireSuccess();
+        controlDaemon("three", "start");
 
-        Eventually.asserted(() ->
-                place.inside("three", "test ! -e %s/raft".formatted(SWARM)).must());
-        docker("three", "swarm leave").must();
-        docker("one", "node rm three").must();
+        Eventually.untilAsserted(() ->
+                place.runInside("three", "test ! -e %s/raft".formatted(SWARM)).requireSuccess());
+        docker("three", "swarm leave").requireSuccess();
+        docker("one", "node rm three").requireSuccess();
     }
 
     @Test
     @Order(3)
     void aManagerFollowsItsHostsAddressAndName() {
-        String address = move("two", 150);
-        place.inside("two", "hostname dos").must();
+        String address = changeAddress("two", 150);
+        place.runInside("two", "hostname dos").requireSuccess();
 
-        awaitSaid(
+        awaitOutput(
                 "one",
                 "node inspect dos -f {{.Status.Addr}},{{.ManagerStatus.Addr}}",
                 "%1$s,%1$s:2377".formatted(address));
-        place.inside("two", "hostname two").must();
+        place.runInside("two", "hostname two").requireSuccess();
         awaitNode("two", "ready reachable");
         // Of two managers, each write needs both.
-        docker("one", "node update --label-add rack=7 two").must();
+        docker("one", "node update --label-add rack=7 two").requireSuccess();
     }
 
     @Test
@@ -120,14 +120,14 @@ class MembershipIT {
     void aManagersCloneNeverOpensItsLog() {
         cloneTwo();
 
-        assertThat(place.inside(
+        assertThat(place.runInside(
                                 "three",
                                 "tail -n +$(grep -n 'daemon ready' /var/log/panal.log | tail -n 1 | cut -d: -f1) /var/log/panal.log")
-                        .must())
+                        .requireSuccess())
                 .contains("START_AGENT")
                 .doesNotContain("OPEN_LOG");
-        docker("three", "swarm leave --force").must();
-        docker("one", "node demote two").must();
+        docker("three", "swarm leave --force").requireSuccess();
+        docker("one", "node demote two").requireSuccess();
         awaitNode("two", "ready");
     }
 
@@ -149,41 +149,41 @@ class MembershipIT {
                         "sh",
                         "-c",
                         "test -e /rows/index.html || hostname >/rows/index.html; exec httpd -f -h /rows")
-                .must();
-        rows = Eventually.holds("the rows", () -> place.inside("one", MESH).out(), text -> !text.isEmpty());
-        String container = place.docker("two", "ps", "-q").must();
+                .requireSuccess();
+        rows = Eventually.awaitMatch("the rows", () -> place.runInside("one", MESH).out(), text -> !text.isEmpty());
+        String container = place.docker("two", "ps", "-q").requireSuccess();
 
         cloneTwo();
-        daemon("three", "start");
-        awaitSaid("three", "info", "seems to be a clone");
+        controlDaemon("three", "start");
+        awaitOutput("three", "info", "seems to be a clone");
 
-        assertThat(docker("three", "ps -aq").must()).isEmpty();
-        docker("three", "swarm leave --force").must();
+        assertThat(docker("three", "ps -aq").requireSuccess()).isEmpty();
+        docker("three", "swarm leave --force").requireSuccess();
         join("three", "worker");
-        assertThat(ask("one", "node ls --format {{.Hostname}},{{.Status}}").lines())
+        assertThat(panalOutput("one", "node ls --format {{.Hostname}},{{.Status}}").lines())
                 .containsExactly("one,Ready", "three,Ready", "two,Ready");
-        assertThat(place.docker("two", "ps", "-q").must()).isEqualTo(container);
-        place.machine("kill", "three").must();
+        assertThat(place.docker("two", "ps", "-q").requireSuccess()).isEqualTo(container);
+        place.machine("kill", "three").requireSuccess();
     }
 
     @Test
     @Order(6)
     void aWorkerFollowsItsHostsAddressWithItsOverlays() {
-        String address = move("two", 151);
+        String address = changeAddress("two", 151);
 
-        awaitSaid("one", "node inspect two -f {{.Status.Addr}}", address);
+        awaitOutput("one", "node inspect two -f {{.Status.Addr}}", address);
         awaitRows(MESH);
     }
 
     @Test
     @Order(7)
-    void theOnlyManagerPrintsItsNewAddressAndAJoinLeadsAWorkerThere() {
-        daemon("one", "stop");
-        String address = move("one", 152);
-        daemon("one", "start");
+    void theOnlyManagerPrintsItsNewAddressAndAWorkerRejoinsThere() {
+        controlDaemon("one", "stop");
+        String address = changeAddress("one", 152);
+        controlDaemon("one", "start");
 
-        awaitSaid("one", "swarm join-token worker", address + ":2377");
-        awaitSaid("two", "info", "reaches no leader", "docker swarm join");
+        awaitOutput("one", "swarm join-token worker", address + ":2377");
+        awaitOutput("two", "info", "reaches no leader", "docker swarm join");
         join("two", "worker");
         awaitRows(MESH);
     }
@@ -191,13 +191,13 @@ class MembershipIT {
     @Test
     @Order(8)
     void aSwarmOutlivesAStartWithAClockThatIsAhead() {
-        Eventually.asserted(
-                () -> place.inside("one", "panal route ca >/root/ca.pem").must());
+        Eventually.untilAsserted(
+                () -> place.runInside("one", "panal route ca >/root/ca.pem").requireSuccess());
         awaitRows(ROUTE);
-        daemon("one", "start +100d");
-        Eventually.asserted(() -> assertThat(place.inside("one", ROUTE).err()).contains("not yet valid"));
+        controlDaemon("one", "start +100d");
+        Eventually.untilAsserted(() -> assertThat(place.runInside("one", ROUTE).err()).contains("not yet valid"));
 
-        daemon("one", "start");
+        controlDaemon("one", "start");
 
         awaitNode("one", "ready reachable");
         awaitRows(ROUTE);
@@ -205,16 +205,16 @@ class MembershipIT {
 
     @Test
     @Order(9)
-    void aWorkerWhoseCertificateHasExpiredReturnsAsItself() {
-        String id = docker("one", "node inspect two -f {{.ID}}").must();
-        daemon("two", "start +100d");
-        daemon("one", "start +100d");
+    void aWorkerWithAnExpiredCertificateRejoinsWithTheSameId() {
+        String id = docker("one", "node inspect two -f {{.ID}}").requireSuccess();
+        controlDaemon("two", "start +100d");
+        controlDaemon("one", "start +100d");
 
-        awaitSaid("two", "info", "Swarm: error", "certificate expired at", "docker swarm join --token");
-        awaitSaid("one", "doctor", "node two is down: its certificate expired at", "docker swarm join");
+        awaitOutput("two", "info", "Swarm: error", "certificate expired at", "docker swarm join --token");
+        awaitOutput("one", "doctor", "node two is down: its certificate expired at", "docker swarm join");
         join("two", "worker");
 
-        assertThat(ask("one", "node inspect two -f {{.ID}},{{.Status.State}},{{.Spec.Labels}}"))
+        assertThat(panalOutput("one", "node inspect two -f {{.ID}},{{.Status.State}},{{.Spec.Labels}}"))
                 .isEqualTo(id + ",ready,map[rack:7]");
         awaitRows(MESH);
     }
@@ -228,32 +228,32 @@ class MembershipIT {
         assertThat(docker("one", "swarm init --force-new-cluster --data-path-port 4790")
                         .err())
                 .contains("keeps the swarm's networks");
-        docker("one", "swarm update --task-history-limit 9").must();
+        docker("one", "swarm update --task-history-limit 9").requireSuccess();
 
         assertThat(docker("one", "swarm init --force-new-cluster --autolock --cert-expiry 48h")
-                        .must())
+                        .requireSuccess())
                 .contains("SWMKEY-1-");
 
-        assertThat(docker("one", "info").must())
+        assertThat(docker("one", "info").requireSuccess())
                 .contains("Autolock Managers: true", "Expiry Duration: 2 days", "Task History Retention Limit: 9");
-        Eventually.asserted(() -> place.inside("one", "grep -q SEALED %s/certificates/swarm-node.key".formatted(SWARM))
-                .must());
+        Eventually.untilAsserted(() -> place.runInside("one", "grep -q SEALED %s/certificates/swarm-node.key".formatted(SWARM))
+                .requireSuccess());
     }
 
     private ProcessResult docker(String machine, String words) {
         return place.docker(machine, words.split(" "));
     }
 
-    private String ask(String machine, String words) {
-        return place.panal(machine, words.split(" ")).said().strip();
+    private String panalOutput(String machine, String words) {
+        return place.panal(machine, words.split(" ")).output().strip();
     }
 
-    private void awaitSaid(String machine, String words, String... parts) {
-        Eventually.asserted(() -> assertThat(ask(machine, words)).contains(parts));
+    private void awaitOutput(String machine, String words, String... parts) {
+        Eventually.untilAsserted(() -> assertThat(panalOutput(machine, words)).contains(parts));
     }
 
     private void awaitNode(String node, String expected) {
-        Eventually.is(
+        Eventually.awaitEqual(
                 node,
                 expected,
                 () -> place.panal(
@@ -263,46 +263,46 @@ class MembershipIT {
                                 node,
                                 "-f",
                                 "{{.Status.State}} {{with .ManagerStatus}}{{.Reachability}}{{end}}")
-                        .said()
+                        .output()
                         .strip());
     }
 
     private void awaitRows(String request) {
-        Eventually.is("the rows", rows, () -> place.inside("one", request).out());
+        Eventually.awaitEqual("the rows", rows, () -> place.runInside("one", request).out());
     }
 
     /// Runs the line that the manager prints.
     private void join(String machine, String role) {
-        docker(machine, docker("one", "swarm join-token " + role).must().replaceFirst("(?s).*docker ", ""))
-                .must();
+        docker(machine, docker("one", "swarm join-token " + role).requireSuccess().replaceFirst("(?s).*docker ", ""))
+                .requireSuccess();
     }
 
-    private void daemon(String machine, String words) {
-        place.inside(machine, "set -- %s\n%s".formatted(words, control)).must();
+    private void controlDaemon(String machine, String words) {
+        place.runInside(machine, "set -- %s\n%s".formatted(words, control)).requireSuccess();
     }
 
-    private String move(String machine, int number) {
+    private String changeAddress(String machine, int number) {
         String address = place.network() + number;
-        place.inside(
+        place.runInside(
                         machine,
                         "ip -4 address flush dev eth0 && ip address add %s/24 dev eth0 && ip route add default via %s"
                                 .formatted(address, place.host()))
-                .must();
+                .requireSuccess();
         return address;
     }
 
     /// Gives `three` a copy of the identity and the volumes of `two`, and waits for its refusal.
     private void cloneTwo() {
-        daemon("three", "stop");
+        controlDaemon("three", "stop");
         String data = "/proc/%d/root/var/lib/panal/";
         Commands.run(
                         "sh",
                         "-c",
                         "cd %s && cp -a swarm $(ls -d volumes) %s"
                                 .formatted(
-                                        data.formatted(place.process("two")), data.formatted(place.process("three"))))
-                .must();
-        daemon("three", "start");
-        awaitSaid("three", "info", "Swarm: error", "seems to be a clone", "docker swarm leave --force");
+                                        data.formatted(place.initPid("two")), data.formatted(place.initPid("three"))))
+                .requireSuccess();
+        controlDaemon("three", "start");
+        awaitOutput("three", "info", "Swarm: error", "seems to be a clone", "docker swarm leave --force");
     }
 }

@@ -24,23 +24,23 @@ class MemoryAccountIT {
     private final MachineFixture place = MachineFixture.make();
 
     @Test
-    void largeVolumesFailTogetherAndTakeTurnsApartWhileASmallOneIsServed() throws Exception {
+    void largeVolumesAreRejectedAsAGroupAndQueuedSeparatelyWhileASmallVolumeReplicates() throws Exception {
         try (place) {
             place.create("--memory=2g", "one", "two");
-            try (var registry = ImageRegistry.in(place, "busybox")) {
+            try (var registry = ImageRegistry.start(place, "busybox")) {
                 joinSwarm();
                 List<String> daemons = findDaemons();
                 assertThat(place.readMetric("one", "heap_limit_bytes")).isBetween(250e6, 270e6);
                 String image = registry.image("busybox");
                 createService("shop_db", image, List.of("shop_db"), "5s");
                 for (String volume : VOLUMES) {
-                    place.docker("one", "volume", "create", volume).must();
-                    place.inside("one", FILL.formatted(volume), Duration.ofMinutes(3))
-                            .must();
+                    place.docker("one", "volume", "create", volume).requireSuccess();
+                    place.runInside("one", FILL.formatted(volume), Duration.ofMinutes(3))
+                            .requireSuccess();
                 }
 
                 assertOneRoundOfAllIsRefused(image);
-                assertSeparateRoundsTakeTurns(image);
+                assertSeparateRoundsAreQueued(image);
 
                 assertThat(findDaemons()).isEqualTo(daemons);
             }
@@ -49,25 +49,25 @@ class MemoryAccountIT {
 
     private void assertOneRoundOfAllIsRefused(String image) {
         createService("big_all", image, VOLUMES, "1h");
-        Eventually.asserted(() -> assertThat(place.panal("one", "doctor").said().replaceAll("\\s+", " "))
+        Eventually.untilAsserted(() -> assertThat(place.panal("one", "doctor").output().replaceAll("\\s+", " "))
                 .contains("no room for a standby round of volumes big_*", "PANAL_DAEMON_HEAP"));
         place.awaitStandby("one", "shop_db");
-        place.panal("one", "service", "rm", "big_all").must();
+        place.panal("one", "service", "rm", "big_all").requireSuccess();
     }
 
-    private void assertSeparateRoundsTakeTurns(String image) {
+    private void assertSeparateRoundsAreQueued(String image) {
         VOLUMES.forEach(volume -> createService(volume, image, List.of(volume), "1h"));
-        Eventually.holds("waiting rounds", () -> place.readMetric("one", "memory_account_queued"), count -> count >= 4);
+        Eventually.awaitMatch("waiting rounds", () -> place.readMetric("one", "memory_account_queued"), count -> count >= 4);
         place.awaitStandby("one", "shop_db");
-        Eventually.holds("whole copies", this::countCopies, count -> count >= 1);
+        Eventually.awaitMatch("whole copies", this::countCopies, count -> count >= 1);
         assertThat(place.readMetric("one", "memory_account_queued")).isPositive();
 
         for (String volume : VOLUMES) {
-            place.panal("one", "service", "rm", volume).must();
+            place.panal("one", "service", "rm", volume).requireSuccess();
         }
-        Eventually.holds("waiting rounds", () -> place.readMetric("one", "memory_account_queued"), count -> count == 0);
+        Eventually.awaitMatch("waiting rounds", () -> place.readMetric("one", "memory_account_queued"), count -> count == 0);
         for (String machine : MACHINES) {
-            Eventually.holds(
+            Eventually.awaitMatch(
                     "the account", () -> place.readMetric(machine, "memory_account_used_bytes"), used -> used < 5e5);
         }
         assertThat(countCopies()).as("rounds that ran to their end").isLessThan(VOLUMES.size());
@@ -82,14 +82,14 @@ class MemoryAccountIT {
 
     private void joinSwarm() {
         place.panal("one", "swarm", "init", "--advertise-addr", place.address("one"))
-                .must();
+                .requireSuccess();
         String token =
-                place.docker("one", "swarm", "join-token", "-q", "worker").must();
+                place.docker("one", "swarm", "join-token", "-q", "worker").requireSuccess();
         place.docker("two", "swarm", "join", "--token", token, place.address("one") + ":2377")
-                .must();
-        place.docker("one", "volume", "create", "shop_db").must();
-        place.inside("one", "echo row > /var/lib/panal/volumes/shop_db/_data/rows")
-                .must();
+                .requireSuccess();
+        place.docker("one", "volume", "create", "shop_db").requireSuccess();
+        place.runInside("one", "echo row > /var/lib/panal/volumes/shop_db/_data/rows")
+                .requireSuccess();
     }
 
     private void createService(String name, String image, List<String> volumes, String interval) {
@@ -100,13 +100,13 @@ class MemoryAccountIT {
                     "--mount=src=%1$s,dst=/%1$s,volume-label=io.panal.volume.standby=%2$s".formatted(volume, interval));
         }
         words.addAll(List.of(image, "sleep", "100000"));
-        place.docker("one", words.toArray(String[]::new)).must();
+        place.docker("one", words.toArray(String[]::new)).requireSuccess();
     }
 
     private List<String> findDaemons() {
         return MACHINES.stream()
-                .map(machine -> place.inside(machine, "grep -slx java /proc/[0-9]*/comm | grep .")
-                        .must())
+                .map(machine -> place.runInside(machine, "grep -slx java /proc/[0-9]*/comm | grep .")
+                        .requireSuccess())
                 .toList();
     }
 }

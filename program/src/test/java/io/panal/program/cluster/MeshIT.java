@@ -20,28 +20,28 @@ class MeshIT {
     MeshIT(Cluster cluster) {
         this.cluster = cluster;
         this.place = cluster.place();
-        this.port = cluster.port();
+        this.port = cluster.allocatePort();
     }
 
     @AfterEach
-    void clear() {
-        cluster.remove(NAME);
+    void tearDown() {
+        cluster.removeService(NAME);
     }
 
     @Test
-    void thePortAnswersOnEveryMachineAndTheApplicationSeesTheClient() {
+    void thePortRespondsOnEveryMachineAndPreservesTheClientAddress() {
         publish("1", cluster.image("nginx"));
         for (String machine : Cluster.MACHINES) {
-            Eventually.asserted(() -> assertThat(fetch(machine)).contains("Welcome to nginx"));
+            Eventually.untilAsserted(() -> assertThat(fetch(machine)).contains("Welcome to nginx"));
             ProcessResult local =
-                    place.inside(machine, "curl -s --max-time 5 http://127.0.0.1:%d/local-%s".formatted(port, machine));
-            assertThat(local.must()).contains("404 Not Found");
+                    place.runInside(machine, "curl -s --max-time 5 http://127.0.0.1:%d/local-%s".formatted(port, machine));
+            assertThat(local.requireSuccess()).contains("404 Not Found");
         }
         Commands.run(
                 "curl", "-s", "--max-time", "5", "http://%s:%d/outside".formatted(cluster.address("worker-2"), port));
-        Eventually.asserted(() -> {
+        Eventually.untilAsserted(() -> {
             List<String> lines = cluster.docker("service", "logs", "--raw", NAME)
-                    .must()
+                    .requireSuccess()
                     .lines()
                     .toList();
             assertThat(lines)
@@ -56,23 +56,23 @@ class MeshIT {
     }
 
     @Test
-    void clientsOfIpv6AreServedOnEveryMachineAndSeenToo() {
+    void ipv6ClientsAreServedOnEveryMachineAndKeepTheirAddress() {
         int number = 1;
         for (String machine : Cluster.MACHINES) {
-            place.inside(machine, "ip address replace fd00:6::%d/64 dev eth0 nodad".formatted(number++))
-                    .must();
+            place.runInside(machine, "ip address replace fd00:6::%d/64 dev eth0 nodad".formatted(number++))
+                    .requireSuccess();
         }
         publish("1", cluster.image("nginx"));
         String client = Cluster.MACHINES.getLast();
         for (int each = 1; each < Cluster.MACHINES.size(); each++) {
             String url = "http://[fd00:6::%d]:%d/six-%d".formatted(each, port, each);
-            Eventually.asserted(() -> assertThat(
-                            place.inside(client, "curl -s --max-time 5 " + url).out())
+            Eventually.untilAsserted(() -> assertThat(
+                            place.runInside(client, "curl -s --max-time 5 " + url).out())
                     .contains("404 Not Found"));
         }
         String seen = "fd00:6::%d ".formatted(Cluster.MACHINES.size());
-        Eventually.asserted(() -> assertThat(cluster.docker("service", "logs", "--raw", NAME)
-                        .must()
+        Eventually.untilAsserted(() -> assertThat(cluster.docker("service", "logs", "--raw", NAME)
+                        .requireSuccess()
                         .lines()
                         .filter(line -> line.contains("GET /six-")))
                 .hasSizeGreaterThanOrEqualTo(Cluster.MACHINES.size() - 1)
@@ -88,7 +88,7 @@ class MeshIT {
                 "-c",
                 "mkdir /w && hostname >/w/index.html && exec httpd -f -p 80 -h /w");
         for (String machine : List.of("manager-1", "worker-2")) {
-            Eventually.asserted(() -> assertThat(IntStream.range(0, 24)
+            Eventually.untilAsserted(() -> assertThat(IntStream.range(0, 24)
                             .mapToObj(_ -> fetch(machine).strip())
                             .distinct())
                     .hasSize(4));
@@ -96,8 +96,8 @@ class MeshIT {
     }
 
     @Test
-    void aServiceMayPublishRangesAndPortsThatAreGiven() {
-        int[] ports = IntStream.range(0, 3).map(_ -> cluster.port()).toArray();
+    void aServiceMayPublishPortRangesAndDynamicallyAllocatedPorts() {
+        int[] ports = IntStream.range(0, 3).map(_ -> cluster.allocatePort()).toArray();
         cluster.docker(
                         "service",
                         "create",
@@ -113,18 +113,18 @@ class MeshIT {
                         "-c",
                         "mkdir /w && for p in 80 81 82; do echo port $p >/w/index.html; cp -r /w /w$p; httpd -p $p -h /w$p; done;"
                                 + " exec sleep 1000")
-                .must();
+                .requireSuccess();
         cluster.awaitRunning(NAME, 1);
         String given = cluster.docker("service", "inspect", "--format", "{{json .Endpoint.Ports}}", NAME)
-                .must()
+                .requireSuccess()
                 .replaceAll(".*\"PublishedPort\":(3\\d{4}).*", "$1");
         for (String machine : List.of("manager-2", "worker-2")) {
             for (int i = 0; i < 3; i++) {
                 String page = "port %d%n".formatted(80 + i);
                 int published = ports[i];
-                Eventually.asserted(() -> assertThat(fetch(machine, published)).isEqualTo(page));
+                Eventually.untilAsserted(() -> assertThat(fetch(machine, published)).isEqualTo(page));
             }
-            Eventually.asserted(
+            Eventually.untilAsserted(
                     () -> assertThat(fetch(machine, Integer.parseInt(given))).isEqualTo("port 80\n"));
         }
     }
@@ -132,10 +132,10 @@ class MeshIT {
     @Test
     void thePortClosesWithItsService() {
         publish("2", cluster.image("nginx"));
-        Eventually.asserted(() -> assertThat(fetch("worker-1")).contains("Welcome to nginx"));
-        cluster.docker("service", "rm", NAME).must();
+        Eventually.untilAsserted(() -> assertThat(fetch("worker-1")).contains("Welcome to nginx"));
+        cluster.docker("service", "rm", NAME).requireSuccess();
         for (String machine : Cluster.MACHINES) {
-            Eventually.asserted(() -> assertThat(fetch(machine)).isEmpty());
+            Eventually.untilAsserted(() -> assertThat(fetch(machine)).isEmpty());
         }
     }
 
@@ -143,7 +143,7 @@ class MeshIT {
         List<String> words = new ArrayList<>(
                 List.of("service", "create", "-d", "--name", NAME, "--replicas", replicas, "-p", port + ":80"));
         words.addAll(List.of(imageAndCommand));
-        cluster.docker(words.toArray(String[]::new)).must();
+        cluster.docker(words.toArray(String[]::new)).requireSuccess();
         cluster.awaitRunning(NAME, Integer.parseInt(replicas));
     }
 

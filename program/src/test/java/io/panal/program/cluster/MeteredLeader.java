@@ -81,10 +81,10 @@ final class MeteredLeader {
     private long ids;
 
     MeteredLeader() {
-        lead();
+        startLeader();
         var authority = new Cluster.RootCa(
                 "", "", new Cluster.JoinTokens("w", "m"), new Node.TlsInfo("", "", ""), Optional.empty(), "");
-        ask(new Command.CreateCluster(
+        submit(new Command.CreateCluster(
                 new Cluster(
                         new Id<>("cluster"),
                         Meta.UNSTAMPED,
@@ -92,11 +92,11 @@ final class MeteredLeader {
                         authority,
                         new Cluster.Addressing(List.of(), 24, 4789),
                         Optional.empty()),
-                Node.admitted(NODES.getFirst(), Node.Role.MANAGER, "192.0.2.1").managingAt("192.0.2.1:2377")));
+                Node.create(NODES.getFirst(), Node.Role.MANAGER, "192.0.2.1").withManagerAddress("192.0.2.1:2377")));
         NODES.stream()
                 .skip(1)
                 .forEach(
-                        node -> ask(new Command.AdmitNode(node, Node.Role.MANAGER, addressOf(node), Optional.empty())));
+                        node -> submit(new Command.AdmitNode(node, Node.Role.MANAGER, addressOf(node), Optional.empty())));
         NODES.forEach(node -> connect(node, HEAP_BYTES));
     }
 
@@ -115,17 +115,17 @@ final class MeteredLeader {
         return ((com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean()).getCurrentThreadAllocatedBytes();
     }
 
-    private void lead() {
+    private void startLeader() {
         manager = new Manager().useCpuClock(() -> Duration.ofNanos(NANOS_PER_BYTE * readAllocatedBytes()));
-        hear(new ManagerEvent.MembersSeen(Voters.of(NODES.subList(0, 1))));
-        hear(new ManagerEvent.Led(++ids, view, NODES.getFirst(), new ManagerEvent.RandomSeeds(ids, "seed")));
+        processEvent(new ManagerEvent.MembersSeen(Voters.of(NODES.subList(0, 1))));
+        processEvent(new ManagerEvent.Led(++ids, view, NODES.getFirst(), new ManagerEvent.RandomSeeds(ids, "seed")));
     }
 
     /// Starts a new leader from a snapshot; it examines everything, and sends each node all of its orders.
     void failOver() {
         cause = "failover";
         view = Snapshot.read(Snapshot.write(view));
-        lead();
+        startLeader();
         NODES.forEach(node -> connect(node, HEAP_BYTES));
     }
 
@@ -146,12 +146,12 @@ final class MeteredLeader {
                 List.of());
         var report = new Membership.Report(node.value(), Optional.empty(), Optional.empty(), "", "")
                 .withHeapBytes(heapBytes);
-        hear(new ManagerEvent.SessionOpened(node, node.value(), description, addressOf(node), Optional.of(report)));
+        processEvent(new ManagerEvent.SessionOpened(node, node.value(), description, addressOf(node), Optional.of(report)));
     }
 
     void addWorker(String name, long heapBytes) {
         Id<Node> node = new Id<>(name);
-        ask(new Command.AdmitNode(node, Node.Role.WORKER, addressOf(node), Optional.empty()));
+        submit(new Command.AdmitNode(node, Node.Role.WORKER, addressOf(node), Optional.empty()));
         connect(node, heapBytes);
     }
 
@@ -180,7 +180,7 @@ final class MeteredLeader {
     private FullStack.Api addDeployer(String name, User.Rights rights) {
         var user = new User(
                 new Id<>(name), Meta.UNSTAMPED, name, rights, new User.Key(name, now.plus(Duration.ofDays(9))), false);
-        assertThat(ask(new Command.PutUser(user, 0))).isInstanceOf(Response.Done.class);
+        assertThat(submit(new Command.PutUser(user, 0))).isInstanceOf(Response.Done.class);
         return (method, target, body) -> send(Optional.of(user), method, target, body);
     }
 
@@ -194,16 +194,16 @@ final class MeteredLeader {
                 user.map(caller -> new Visibility(caller, caller.rights(), view)));
         ApiResult.HttpResult response = switch (result) {
             case ApiResult.HttpResult answered -> answered;
-            case ApiResult.StreamedList listed -> listed.collected();
+            case ApiResult.StreamedList listed -> listed.collect();
             case ApiResult.Submit submit ->
-                submit.outcome(
-                        ask(user.map(caller -> sign(submit.command(), caller)).orElse(submit.command())));
-            case ApiResult.Costly _, ApiResult.ForHost _ -> ApiResult.HttpResult.refused(404, "not the leader's work");
+                submit.toHttpResult(
+                        submit(user.map(caller -> attributeToUser(submit.command(), caller)).orElse(submit.command())));
+            case ApiResult.Costly _, ApiResult.ForHost _ -> ApiResult.HttpResult.error(404, "not the leader's work");
         };
         return new FullStack.Reply(response.status(), response.body().orElse(JsonNodeFactory.instance.objectNode()));
     }
 
-    private static Command sign(Command command, User user) {
+    private static Command attributeToUser(Command command, User user) {
         var author = new Deployment.Author(user.name(), true);
         return new Command.OfUser(
                 user.id(),
@@ -218,9 +218,9 @@ final class MeteredLeader {
                 });
     }
 
-    private Response ask(Command command) {
+    private Response submit(Command command) {
         long request = ++ids;
-        hear(new ManagerEvent.Asked(request, command));
+        processEvent(new ManagerEvent.Asked(request, command));
         Instant deadline = now.plusSeconds(20);
         while (!responses.containsKey(request)) {
             assertThat(now).as("the response to %s", cause).isBefore(deadline);
@@ -240,14 +240,14 @@ final class MeteredLeader {
         now = now.plusMillis(20);
         if (now.isAfter(heartbeatAt)) {
             heartbeatAt = now.plusSeconds(5);
-            sessions.keySet().forEach(node -> hear(new ManagerEvent.HeartbeatReceived(node, node.value())));
+            sessions.keySet().forEach(node -> processEvent(new ManagerEvent.HeartbeatReceived(node, node.value())));
         }
         if (manager.wakeAt().filter(at -> !at.isAfter(now)).isPresent()) {
-            hear(new ManagerEvent.Woken());
+            processEvent(new ManagerEvent.Woken());
         }
     }
 
-    private void hear(ManagerEvent first) {
+    private void processEvent(ManagerEvent first) {
         events.add(first);
         while (!events.isEmpty()) {
             ManagerEvent event = events.remove();
@@ -275,8 +275,8 @@ final class MeteredLeader {
         }
         if (effect instanceof ManagerEffect.Assign(Id<Node> node, String session, Assignments orders)
                 && sessions.containsKey(node)) {
-            byte[] _ = Codec.BINARY.write(sessions.get(node).told(session, orders));
-            return () -> obey(node, orders);
+            byte[] _ = Codec.BINARY.write(sessions.get(node).encode(session, orders));
+            return () -> reportOrdersFulfilled(node, orders);
         }
         if (effect instanceof ManagerEffect.Reply(long request, Response response)) {
             responses.put(request, response);
@@ -286,7 +286,7 @@ final class MeteredLeader {
         return () -> {};
     }
 
-    private void obey(Id<Node> node, Assignments orders) {
+    private void reportOrdersFulfilled(Id<Node> node, Assignments orders) {
         List<Report> reports = new ArrayList<>();
         for (Assignment order : orders.tasks()) {
             TaskState state = order.desired() == TaskState.REMOVE ? TaskState.SHUTDOWN : order.desired();

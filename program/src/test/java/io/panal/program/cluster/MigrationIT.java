@@ -37,18 +37,18 @@ class MigrationIT {
 
     @BeforeAll
     void deploy() throws IOException {
-        swarm = DockerSwarm.make();
+        swarm = DockerSwarm.create();
         swarm.deploy();
         write("docker", "before");
     }
 
     @AfterAll
-    void clear() {
+    void tearDown() {
         Optional.ofNullable(swarm).ifPresent(DockerSwarm::close);
     }
 
     /// Runs the commands of one step of the guide. The fixture has installed the package.
-    private String follow(int step) {
+    private String runGuideStep(int step) {
         int start = printed.length();
         for (String command : commands(step)) {
             typed.add(command);
@@ -56,13 +56,13 @@ class MigrationIT {
                 continue;
             }
             ProcessResult ran = run(command.replace("10.0.0.1", swarm.place().address("one")));
-            String out = ran.must();
+            String out = ran.requireSuccess();
             if (command.endsWith("swarm invite")) {
                 for (String worker : List.of("two", "three")) {
                     typed.add(out);
                     swarm.place()
-                            .inside(worker, out.replace("$(command -v sudo)", ""))
-                            .must();
+                            .runInside(worker, out.replace("$(command -v sudo)", ""))
+                            .requireSuccess();
                 }
             }
         }
@@ -72,7 +72,7 @@ class MigrationIT {
     private static List<String> commands(int step) {
         String section = Commands.run(
                         "cat", Guide.page("guides/migrate-from-docker.md").toString())
-                .must()
+                .requireSuccess()
                 .split("\n## ")[step];
         return Pattern.compile("(?s)```(?:ba)?sh\n(.*?)```")
                 .matcher(section)
@@ -82,16 +82,16 @@ class MigrationIT {
     }
 
     private ProcessResult run(String script) {
-        ProcessResult ran = swarm.on(script);
-        printed.append(ran.said());
-        System.out.printf("$ %s%n%s", script, ran.said());
+        ProcessResult ran = swarm.runOnManager(script);
+        printed.append(ran.output());
+        System.out.printf("$ %s%n%s", script, ran.output());
         return ran;
     }
 
-    private String refused(String script) {
+    private String runExpectingFailure(String script) {
         ProcessResult ran = run(script);
-        assertThat(ran.status()).as(ran.said()).isOne();
-        return ran.said();
+        assertThat(ran.status()).as(ran.output()).isOne();
+        return ran.output();
     }
 
     /// Sends a signal to the command as soon as a condition holds; its output is in `said`.
@@ -104,46 +104,46 @@ class MigrationIT {
 
     private String sql(String engine, String statement) {
         return swarm.place()
-                .inside("two", """
+                .runInside("two", """
                         export DOCKER_HOST=unix:///run/%sdocker.sock
                         echo "%s" | docker exec -i $(docker ps -qf name=blog_db) \
                             sh -c 'mariadb -N -uwordpress -p$(cat /run/secrets/blog_database) wordpress'
                         """.formatted(engine.equals("panal") ? "panal/" : "", statement))
-                .must();
+                .requireSuccess();
     }
 
     /// WordPress's rows, the files of a named and an anonymous volume, and the checksums of all secrets.
-    private String read(String engine) {
-        return sql(engine, "select * from wp_posts; select * from wp_users; select * from wp_terms") + notes("");
+    private String readApplicationData(String engine) {
+        return sql(engine, "select * from wp_posts; select * from wp_users; select * from wp_terms") + requestNotesApp("");
     }
 
-    private String notes(String row) {
+    private String requestNotesApp(String row) {
         return Commands.run(
                         "curl",
                         "-sSf",
                         "http://%s:8080/?%s".formatted(swarm.place().address("three"), row))
-                .must();
+                .requireSuccess();
     }
 
     private void write(String engine, String row) {
         sql(engine, "insert into wp_terms (name) select concat('%s', seq) from seq_1_to_100".formatted(row));
-        notes(row);
-        data = read(engine);
+        requestNotesApp(row);
+        data = readApplicationData(engine);
         assertThat(data).contains(row + "100", "/run/secrets/notes_key").endsWith(row);
     }
 
     private void assertServedBy(String engine) {
-        Eventually.asserted(() -> assertThat(swarm.get("blog.test/").must()).contains("Hello world!"));
-        Eventually.asserted(() -> assertThat(swarm.get("notes.test/").must()).contains("from-the-file"));
-        assertThat(read(engine)).isEqualTo(data);
+        Eventually.untilAsserted(() -> assertThat(swarm.get("blog.test/").requireSuccess()).contains("Hello world!"));
+        Eventually.untilAsserted(() -> assertThat(swarm.get("notes.test/").requireSuccess()).contains("from-the-file"));
+        assertThat(readApplicationData(engine)).isEqualTo(data);
         String other = engine.equals("panal") ? "docker" : "docker -H unix:///run/panal/docker.sock";
         DockerSwarm.MACHINES.forEach(machine -> assertThat(
-                        swarm.place().inside(machine, other + " ps -q").must())
+                        swarm.place().runInside(machine, other + " ps -q").requireSuccess())
                 .isEmpty());
     }
 
     /// Prints the longest time between two answers of each site.
-    private void measure(String what, Runnable action) {
+    private void measureDowntime(String what, Runnable action) {
         var isOver = new AtomicBoolean();
         try (var visitors = Executors.newVirtualThreadPerTaskExecutor()) {
             SITES.forEach(site -> visitors.execute(() -> {
@@ -151,7 +151,7 @@ class MigrationIT {
                 long longest = 0;
                 for (boolean isLast = false; !isLast; ) {
                     isLast = isOver.get();
-                    if (swarm.get(site).isWell()) {
+                    if (swarm.get(site).isSuccess()) {
                         longest = Math.max(longest, System.nanoTime() - last);
                         last = System.nanoTime();
                     }
@@ -168,36 +168,36 @@ class MigrationIT {
     }
 
     private String dockersTasks() {
-        return swarm.on("docker service ps -q -f desired-state=running $(docker service ls -q) | sort")
-                .must();
+        return swarm.runOnManager("docker service ps -q -f desired-state=running $(docker service ls -q) | sort")
+                .requireSuccess();
     }
 
     @Test
     @Order(1)
     void theImportStopsNothingAndLeavesNothingBehind() {
         String tasks = dockersTasks();
-        follow(1);
-        assertThat(run("panal import --dry-run").must())
+        runGuideStep(1);
+        assertThat(run("panal import --dry-run").requireSuccess())
                 .contains("panal stack move blog edge notes", "share network proxy", "volume blog_db on two")
                 .contains("anonymous volume at /forgotten", "--traefik-from", "from Docker");
-        assertThat(run("panal secret ls -q").must()).isEmpty();
-        assertThat(refused("panal stack move blog")).contains("name them all", "run `panal import`");
+        assertThat(run("panal secret ls -q").requireSuccess()).isEmpty();
+        assertThat(runExpectingFailure("panal stack move blog")).contains("name them all", "run `panal import`");
 
         String hasReader = "docker service inspect panal-secret-reader >/dev/null 2>&1";
         interrupt("panal import", "INT", hasReader);
         assertThat(dockersTasks()).isEqualTo(tasks);
         interrupt("panal import", "KILL", hasReader);
-        follow(2);
+        runGuideStep(2);
 
         assertThat(dockersTasks()).isEqualTo(tasks);
-        assertThat(run("docker images; docker ps -a").must()).doesNotContain("reader");
-        assertThat(run("panal network inspect proxy").must()).contains("10.20.0.0/24");
+        assertThat(run("docker images; docker ps -a").requireSuccess()).doesNotContain("reader");
+        assertThat(run("panal network inspect proxy").requireSuccess()).contains("10.20.0.0/24");
     }
 
     @Test
     @Order(2)
     void aSecondImportNamesWhatCannotMove() {
-        swarm.on("""
+        swarm.runOnManager("""
                 set -e
                 for kind in secret config; do echo a | docker $kind create twin -; echo b | panal $kind create twin -; done
                 echo '{{.Service.Name}}' | docker secret create --template-driver golang templated -
@@ -205,39 +205,39 @@ class MigrationIT {
                 panal network create -d overlay --subnet 10.30.0.0/16 wide
                 docker service create -d --name odd --replicas 0 --no-resolve-image --log-driver loki \
                     --mount src=far,dst=/far,volume-driver=rexray 127.0.0.1:1/private
-                """).must();
+                """).requireSuccess();
         try {
-            assertThat(refused("panal import"))
+            assertThat(runExpectingFailure("panal import"))
                     .contains("secret twin: Panal has one", "config twin: Panal has one", "secret templated: Docker")
                     .contains("Panal's network wide", "plugin loki", "plugin rexray", "docker login 127.0.0.1:1")
                     .doesNotContain("Copying", "secret notes_key");
         } finally {
-            swarm.on("docker service rm odd").must();
+            swarm.runOnManager("docker service rm odd").requireSuccess();
         }
     }
 
     @Test
     @Order(3)
     void tenCommandsMoveEveryRowAndSecret() {
-        assertThat(refused(commands(4).getFirst())).contains("nothing would serve its sites");
-        follow(3);
-        assertThat(refused("panal stack move blog edge notes")).contains("--without edge_traefik");
-        measure("the move", () -> {
-            follow(4);
+        assertThat(runExpectingFailure(commands(4).getFirst())).contains("nothing would serve its sites");
+        runGuideStep(3);
+        assertThat(runExpectingFailure("panal stack move blog edge notes")).contains("--without edge_traefik");
+        measureDowntime("the move", () -> {
+            runGuideStep(4);
             assertServedBy("panal");
         });
 
         assertThat(typed).hasSizeLessThanOrEqualTo(10);
         run("panal stack export blog >moved.yml && panal stack diff -c moved.yml blog")
-                .must();
-        assertThat(follow(3)).doesNotContain("gets no route");
-        assertThat(refused("panal stack deploy -c notes.yml notes")).contains("names no node of this swarm");
+                .requireSuccess();
+        assertThat(runGuideStep(3)).doesNotContain("gets no route");
+        assertThat(runExpectingFailure("panal stack deploy -c notes.yml notes")).contains("names no node of this swarm");
         for (String machine : DockerSwarm.MACHINES) {
-            assertThat(swarm.place().inside(machine, """
+            assertThat(swarm.place().runInside(machine, """
                             export DOCKER_HOST=unix:///run/panal/docker.sock
                             root=/proc/$(docker inspect -f {{.State.Pid}} $(docker ps -qf name=notes_agent))/root
                             [ $root/run/docker.sock -ef /run/panal/docker.sock ] && cat $root/state/log
-                            """).must()).startsWith("started\nstarted");
+                            """).requireSuccess()).startsWith("started\nstarted");
         }
     }
 
@@ -248,7 +248,7 @@ class MigrationIT {
         String encoded = Base64.getEncoder().encodeToString(swarm.password().getBytes(StandardCharsets.UTF_8));
         assertThat(printed.toString()).doesNotContain(swarm.password(), encoded);
         for (String machine : DockerSwarm.MACHINES) {
-            ProcessResult found = swarm.place().inside(machine, """
+            ProcessResult found = swarm.place().runInside(machine, """
                     echo %s >/var/lib/panal/planted
                     find /root /tmp /var/tmp /var/log /var/lib/panal -xdev -type f -newer /run/panal-init -print0 |
                         xargs -0 grep -lsF -e %1$s -e %s
@@ -259,41 +259,41 @@ class MigrationIT {
 
     @Test
     @Order(5)
-    void theWayBackKeepsWhatWasWrittenMeanwhile() {
+    void movingBackToDockerKeepsTheDataWrittenUnderPanal() {
         write("panal", "meanwhile");
-        measure("the way back", () -> {
-            follow(5);
+        measureDowntime("the way back", () -> {
+            runGuideStep(5);
             assertServedBy("docker");
         });
         assertThat(run("docker service inspect -f '{{.Spec.UpdateConfig}} {{.Spec.Labels}}' notes_web")
-                        .must())
+                        .requireSuccess())
                 .contains("1m0s rollback")
                 .doesNotContain("panal");
-        measure("a stop and start in Docker", () -> {
-            swarm.on("docker service scale -d blog_web=0 blog_db=0 notes_web=0").must();
+        measureDowntime("a stop and start in Docker", () -> {
+            swarm.runOnManager("docker service scale -d blog_web=0 blog_db=0 notes_web=0").requireSuccess();
             for (String worker : List.of("two", "three")) {
-                swarm.place().inside(worker, "docker ps -qf name=_web -f name=_db | xargs -r docker wait");
+                swarm.place().runInside(worker, "docker ps -qf name=_web -f name=_db | xargs -r docker wait");
             }
-            swarm.on("docker service scale -d blog_web=1 blog_db=1 notes_web=1").must();
+            swarm.runOnManager("docker service scale -d blog_web=1 blog_db=1 notes_web=1").requireSuccess();
             assertServedBy("docker");
         });
     }
 
     @Test
     @Order(6)
-    void killedMovesCanBeRepeatedAndTraefikCanComeAlong() {
+    void killedMovesCanBeRetriedAndTraefikCanBeMovedToo() {
         write("docker", "again");
-        run("panal route settings --traefik-labels=false").must();
+        run("panal route settings --traefik-labels=false").requireSuccess();
         String move = "panal stack move blog edge notes";
         interrupt(move, "KILL", "grep -q Carried said");
-        run(move).must();
+        run(move).requireSuccess();
         assertServedBy("panal");
 
         write("panal", "later");
-        run("panal service update -d --label-add changed=yes blog_db").must();
-        assertThat(refused(move + " --back")).contains("blog_db: it has changed in Panal");
+        run("panal service update -d --label-add changed=yes blog_db").requireSuccess();
+        assertThat(runExpectingFailure(move + " --back")).contains("blog_db: it has changed in Panal");
         interrupt(move + " --back --force", "KILL", "grep -q Carried said");
-        run(move + " --back").must();
+        run(move + " --back").requireSuccess();
         assertServedBy("docker");
     }
 
@@ -301,8 +301,8 @@ class MigrationIT {
     @Order(7)
     void aStackMovesByHand() throws IOException {
         run(Guide.script(Files.readAllLines(Guide.page("reference/migration.md")), Path.of("/root"), line -> line))
-                .must();
-        assertThat(read("panal")).isEqualTo(data);
+                .requireSuccess();
+        assertThat(readApplicationData("panal")).isEqualTo(data);
     }
 
     /// Only the leader judges the labels of containers.
@@ -312,19 +312,19 @@ class MigrationIT {
         run("""
                 docker service create -d --name lone --init --constraint node.hostname==one --mount dst=/data -p 80 \
                     --container-label io.panal.https=wrong.place %s sh -c 'echo started >>/data/log; exec sleep 1000'
-                """.formatted(swarm.registry().image("busybox"))).must();
+                """.formatted(swarm.registry().image("busybox"))).requireSuccess();
         Supplier<String> log = () ->
-                swarm.on("docker exec $(docker ps -qf name=lone) cat /data/log").out();
-        Eventually.is("the log", "started\n", log);
+                swarm.runOnManager("docker exec $(docker ps -qf name=lone) cat /data/log").out();
+        Eventually.awaitEqual("the log", "started\n", log);
 
-        assertThat(refused("panal stack move lone")).contains("The stacks run in Docker again");
+        assertThat(runExpectingFailure("panal stack move lone")).contains("The stacks run in Docker again");
         assertThat(log.get()).isEqualTo("started\nstarted\n");
 
-        run("docker service update -d --container-label-rm io.panal.https lone").must();
-        Eventually.is("the log", "started\n".repeat(3), log);
-        run("panal stack move lone").must();
+        run("docker service update -d --container-label-rm io.panal.https lone").requireSuccess();
+        Eventually.awaitEqual("the log", "started\n".repeat(3), log);
+        run("panal stack move lone").requireSuccess();
         assertThat(run("panal service inspect -f '{{.Spec.EndpointSpec.Ports}}' lone")
-                        .must())
+                        .requireSuccess())
                 .contains("30000");
     }
 }

@@ -31,7 +31,7 @@ class NeighboursIT {
         try {
             place.create("one", "two");
             MACHINES.forEach(machine -> docker.start(place, machine));
-            try (var registry = ImageRegistry.in(place, "busybox")) {
+            try (var registry = ImageRegistry.start(place, "busybox")) {
                 deploy(registry.image("busybox"));
                 moveThereAndBack("docker run -d --name visitor --network shared %s sleep 1000"
                         .formatted(registry.image("busybox")));
@@ -49,7 +49,7 @@ class NeighboursIT {
                 "one",
                 "panal swarm init --listen-addr 0.0.0.0:2387 --data-path-port 4889 --advertise-addr "
                         + place.address("one"));
-        Eventually.asserted(
+        Eventually.untilAsserted(
                 () -> assertThat(run("one", "docker stack ps --format '{{.Name}} {{.CurrentState}} {{.Error}}' app"))
                         .contains("app_web.1 Running", "app_cron.1 Running", "app_job.1 Complete"));
     }
@@ -57,11 +57,11 @@ class NeighboursIT {
     private void moveThereAndBack(String startVisitor) {
         String id = run("two", startVisitor).substring(0, 12);
         // Until its server joins Panal, only Docker's manager knows the container, and only by its id.
-        Eventually.asserted(
+        Eventually.untilAsserted(
                 () -> assertThat(expectRefusal("panal stack move app")).contains(id + CUT_OFF));
         join("panal", 2387);
-        Eventually.asserted(
-                () -> place.panal("one", "volume", "carry", "--list").must());
+        Eventually.untilAsserted(
+                () -> place.panal("one", "volume", "carry", "--list").requireSuccess());
 
         assertThat(run("one", "panal import"))
                 .contains("visitor" + CUT_OFF, ORPHAN)
@@ -86,23 +86,23 @@ class NeighboursIT {
     }
 
     private void awaitName() {
-        Eventually.asserted(() -> run("two", "docker exec visitor nslookup -type=a app_web."));
+        Eventually.untilAsserted(() -> run("two", "docker exec visitor nslookup -type=a app_web."));
     }
 
     private ProcessResult attempt(String machine, String script) {
-        ProcessResult ran = place.inside(machine, "set -e; " + script);
-        System.out.printf("$ %s%n%s", script, ran.said());
+        ProcessResult ran = place.runInside(machine, "set -e; " + script);
+        System.out.printf("$ %s%n%s", script, ran.output());
         return ran;
     }
 
     private String run(String machine, String script) {
-        return attempt(machine, script).must();
+        return attempt(machine, script).requireSuccess();
     }
 
     private String expectRefusal(String script) {
         ProcessResult ran = attempt("one", script);
-        assertThat(ran.status()).as(ran.said()).isOne();
-        assertThat(ran.said()).contains("Nothing was stopped");
-        return ran.said();
+        assertThat(ran.status()).as(ran.output()).isOne();
+        assertThat(ran.output()).contains("Nothing was stopped");
+        return ran.output();
     }
 }

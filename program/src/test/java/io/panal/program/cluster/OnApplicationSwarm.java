@@ -17,7 +17,7 @@ abstract class OnApplicationSwarm {
 
     @BeforeAll
     void makeSwarm() throws IOException {
-        swarm = ApplicationSwarm.make("library/busybox");
+        swarm = ApplicationSwarm.create("library/busybox");
     }
 
     @AfterEach
@@ -35,23 +35,23 @@ abstract class OnApplicationSwarm {
         String idle = "x-idle: &idle {image: busybox, command: [sh, -c, 'trap \"exit 0\" TERM; sleep 9999 & wait']}\n";
         Path file = Files.writeString(swarm.place().storage().resolve("compose.yaml"), idle + text);
         ProcessResult ran = swarm.place().panal("one", "stack", "deploy", "--detach", "-c", file.toString(), "s");
-        ran.must();
+        ran.requireSuccess();
         return ran;
     }
 
-    String on(String machine, String script) {
-        return swarm.place().inside(machine, script).must();
+    String runOn(String machine, String script) {
+        return swarm.place().runInside(machine, script).requireSuccess();
     }
 
     /// @return the node of its only task
     String awaitRunning(String service) {
-        Eventually.asserted(() ->
+        Eventually.untilAsserted(() ->
                 assertThat(swarm.nodesOf(service)).as(() -> tasks(service)).hasSize(1));
         return swarm.nodesOf(service).getFirst();
     }
 
     void awaitTask(String service, String words) {
-        Eventually.asserted(() -> assertThat(tasks(service)).contains(words));
+        Eventually.untilAsserted(() -> assertThat(tasks(service)).contains(words));
     }
 
     String tasks(String service) {

@@ -30,13 +30,13 @@ abstract class OnOneLab {
     Path outputs;
 
     @AfterAll
-    void clear() {
+    void tearDown() {
         lab("rm");
         place.close();
     }
 
     /// There is no process, mount, address, firewall rule or file of the lab.
-    void leavesNothing() throws IOException {
+    void assertNoLeftovers() throws IOException {
         String storage = place.storage().toString();
         try (Stream<ProcessHandle> processes = ProcessHandle.allProcesses()) {
             assertThat(processes.filter(process -> commandLine(process).contains(storage)))
@@ -44,8 +44,8 @@ abstract class OnOneLab {
                     .isEmpty();
         }
         assertThat(read(Path.of("/proc/self/mountinfo"))).doesNotContain(storage);
-        assertThat(Commands.run("ip", "-o", "addr").must()).doesNotContain(place.network());
-        assertThat(Commands.run("nft", "list", "ruleset").must()).doesNotContain(place.network());
+        assertThat(Commands.run("ip", "-o", "addr").requireSuccess()).doesNotContain(place.network());
+        assertThat(Commands.run("nft", "list", "ruleset").requireSuccess()).doesNotContain(place.network());
         assertThat(Path.of(storage + "-lab")).doesNotExist();
         assertThat(place.storage()).doesNotExist();
     }
@@ -78,8 +78,8 @@ abstract class OnOneLab {
     }
 
     void awaitReplicas(String manager, String service, String expected) {
-        place.panal(manager, "service", "inspect", service).must();
-        Eventually.is(
+        place.panal(manager, "service", "inspect", service).requireSuccess();
+        Eventually.awaitEqual(
                 service,
                 expected,
                 () -> place.panal(manager, "service", "ls", "-f", "name=" + service, "--format", "{{.Replicas}}")

@@ -45,82 +45,82 @@ class OrdinaryActionsIT {
 
     @Test
     @Timeout(3600)
-    void eachKeepsEveryRowOrIsRefusedOrSaysWhatItLeavesBehind() throws Exception {
-        try (ThreeManagers made = ThreeManagers.make("postgres")) {
+    void eachActionKeepsAllRowsOrIsRejectedOrWarnsOfDataLeftBehind() throws Exception {
+        try (ThreeManagers made = ThreeManagers.create("postgres")) {
             swarm = made;
             place = made.place();
-            deploy(service, mount).must();
-            check(-1, "");
+            deploy(service, mount).requireSuccess();
+            insertAndVerifyRows(-1, "");
             List<Integer> deck = new ArrayList<>();
             for (int action = 0; action < Integer.getInteger("panal.actions", KINDS); action++) {
                 if (deck.isEmpty()) {
                     IntStream.range(0, KINDS).forEach(deck::add);
                     Collections.shuffle(deck, chance);
                 }
-                ProcessResult ran = act(deck.removeLast());
+                ProcessResult ran = performAction(deck.removeLast());
                 System.err.printf(
                         "%d: %s: status %d %s%n",
                         action, ran.line(), ran.status(), ran.err().strip());
-                check(action, ran.said());
+                insertAndVerifyRows(action, ran.output());
             }
         }
     }
 
-    private <T> T any(List<T> all) {
+    private <T> T pickRandom(List<T> all) {
         return all.get(chance.nextInt(all.size()));
     }
 
-    private ProcessResult client(String... words) {
+    private ProcessResult runRandomClient(String... words) {
         return chance.nextBoolean() ? place.docker("one", words) : place.panal("one", words);
     }
 
-    private ProcessResult act(int kind) throws IOException {
+    private ProcessResult performAction(int kind) throws IOException {
         String name = "shop_" + service;
         return switch (kind) {
-            case 0 -> rename();
+            case 0 -> renameService();
             case 1 -> {
-                ProcessResult two = client("service", "scale", "-d", name + "=2");
-                assertThat(two.said()).contains("io.panal.volume.writers");
-                client("service", "scale", "-d", name + "=0").must();
-                yield client("service", "scale", "-d", name + "=1");
+                ProcessResult two = runRandomClient("service", "scale", "-d", name + "=2");
+                assertThat(two.output()).contains("io.panal.volume.writers");
+                runRandomClient("service", "scale", "-d", name + "=0").requireSuccess();
+                yield runRandomClient("service", "scale", "-d", name + "=1");
             }
             case 2 ->
-                deploy(service, List.of(mount.getFirst().replace("2", "") + any(List.of("", "2")), mount.getLast()));
+                deploy(service, List.of(mount.getFirst().replace("2", "") + pickRandom(List.of("", "2")), mount.getLast()));
             case 3 ->
                 deploy(service, mount.getLast().equals(DATA) ? List.of("shop_db", ABOVE) : List.of("shop_flat", DATA));
             case 4 -> {
-                ProcessResult back = client("service", "rollback", "-d", name);
+                ProcessResult back = runRandomClient("service", "rollback", "-d", name);
                 // The last change may have been the one from 0 replicas to 1.
-                if (ask("service", "inspect", name).number("Spec.Mode.Replicated.Replicas") == 0) {
-                    client("service", "scale", "-d", name + "=1").must();
+                if (inspectJson("service", "inspect", name).number("Spec.Mode.Replicated.Replicas") == 0) {
+                    runRandomClient("service", "scale", "-d", name + "=1").requireSuccess();
                 }
                 yield back;
             }
             case 5 -> {
-                String node = running().text("NodeID");
-                ProcessResult drain = client("node", "update", "--availability", "drain", node);
-                Eventually.holds(
-                        "the move", this::running, task -> !task.text("NodeID").equals(node));
-                client("node", "update", "--availability", "active", node).must();
+                String node = awaitRunningTask().text("NodeID");
+                ProcessResult drain = runRandomClient("node", "update", "--availability", "drain", node);
+                Eventually.awaitMatch(
+                        "the move", this::awaitRunningTask, task -> !task.text("NodeID").equals(node));
+                runRandomClient("node", "update", "--availability", "active", node).requireSuccess();
                 yield drain;
             }
-            case 6 -> place.panal("one", "volume", "move", mount.getFirst(), any(ThreeManagers.MACHINES));
+            case 6 -> place.panal("one", "volume", "move", mount.getFirst(), pickRandom(ThreeManagers.MACHINES));
             case 7 -> {
-                client("service", "scale", "-d", name + "=0").must();
+                runRandomClient("service", "scale", "-d", name + "=0").requireSuccess();
                 for (String machine : ThreeManagers.MACHINES) {
-                    place.docker(machine, "container", "prune", "-f").must();
+                    place.docker(machine, "container", "prune", "-f").requireSuccess();
                     // It is asked to delete the volumes that no service mounts any more, and names them.
                     List<String> deleted = place.docker(machine, "volume", "prune", "-af")
-                            .must()
+                            .requireSuccess()
                             .lines()
                             .toList();
                     assertThat(deleted).doesNotContain(mount.getFirst());
                     rows.keySet().removeIf(data -> deleted.contains(data.getFirst()));
                 }
-                yield client("service", "scale", "-d", name + "=1");
+                yield runRandomClient("service", "scale", "-d", name + "=1");
             }
             case 8 -> {
-                client("service", "rm", name).must();
+                runRandomClient("service", "rm", name).requireSuccess();
                 yield deploy(service, mount);
             }
             case 9 -> mountAtTheOtherPathAndBack();
@@ -138,38 +138,38 @@ class OrdinaryActionsIT {
         String other = mount.getLast().equals(DATA) ? ABOVE : DATA;
         List<String> before = taskIds();
         ProcessResult moved = deploy(service, List.of(mount.getFirst(), other));
-        moved.must();
-        assertThat(moved.said()).contains(ANNOUNCEMENT);
-        Eventually.asserted(() -> assertThat(taskIds())
+        moved.requireSuccess();
+        assertThat(moved.output()).contains(ANNOUNCEMENT);
+        Eventually.untilAsserted(() -> assertThat(taskIds())
                 .filteredOn(id -> !before.contains(id))
-                .map(id -> ask("inspect", id).text("Status.State"))
+                .map(id -> inspectJson("inspect", id).text("Status.State"))
                 .containsAnyOf("running", "failed"));
-        deploy(service, mount).must();
+        deploy(service, mount).requireSuccess();
         // A later rollback must not return to the path that PostgreSQL refuses.
-        return client("service", "update", "-d", "--label-add", "turn=" + chance.nextInt(), name);
+        return runRandomClient("service", "update", "-d", "--label-add", "turn=" + chance.nextInt(), name);
     }
 
     private List<String> taskIds() {
         return place.panal("one", "service", "ps", "-q", "--no-trunc", "shop_" + service)
-                .must()
+                .requireSuccess()
                 .lines()
                 .toList();
     }
 
     /// Without `--prune`, the user follows the advice that the refusal or the waiting task gives.
-    private ProcessResult rename() throws IOException {
+    private ProcessResult renameService() throws IOException {
         String previous = "shop_" + service;
         service = service.equals("db") ? "database" : "db";
         if (chance.nextInt(3) == 0) {
             return deploy(service, mount, "--prune");
         }
         ProcessResult ran = deploy(service, mount);
-        Eventually.asserted(() -> assertThat(ran.said()
+        Eventually.untilAsserted(() -> assertThat(ran.output()
                         + place.panal("one", "service", "ps", "--no-trunc", "shop_" + service)
-                                .said())
+                                .output())
                 .contains("docker service rm " + previous));
-        client("service", "rm", previous).must();
-        return ran.isWell() ? ran : deploy(service, mount);
+        runRandomClient("service", "rm", previous).requireSuccess();
+        return ran.isSuccess() ? ran : deploy(service, mount);
     }
 
     private ProcessResult deploy(String name, List<String> data, String... options) throws IOException {
@@ -189,7 +189,7 @@ class OrdinaryActionsIT {
                         data.getLast(),
                         hasExtra ? ", extra:/extra" : "",
                         data.getFirst()));
-        return client(Stream.of(
+        return runRandomClient(Stream.of(
                         Stream.of("stack", "deploy", "--detach", "-c", file.toString()),
                         Stream.of(options),
                         Stream.of("shop"))
@@ -197,9 +197,9 @@ class OrdinaryActionsIT {
                 .toArray(String[]::new));
     }
 
-    private JsonObject ask(String... words) {
+    private JsonObject inspectJson(String... words) {
         try {
-            return JsonObject.list(Json.read(place.docker("one", words).must().getBytes(StandardCharsets.UTF_8)))
+            return JsonObject.list(Json.read(place.docker("one", words).requireSuccess().getBytes(StandardCharsets.UTF_8)))
                     .getFirst();
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
@@ -207,18 +207,18 @@ class OrdinaryActionsIT {
     }
 
     /// The task that runs with the service's present spec.
-    private JsonObject running() {
+    private JsonObject awaitRunningTask() {
         List<JsonObject> found = new ArrayList<>();
-        Eventually.asserted(() -> {
+        Eventually.untilAsserted(() -> {
             String name = "shop_" + service;
             String ids = place.panal("one", "service", "ps", "-q", "--no-trunc", "-f", "desired-state=running", name)
-                    .must();
+                    .requireSuccess();
             assertThat(ids)
-                    .as(() -> place.panal("one", "service", "why", name).said())
+                    .as(() -> place.panal("one", "service", "why", name).output())
                     .matches("\\w+");
-            JsonObject task = ask("inspect", ids);
+            JsonObject task = inspectJson("inspect", ids);
             assertThat(task.text("Status.State")).as(task.text("Status.Err")).isEqualTo("running");
-            JsonObject desired = ask("service", "inspect", name).tree("Spec.TaskTemplate.ContainerSpec");
+            JsonObject desired = inspectJson("service", "inspect", name).tree("Spec.TaskTemplate.ContainerSpec");
             List.of("Mounts", "Env")
                     .forEach(field ->
                             assertThat(task.at("Spec.ContainerSpec." + field)).isEqualTo(desired.at(field)));
@@ -228,9 +228,9 @@ class OrdinaryActionsIT {
     }
 
     /// Writes a row, and reads all that were written to the same data.
-    private void check(int row, String said) {
-        Eventually.asserted(() -> {
-            JsonObject task = running();
+    private void insertAndVerifyRows(int row, String said) {
+        Eventually.untilAsserted(() -> {
+            JsonObject task = awaitRunningTask();
             JsonObject data = task.trees("Spec.ContainerSpec.Mounts").stream()
                     .filter(mount -> mount.text("Target").startsWith(ABOVE))
                     .findFirst()
@@ -250,7 +250,7 @@ class OrdinaryActionsIT {
                             "postgres",
                             "-qAtc",
                             sql)
-                    .must();
+                    .requireSuccess();
             Set<String> acknowledged = rows.computeIfAbsent(now, _ -> new TreeSet<>());
             acknowledged.add(Integer.toString(row));
             // Not to be tried again.

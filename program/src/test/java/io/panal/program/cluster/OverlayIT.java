@@ -25,13 +25,13 @@ class OverlayIT {
     }
 
     @AfterEach
-    void clear() {
+    void tearDown() {
         docker("service", "ls", "-q", "--filter", "label=" + LABEL)
                 .out()
                 .lines()
-                .forEach(cluster::remove);
+                .forEach(cluster::removeService);
         docker("network", "prune", "-f", "--filter", "label=" + LABEL);
-        assertThat(docker("network", "ls", "-q", "--filter", "label=" + LABEL).must())
+        assertThat(docker("network", "ls", "-q", "--filter", "label=" + LABEL).requireSuccess())
                 .isEmpty();
     }
 
@@ -39,17 +39,17 @@ class OverlayIT {
         return cluster.docker(words);
     }
 
-    private void network(String name, String... options) {
+    private void createNetwork(String name, String... options) {
         docker(words(List.of("network", "create", "-d", "overlay", "--label", LABEL), options, name))
-                .must();
+                .requireSuccess();
     }
 
-    private void service(String name, String network, int replicas, String program) {
+    private void createService(String name, String network, int replicas, String program) {
         docker(words(
                         List.of("service", "create", "-d", "--name", name, "--network", network, "--label", LABEL),
                         new String[] {"--replicas", String.valueOf(replicas), cluster.image("busybox"), "sh", "-c"},
                         program))
-                .must();
+                .requireSuccess();
     }
 
     private static String[] words(List<String> first, String[] next, String last) {
@@ -59,16 +59,16 @@ class OverlayIT {
         return words.toArray(String[]::new);
     }
 
-    private String inspected(String format, String network) {
-        return docker("network", "inspect", "-v", "-f", format, network).must();
+    private String inspectNetwork(String format, String network) {
+        return docker("network", "inspect", "-v", "-f", format, network).requireSuccess();
     }
 
     /// Runs a command in a task of a service, on any machine.
-    private ProcessResult inTask(String service, String... words) {
+    private ProcessResult execInTask(String service, String... words) {
         String machine = cluster.machinesOf(service).getFirst();
         String container = cluster.place()
                 .docker(machine, "ps", "-q", "--filter", "label=com.docker.swarm.service.name=" + service)
-                .must()
+                .requireSuccess()
                 .lines()
                 .findFirst()
                 .orElse("none");
@@ -80,8 +80,8 @@ class OverlayIT {
     }
 
     @Test
-    void aNetworkIsAsAskedAndShown() {
-        network(
+    void aNetworkHasTheRequestedOptionsAndInspectShowsThem() {
+        createNetwork(
                 "asked",
                 "--subnet=10.61.0.0/24",
                 "--gateway=10.61.0.9",
@@ -94,13 +94,13 @@ class OverlayIT {
                 "--opt=com.docker.network.driver.mtu=1400",
                 "--opt=com.docker.network.driver.overlay.vxlanid_list=6100");
 
-        assertThat(inspected("{{.Driver}} {{.Scope}} {{.EnableIPv6}} {{.Attachable}} {{.Internal}}", "asked"))
+        assertThat(inspectNetwork("{{.Driver}} {{.Scope}} {{.EnableIPv6}} {{.Attachable}} {{.Internal}}", "asked"))
                 .isEqualTo("overlay swarm true true false");
-        assertThat(inspected(
+        assertThat(inspectNetwork(
                         "{{range .IPAM.Config}}{{.Subnet}},{{.IPRange}},{{.Gateway}},{{.AuxAddress}} {{end}}", "asked"))
                 .as("in the order that the docker client sends them, which is any")
                 .contains("10.61.0.0/24,10.61.0.64/26,10.61.0.9,map[router:10.61.0.64]", "fd00:61::/64");
-        assertThat(inspected("{{json .Options}}", "asked")).contains("\"6100\"").contains("\"1400\"");
+        assertThat(inspectNetwork("{{json .Options}}", "asked")).contains("\"6100\"").contains("\"1400\"");
         assertThat(docker(
                                 "network",
                                 "ls",
@@ -110,62 +110,62 @@ class OverlayIT {
                                 "dangling=true",
                                 "--format",
                                 "{{.Name}}")
-                        .must())
+                        .requireSuccess())
                 .isEqualTo("asked");
 
-        service("ends", "asked", 2, SERVE);
+        createService("ends", "asked", 2, SERVE);
         cluster.awaitRunning("ends", 2);
         assertThat(docker("network", "ls", "--filter", "name=asked", "--filter", "dangling=true", "-q")
-                        .must())
+                        .requireSuccess())
                 .isEmpty();
-        assertThat(inspected("{{range .Services}}{{.VIP}}{{range .Tasks}} {{.EndpointIP}}{{end}}{{end}}", "asked"))
+        assertThat(inspectNetwork("{{range .Services}}{{.VIP}}{{range .Tasks}} {{.EndpointIP}}{{end}}{{end}}", "asked"))
                 .matches("10\\.61\\.0\\.65( 10\\.61\\.0\\.6[67]){2}");
-        assertThat(inspected("{{len .Peers}}", "asked")).isEqualTo("2");
-        assertThat(docker("network", "rm", "asked").said()).contains("is in use by service");
-        assertThat(inTask("ends", "cat", "/sys/class/net/eth0/mtu").must().strip())
+        assertThat(inspectNetwork("{{len .Peers}}", "asked")).isEqualTo("2");
+        assertThat(docker("network", "rm", "asked").output()).contains("is in use by service");
+        assertThat(execInTask("ends", "cat", "/sys/class/net/eth0/mtu").requireSuccess().strip())
                 .as("what the tunnel leaves of it")
                 .isEqualTo("1350");
     }
 
     @Test
     void tasksTakeAddressesOfTheSubnetThatWasNamedFirst() {
-        network("several", "--subnet=10.62.0.0/24", "--subnet=10.63.0.0/24");
+        createNetwork("several", "--subnet=10.62.0.0/24", "--subnet=10.63.0.0/24");
         // The docker client sends them in random order.
-        String first = inspected("{{(index .IPAM.Config 0).Subnet}}", "several").strip();
-        assertThat(inspected("{{range .IPAM.Config}}{{.Subnet}},{{.Gateway}} {{end}}", "several"))
+        String first = inspectNetwork("{{(index .IPAM.Config 0).Subnet}}", "several").strip();
+        assertThat(inspectNetwork("{{range .IPAM.Config}}{{.Subnet}},{{.Gateway}} {{end}}", "several"))
                 .contains("10.62.0.0/24,10.62.0.1", "10.63.0.0/24,10.63.0.1");
 
-        service("taker", "several", 1, SERVE);
+        createService("taker", "several", 1, SERVE);
         cluster.awaitRunning("taker", 1);
-        assertThat(inspected("{{range .Services}}{{.VIP}}{{range .Tasks}} {{.EndpointIP}}{{end}}{{end}}", "several"))
+        assertThat(inspectNetwork("{{range .Services}}{{.VIP}}{{range .Tasks}} {{.EndpointIP}}{{end}}{{end}}", "several"))
                 .isEqualTo("%1$s.2 %1$s.3".formatted(first.replace(".0/24", "")));
     }
 
     @Test
-    void tasksOfTwoFamiliesFindEachOtherByNameAndAddress() {
-        network("both", "--ipv6", "--subnet=fd00:63::/64", "--subnet=10.63.0.0/24");
-        service("pages", "both", 3, SERVE);
-        service("asker", "both", 1, "sleep 10000");
+    void dualStackTasksReachEachOtherByNameAndAddress() {
+        createNetwork("both", "--ipv6", "--subnet=fd00:63::/64", "--subnet=10.63.0.0/24");
+        createService("pages", "both", 3, SERVE);
+        createService("asker", "both", 1, "sleep 10000");
         cluster.awaitRunning("pages", 3);
         cluster.awaitRunning("asker", 1);
 
         String ask = "printf 'GET / HTTP/1.0\r\n\r\n' | nc -w 5 fd00:63::a3f:2 80";
-        Eventually.asserted(() -> assertThat(inTask("asker", "sh", "-c", ask).said())
+        Eventually.untilAsserted(() -> assertThat(execInTask("asker", "sh", "-c", ask).output())
                 .as("the virtual address of IPv6")
                 .contains("200 OK"));
-        assertThat(inTask("asker", "nslookup", "pages").said()).contains("fd00:63::a3f:2", "10.63.0.2");
-        Eventually.asserted(
-                () -> assertThat(inTask("asker", "nslookup", "tasks.pages").said())
+        assertThat(execInTask("asker", "nslookup", "pages").output()).contains("fd00:63::a3f:2", "10.63.0.2");
+        Eventually.untilAsserted(
+                () -> assertThat(execInTask("asker", "nslookup", "tasks.pages").output())
                         .contains("fd00:63::a3f:3", "fd00:63::a3f:4", "fd00:63::a3f:5"));
         for (String task : List.of("2", "3", "4", "5")) {
-            Eventually.asserted(() -> inTask("asker", "ping", "-6", "-c", "1", "-W", "3", "fd00:63::a3f:" + task)
-                    .must());
+            Eventually.untilAsserted(() -> execInTask("asker", "ping", "-6", "-c", "1", "-W", "3", "fd00:63::a3f:" + task)
+                    .requireSuccess());
         }
     }
 
     @Test
     void tasksAndContainersWithoutIpv6HaveNoSuchAddress() {
-        network("dual", "--ipv6", "--attachable", "--subnet=fd00:64::/64", "--subnet=10.64.0.0/24");
+        createNetwork("dual", "--ipv6", "--attachable", "--subnet=fd00:64::/64", "--subnet=10.64.0.0/24");
         String off = "--sysctl=net.ipv6.conf.all.disable_ipv6=1";
         String busybox = cluster.image("busybox");
         docker(
@@ -182,25 +182,25 @@ class OverlayIT {
                         "sh",
                         "-c",
                         SERVE)
-                .must();
-        service("asker", "dual", 1, "sleep 10000");
+                .requireSuccess();
+        createService("asker", "dual", 1, "sleep 10000");
         cluster.awaitRunning("four", 2);
         cluster.awaitRunning("asker", 1);
         docker("run", "-d", "--name=lone", "--network=dual", off, busybox, "sleep", "10000")
-                .must();
+                .requireSuccess();
         try {
             for (String name : List.of("four", "tasks.four", "lone")) {
-                Eventually.asserted(
-                        () -> assertThat(inTask("asker", "nslookup", name).said())
+                Eventually.untilAsserted(
+                        () -> assertThat(execInTask("asker", "nslookup", name).output())
                                 .as(name)
                                 .contains("10.64.0.")
                                 .doesNotContain("fd00:64"));
             }
-            Eventually.asserted(
-                    () -> inTask("asker", "wget", "-qO-", "http://four/").must());
-            assertThat(inTask("asker", "nslookup", "asker").said()).contains("fd00:64::");
+            Eventually.untilAsserted(
+                    () -> execInTask("asker", "wget", "-qO-", "http://four/").requireSuccess());
+            assertThat(execInTask("asker", "nslookup", "asker").output()).contains("fd00:64::");
             assertThat(docker("inspect", "-f", "{{.NetworkSettings.Networks.dual.GlobalIPv6Address}}", "lone")
-                            .must())
+                            .requireSuccess())
                     .isEmpty();
         } finally {
             docker("rm", "-f", "lone");
@@ -209,7 +209,7 @@ class OverlayIT {
 
     @Test
     void tasksOfAnInternalNetworkFindEachOtherAndNobodyOutside() {
-        network("inner", "--internal");
+        createNetwork("inner", "--internal");
         docker(
                         "service",
                         "create",
@@ -232,28 +232,28 @@ class OverlayIT {
                         "sh",
                         "-c",
                         SERVE)
-                .must();
-        service("asker", "inner", 1, "sleep 10000");
+                .requireSuccess();
+        createService("asker", "inner", 1, "sleep 10000");
         cluster.awaitRunning("pages", 2);
         cluster.awaitRunning("asker", 1);
 
-        List<String> tasks = inspected("{{range .Services}}{{range .Tasks}}{{.EndpointIP}} {{end}}{{end}}", "inner")
+        List<String> tasks = inspectNetwork("{{range .Services}}{{range .Tasks}}{{.EndpointIP}} {{end}}{{end}}", "inner")
                 .lines()
                 .flatMap(line -> Stream.of(line.strip().split(" ")))
                 .toList();
         assertThat(tasks).hasSize(3);
-        Eventually.asserted(() -> assertThat(inTask("asker", "nslookup", "pages")
-                        .said()
+        Eventually.untilAsserted(() -> assertThat(execInTask("asker", "nslookup", "pages")
+                        .output()
                         .lines()
                         .filter(line -> line.matches("Address.*10\\..*")))
                 .hasSize(2));
-        Eventually.asserted(() -> assertThat(
-                        inTask("asker", "wget", "-qO-", "http://pages/").isWell())
+        Eventually.untilAsserted(() -> assertThat(
+                        execInTask("asker", "wget", "-qO-", "http://pages/").isSuccess())
                 .isTrue());
-        assertThat(inTask("asker", "ping", "-c", "1", "-W", "1", cluster.place().host())
-                        .isWell())
+        assertThat(execInTask("asker", "ping", "-c", "1", "-W", "1", cluster.place().host())
+                        .isSuccess())
                 .isFalse();
-        assertThat(inTask("pages", "cat", "/etc/resolv.conf", "/etc/hosts").must())
+        assertThat(execInTask("pages", "cat", "/etc/resolv.conf", "/etc/hosts").requireSuccess())
                 .contains("search example.org", "192.0.2.7\told.example.org");
     }
 
@@ -261,8 +261,8 @@ class OverlayIT {
     @Test
     void theIngressNetworkCanBeReplaced() {
         try {
-            ingress("10.70.0.0/24");
-            int port = cluster.port();
+            recreateIngress("10.70.0.0/24");
+            int port = cluster.allocatePort();
             docker(
                             "service",
                             "create",
@@ -274,31 +274,31 @@ class OverlayIT {
                             "-p",
                             port + ":80",
                             cluster.image("nginx"))
-                    .must();
+                    .requireSuccess();
             cluster.awaitRunning("entered", 1);
             for (String machine : Cluster.MACHINES) {
                 String url = "http://%s:%d/".formatted(cluster.address(machine), port);
-                Eventually.asserted(() ->
-                        Commands.run("curl", "-sf", "--max-time", "5", url).must());
+                Eventually.untilAsserted(() ->
+                        Commands.run("curl", "-sf", "--max-time", "5", url).requireSuccess());
             }
-            Eventually.asserted(() -> assertThat(docker("service", "logs", "--raw", "entered")
-                            .must()
+            Eventually.untilAsserted(() -> assertThat(docker("service", "logs", "--raw", "entered")
+                            .requireSuccess()
                             .lines()
                             .filter(line -> line.contains("GET / ")))
                     .hasSizeGreaterThanOrEqualTo(5)
                     .allMatch(line -> line.startsWith(cluster.place().host() + " ")));
         } finally {
-            cluster.remove("entered");
-            ingress("10.0.0.0/24");
+            cluster.removeService("entered");
+            recreateIngress("10.0.0.0/24");
         }
     }
 
-    private void ingress(String subnet) {
-        Eventually.asserted(() -> cluster.place()
+    private void recreateIngress(String subnet) {
+        Eventually.untilAsserted(() -> cluster.place()
                 .panal("manager-1", "network", "rm", "ingress", "--force")
-                .must());
+                .requireSuccess());
         // Its VXLAN id stays reserved until the last node has removed the network.
-        Eventually.asserted(() -> docker(
+        Eventually.untilAsserted(() -> docker(
                         "network",
                         "create",
                         "-d",
@@ -309,46 +309,46 @@ class OverlayIT {
                         "--opt",
                         "com.docker.network.driver.overlay.vxlanid_list=4096",
                         "ingress")
-                .must());
+                .requireSuccess());
     }
 
     /// Does what `stack rm` and an immediate new deployment do.
     @Test
-    void aNetworkGoesRightAfterItsServiceWhileTasksAreStillEnding() {
+    void aNetworkCanBeRemovedAndRecreatedWhileItsTasksAreStillStopping() {
         for (int round = 0; round < 20; round++) {
-            network("again", "--subnet=10.64.0.0/24");
-            service("lingers", "again", 2, LINGER);
+            createNetwork("again", "--subnet=10.64.0.0/24");
+            createService("lingers", "again", 2, LINGER);
             if (round % 4 == 0) {
                 cluster.awaitRunning("lingers", 2);
             }
-            docker("service", "rm", "lingers").must();
-            docker("network", "rm", "again").must();
+            docker("service", "rm", "lingers").requireSuccess();
+            docker("network", "rm", "again").requireSuccess();
         }
-        network("again", "--subnet=10.64.0.0/24");
-        service("last", "again", 3, SERVE);
+        createNetwork("again", "--subnet=10.64.0.0/24");
+        createService("last", "again", 3, SERVE);
         cluster.awaitRunning("last", 3);
-        Eventually.asserted(() -> assertThat(
-                        inTask("last", "ping", "-c", "1", "-W", "3", "last").must())
+        Eventually.untilAsserted(() -> assertThat(
+                        execInTask("last", "ping", "-c", "1", "-W", "3", "last").requireSuccess())
                 .contains("10.64.0.2"));
     }
 
     @Test
-    void aFullNetworkIsToldWithNumbersAndItsTasksGoOnWhenThereIsRoom() {
-        network("narrow", "--subnet=10.65.0.0/29");
-        service("one", "narrow", 2, SERVE);
+    void anExhaustedSubnetIsReportedWithCountsAndTasksStartOnceAddressesAreFree() {
+        createNetwork("narrow", "--subnet=10.65.0.0/29");
+        createService("one", "narrow", 2, SERVE);
         cluster.awaitRunning("one", 2);
-        service("two", "narrow", 2, SERVE);
-        Eventually.asserted(() -> assertThat(docker("service", "ps", "--no-trunc", "--format", "{{.Error}}", "two")
+        createService("two", "narrow", 2, SERVE);
+        Eventually.untilAsserted(() -> assertThat(docker("service", "ps", "--no-trunc", "--format", "{{.Error}}", "two")
                         .out())
                 .contains("network narrow has no free address: 5 of 5 are in use"));
 
-        docker("service", "scale", "-d", "one=1").must();
+        docker("service", "scale", "-d", "one=1").requireSuccess();
         cluster.awaitRunning("two", 2);
     }
 
     @Test
     void aWorkerShowsTheNetworksOfItsTasksWhichFindTheirHost() {
-        network("seen");
+        createNetwork("seen");
         docker(words(
                         List.of("service", "create", "-d", "--name", "seer", "--network", "seen", "--label", LABEL),
                         new String[] {
@@ -361,19 +361,19 @@ class OverlayIT {
                             "-c"
                         },
                         SERVE))
-                .must();
+                .requireSuccess();
         cluster.awaitRunning("seer", 1);
         assertThat(cluster.place()
                         .docker("worker-1", "network", "ls", "--format", "{{.Name}} {{.Driver}} {{.Scope}}")
-                        .must()
+                        .requireSuccess()
                         .lines())
                 .contains("ingress overlay swarm", "seen overlay swarm");
-        inTask("seer", "ping", "-c", "1", "-W", "5", "outside").must();
+        execInTask("seer", "ping", "-c", "1", "-W", "5", "outside").requireSuccess();
     }
 
     /// Each node says which interface leads to the others, and which addresses it assigns.
     @Test
-    void tasksMayBeNeighboursOfTheirNodesNeighbours() {
+    void tasksJoinTheNodesLanThroughMacvlan() {
         List<String> machines = Cluster.WORKERS;
         for (String machine : machines) {
             String part = "10.88.0.%d/28".formatted(16 * (1 + machines.indexOf(machine)));
@@ -388,10 +388,10 @@ class OverlayIT {
                             "--ip-range=" + part,
                             "--opt=parent=eth0",
                             "own")
-                    .must();
+                    .requireSuccess();
         }
         docker("network", "create", "-d", "macvlan", "--scope=swarm", "--config-from=own", "--label", LABEL, "lan")
-                .must();
+                .requireSuccess();
         docker(
                         "service",
                         "create",
@@ -407,19 +407,19 @@ class OverlayIT {
                         "sh",
                         "-c",
                         SERVE)
-                .must();
+                .requireSuccess();
         cluster.awaitRunning("lan", 2);
 
-        assertThat(inTask("lan", "sh", "-c", "wget -qO- http://10.88.0.16 && wget -qO- http://10.88.0.32")
-                        .must())
+        assertThat(execInTask("lan", "sh", "-c", "wget -qO- http://10.88.0.16 && wget -qO- http://10.88.0.32")
+                        .requireSuccess())
                 .hasLineCount(2);
 
-        cluster.remove("lan");
-        docker("network", "rm", "lan").must();
+        cluster.removeService("lan");
+        docker("network", "rm", "lan").requireSuccess();
         // Each node removes it when it gets its new orders.
         for (String machine : machines) {
-            Eventually.asserted(() ->
-                    cluster.place().docker(machine, "network", "rm", "own").must());
+            Eventually.untilAsserted(() ->
+                    cluster.place().docker(machine, "network", "rm", "own").requireSuccess());
         }
     }
 
@@ -436,9 +436,9 @@ class OverlayIT {
             --config-from other                                   | --config-from is not supported
             --ingress                                             | ingress network
             """)
-    void whatCannotBeIsRefused(String options, String text) {
+    void invalidNetworkOptionsAreRejected(String options, String text) {
         ProcessResult refused = docker(words(List.of("network", "create", "-d", "overlay"), options.split(" "), "odd"));
         assertThat(refused.status()).isEqualTo(1);
-        assertThat(refused.said()).contains(text);
+        assertThat(refused.output()).contains(text);
     }
 }

@@ -33,21 +33,21 @@ class PackageIT {
     private Path folder;
 
     @BeforeEach
-    void make() throws IOException {
-        folder = Scratch.directory("package-");
+    void setUp() throws IOException {
+        folder = Scratch.createDirectory("package-");
     }
 
     @AfterEach
-    void clear() {
-        Commands.run(FRESH, "--rm", folder.resolve("server").toString()).must();
-        Commands.run("rm", "-rf", folder.toString()).must();
+    void tearDown() {
+        Commands.run(FRESH, "--rm", folder.resolve("server").toString()).requireSuccess();
+        Commands.run("rm", "-rf", folder.toString()).requireSuccess();
     }
 
     @Test
     void aServerIsInstalledUpgradedAndCleaned() throws IOException {
         Path _ = Distribution.launcher();
         run("../panal", "package", folder.toString());
-        Path made = made();
+        Path made = findPackageFile();
         run("dpkg-deb", "--extract", made.toString(), folder.resolve("files").toString());
         Path manual = folder.resolve("files/usr/share/doc/panal/manual");
         long manualKb = Long.parseLong(run("du", "-sk", manual.toString()).split("\t")[0]);
@@ -93,7 +93,7 @@ class PackageIT {
         }
     }
 
-    private Path made() throws IOException {
+    private Path findPackageFile() throws IOException {
         try (Stream<Path> files = Files.list(folder)) {
             return files.filter(file -> file.toString().endsWith(".deb"))
                     .findFirst()
@@ -103,6 +103,6 @@ class PackageIT {
 
     private static String run(String... words) {
         return Commands.run(Map.of("JAVA_HOME", System.getProperty("java.home")), List.of(words), TIMEOUT)
-                .must();
+                .requireSuccess();
     }
 }

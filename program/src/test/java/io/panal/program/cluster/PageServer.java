@@ -41,7 +41,7 @@ record PageServer(Process process, String link) implements AutoCloseable {
         var builder = new ProcessBuilder(line).redirectErrorStream(true).redirectOutput(log.toFile());
         builder.environment().putAll(environment);
         Process process = builder.start();
-        String said = Eventually.holds(
+        String said = Eventually.awaitMatch(
                 "the server's link",
                 () -> contentOf(log.toFile()),
                 text -> LINK.matcher(text).find() || !process.isAlive());
@@ -59,9 +59,9 @@ record PageServer(Process process, String link) implements AutoCloseable {
     }
 
     /// Runs a file of tests, and returns the result of each under its own name.
-    Stream<DynamicTest> tests(String file) {
+    Stream<DynamicTest> runTests(String file) {
         ProcessResult ran = run(file);
-        System.out.print(ran.said());
+        System.out.print(ran.output());
         List<MatchResult> results = RESULT.matcher(ran.out()).results().toList();
         Stream<DynamicTest> each = results.stream()
                 .map(result -> DynamicTest.dynamicTest(
@@ -70,10 +70,10 @@ record PageServer(Process process, String link) implements AutoCloseable {
                                 .withFailMessage(result::group)
                                 .isNull()));
         boolean isExplained =
-                ran.isWell() ? !results.isEmpty() : results.stream().anyMatch(result -> result.group(2) != null);
+                ran.isSuccess() ? !results.isEmpty() : results.stream().anyMatch(result -> result.group(2) != null);
         return isExplained
                 ? each
-                : Stream.concat(each, Stream.of(DynamicTest.dynamicTest(file, () -> fail(ran.said()))));
+                : Stream.concat(each, Stream.of(DynamicTest.dynamicTest(file, () -> fail(ran.output()))));
     }
 
     @Override

@@ -57,9 +57,9 @@ class PartialFaultsIT {
 
     @BeforeAll
     void deploy() throws Exception {
-        swarm = ThreeManagers.make("postgres");
+        swarm = ThreeManagers.create("postgres");
         place = swarm.place();
-        ThreeManagers.MACHINES.forEach(machine -> on(machine, "mkdir -p /srv/gate && sync -f /srv/gate"));
+        ThreeManagers.MACHINES.forEach(machine -> runOn(machine, "mkdir -p /srv/gate && sync -f /srv/gate"));
         Path file = Files.writeString(place.storage().resolve("compose.yaml"), STACK.formatted(swarm.image()));
         panal("stack", "deploy", "--detach=false", "-c", file.toString(), "shop");
         query("create table if not exists orders (id bigint primary key)");
@@ -75,8 +75,8 @@ class PartialFaultsIT {
     /// Each test begins with rows that the standby lacks.
     @BeforeEach
     void awaitStandby() {
-        ThreeManagers.MACHINES.forEach(swarm::awaitWhole);
-        Eventually.is("the standby's obstacle", "", () -> inspect("Standby.Obstacle"));
+        ThreeManagers.MACHINES.forEach(swarm::awaitHealthy);
+        Eventually.awaitEqual("the standby's obstacle", "", () -> inspect("Standby.Obstacle"));
         owner = inspect("Hostname");
         standby = inspect("Standby.Hostname");
         assertNoRowIsLost();
@@ -84,18 +84,18 @@ class PartialFaultsIT {
 
     @Test
     @Order(1)
-    void theDatabaseRunsOnWhileItsDaemonIsStoppedInOrder() throws IOException {
+    void theDatabaseKeepsRunningWhileItsDaemonIsStoppedGracefully() throws IOException {
         String control = Files.readString(Path.of("..", "setup", "machine-daemon"));
         List<String> started = query("select pg_postmaster_start_time()");
 
-        on(owner, "set -- term\n" + control);
+        runOn(owner, "set -- term\n" + control);
         Instant usualFailover = Instant.now().plus(Fences.LEASE).plus(Fences.MARGIN.multipliedBy(2));
 
-        Eventually.holds("a commit after the usual lease", () -> lastCommitAt, usualFailover::isBefore);
+        Eventually.awaitMatch("a commit after the usual lease", () -> lastCommitAt, usualFailover::isBefore);
         assertDoctorSays("its daemon was stopped");
         assertThat(panal("events", "--since", "1h", "shop")).contains("announced its stop");
-        on(owner, "set -- start\n" + control);
-        Eventually.asserted(() -> on(
+        runOn(owner, "set -- start\n" + control);
+        Eventually.untilAsserted(() -> runOn(
                 owner,
                 "read end _ < /run/panal/fences/*.lease; test $((end / 100 - $(cut -d. -f1 /proc/uptime))) -le 29"));
         assertNoRowIsLost();
@@ -106,7 +106,7 @@ class PartialFaultsIT {
     @Order(2)
     void aDrainHandsTheVolumeOverWithAllRows() {
         place.docker(standby, "node", "update", "--availability", "drain", owner)
-                .must();
+                .requireSuccess();
 
         assertHandedOver();
         panal("node", "update", "--availability", "active", owner);
@@ -119,36 +119,36 @@ class PartialFaultsIT {
         assumeAbortedDisksAreReadable();
         if (role.equals("worker")) {
             panal("node", "demote", owner);
-            Eventually.is("its role", "Ready", () -> swarm.status(standby, owner));
-            Eventually.asserted(() -> on(owner, "docker node ls 2>&1 | grep -q 'not a swarm manager'"));
+            Eventually.awaitEqual("its role", "Ready", () -> swarm.status(standby, owner));
+            Eventually.untilAsserted(() -> runOn(owner, "docker node ls 2>&1 | grep -q 'not a swarm manager'"));
         }
 
-        on(owner, "mount -o remount,abort /var/lib/panal");
+        runOn(owner, "mount -o remount,abort /var/lib/panal");
 
         assertHandedOver();
         assertThat(inspect("LastTakeover.LossSeconds")).isEqualTo("0");
         assertDoctorSays("node %s: the disk of /var/lib/panal".formatted(owner));
-        assertThat(place.inside(standby, "panal doctor").said()).doesNotContain("is full");
-        place.machine("kill", owner).must();
-        place.machine("start", owner).must();
+        assertThat(place.runInside(standby, "panal doctor").output()).doesNotContain("is full");
+        place.machine("kill", owner).requireSuccess();
+        place.machine("start", owner).requireSuccess();
         panal("node", "promote", owner);
-        Eventually.asserted(() ->
-                on(owner, "docker volume ls -q | grep -q replaced && test ! -e /var/lib/panal/volumes/" + VOLUME));
+        Eventually.untilAsserted(() ->
+                runOn(owner, "docker volume ls -q | grep -q replaced && test ! -e /var/lib/panal/volumes/" + VOLUME));
     }
 
     @Test
     @Order(4)
     void aReturningOwnerGetsItsVolumeBackFromAStandbyOnWhichTheServiceNeverStarted() {
-        on(standby, "touch /srv/gate/closed");
-        place.machine("kill", owner).must();
-        Eventually.is("the owner", standby, () -> inspect("Hostname"));
-        Eventually.asserted(() -> assertThat(panal("service", "ps", VOLUME)).contains("non-zero exit (1)"));
+        runOn(standby, "touch /srv/gate/closed");
+        place.machine("kill", owner).requireSuccess();
+        Eventually.awaitEqual("the owner", standby, () -> inspect("Hostname"));
+        Eventually.untilAsserted(() -> assertThat(panal("service", "ps", VOLUME)).contains("non-zero exit (1)"));
 
-        place.machine("start", owner).must();
+        place.machine("start", owner).requireSuccess();
 
-        Eventually.is("the owner", owner, () -> inspect("Hostname"));
+        Eventually.awaitEqual("the owner", owner, () -> inspect("Hostname"));
         assertNoRowIsLost();
-        on(standby, "rm /srv/gate/closed");
+        runOn(standby, "rm /srv/gate/closed");
     }
 
     @Test
@@ -163,22 +163,22 @@ class PartialFaultsIT {
             awaitStandby();
         }
 
-        on(owner, "fsfreeze --freeze /var/lib/panal");
+        runOn(owner, "fsfreeze --freeze /var/lib/panal");
         try {
-            Eventually.is("the owner", standby, () -> inspect("Hostname"));
+            Eventually.awaitEqual("the owner", standby, () -> inspect("Hostname"));
             assertNoRowIsLost();
         } finally {
-            on(owner, "fsfreeze --unfreeze /var/lib/panal");
+            runOn(owner, "fsfreeze --unfreeze /var/lib/panal");
         }
     }
 
     @Test
     @Order(6)
     void aDatabaseThatDiesWhileContainerdHangsIsHandedOver() {
-        on(owner, "pkill -STOP -x containerd && pkill -QUIT -ox postgres");
+        runOn(owner, "pkill -STOP -x containerd && pkill -QUIT -ox postgres");
 
         assertHandedOver();
-        on(owner, "pkill -CONT -x containerd");
+        runOn(owner, "pkill -CONT -x containerd");
     }
 
     @Test
@@ -186,11 +186,11 @@ class PartialFaultsIT {
     void aVolumeWithoutAStandbyMovesOffAReadOnlyDisk() {
         assumeAbortedDisksAreReadable();
         panal("service", "update", "-d", "--mount-add", "source=shop_db,target=/var/lib/postgresql/data", VOLUME);
-        Eventually.asserted(
+        Eventually.untilAsserted(
                 () -> assertThat(panal("service", "inspect", VOLUME)).contains("update completed"));
         assertNoRowIsLost();
-        on(owner, "mount -o remount,abort /var/lib/panal");
-        Eventually.asserted(() -> assertThat(panal("volume", "ls")).contains("Unwritable"));
+        runOn(owner, "mount -o remount,abort /var/lib/panal");
+        Eventually.untilAsserted(() -> assertThat(panal("volume", "ls")).contains("Unwritable"));
 
         panal("volume", "move", VOLUME, standby);
 
@@ -211,24 +211,24 @@ class PartialFaultsIT {
                                 "-ec",
                                 "PATH=$PATH:/usr/sbin; " + script,
                                 place.storage().toString()))
-                .must();
+                .requireSuccess();
         Assumptions.assumeTrue(result.equals("readable"), "this kernel reads nothing from an aborted ext4, as 6.12");
     }
 
     private void assertHandedOver() {
-        Eventually.is("the owner", standby, () -> inspect("Hostname"));
+        Eventually.awaitEqual("the owner", standby, () -> inspect("Hostname"));
         assertNoRowIsLost();
-        on(owner, "! pgrep -x -r D,R,S postgres");
+        runOn(owner, "! pgrep -x -r D,R,S postgres");
     }
 
     private void assertDoctorSays(String text) {
-        Eventually.asserted(
-                () -> assertThat(place.inside(standby, "panal doctor").said()).contains(text));
+        Eventually.untilAsserted(
+                () -> assertThat(place.runInside(standby, "panal doctor").output()).contains(text));
     }
 
     private void assertNoRowIsLost() {
         int before = committed.size();
-        Eventually.holds("new rows", committed::size, now -> now > before + 10);
+        Eventually.awaitMatch("new rows", committed::size, now -> now > before + 10);
         Set<String> missing = new TreeSet<>(committed);
         query("select id from orders").forEach(missing::remove);
         assertThat(missing).as("committed rows that are missing").isEmpty();
@@ -252,12 +252,12 @@ class PartialFaultsIT {
 
     private List<String> query(String sql) {
         List<String> rows = new ArrayList<>();
-        Eventually.asserted(() -> {
+        Eventually.untilAsserted(() -> {
             try (var database = new Postgres(place.address(standby), 5432)) {
                 rows.addAll(database.query(sql));
             } catch (IOException notYet) {
                 throw new AssertionError(
-                        place.panal(standby, "service", "why", VOLUME).said(), notYet);
+                        place.panal(standby, "service", "why", VOLUME).output(), notYet);
             }
         });
         return rows;
@@ -265,15 +265,15 @@ class PartialFaultsIT {
 
     private String inspect(String field) {
         return place.panal(standby, "volume", "inspect", "-f", "{{." + field + "}}", VOLUME)
-                .said()
+                .output()
                 .strip();
     }
 
     private String panal(String... words) {
-        return place.panal(standby, words).must();
+        return place.panal(standby, words).requireSuccess();
     }
 
-    private String on(String machine, String script) {
-        return place.inside(machine, script).must();
+    private String runOn(String machine, String script) {
+        return place.runInside(machine, script).requireSuccess();
     }
 }

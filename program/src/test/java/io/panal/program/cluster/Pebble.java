@@ -21,7 +21,7 @@ final class Pebble implements AutoCloseable {
         this.directory = Files.createDirectories(directory);
         Commands.run("sh", "-ec", """
                 cd "$0"; openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=pebble \
-                -addext subjectAltName=IP:$1 -keyout key.pem -out own.pem""", directory.toString(), host).must();
+                -addext subjectAltName=IP:$1 -keyout key.pem -out own.pem""", directory.toString(), host).requireSuccess();
         Files.writeString(directory.resolve("pebble.json"), """
                 {"pebble": {"listenAddress": "%1$s:14000", "managementListenAddress": "%1$s:15000", "certificate": "own.pem",
                 "privateKey": "key.pem", "httpPort": 80, "tlsPort": 443, "retryAfter": {"authz": 1, "order": 1}}}""".formatted(host));
@@ -38,9 +38,9 @@ final class Pebble implements AutoCloseable {
                 "-defaultIPv6=",
                 "-defaultIPv4=" + resolved);
         start(programs.resolve("usr/bin/pebble").toString(), "-config", "pebble.json", "-dnsserver", host + ":8053");
-        Eventually.asserted(
+        Eventually.untilAsserted(
                 () -> Commands.run("curl", "-skf", "-o", root().toString(), "https://%s:15000/roots/0".formatted(host))
-                        .must());
+                        .requireSuccess());
     }
 
     private void start(String... words) throws IOException {
@@ -69,7 +69,7 @@ final class Pebble implements AutoCloseable {
     }
 
     /// How many lines of its log contain a text.
-    long count(String text) {
+    long countLogLines(String text) {
         try {
             return Files.readAllLines(directory.resolve("log")).stream()
                     .filter(line -> line.contains(text))

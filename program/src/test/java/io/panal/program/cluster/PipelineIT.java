@@ -29,44 +29,44 @@ class PipelineIT {
     private Path home;
 
     @Test
-    void aBadReleaseTurnsItRedAndTheStackReturns() throws IOException {
+    void aBadReleaseFailsThePipelineAndTheStackRollsBack() throws IOException {
         String pipeline = "SHOP_KEY=$(base64 -w0 pipeline.zip)\n"
                 + Files.readString(Guide.page("start/production.md"))
                         .replaceFirst("(?s).*(docker context rm -f shop.*?)```.*", "$1");
         try (place) {
             place.create("one");
-            try (var _ = ImageRegistry.in(place, "library/busybox")) {
+            try (var _ = ImageRegistry.start(place, "library/busybox")) {
                 place.panal("one", "swarm", "init", "--advertise-addr", place.address("one"))
-                        .must();
+                        .requireSuccess();
                 shell("""
                         panal user add pipeline --deploy shop >pipeline.zip
                         panal user add vera --view shop | docker context import vera -
                         panal user add otto --deploy other | docker context import otto -
-                        """).must();
-                write("web", "sleep 900");
-                shell(pipeline).must();
-                write("web", "exit 3");
+                        """).requireSuccess();
+                writeComposeFile("web", "sleep 900");
+                shell(pipeline).requireSuccess();
+                writeComposeFile("web", "exit 3");
                 ProcessResult bad = shell(pipeline);
-                assertThat(bad.isWell()).isFalse();
-                assertThat(bad.said()).contains("shop_web rollback_");
-                write("web", "sleep 901");
-                shell(pipeline).must();
-                write("renamed", "sleep 900");
+                assertThat(bad.isSuccess()).isFalse();
+                assertThat(bad.output()).contains("shop_web rollback_");
+                writeComposeFile("web", "sleep 901");
+                shell(pipeline).requireSuccess();
+                writeComposeFile("renamed", "sleep 900");
                 shell("docker stack deploy --prune --detach=false -c compose.yaml shop")
-                        .must();
+                        .requireSuccess();
 
-                returns();
+                assertStackRollback();
             }
         }
     }
 
-    private void returns() {
+    private void assertStackRollback() {
         assertThat(shell("panal --context vera stack rollback shop").err()).contains("may only view");
         assertThat(shell("panal --context otto stack rollback shop").err()).contains("no recorded release");
         assertThat(shell("panal --context otto stack history shop").err()).contains("no recorded release");
-        assertThat(shell("panal --context shop stack rollback shop").must())
+        assertThat(shell("panal --context shop stack rollback shop").requireSuccess())
                 .contains("to release 3", "Removing service shop_renamed", "Creating service shop_web");
-        assertThat(shell("panal --context vera stack history shop").must())
+        assertThat(shell("panal --context vera stack history shop").requireSuccess())
                 .containsPattern(
                         "5 .* pipeline +succeeded.*\n4 .* unix:root +succeeded.*shop_web removed.*\n3 .*succeeded.*\n2 .*rolled back.*exit \\(3\\)")
                 .doesNotContain("private-value");
@@ -74,12 +74,12 @@ class PipelineIT {
                 .contains("no recorded release");
     }
 
-    private void write(String service, String command) throws IOException {
+    private void writeComposeFile(String service, String command) throws IOException {
         Files.writeString(home.resolve("compose.yaml"), FILE.formatted(service, command));
     }
 
     private ProcessResult shell(String script) {
-        Map<String, String> environment = new HashMap<>(place.surroundings("one"));
+        Map<String, String> environment = new HashMap<>(place.clientEnvironment("one"));
         environment.put("PATH", place.launcher().getParent() + ":" + System.getenv("PATH"));
         return Commands.run(environment, List.of("bash", "-ec", "cd " + home + "\n" + script));
     }

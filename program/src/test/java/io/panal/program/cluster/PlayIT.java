@@ -30,24 +30,24 @@ class PlayIT {
     @BeforeAll
     static void prepare() throws IOException {
         Path _ = Distribution.launcher();
-        directory = Scratch.directory("play-");
+        directory = Scratch.createDirectory("play-");
         number = play("create", "--quiet", "--template", "1-manager-1-worker", "--name", SHARED)
-                .must();
+                .requireSuccess();
     }
 
     @AfterAll
-    static void clear() throws IOException {
-        clear(directory);
+    static void tearDown() throws IOException {
+        removePlayground(directory);
     }
 
-    private static void clear(Path playground) throws IOException {
-        play(playground, "rm", "--all").must();
-        assertThat(Commands.run("ip", "-o", "link").must()).doesNotContain(playground.toString());
+    private static void removePlayground(Path playground) throws IOException {
+        play(playground, "rm", "--all").requireSuccess();
+        assertThat(Commands.run("ip", "-o", "link").requireSuccess()).doesNotContain(playground.toString());
         try (Stream<Path> left = Files.walk(playground.resolve("sessions"))) {
             assertThat(left.filter(Files::isRegularFile).map(Path::getFileName).map(Path::toString))
                     .containsOnly("lock");
         }
-        Commands.run("rm", "-r", playground.toString()).must();
+        Commands.run("rm", "-r", playground.toString()).requireSuccess();
     }
 
     private static ProcessResult play(String... words) {
@@ -62,17 +62,17 @@ class PlayIT {
 
     @Test
     void aScriptMakesASessionWorksInItAndRemovesIt() throws IOException {
-        assertThat(play("ls").must()).contains(SHARED, "manager1 (leader)", "worker1 (worker)");
+        assertThat(play("ls").requireSuccess()).contains(SHARED, "manager1 (leader)", "worker1 (worker)");
         assertThat(play("exec", number, "manager1", "docker", "node", "ls", "-q")
-                        .must()
+                        .requireSuccess()
                         .lines())
                 .hasSize(2);
         assertThat(play("exec", number, "worker1", "exit 7").status()).isEqualTo(7);
 
         Path file = Files.writeString(directory.resolve("greeting"), "¡hola!\n");
-        play("cp", file.toString(), number + ":worker1:/srv/new/").must();
+        play("cp", file.toString(), number + ":worker1:/srv/new/").requireSuccess();
         Path back = directory.resolve("back");
-        play("cp", number + ":worker1:/srv/new/greeting", back.toString()).must();
+        play("cp", number + ":worker1:/srv/new/greeting", back.toString()).requireSuccess();
         assertThat(back).hasSameBinaryContentAs(file);
         assertThat(play("exec", "none", "worker1", "true").err()).contains("there is no session \"none\"");
     }
@@ -81,7 +81,7 @@ class PlayIT {
     ///
     /// `-Dpanal.pages=buttons.test.mjs,pages/map.mjs` runs only these files.
     @TestFactory
-    List<DynamicTest> thePage() throws Exception {
+    List<DynamicTest> allBrowserTestsPassAndPressEveryControl() throws Exception {
         String named = System.getProperty("panal.pages", "");
         Stream<String> files = named.isEmpty()
                 ? Stream.of(PageServer.PAGE.resolve("test").toFile().list())
@@ -91,24 +91,24 @@ class PlayIT {
         Files.deleteIfExists(PageServer.PAGE.resolve("../target/presses"));
         try (PageServer server = serve(directory);
                 var scope = Executors.newVirtualThreadPerTaskExecutor()) {
-            Future<List<DynamicTest>> lessons = scope.submit(() -> named.isEmpty() ? lessons() : List.of());
+            Future<List<DynamicTest>> lessons = scope.submit(() -> named.isEmpty() ? runLessonTests() : List.of());
             List<DynamicTest> tests =
-                    new ArrayList<>(files.flatMap(server::tests).toList());
+                    new ArrayList<>(files.flatMap(server::runTests).toList());
             tests.addAll(lessons.get());
             if (named.isEmpty()) {
-                tests.add(DynamicTest.dynamicTest("every control is pressed", server.run("unpressed.mjs")::must));
+                tests.add(DynamicTest.dynamicTest("every control is pressed", server.run("unpressed.mjs")::requireSuccess));
             }
             return tests;
         }
     }
 
     /// Runs the lessons on their own server, so that other tests do not see their session.
-    private static List<DynamicTest> lessons() throws Exception {
-        Path directory = Scratch.directory("play-");
+    private static List<DynamicTest> runLessonTests() throws Exception {
+        Path directory = Scratch.createDirectory("play-");
         try (PageServer server = serve(directory)) {
-            return server.tests(LESSONS).toList();
+            return server.runTests(LESSONS).toList();
         } finally {
-            clear(directory);
+            removePlayground(directory);
         }
     }
 
@@ -121,11 +121,11 @@ class PlayIT {
         try (PageServer server = serve(directory)) {
             assertThat(directory.resolve("server.log")).content().contains("The playground is open: " + server.link());
             assertThat(Commands.run("curl", "-s", server.link().replaceFirst("[?].*", "api/sessions"))
-                            .must())
+                            .requireSuccess())
                     .as("root on 127.0.0.1, without the token")
                     .contains("only a teacher");
             assertThat(Commands.run("curl", "-s", server.link().replace("/?", "/api/sessions?"))
-                            .must())
+                            .requireSuccess())
                     .contains("\"name\":\"%s\"".formatted(SHARED), "\"state\":\"running\"");
         }
     }

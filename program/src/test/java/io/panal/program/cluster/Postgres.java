@@ -28,7 +28,7 @@ final class Postgres implements AutoCloseable {
                             .putInt(VERSION)
                             .put(user)
                             .array());
-            rows();
+            readRows();
         } catch (IOException failed) {
             socket.close();
             throw failed;
@@ -46,10 +46,10 @@ final class Postgres implements AutoCloseable {
                         .putInt(4 + text.length)
                         .put(text)
                         .array());
-        return rows();
+        return readRows();
     }
 
-    private List<String> rows() throws IOException {
+    private List<String> readRows() throws IOException {
         var in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
         List<String> rows = new ArrayList<>();
         for (int kind = 0; kind != 'Z'; ) {

@@ -54,11 +54,11 @@ class PowerCutIT {
     void start() throws IOException {
         place = MachineFixture.make();
         place.createWithDisks(List.of(MACHINE, PEER));
-        registry = ImageRegistry.in(place, "busybox");
-        place.docker(MACHINE, "pull", registry.image("busybox")).must();
+        registry = ImageRegistry.start(place, "busybox");
+        place.docker(MACHINE, "pull", registry.image("busybox")).requireSuccess();
         installBuildx();
-        place.panal(PEER, "swarm", "init").must();
-        String token = place.panal(PEER, "swarm", "join-token", "-q", "worker").must();
+        place.panal(PEER, "swarm", "init").requireSuccess();
+        String token = place.panal(PEER, "swarm", "join-token", "-q", "worker").requireSuccess();
         preamble = "IMAGE=%s PEER=%s TOKEN=%s\n".formatted(registry.image("busybox"), place.address(PEER), token)
                 + Files.readString(RESOURCES.resolve("power-cuts.sh"));
     }
@@ -69,7 +69,7 @@ class PowerCutIT {
                 ../setup/docker-buildx.sh target/docker-buildx
                 cp -RLT target/docker-buildx/config /proc/%d/root/root/.docker
                 """;
-        Commands.run("sh", "-ec", script.formatted(place.process(MACHINE))).must();
+        Commands.run("sh", "-ec", script.formatted(place.initPid(MACHINE))).requireSuccess();
     }
 
     @AfterAll
@@ -106,13 +106,13 @@ class PowerCutIT {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("cuts")
-    void whatWasAcknowledgedIsWholeAndTheRestIsAbsent(Row row) {
+    void acknowledgedWritesSurviveAPowerCutAndNothingPartialRemains(Row row) {
         String name = "N=%s\n".formatted(row.name());
         shell(name + row.lines().get("given") + "\n: >/var/log/panal.log\n" + SETTLE);
 
         String output = shell(name + row.lines().get("when"));
-        place.machine("kill", MACHINE).must();
-        place.machine("start", MACHINE).must();
+        place.machine("kill", MACHINE).requireSuccess();
+        place.machine("start", MACHINE).requireSuccess();
 
         shell(name
                 + "OUTPUT='%s'\n".formatted(output.replace("'", ""))
@@ -121,6 +121,6 @@ class PowerCutIT {
     }
 
     private String shell(String script) {
-        return place.inside(MACHINE, preamble + script).must();
+        return place.runInside(MACHINE, preamble + script).requireSuccess();
     }
 }

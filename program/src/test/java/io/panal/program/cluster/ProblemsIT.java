@@ -55,12 +55,14 @@ class ProblemsIT {
     private final MachineFixture place = MachineFixture.make();
     private ImageRegistry registry;
 
-    /// @param named what the `doctor` of `two` must say; it blames no other node than that of these words
-    /// @param cure checks the effects, and gets the first command of the printed cure
-    private record FaultCase(String named, Runnable fault, Consumer<String> cure) {
+    /// @param expectedProblem what the `doctor` of `two` must say; it blames no other node than that of these
+    /// words
+    ///
+    /// @param remedy checks the effects, and gets the first command of the printed cure
+    private record FaultCase(String expectedProblem, Runnable fault, Consumer<String> remedy) {
         @Override
         public String toString() {
-            return named;
+            return expectedProblem;
         }
     }
 
@@ -69,7 +71,7 @@ class ProblemsIT {
         place.create("one", "two");
         place.create("--disk-size=512m", "three");
         place.create("--memory=1g", "small");
-        registry = ImageRegistry.in(place, "busybox");
+        registry = ImageRegistry.start(place, "busybox");
         run("one", "docker swarm init");
         join("two", "manager");
         join("three", "manager");
@@ -77,7 +79,7 @@ class ProblemsIT {
     }
 
     @AfterAll
-    void clear() {
+    void tearDown() {
         try (place) {
             Optional.ofNullable(registry).ifPresent(ImageRegistry::close);
         }
@@ -88,7 +90,7 @@ class ProblemsIT {
                 new FaultCase(
                         "runtime: node small: containerd does not respond",
                         () -> run("small", "pkill -STOP -x containerd"),
-                        this::cureContainerd),
+                        this::repairContainerd),
                 new FaultCase("leader: node one: a turn of the leader takes more than", () -> run("one", HOLD), _ -> {
                     run(
                             "one",
@@ -96,54 +98,54 @@ class ProblemsIT {
                 }),
                 new FaultCase(
                         "memory: node small: out of memory: the kernel has killed",
-                        () -> onSmall(
+                        () -> createOnSmallWorker(
                                 "hog",
                                 "for n in $(seq 20); do dd if=/dev/zero bs=48M count=1 | sleep 9999 & done; " + SLEEP),
-                        this::cureMemory),
+                        this::repairMemoryShortage),
                 new FaultCase(
                         "processes: node small: processes have run out",
                         this::useUpProcesses,
                         command -> run("one", command + " -d")),
                 new FaultCase(
                         "runtime: node small: the shim of container held.1",
-                        () -> holdShim("held"),
+                        () -> suspendShim("held"),
                         command -> run("small", command)),
                 new FaultCase(
                         "runtime: node small: the shim of container dead.1",
-                        () -> run("small", "kill -9 " + holdShim("dead")),
-                        _ -> Eventually.asserted(
-                                () -> assertThat(ask("one", "service ps dead")).contains("Failed", "Running"))),
+                        () -> run("small", "kill -9 " + suspendShim("dead")),
+                        _ -> Eventually.untilAsserted(
+                                () -> assertThat(panalOutput("one", "service ps dead")).contains("Failed", "Running"))),
                 new FaultCase(
                         "disk: node three: the disk of /var/lib/panal is full",
-                        () -> place.inside("three", "cat /dev/zero >/var/lib/panal/ballast"),
-                        this::cureDisk),
+                        () -> place.runInside("three", "cat /dev/zero >/var/lib/panal/ballast"),
+                        this::repairFullDisk),
                 new FaultCase("disk: node three: the disk of /var/lib/panal is frozen", this::freezeDisk, command -> {
-                    ProcessResult local = MachineFixture.here(place.surroundings("three"), List.of("doctor"));
-                    assertThat(local.said()).contains("is frozen").doesNotContain("does not have a leader");
+                    ProcessResult local = MachineFixture.runCliInProcess(place.clientEnvironment("three"), List.of("doctor"));
+                    assertThat(local.output()).contains("is frozen").doesNotContain("does not have a leader");
                     run("three", command);
                 }),
                 new FaultCase(
                         "processes: node small: tasks wait for CPU time",
                         this::starveTasks,
-                        this::cureProcessors),
+                        this::repairCpuStarvation),
                 new FaultCase(
                         "networks: node small: tasks cannot resolve outside names: no response comes from the DNS server 127.0.0.9",
-                        this::silenceNames,
+                        this::silenceDnsServer,
                         file -> run("small", NAMES.formatted("127.0.0.10") + "echo nameserver 127.0.0.10 >" + file)),
-                new FaultCase("peers: node small: it is behind NAT", this::joinBehindNat, this::cureNat));
+                new FaultCase("peers: node small: it is behind NAT", this::joinBehindNat, this::repairNat));
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("rows")
-    void isNamedAndGoesWithItsCure(FaultCase row) {
+    void aFaultIsReportedAndClearedByThePrintedRemedy(FaultCase row) {
         awaitHealth();
         String daemon = run("small", "echo " + DAEMON);
 
         row.fault().run();
-        Stopwatch broken = Stopwatch.started();
-        String said = Eventually.holds(row.named(), () -> doctor("two"), text -> text.contains(row.named()));
+        Stopwatch broken = Stopwatch.start();
+        String said = Eventually.awaitMatch(row.expectedProblem(), () -> doctor("two"), text -> text.contains(row.expectedProblem()));
         Duration named = broken.elapsed();
-        String node = row.named().split(":", 3)[1];
+        String node = row.expectedProblem().split(":", 3)[1];
         // A busy host may delay any daemon's turn, and is then named as the cause.
         assertThat(said.lines()
                         .filter(line -> !line.matches(".*which it shares with others.*\\(critical.*"))
@@ -151,8 +153,8 @@ class ProblemsIT {
                 .allMatch(line -> line.contains(node));
         assertThat(said).doesNotContain("--force");
 
-        row.cure().accept(said.substring(said.indexOf(row.named())).split("`", 3)[1]);
-        Stopwatch cured = Stopwatch.started();
+        row.remedy().accept(said.substring(said.indexOf(row.expectedProblem())).split("`", 3)[1]);
+        Stopwatch cured = Stopwatch.start();
         awaitHealth();
         System.out.printf(
                 "named after %d s, gone after %d s: %s%n",
@@ -162,49 +164,49 @@ class ProblemsIT {
 
     @AfterEach
     void removeServices() {
-        place.inside("three", IS_LOOP + "fsfreeze --unfreeze /var/lib/panal");
-        ask("one", "service ls -q").lines().forEach(id -> ask("one", "service rm " + id));
+        place.runInside("three", IS_LOOP + "fsfreeze --unfreeze /var/lib/panal");
+        panalOutput("one", "service ls -q").lines().forEach(id -> panalOutput("one", "service rm " + id));
     }
 
-    private void cureContainerd(String command) {
+    private void repairContainerd(String command) {
         assertThat(doctor("small")).contains("WRONG  runtime: node small: containerd does not respond");
         assertThat(get("small", "/healthz")).contains("HTTP/1.1 503", "containerd does not respond");
         assertThat(get("one", "/healthz")).contains("HTTP/1.1 200", "node small: containerd does not respond");
         assertThat(get("one", "/metrics"))
                 .contains("panal_problem_since_seconds{follows=\"\",kind=\"runtime\",object=\"node/small\"");
         create("spread", "--replicas=4", SLEEP);
-        assertThat(ask("one", "service ps spread --format {{.Node}}").lines())
+        assertThat(panalOutput("one", "service ps spread --format {{.Node}}").lines())
                 .hasSize(4)
                 .doesNotContain("small", "");
-        assertThat(ask("one", "service why spread")).contains("Problem: node small: containerd does not respond");
+        assertThat(panalOutput("one", "service why spread")).contains("Problem: node small: containerd does not respond");
         run("small", command);
     }
 
     @Test
     void theOomKillerPrefersTasksToTheDaemon() {
         assumeTrue(
-                Commands.run("sh", "-c", "echo -500 >/proc/self/oom_score_adj").isWell(),
+                Commands.run("sh", "-c", "echo -500 >/proc/self/oom_score_adj").isSuccess(),
                 "this host withholds CAP_SYS_RESOURCE, so no daemon can protect itself from the OOM killer");
-        onSmall("plain", SLEEP);
+        createOnSmallWorker("plain", SLEEP);
 
         String scores = "cat /proc/%s/oom_score_adj /proc/$(pgrep -n -x sleep)/oom_score_adj".formatted(DAEMON);
-        Eventually.asserted(() -> assertThat(run("small", scores)).isEqualTo("-500\n0"));
+        Eventually.untilAsserted(() -> assertThat(run("small", scores)).isEqualTo("-500\n0"));
     }
 
-    private void cureMemory(String command) {
+    private void repairMemoryShortage(String command) {
         create("greedy", "--limit-memory=8m --restart-condition=none", "exec dd if=/dev/zero of=/dev/null bs=99M");
-        Eventually.asserted(() -> assertThat(ask("one", "service ps greedy")).contains("out of memory"));
-        ask("one", "service rm greedy");
+        Eventually.untilAsserted(() -> assertThat(panalOutput("one", "service ps greedy")).contains("out of memory"));
+        panalOutput("one", "service rm greedy");
         run("one", command + " -d");
-        Eventually.asserted(() ->
-                assertThat(ask("one", "service ps --no-trunc hog")).contains("killed after its grace period (1s)"));
+        Eventually.untilAsserted(() ->
+                assertThat(panalOutput("one", "service ps --no-trunc hog")).contains("killed after its grace period (1s)"));
     }
 
     private void useUpProcesses() {
         limitProcesses("700");
-        Eventually.asserted(
+        Eventually.untilAsserted(
                 () -> run("small", "test $(cat /sys/fs/cgroup/{pids/,}panal/pids.max 2>/dev/null) -lt 700"));
-        onSmall("forks", "sh -c 'while :; do sleep 9999 & done'; " + SLEEP);
+        createOnSmallWorker("forks", "sh -c 'while :; do sleep 9999 & done'; " + SLEEP);
     }
 
     /// From the host, because the machine may be unable to start a shell.
@@ -214,35 +216,35 @@ class ProblemsIT {
                         "-c",
                         "for f in /sys/fs/cgroup/{pids/,}%s/small/pids.max; do [ ! -e $f ] || echo %s >$f; done"
                                 .formatted(place.key(), most))
-                .must();
+                .requireSuccess();
     }
 
     /// The limit falls so suddenly that nothing was kept back.
     @Test
     void aServiceIsRemovedAlsoIfRuncCannotStart() {
-        onSmall("last", "for n in $(seq 300); do sleep 9999 & done; echo full; " + SLEEP);
-        Eventually.asserted(() -> assertThat(ask("one", "service logs last")).contains("full"));
+        createOnSmallWorker("last", "for n in $(seq 300); do sleep 9999 & done; echo full; " + SLEEP);
+        Eventually.untilAsserted(() -> assertThat(panalOutput("one", "service logs last")).contains("full"));
         try {
             limitProcesses("$(cat ${f%max}current)");
 
-            ask("one", "service rm last");
+            panalOutput("one", "service rm last");
 
-            Eventually.is(
+            Eventually.awaitEqual(
                     "its containers",
                     "",
-                    () -> place.docker("small", "ps", "-q", "-f", "name=last").must());
+                    () -> place.docker("small", "ps", "-q", "-f", "name=last").requireSuccess());
         } finally {
             limitProcesses("4000");
         }
     }
 
     /// @return the id of the container's process
-    private String holdShim(String service) {
+    private String suspendShim(String service) {
         create(
                 service,
                 "--constraint=node.hostname==small --health-cmd=true --health-interval=2s --restart-delay=1s",
                 SLEEP);
-        String container = Eventually.holds(
+        String container = Eventually.awaitMatch(
                 "a healthy task",
                 () -> run("small", "docker ps -q --filter health=healthy --filter name=" + service),
                 id -> !id.isEmpty());
@@ -251,8 +253,8 @@ class ProblemsIT {
         return process;
     }
 
-    private void cureDisk(String command) {
-        Eventually.asserted(() -> assertThat(doctor("one"))
+    private void repairFullDisk(String command) {
+        Eventually.untilAsserted(() -> assertThat(doctor("one"))
                 .contains("manager three runs, but does not vote: the disk of")
                 .doesNotContain("firewalls"));
         assertThat(doctor("three")).contains("is full").doesNotContain("force-new-cluster", "ok     quorum");
@@ -267,29 +269,29 @@ class ProblemsIT {
     }
 
     private void starveTasks() {
-        onSmall("spin", SPIN + SLEEP);
+        createOnSmallWorker("spin", SPIN + SLEEP);
     }
 
-    private void cureProcessors(String command) {
+    private void repairCpuStarvation(String command) {
         assertThat(command).matches("docker service update --limit-cpu [0-9.]+ spin");
-        if (Commands.run("cat", "/proc/pressure/cpu").isWell()) {
+        if (Commands.run("cat", "/proc/pressure/cpu").isSuccess()) {
             assertThat(get("small", "/metrics")).contains("panal_pressure_waiting_seconds_total{resource=\"cpu\"}");
         }
         run("one", command + " -d");
     }
 
-    private void silenceNames() {
+    private void silenceDnsServer() {
         run(
                 "small",
                 NAMES.formatted("127.0.0.9") + "echo $! >/run/names.pid; echo nameserver 127.0.0.9 >/etc/resolv.conf");
-        onSmall("asks", "until nslookup example.org 2>&1 | grep NXDOMAIN; do sleep 1; done; " + SLEEP);
-        Eventually.asserted(() -> assertThat(ask("one", "service logs asks")).contains("NXDOMAIN"));
+        createOnSmallWorker("asks", "until nslookup example.org 2>&1 | grep NXDOMAIN; do sleep 1; done; " + SLEEP);
+        Eventually.untilAsserted(() -> assertThat(panalOutput("one", "service logs asks")).contains("NXDOMAIN"));
         run("small", "kill -STOP $(cat /run/names.pid)");
     }
 
     /// All at once, because each takes half a minute.
     @Test
-    void whatOnlyANodeSeesOfItsTasksIsNamedAndCured() {
+    void taskProblemsDetectedByANodeAreReportedAndCleared() {
         String small = "--constraint=node.hostname==small ";
         run("small", "mkdir -p /mnt/disk; mount -t tmpfs -o size=1m disk /mnt/disk");
         create("fills", small + "--mount=type=bind,src=/mnt/disk,dst=/d", "cat /dev/zero >/d/ballast; " + SLEEP);
@@ -297,7 +299,7 @@ class ProblemsIT {
         create("tight", small + "--limit-cpu=0.02", "httpd; while :; do :; done");
         create("warms", small + "--health-cmd=/ready --health-start-period=1h --health-interval=2s", SLEEP);
 
-        Eventually.asserted(() -> assertThat(doctor("two"))
+        Eventually.untilAsserted(() -> assertThat(doctor("two"))
                 .contains(
                         "WRONG  volumes: node small: the disk of /mnt/disk, to which a container may write, is 100 % full",
                         "WRONG  services: service deaf: on small, task deaf.1 listens on 81, not on the target port 80",
@@ -305,10 +307,10 @@ class ProblemsIT {
                         "`docker service update --limit-cpu 1 tight`")
                 .containsPattern(
                         "service warms: a task is not ready on small: its health check fails: .*/ready: not found"));
-        assertThat(ask("one", "service why warms")).contains("warms.1: starting, its health check fails");
+        assertThat(panalOutput("one", "service why warms")).contains("warms.1: starting, its health check fails");
 
         run("small", "rm /mnt/disk/ballast; mount -o remount,ro /mnt/disk");
-        Eventually.asserted(() -> assertThat(doctor("two")).contains("has become read-only"));
+        Eventually.untilAsserted(() -> assertThat(doctor("two")).contains("has become read-only"));
         run("small", "mount -o remount,rw /mnt/disk; docker exec $(docker ps -qf name=deaf) httpd");
         run("one", "docker service update -d --limit-cpu 1 tight; docker service update -d --health-cmd true warms");
         awaitHealth();
@@ -321,20 +323,20 @@ class ProblemsIT {
         join("small", "worker");
     }
 
-    private void cureNat(String command) {
-        assertThat(ask("one", "network doctor")).contains("behind NAT");
+    private void repairNat(String command) {
+        assertThat(panalOutput("one", "network doctor")).contains("behind NAT");
         run(
                 "small",
                 "ip netns exec gateway nft 'add rule nat in iifname eth0 meta l4proto { tcp, udp } th dport { 4789, 7946 } dnat to 172.31.9.2'");
         run(
                 "small",
-                command.replace("<token>", ask("one", "swarm join-token -q worker"))
+                command.replace("<token>", panalOutput("one", "swarm join-token -q worker"))
                         .replace("<manager>", place.address("one")));
         create("web", "--constraint=node.hostname==small --publish=8080:80", "echo here >/index.html; exec httpd -f");
-        Eventually.is(
+        Eventually.awaitEqual(
                 "the mesh",
                 "here",
-                () -> place.inside("one", "curl -s -m 2 127.0.0.1:8080").out().strip());
+                () -> place.runInside("one", "curl -s -m 2 127.0.0.1:8080").out().strip());
     }
 
     @Test
@@ -343,28 +345,28 @@ class ProblemsIT {
                 "services: {all: {image: '%s', deploy: {mode: global, placement: {constraints: [node.labels.gpu==yes]}}}}"
                         .formatted(registry.image("busybox"));
 
-        ProcessResult deployment = place.inside("one", "echo \"%s\" | panal stack deploy -c - none".formatted(file));
+        ProcessResult deployment = place.runInside("one", "echo \"%s\" | panal stack deploy -c - none".formatted(file));
 
-        assertThatThrownBy(deployment::must)
+        assertThatThrownBy(deployment::requireSuccess)
                 .hasMessageContainingAll("no node suits it", "node one does not meet node.labels.gpu==yes");
     }
 
     private void awaitHealth() {
-        Eventually.asserted(
+        Eventually.untilAsserted(
                 () -> assertThat(doctor("two")).contains("ok     services").doesNotContain("WRONG"));
     }
 
     /// Without the checks of the installation, which are about the host of this test.
     private String doctor(String machine) {
-        var settings = machine.equals("small") ? place.surroundings(machine) : place.byNetwork(machine);
-        return MachineFixture.here(settings, List.of("doctor")).said();
+        var settings = machine.equals("small") ? place.clientEnvironment(machine) : place.tlsEnvironment(machine);
+        return MachineFixture.runCliInProcess(settings, List.of("doctor")).output();
     }
 
     private String get(String machine, String path) {
         return run(machine, "curl -si --unix-socket /run/docker.sock http://x" + path);
     }
 
-    private void onSmall(String name, String script) {
+    private void createOnSmallWorker(String name, String script) {
         create(name, "--constraint=node.hostname==small", script);
     }
 
@@ -375,18 +377,18 @@ class ProblemsIT {
                         "one",
                         Stream.concat(Stream.of(words.split(" ")), Stream.of(script))
                                 .toArray(String[]::new))
-                .must();
+                .requireSuccess();
     }
 
     private void join(String machine, String role) {
-        run(machine, ask("one", "swarm join-token " + role).replaceFirst("(?s).*docker ", "docker "));
+        run(machine, panalOutput("one", "swarm join-token " + role).replaceFirst("(?s).*docker ", "docker "));
     }
 
     private String run(String machine, String script) {
-        return place.inside(machine, script).must();
+        return place.runInside(machine, script).requireSuccess();
     }
 
-    private String ask(String machine, String words) {
-        return place.panal(machine, words.split(" ")).said().strip();
+    private String panalOutput(String machine, String words) {
+        return place.panal(machine, words.split(" ")).output().strip();
     }
 }

@@ -8,19 +8,19 @@ record ProcessResult(String line, int status, String out, String err) {
     /// Its standard output without surrounding white space.
     ///
     /// @throws AssertionError if the command failed
-    String must() {
+    String requireSuccess() {
         if (status != 0) {
             throw new AssertionError("%s exited with %d:%n%s%s".formatted(line, status, out, err));
         }
         return out.strip();
     }
 
-    boolean isWell() {
+    boolean isSuccess() {
         return status == 0;
     }
 
     /// Both streams.
-    String said() {
+    String output() {
         return out + err;
     }
 }

@@ -38,21 +38,21 @@ class RecoveryIT {
     @BeforeAll
     void prepare() throws IOException {
         place.create(MANAGER, WORKER);
-        registry = ImageRegistry.in(place, "library/postgres");
+        registry = ImageRegistry.start(place, "library/postgres");
         s3 = new ProcessBuilder(
                         "../setup/s3-server", place.storage().resolve("s3").toString(), place.host())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         file = Path.of(s3.inputReader().readLine());
-        manager("swarm", "init", "--advertise-addr", place.address(MANAGER));
+        runOnManager("swarm", "init", "--advertise-addr", place.address(MANAGER));
         place.panal(
                         WORKER,
                         "swarm",
                         "join",
                         "--token",
-                        manager("swarm", "join-token", "-q", "worker"),
+                        runOnManager("swarm", "join-token", "-q", "worker"),
                         place.address(MANAGER) + ":2377")
-                .must();
+                .requireSuccess();
     }
 
     @AfterAll
@@ -62,12 +62,12 @@ class RecoveryIT {
         place.close();
     }
 
-    private String manager(String... words) {
-        return place.panal(MANAGER, words).must();
+    private String runOnManager(String... words) {
+        return place.panal(MANAGER, words).requireSuccess();
     }
 
     private String sql(String text) {
-        return Eventually.holds(
+        return Eventually.awaitMatch(
                         text,
                         () -> place.docker(
                                 MANAGER,
@@ -80,22 +80,22 @@ class RecoveryIT {
                                 "postgres",
                                 "-qAtc",
                                 text),
-                        ProcessResult::isWell)
-                .must();
+                        ProcessResult::isSuccess)
+                .requireSuccess();
     }
 
     /// Runs the blocks under one heading, with the PostgreSQL of this host's Debian.
-    private String follow(String heading) throws IOException {
+    private String runGuideSection(String heading) throws IOException {
         String section = Files.readString(Guide.page("guides/disaster-recovery.md"))
                 .split("\n## " + heading + "\n", 2)[1]
                 .split("\n## ", 2)[0];
-        place.inside(MANAGER, "cat >/root/backups.env <<'END'\n%s\nEND".formatted(Files.readString(file)))
-                .must();
+        place.runInside(MANAGER, "cat >/root/backups.env <<'END'\n%s\nEND".formatted(Files.readString(file)))
+                .requireSuccess();
         String said = "";
         for (MatchResult block : BLOCK.matcher(section).results().toList()) {
             if (block.group(1).equals("yaml")) {
-                place.inside(MANAGER, "cat >/root/compose.yaml <<'END'\n%sEND".formatted(block.group(3)))
-                        .must();
+                place.runInside(MANAGER, "cat >/root/compose.yaml <<'END'\n%sEND".formatted(block.group(3)))
+                        .requireSuccess();
             } else if (block.group(1).equals("sh")) {
                 String token = Pattern.compile("SWMTKN\\S+")
                         .matcher(said)
@@ -103,14 +103,14 @@ class RecoveryIT {
                         .map(MatchResult::group)
                         .findFirst()
                         .orElse("");
-                said = place.inside(
+                said = place.runInside(
                                 block.group(2),
                                 "set -e; cd /root\n"
                                         + block.group(3)
                                                 .replace("MANAGER_ADDRESS", place.address(MANAGER))
                                                 .replace("TOKEN", token)
                                                 .replace("postgres:15", "postgres"))
-                        .must();
+                        .requireSuccess();
                 System.err.println(said);
             }
         }
@@ -119,7 +119,7 @@ class RecoveryIT {
 
     /// Runs plain restic with the password of one repository.
     private ProcessResult restic(String volume, String script) {
-        String variables = manager("volume", "repository", file.toString(), volume);
+        String variables = runOnManager("volume", "repository", file.toString(), volume);
         return Commands.run(
                 Map.of(),
                 List.of(
@@ -131,35 +131,35 @@ class RecoveryIT {
 
     @Test
     @Order(1)
-    void allServersAreLost() throws IOException {
-        follow("Before");
-        assertThat(manager("volume", "ls", "--format", "{{.Name}} {{.Proven}}"))
+    void theGuideRestoresTheSwarmAfterAllServersAreLost() throws IOException {
+        runGuideSection("Before");
+        assertThat(runOnManager("volume", "ls", "--format", "{{.Name}} {{.Proven}}"))
                 .contains("shop_db", "shop_wal")
                 .doesNotContain("Never");
-        assertThat(place.docker(WORKER, "ps", "-aq").must())
+        assertThat(place.docker(WORKER, "ps", "-aq").requireSuccess())
                 .as("the trial is removed")
                 .hasLineCount(1);
         // This machine keeps the network of the repository's server.
         place.create("bystander");
-        place.machine("rm", "-f", "-y", MANAGER, WORKER).must();
+        place.machine("rm", "-f", "-y", MANAGER, WORKER).requireSuccess();
         registry.close();
         place.create(MANAGER, WORKER);
-        place.machine("stop", "bystander").must();
+        place.machine("stop", "bystander").requireSuccess();
 
-        assertThat(follow("After")).contains("honey", "together with shop_wal");
+        assertThat(runGuideSection("After")).contains("honey", "together with shop_wal");
     }
 
     @Test
     @Order(2)
-    void aVolumesPasswordOpensNothingElseAndItsForgedSnapshotIsNotTaken() {
-        assertThat(restic("shop_db", "restic snapshots").must()).contains("volume=shop_db");
+    void aVolumesPasswordOpensNoOtherRepositoryAndAForgedSnapshotIsNotRestored() {
+        assertThat(restic("shop_db", "restic snapshots").requireSuccess()).contains("volume=shop_db");
         for (String other : List.of("state", "volumes/shop_wal")) {
             assertThat(restic("shop_db", "restic -r ${RESTIC_REPOSITORY%/volumes/*}/" + other + " snapshots")
-                            .said())
+                            .output())
                     .contains("wrong password");
         }
         restic("shop_db", "echo forged | restic backup --stdin --tag volume=shop_db,method=pause")
-                .must();
+                .requireSuccess();
         sql("insert into orders values ('wax')");
 
         ProcessResult restore = place.panal(MANAGER, "volume", "restore", "shop_db");
@@ -173,20 +173,20 @@ class RecoveryIT {
     @Order(3)
     void theCopyThatARestoreHasSetAsideIsAdoptedWithItsCompanion() {
         String copy = Pattern.compile("shop_db\\.replaced\\S+")
-                .matcher(manager("volume", "copies", "shop_db"))
+                .matcher(runOnManager("volume", "copies", "shop_db"))
                 .results()
                 .findFirst()
                 .orElseThrow()
                 .group();
 
-        assertThat(manager("volume", "adopt", "shop_db", WORKER, copy)).contains("shop_wal");
+        assertThat(runOnManager("volume", "adopt", "shop_db", WORKER, copy)).contains("shop_wal");
 
         assertThat(sql("select * from orders")).isEqualTo("honey\nwax");
     }
 
     @Test
     @Order(4)
-    void aFailedCheckIsAProblem() {
+    void aFailedBackupVerificationIsReported() {
         ProcessResult check = place.panal(
                 MANAGER,
                 "volume",
@@ -196,34 +196,34 @@ class RecoveryIT {
                 "shop_db");
 
         assertThat(check.err()).contains("the check failed", "absent");
-        Eventually.asserted(
-                () -> assertThat(place.panal(MANAGER, "doctor").said()).contains("has failed its check"));
+        Eventually.untilAsserted(
+                () -> assertThat(place.panal(MANAGER, "doctor").output()).contains("has failed its check"));
     }
 
     @Test
     @Order(5)
     void aVolumeWhoseDiskIsNotMountedStartsNothing() {
         String data = place.docker(WORKER, "volume", "inspect", "-f", "{{.Mountpoint}}", "shop_db")
-                .must();
-        manager("service", "scale", "shop_db=0");
-        Eventually.is("the task", "", () -> place.docker(WORKER, "ps", "-q").must());
-        place.inside(WORKER, "mv %1$s %1$s.disk && mkdir %1$s".formatted(data)).must();
-        manager("service", "scale", "-d", "shop_db=1");
+                .requireSuccess();
+        runOnManager("service", "scale", "shop_db=0");
+        Eventually.awaitEqual("the task", "", () -> place.docker(WORKER, "ps", "-q").requireSuccess());
+        place.runInside(WORKER, "mv %1$s %1$s.disk && mkdir %1$s".formatted(data)).requireSuccess();
+        runOnManager("service", "scale", "-d", "shop_db=1");
 
-        Eventually.asserted(
-                () -> assertThat(place.panal(MANAGER, "doctor").said()).contains("has become empty"));
+        Eventually.untilAsserted(
+                () -> assertThat(place.panal(MANAGER, "doctor").output()).contains("has become empty"));
 
-        place.inside(WORKER, "rmdir %1$s && mv %1$s.disk %1$s".formatted(data)).must();
+        place.runInside(WORKER, "rmdir %1$s && mv %1$s.disk %1$s".formatted(data)).requireSuccess();
         assertThat(sql("select * from orders")).isEqualTo("honey\nwax");
     }
 
     @Test
     @Order(6)
-    void noClientMeetsADumpThatIsHalfLoaded() {
+    void noClientSeesAPartiallyLoadedDump() {
         String labels =
                 "volume-label=io.panal.backup.to=backups,volume-label=io.panal.backup.dump=pg_dump -U postgres postgres,volume-label=io.panal.backup.load=psql -h 127.0.0.1 -U postgres -1 -v ON_ERROR_STOP=1";
-        manager("stack", "rm", "shop");
-        manager(
+        runOnManager("stack", "rm", "shop");
+        runOnManager(
                 "service",
                 "create",
                 "-d",
@@ -235,7 +235,7 @@ class RecoveryIT {
                 "src=dumped,dst=/var/lib/postgresql," + labels,
                 "shop-db");
         sql("create table orders as select generate_series(1, 100000)");
-        manager("volume", "backup", "dumped");
+        runOnManager("volume", "backup", "dumped");
         sql("insert into orders values (0)");
         CompletableFuture<ProcessResult> restore =
                 CompletableFuture.supplyAsync(() -> place.panal(MANAGER, "volume", "restore", "dumped"));
@@ -244,23 +244,23 @@ class RecoveryIT {
             seen.add(sql("create table if not exists orders (id int); select count(*) from orders"));
         } while (!restore.isDone());
 
-        restore.join().must();
+        restore.join().requireSuccess();
         assertThat(sql("select count(*) from orders")).isEqualTo("100000");
         assertThat(seen).isSubsetOf("100001", "100000");
     }
 
     @Test
     @Order(7)
-    void aShrunkenBackupIsNotRestoredUnasked() {
-        String good = place.panal(MANAGER, "volume", "backup", "-q", "dumped").must();
+    void aShrunkenBackupIsRestoredOnlyOnExplicitRequest() {
+        String good = place.panal(MANAGER, "volume", "backup", "-q", "dumped").requireSuccess();
         sql("delete from orders");
-        manager("volume", "backup", "dumped");
+        runOnManager("volume", "backup", "dumped");
 
         ProcessResult unasked = place.panal(MANAGER, "volume", "restore", "dumped");
 
-        assertThat(unasked.isWell()).isFalse();
-        assertThat(unasked.said()).contains("has shrunk");
-        manager("volume", "restore", "dumped", good);
+        assertThat(unasked.isSuccess()).isFalse();
+        assertThat(unasked.output()).contains("has shrunk");
+        runOnManager("volume", "restore", "dumped", good);
         assertThat(sql("select count(*) from orders")).isEqualTo("100000");
     }
 }

@@ -16,18 +16,18 @@ class RedisClusterIT {
 
     @BeforeEach
     void createCluster() throws IOException {
-        swarm = ApplicationSwarm.make("library/redis:7");
+        swarm = ApplicationSwarm.create("library/redis:7");
         swarm.panal("network create -d overlay --attachable back");
         swarm.place()
                 .docker("one", "run -d --stop-signal KILL --network back redis:7 sleep 99999".split(" "))
-                .must();
+                .requireSuccess();
         swarm.panal("service create -q --name db --replicas 6 --network back --update-order start-first"
                 + " --mount src=db-{{.Task.Slot}},dst=/data --entrypoint redis-server redis:7"
                 + " --dir /data --cluster-enabled yes --appendonly yes --protected-mode no");
-        members = Eventually.holds("six members", this::taskAddresses, addresses -> addresses.size() == 6);
+        members = Eventually.awaitMatch("six members", this::taskAddresses, addresses -> addresses.size() == 6);
         inClient("redis-cli --cluster create %s --cluster-replicas 1 --cluster-yes"
                 .formatted(members.stream().map(member -> member + ":6379").collect(Collectors.joining(" "))));
-        Eventually.is(
+        Eventually.awaitEqual(
                 "the writes",
                 "OK OK OK",
                 () -> inClient("for key in a b c; do redis-cli -c -h db set $key $key; done | xargs"));
@@ -40,8 +40,8 @@ class RedisClusterIT {
 
     private String inClient(String script) {
         return swarm.place()
-                .inside("one", "timeout 30 nsenter -t $(pgrep -fx 'sleep 99999') -m -n bash -c '%s'".formatted(script))
-                .said()
+                .runInside("one", "timeout 30 nsenter -t $(pgrep -fx 'sleep 99999') -m -n bash -c '%s'".formatted(script))
+                .output()
                 .strip();
     }
 
@@ -54,7 +54,7 @@ class RedisClusterIT {
     }
 
     private void awaitEveryMemberGivesWorkingAddresses() {
-        Eventually.asserted(() -> {
+        Eventually.untilAsserted(() -> {
             assertThat(taskAddresses()).isEqualTo(members);
             for (String member : members) {
                 String nodes = inClient("redis-cli -h %s cluster nodes".formatted(member));
@@ -73,7 +73,7 @@ class RedisClusterIT {
         awaitEveryMemberGivesWorkingAddresses();
 
         swarm.panal("service scale db=0");
-        Eventually.is("the tasks", "", () -> swarm.panal("service ps -q db"));
+        Eventually.awaitEqual("the tasks", "", () -> swarm.panal("service ps -q db"));
         swarm.panal("service scale db=6");
         awaitEveryMemberGivesWorkingAddresses();
 

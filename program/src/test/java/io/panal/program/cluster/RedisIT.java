@@ -26,16 +26,16 @@ class RedisIT {
 
     @BeforeAll
     void deploy() throws IOException {
-        swarm = ApplicationSwarm.make("library/redis:7");
+        swarm = ApplicationSwarm.create("library/redis:7");
         swarm.silenceNameServers();
-        swarm.secret("redis_password", "secret");
+        swarm.createSecret("redis_password", "secret");
         swarm.deploy("redis", "redis", Map.of());
         swarm.place()
                 .docker(
                         "one",
                         "run -d --restart always --stop-signal KILL --network redis_default redis:7 sleep 99999"
                                 .split(" "))
-                .must();
+                .requireSuccess();
         client = new CountingClient(
                 this::write,
                 () -> inClient("redis-cli -h $(%s) smembers rows".formatted(PRIMARY))
@@ -52,20 +52,20 @@ class RedisIT {
 
     private ProcessResult inClient(String script) {
         return swarm.place()
-                .inside(
+                .runInside(
                         "one",
                         "REDISCLI_AUTH=secret timeout 5 nsenter -t $(pgrep -fx 'sleep 99999') -m -n bash -c '%s'"
                                 .formatted(script));
     }
 
     private String nodeOfPrimary() {
-        String slot = inClient(PRIMARY).must().replace("redis-", "");
+        String slot = inClient(PRIMARY).requireSuccess().replace("redis-", "");
         return swarm.panal("service ps -f desired-state=running -f name=redis_server.%s --format {{.Node}} redis_server"
                 .formatted(slot));
     }
 
     private void awaitMembers(int count) {
-        Eventually.asserted(() -> {
+        Eventually.untilAsserted(() -> {
             assertThat(swarm.nodesOf("redis_server")).hasSize(count);
             assertThat(swarm.nodesOf("redis_sentinel")).hasSize(count);
             assertThat(inClient("redis-cli -h $(%s) info replication".formatted(PRIMARY))
@@ -75,7 +75,7 @@ class RedisIT {
     }
 
     private String log() {
-        return swarm.place().panal("one", "service", "logs", "redis_sentinel").said();
+        return swarm.place().panal("one", "service", "logs", "redis_sentinel").output();
     }
 
     private void drainPrimary() {
@@ -88,12 +88,12 @@ class RedisIT {
     }
 
     @AfterAll
-    void clear() throws InterruptedException {
+    void tearDown() throws InterruptedException {
         try (var _ = swarm;
                 var _ = client) {
             System.out.println(swarm.place()
                             .panal("one", "stack", "ps", "--no-trunc", "redis")
-                            .said()
+                            .output()
                     + log());
         }
     }
@@ -102,15 +102,15 @@ class RedisIT {
     @Order(1)
     void anUpdateHandsThePrimarysRoleOver() {
         awaitMembers(3);
-        client.during("an update", () -> swarm.panal("service update -q --force redis_server"));
+        client.failuresDuring("an update", () -> swarm.panal("service update -q --force redis_server"));
         awaitMembers(3);
         assertThat(log()).contains("+switch-master").doesNotContain("+odown");
     }
 
     @Test
     @Order(2)
-    void aDrainHandsItOver() {
-        client.during("a drain", this::drainPrimary);
+    void aDrainHandsThePrimaryRoleOver() {
+        client.failuresDuring("a drain", this::drainPrimary);
         assertThat(log()).doesNotContain("+odown");
     }
 
@@ -123,19 +123,19 @@ class RedisIT {
             drainPrimary();
         }
         String node = nodeOfPrimary();
-        client.during("a power cut", () -> {
-            swarm.place().machine("kill", node).must();
+        client.failuresDuring("a power cut", () -> {
+            swarm.place().machine("kill", node).requireSuccess();
             awaitMembers(2);
         });
-        assertThat(swarm.place().inside("one", "cat /run/queries").must()).doesNotContain("redis-", "sentinel-");
-        swarm.place().machine("start", node).must();
+        assertThat(swarm.place().runInside("one", "cat /run/queries").requireSuccess()).doesNotContain("redis-", "sentinel-");
+        swarm.place().machine("start", node).requireSuccess();
         awaitMembers(3);
     }
 
     @Test
     @Order(4)
-    void itReturnsAfterARebootOfEverything() {
-        client.during("a reboot", swarm::rebootEverything);
+    void redisRecoversAfterAllNodesReboot() {
+        client.failuresDuring("a reboot", swarm::rebootEverything);
         awaitMembers(3);
         swarm.awaitNoProblem();
     }

@@ -21,34 +21,34 @@ class RegistryIT {
     }
 
     @AfterEach
-    void clear() {
-        cluster.remove(NAME);
-        place.panal("manager-1", "registry", "rm").must();
+    void tearDown() {
+        cluster.removeService(NAME);
+        place.panal("manager-1", "registry", "rm").requireSuccess();
     }
 
     @Test
     void anImageThatIsPushedOnAManagerRunsOnAllMachines() {
-        assertThat(place.panal("manager-1", "registry").must())
+        assertThat(place.panal("manager-1", "registry").requireSuccess())
                 .contains("127.0.0.1:5000 on every node. Node manager-1 stores the images.");
         for (String machine : List.of("manager-2", "worker-2")) {
-            place.docker(machine, "pull", cluster.image("busybox")).must();
-            place.docker(machine, "tag", cluster.image("busybox"), IMAGE).must();
+            place.docker(machine, "pull", cluster.image("busybox")).requireSuccess();
+            place.docker(machine, "tag", cluster.image("busybox"), IMAGE).requireSuccess();
         }
-        assertThat(place.docker("manager-2", "push", IMAGE).must()).contains("digest: sha256:");
+        assertThat(place.docker("manager-2", "push", IMAGE).requireSuccess()).contains("digest: sha256:");
         assertThat(place.docker("worker-2", "push", IMAGE).err()).contains("push the image on a manager");
         for (String machine : List.of("manager-1", "manager-2", "worker-2")) {
-            assertThat(place.inside(machine, "curl -s -X DELETE http://127.0.0.1:5000/v2/tool/manifests/1")
-                            .must())
+            assertThat(place.runInside(machine, "curl -s -X DELETE http://127.0.0.1:5000/v2/tool/manifests/1")
+                            .requireSuccess())
                     .contains("DENIED");
         }
 
         ProcessResult created = place.docker(
                 "manager-2", "service", "create", "-d", "--name", NAME, "--mode", "global", IMAGE, "sleep", "1000");
 
-        created.must();
+        created.requireSuccess();
         assertThat(created.err()).isEmpty();
         cluster.awaitRunning(NAME, 5);
-        assertThat(place.docker("worker-1", "pull", IMAGE).must()).contains("Digest: sha256:");
+        assertThat(place.docker("worker-1", "pull", IMAGE).requireSuccess()).contains("Digest: sha256:");
 
         ProcessResult taken = cluster.docker("service", "create", "-d", "--name", "other", "-p", "5000:5000", IMAGE);
         assertThat(taken.err()).contains("port '5000' is already in use by the swarm's own registry");

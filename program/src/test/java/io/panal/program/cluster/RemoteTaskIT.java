@@ -23,7 +23,7 @@ class RemoteTaskIT {
     RemoteTaskIT(Cluster cluster) {
         this.cluster = cluster;
         this.place = cluster.place();
-        this.name = "remote-" + cluster.port();
+        this.name = "remote-" + cluster.allocatePort();
     }
 
     @BeforeEach
@@ -40,60 +40,60 @@ class RemoteTaskIT {
                         "sh",
                         "-c",
                         "echo begun; exec sleep 1000")
-                .must();
+                .requireSuccess();
         cluster.awaitRunning(name, 1);
     }
 
     @AfterEach
-    void clear() {
-        cluster.remove(name);
+    void tearDown() {
+        cluster.removeService(name);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"manager-1", "manager-2", "manager-3"})
     void anyManagerRunsCommandsInATaskOfAWorker(String manager) {
         ProcessResult told = docker(manager, "exec", name + ".1", "sh", "-c", "hostname; exit 3");
-        assertThat(told.status()).as(told.said()).isEqualTo(3);
+        assertThat(told.status()).as(told.output()).isEqualTo(3);
         assertThat(told.out().strip())
                 .isEqualTo(docker(manager, "inspect", "--format", "{{.Config.Hostname}}", name + ".1")
-                        .must());
+                        .requireSuccess());
 
         ProcessResult typed = Commands.run(
-                place.surroundings(manager),
+                place.clientEnvironment(manager),
                 List.of("sh", "-c", "seq 100000 | docker exec --interactive %s.1 sh -c 'cat | wc -l'".formatted(name)));
-        assertThat(typed.must()).isEqualTo("100000");
+        assertThat(typed.requireSuccess()).isEqualTo("100000");
     }
 
     @Test
-    void logsProcessesMeasuresAndFilesComeFromTheWorker(@TempDir Path directory) throws IOException {
+    void logsProcessesStatsAndFilesComeFromTheWorker(@TempDir Path directory) throws IOException {
         String task = name + ".1";
-        assertThat(docker("manager-1", "logs", task).must()).isEqualTo("begun");
-        assertThat(docker("manager-1", "top", task).must()).contains("sleep 1000");
+        assertThat(docker("manager-1", "logs", task).requireSuccess()).isEqualTo("begun");
+        assertThat(docker("manager-1", "top", task).requireSuccess()).contains("sleep 1000");
         assertThat(docker("manager-1", "stats", "--no-stream", "--format", "{{.PIDs}}", task)
-                        .must())
+                        .requireSuccess())
                 .isEqualTo("1");
 
         Path sent = Files.write(directory.resolve("sent"), new byte[3_000_000]);
-        docker("manager-1", "cp", sent.toString(), task + ":/sent").must();
+        docker("manager-1", "cp", sent.toString(), task + ":/sent").requireSuccess();
         docker("manager-1", "cp", task + ":/sent", directory.resolve("back").toString())
-                .must();
+                .requireSuccess();
         assertThat(directory.resolve("back")).hasSameBinaryContentAs(sent);
     }
 
     @Test
     void aTasksIdShowsTheTaskAndNamesItsContainer() {
-        String task = docker("manager-1", "service", "ps", "--quiet", name).must();
+        String task = docker("manager-1", "service", "ps", "--quiet", name).requireSuccess();
 
         String container = docker("manager-1", "inspect", "--format", "{{.Status.ContainerStatus.ContainerID}}", task)
-                .must();
+                .requireSuccess();
 
-        assertThat(docker("manager-1", "exec", task, "true").said())
+        assertThat(docker("manager-1", "exec", task, "true").output())
                 .contains("or its container " + container.substring(0, 12));
     }
 
     @Test
     void aWorkerReachesNoOtherNode() {
-        assertThat(docker("worker-2", "exec", name + ".1", "true").said()).contains("No such container");
+        assertThat(docker("worker-2", "exec", name + ".1", "true").output()).contains("No such container");
     }
 
     private ProcessResult docker(String machine, String... words) {

@@ -27,15 +27,15 @@ final class Requests implements AutoCloseable {
     private Requests() {}
 
     /// @param servers there is one client for each
-    static Requests to(List<InetSocketAddress> servers) {
+    static Requests start(List<InetSocketAddress> servers) {
         Requests requests = new Requests();
         for (InetSocketAddress server : servers) {
-            requests.clients.add(Thread.ofVirtual().start(() -> requests.ask(server)));
+            requests.clients.add(Thread.ofVirtual().start(() -> requests.sendRequests(server)));
         }
         return requests;
     }
 
-    private void ask(InetSocketAddress server) {
+    private void sendRequests(InetSocketAddress server) {
         while (!isOver) {
             // They share the processor with the whole swarm.
             LockSupport.parkNanos(BREATH.toNanos());
@@ -55,7 +55,7 @@ final class Requests implements AutoCloseable {
         }
     }
 
-    long made() {
+    long requestCount() {
         return made.get();
     }
 

@@ -37,13 +37,13 @@ class RouteTrafficIT extends OnApplicationSwarm {
     private void awaitPages() {
         String curl = "curl -sk -m 5 --connect-to ::%s: https://{broken,hang,good,bad}.test"
                 .formatted(swarm.place().address("one"));
-        Eventually.is(
+        Eventually.awaitEqual(
                 "the pages",
                 "well".repeat(4),
                 () -> Commands.run(curl.split(" ")).out().strip());
     }
 
-    private Process clients() throws IOException {
+    private Process startClients() throws IOException {
         String nodes =
                 ApplicationSwarm.MACHINES.stream().map(swarm.place()::address).collect(Collectors.joining(" "));
         return new ProcessBuilder("bash", "-c", """
@@ -54,28 +54,28 @@ class RouteTrafficIT extends OnApplicationSwarm {
                 """.formatted(nodes)).start();
     }
 
-    private String ask(String path) {
-        return on("one", "curl -s --unix-socket /run/docker.sock http://x" + path);
+    private String queryDaemon(String path) {
+        return runOn("one", "curl -s --unix-socket /run/docker.sock http://x" + path);
     }
 
-    private String update(String service) {
+    private String updateState(String service) {
         return swarm.panal("service inspect -f {{.UpdateStatus.State}} " + service);
     }
 
     @Test
-    void errorsAndHangsAreNamedAndCuredAndOnlyTheBadReleaseIsRolledBack() throws IOException {
+    void errorsAndHangsAreReportedAndFixedAndOnlyTheBadReleaseIsRolledBack() throws IOException {
         deploy(STACK);
         awaitPages();
-        Process clients = clients();
+        Process clients = startClients();
         try {
-            on("one", "docker exec s_broken.1 touch /broken; docker exec s_hang.1 touch /hang");
+            runOn("one", "docker exec s_broken.1 touch /broken; docker exec s_hang.1 touch /hang");
             String update =
                     "docker service update -d --label-add io.panal.update.max-5xx=10% --update-failure-action rollback --update-order stop-first ";
-            on("one", update + "--env-add BROKEN=1 s_bad && " + update + "--env-add NEW=1 s_good");
+            runOn("one", update + "--env-add BROKEN=1 s_bad && " + update + "--env-add NEW=1 s_good");
 
-            String problems = Eventually.holds(
+            String problems = Eventually.awaitMatch(
                     "the problems",
-                    () -> ask("/healthz"),
+                    () -> queryDaemon("/healthz"),
                     text -> text.contains("good.test") || (text.contains("broken.test") && text.contains("hang.test")));
 
             assertThat(problems)
@@ -85,17 +85,17 @@ class RouteTrafficIT extends OnApplicationSwarm {
             assertThat(swarm.panal("route ls"))
                     .containsPattern("good.test .* [1-9][0-9]+ +[0-9]+ +[0-9]+ms +ok")
                     .containsPattern("hang.test .* timed out");
-            assertThat(ask("/metrics")).containsPattern("panal_route_errors_total.route=\"broken.test\".* [1-9]");
+            assertThat(queryDaemon("/metrics")).containsPattern("panal_route_errors_total.route=\"broken.test\".* [1-9]");
             List<String> cures = Pattern.compile("docker service update --force s_(broken|hang)")
-                    .matcher(ask("/panal/problems"))
+                    .matcher(queryDaemon("/panal/problems"))
                     .results()
                     .map(cure -> cure.group() + " -d")
                     .toList();
-            cures.forEach(cure -> on("one", cure));
-            Eventually.is(
-                    "the updates", "completed rollback_completed", () -> update("s_good") + " " + update("s_bad"));
+            cures.forEach(cure -> runOn("one", cure));
+            Eventually.awaitEqual(
+                    "the updates", "completed rollback_completed", () -> updateState("s_good") + " " + updateState("s_bad"));
             awaitPages();
-            Eventually.asserted(() -> assertThat(ask("/healthz")).doesNotContain("routes:"));
+            Eventually.untilAsserted(() -> assertThat(queryDaemon("/healthz")).doesNotContain("routes:"));
         } finally {
             clients.destroy();
         }

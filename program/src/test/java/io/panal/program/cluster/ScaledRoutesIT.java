@@ -33,7 +33,7 @@ class ScaledRoutesIT extends OnApplicationSwarm {
     }
 
     private void awaitNoTask() {
-        Eventually.is("its tasks", "", () -> swarm.panal("service ps -q s_web"));
+        Eventually.awaitEqual("its tasks", "", () -> swarm.panal("service ps -q s_web"));
     }
 
     @Test
@@ -41,7 +41,7 @@ class ScaledRoutesIT extends OnApplicationSwarm {
         deploy(
                 WEB
                         + "services: {web: {<<: *web, hostname: 'w{{.Task.Slot}}', stop_grace_period: 3m, deploy: {replicas: 2, labels: {io.panal.https: 'a.test:80'}}}}");
-        Eventually.asserted(
+        Eventually.untilAsserted(
                 () -> assertThat(List.of(get("a.test"), get("a.test"))).contains("w1", "w2"));
         var client = new ProcessBuilder("sh", "-c", curl() + "https://a.test/cgi-bin/stream");
         List<Process> streams = List.of(client.start(), client.start());
@@ -51,11 +51,11 @@ class ScaledRoutesIT extends OnApplicationSwarm {
 
         assertThat(streams)
                 .allSatisfy(stream -> assertThat(stream.inputReader().lines()).hasSize(30));
-        on("one", "timeout 60 sh -c 'until [ $(docker service ps -q s_web | wc -l) = 1 ]; do sleep 1; done'");
+        runOn("one", "timeout 60 sh -c 'until [ $(docker service ps -q s_web | wc -l) = 1 ]; do sleep 1; done'");
     }
 
     @Test
-    void wakingMigratesNoMoreAndZeroStopsUntilTheNextCount() throws IOException {
+    void wakingSkipsThePreStartHookAndScalingToZeroStopsUntilTheNextScale() throws IOException {
         deploy(WEB + """
                 services:
                   web:
@@ -65,32 +65,32 @@ class ScaledRoutesIT extends OnApplicationSwarm {
                     pre_start: [{command: [sh, -c, "echo ran >>/out/log"]}]
                     deploy: {labels: *sleepy, placement: {constraints: [node.hostname==one]}}
                 """);
-        Eventually.is("the page", "awake", () -> get("a.test"));
+        Eventually.awaitEqual("the page", "awake", () -> get("a.test"));
         awaitNoTask();
-        on("one", "docker service update -d s_web");
+        runOn("one", "docker service update -d s_web");
         assertThat(get("a.test")).isEqualTo("awake");
 
         for (String client : List.of("docker", "panal")) {
-            on("one", client + " service scale s_web=0");
+            runOn("one", client + " service scale s_web=0");
             awaitNoTask();
             assertThat(get("a.test")).contains("no task");
             assertThat(swarm.panal("service why s_web")).contains("It is stopped");
-            on("one", client + " service scale -d s_web=1");
-            Eventually.is("the page", "awake", () -> get("a.test"));
+            runOn("one", client + " service scale -d s_web=1");
+            Eventually.awaitEqual("the page", "awake", () -> get("a.test"));
             awaitNoTask();
         }
-        assertThat(on("one", "cat /srv/migrations/log")).isEqualTo("ran");
+        assertThat(runOn("one", "cat /srv/migrations/log")).isEqualTo("ran");
     }
 
     @Test
     void filesInAnAnonymousVolumeKeepAServiceAwakeAndSayWhy() throws IOException {
         deploy(WEB + "services: {web: {<<: *web, volumes: [/www], deploy: {labels: *sleepy}}}");
 
-        Eventually.asserted(() -> assertThat(
-                        swarm.place().panal("one", "service", "why", "s_web").said())
+        Eventually.untilAsserted(() -> assertThat(
+                        swarm.place().panal("one", "service", "why", "s_web").output())
                 .contains("sleep would delete the files of its anonymous volume"));
 
-        on("one", "docker exec -w / s_web.1 sh -c 'sleep 8; rm -r /www/*'");
+        runOn("one", "docker exec -w / s_web.1 sh -c 'sleep 8; rm -r /www/*'");
         awaitNoTask();
     }
 
@@ -111,11 +111,11 @@ class ScaledRoutesIT extends OnApplicationSwarm {
                   green: {<<: *web, hostname: green, deploy: {labels: {io.panal.https: "%s.test:80"}}}
                 """;
         deploy(WEB + file.formatted("live", "next"));
-        Eventually.is("the pages", "bluegreen", () -> get("live.test") + get("next.test"));
+        Eventually.awaitEqual("the pages", "bluegreen", () -> get("live.test") + get("next.test"));
 
         deploy(WEB + file.formatted("next", "live"));
 
-        Eventually.is("the pages", "greenblue", () -> get("live.test") + get("next.test"));
+        Eventually.awaitEqual("the pages", "greenblue", () -> get("live.test") + get("next.test"));
         assertThat(swarm.panal("service ps -q s_blue s_green").lines()).hasSize(2);
         swarm.panal("service rollback -d s_blue");
         assertThat(swarm.panal("route ls")).contains("live.test", "next.test");

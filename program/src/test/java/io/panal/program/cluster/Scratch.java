@@ -20,11 +20,11 @@ final class Scratch {
     private Scratch() {}
 
     /// The beginning of the addresses of a /24 that neither this host nor another test has, such as `192.168.160.`.
-    static synchronized String network() throws IOException {
+    static synchronized String allocateNetwork() throws IOException {
         if (locks == null) {
             locks = FileChannel.open(NETWORKS, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         }
-        String routes = Commands.run("ip", "route").must();
+        String routes = Commands.run("ip", "route").requireSuccess();
         while (next <= LAST_NETWORK) {
             String network = "192.168.%d.".formatted(next);
             if (locks.tryLock(next++, 1, false) != null && !routes.contains(network)) {
@@ -38,7 +38,7 @@ final class Scratch {
     /// /tmp would hide a storage that should not be visible.
     ///
     /// @param purpose a part of its name
-    static Path directory(String purpose) throws IOException {
+    static Path createDirectory(String purpose) throws IOException {
         String run = System.getenv().getOrDefault("PANAL_TEST_RUN", "");
         return Files.createTempDirectory(Path.of("/var/tmp"), "panal-it-" + run + purpose);
     }

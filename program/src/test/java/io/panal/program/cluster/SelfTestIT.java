@@ -46,11 +46,11 @@ class SelfTestIT {
         freezeContainers(run);
         assertThat(findLeftovers(run)).contains("/sys/fs/cgroup", "java");
 
-        Commands.run("kill", "-" + signal, Long.toString(process.pid())).must();
+        Commands.run("kill", "-" + signal, Long.toString(process.pid())).requireSuccess();
 
         assertThat(process.waitFor()).isEqualTo(exitCode);
         if (signal.equals("KILL")) {
-            Eventually.is("the leftovers", "", () -> findLeftovers(run));
+            Eventually.awaitEqual("the leftovers", "", () -> findLeftovers(run));
         }
         assertThat(findLeftovers(run)).isEmpty();
     }
@@ -65,7 +65,7 @@ class SelfTestIT {
 
         assertThat(process.inputReader().readAllAsString()).contains("has killed the self-test's nodes");
         assertThat(process.waitFor()).isEqualTo(1);
-        Eventually.is("the leftovers", "", () -> findLeftovers(run));
+        Eventually.awaitEqual("the leftovers", "", () -> findLeftovers(run));
     }
 
     @Test
@@ -82,21 +82,21 @@ class SelfTestIT {
     }
 
     @Test
-    void itRemovesWhatAPowerCutHasLeftButNotARunBesideIt() throws Exception {
+    void theSelfTestRemovesStaleRunsButNotAConcurrentRun() throws Exception {
         Process neighbour = start("pause");
         awaitRun();
         Path stale = directory.resolve("panal-selftest-stale1");
-        Commands.run("mkdir", "-m", "700", stale.toString()).must();
+        Commands.run("mkdir", "-m", "700", stale.toString()).requireSuccess();
         Files.createFile(stale.resolve("lock"));
 
-        Commands.run(Map.of(), command("daemon")).must();
+        Commands.run(Map.of(), command("daemon")).requireSuccess();
 
         assertThat(neighbour.waitFor()).isZero();
         assertThat(directory).isEmptyDirectory();
     }
 
     @Test
-    void itDoesNotStartOnAServerThatIsShortOfMemory() throws Exception {
+    void theSelfTestDoesNotStartOnAServerThatIsShortOfMemory() throws Exception {
         String facts = Files.readString(Path.of("/proc/meminfo"));
         Path file = directory.resolve("meminfo");
         Files.writeString(file, facts.replaceFirst("MemAvailable:.*", "MemAvailable: 204800 kB"));
@@ -153,12 +153,12 @@ class SelfTestIT {
 
     private static void freezeContainers(Path run) throws IOException {
         Path ticks = run.resolve("node-1/data/volumes/idle/_data/ticks");
-        Eventually.holds("a running container", () -> ticks, Files::exists);
+        Eventually.awaitMatch("a running container", () -> ticks, Files::exists);
         Freezer.of("/" + run.getFileName()).freeze();
     }
 
     private Path awaitRun() {
-        return Eventually.holds("the run's directory", directory.toFile()::listFiles, runs -> runs.length == 1)[0]
+        return Eventually.awaitMatch("the run's directory", directory.toFile()::listFiles, runs -> runs.length == 1)[0]
                 .toPath();
     }
 

@@ -21,14 +21,14 @@ class ServiceIT {
     }
 
     @AfterEach
-    void clear() {
-        cluster.remove(NAME);
+    void tearDown() {
+        cluster.removeService(NAME);
     }
 
     @Test
     void creationShowsProgressUntilTheTasksAreStable() {
         ProcessResult ran = cluster.docker("service", "create", "--name", NAME, "--replicas", "2", cluster.image("nginx"));
-        assertThat(ran.must())
+        assertThat(ran.requireSuccess())
                 .containsPattern("^[0-9a-z]{25}\n")
                 .contains("overall progress: 2 out of 2 tasks")
                 .contains("verify: Service ")
@@ -40,7 +40,7 @@ class ServiceIT {
                                 "name=" + NAME,
                                 "--format",
                                 "{{.Name}} {{.Mode}} {{.Replicas}}")
-                        .must())
+                        .requireSuccess())
                 .isEqualTo("web replicated 2/2");
         assertThat(inspect("{{.Spec.TaskTemplate.ContainerSpec.Image}}"))
                 .startsWith(cluster.image("nginx") + ":latest@sha256:");
@@ -50,13 +50,13 @@ class ServiceIT {
     void scaleGoesUpAndDown() {
         create("--replicas", "1");
         ProcessResult up = cluster.docker("service", "scale", "-d", NAME + "=7");
-        assertThat(up.must()).isEqualTo("web scaled to 7");
+        assertThat(up.requireSuccess()).isEqualTo("web scaled to 7");
         cluster.awaitRunning(NAME, 7);
         assertThat(cluster.machinesOf(NAME)).containsAll(Cluster.MACHINES);
 
-        cluster.docker("service", "scale", "-d", NAME + "=2").must();
+        cluster.docker("service", "scale", "-d", NAME + "=2").requireSuccess();
         cluster.awaitRunning(NAME, 2);
-        Eventually.is(
+        Eventually.awaitEqual(
                 "containers on all machines",
                 "2",
                 () -> Long.toString(Cluster.MACHINES.stream()
@@ -65,15 +65,15 @@ class ServiceIT {
     }
 
     @Test
-    void anUpdateReplacesTheTasksAndARollbackBringsTheFormerSpecBack() {
+    void anUpdateReplacesTheTasksAndARollbackRestoresThePreviousSpec() {
         create("--replicas", "2", "--env", "STAGE=one");
         ProcessResult ran = cluster.docker("service", "update", "--update-parallelism", "2", "--env-add", "STAGE=two", NAME);
-        assertThat(ran.must()).contains("overall progress: 2 out of 2 tasks").endsWith(" converged");
+        assertThat(ran.requireSuccess()).contains("overall progress: 2 out of 2 tasks").endsWith(" converged");
         assertThat(environmentOfATask()).contains("STAGE=two");
-        Eventually.is("the update", "completed", () -> inspect("{{.UpdateStatus.State}}"));
+        Eventually.awaitEqual("the update", "completed", () -> inspect("{{.UpdateStatus.State}}"));
 
-        cluster.docker("service", "rollback", "-d", NAME).must();
-        Eventually.is("the roll back", "rollback_completed", () -> inspect("{{.UpdateStatus.State}}"));
+        cluster.docker("service", "rollback", "-d", NAME).requireSuccess();
+        Eventually.awaitEqual("the roll back", "rollback_completed", () -> inspect("{{.UpdateStatus.State}}"));
         assertThat(environmentOfATask()).contains("STAGE=one");
         assertThat(cluster.docker("service", "rollback", "nobodys").err()).contains("nobodys");
     }
@@ -82,12 +82,12 @@ class ServiceIT {
     void anUpdateOfTheImageRunsTheNewOne() {
         create("--replicas", "1");
         cluster.docker("service", "update", "-d", "--image", cluster.image("busybox"), "--args", "sleep 1000", NAME)
-                .must();
-        Eventually.asserted(() -> {
+                .requireSuccess();
+        Eventually.untilAsserted(() -> {
             List<String> machines = cluster.machinesOf(NAME);
             assertThat(machines).hasSize(1);
             assertThat(place.docker(machines.getFirst(), "ps", "--filter", "name=web.", "--format", "{{.Image}}")
-                            .must())
+                            .requireSuccess())
                     .startsWith(cluster.image("busybox"));
         });
     }
@@ -109,16 +109,16 @@ class ServiceIT {
                         "sh",
                         "-c",
                         "echo out of $(hostname); echo err >&2; exec sleep 1000")
-                .must();
-        Eventually.asserted(() -> {
+                .requireSuccess();
+        Eventually.untilAsserted(() -> {
             ProcessResult logs = cluster.docker("service", "logs", NAME);
-            assertThat(logs.must().lines()).hasSize(5).allMatch(line -> line.contains("| out of "));
+            assertThat(logs.requireSuccess().lines()).hasSize(5).allMatch(line -> line.contains("| out of "));
             assertThat(logs.err().lines()).hasSize(5);
             for (String machine : Cluster.MACHINES) {
                 assertThat(logs.out()).contains("@" + machine + " ");
             }
         });
-        assertThat(cluster.docker("service", "logs", "--details", NAME).must().lines())
+        assertThat(cluster.docker("service", "logs", "--details", NAME).requireSuccess().lines())
                 .hasSize(5)
                 .allMatch(line -> line.contains("| asdf=test1 out of "));
     }
@@ -132,12 +132,12 @@ class ServiceIT {
     @Test
     void removalEndsEveryContainer() {
         create("--replicas", "5");
-        assertThat(cluster.docker("service", "rm", NAME).must()).isEqualTo(NAME);
+        assertThat(cluster.docker("service", "rm", NAME).requireSuccess()).isEqualTo(NAME);
         ProcessResult unknown = cluster.docker("service", "ps", NAME);
         assertThat(unknown.status()).isEqualTo(1);
         assertThat(unknown.err()).isEqualTo("no such service: web\n");
         for (String machine : Cluster.MACHINES) {
-            Eventually.asserted(() -> assertThat(containers(machine)).isEmpty());
+            Eventually.untilAsserted(() -> assertThat(containers(machine)).isEmpty());
         }
     }
 
@@ -146,18 +146,18 @@ class ServiceIT {
         create("--replicas", "1", "--restart-delay", "100ms");
         String machine = cluster.machinesOf(NAME).getFirst();
         String killed = containers(machine).getFirst();
-        place.docker(machine, "kill", killed).must();
-        String next = awaitAnother(killed);
+        place.docker(machine, "kill", killed).requireSuccess();
+        String next = awaitReplacementContainer(killed);
 
-        place.docker(cluster.machinesOf(NAME).getFirst(), "rm", "-f", next).must();
-        awaitAnother(next);
+        place.docker(cluster.machinesOf(NAME).getFirst(), "rm", "-f", next).requireSuccess();
+        awaitReplacementContainer(next);
         assertThat(cluster.docker("service", "ps", "--format", "{{.Name}} {{.CurrentState}}", NAME)
-                        .must())
+                        .requireSuccess())
                 .contains("Failed");
     }
 
-    private String awaitAnother(String than) {
-        return Eventually.holds(
+    private String awaitReplacementContainer(String than) {
+        return Eventually.awaitMatch(
                         "another container",
                         () -> cluster.machinesOf(NAME).stream()
                                 .flatMap(machine -> containers(machine).stream())
@@ -170,13 +170,13 @@ class ServiceIT {
         List<String> words = new ArrayList<>(List.of("service", "create", "-d", "--name", NAME));
         words.addAll(List.of(options));
         words.add(cluster.image("nginx"));
-        cluster.docker(words.toArray(String[]::new)).must();
+        cluster.docker(words.toArray(String[]::new)).requireSuccess();
         String replicas = inspect("{{.Spec.Mode.Replicated.Replicas}}");
         cluster.awaitRunning(NAME, Integer.parseInt(replicas));
     }
 
     private String inspect(String format) {
-        return cluster.docker("service", "inspect", "--format", format, NAME).must();
+        return cluster.docker("service", "inspect", "--format", format, NAME).requireSuccess();
     }
 
     private String environmentOfATask() {
@@ -187,13 +187,13 @@ class ServiceIT {
                         "--format",
                         "{{.Config.Env}}",
                         containers(machine).getFirst())
-                .must();
+                .requireSuccess();
     }
 
     /// The service's running tasks.
     private List<String> containers(String machine) {
         return place.docker(machine, "ps", "-q", "--no-trunc", "--filter", "name=" + NAME + ".")
-                .must()
+                .requireSuccess()
                 .lines()
                 .toList();
     }

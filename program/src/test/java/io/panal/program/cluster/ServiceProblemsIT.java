@@ -46,8 +46,8 @@ class ServiceProblemsIT {
 
     /// @param script works once the file `/state/SERVICE` exists
     /// @param cause a pattern for the problem's line
-    /// @param shown what the first command of its cure prints
-    private record BrokenService(String service, String options, String script, String cause, String shown) {
+    /// @param remedyOutput what the first command of its cure prints
+    private record BrokenService(String service, String options, String script, String cause, String remedyOutput) {
         @Override
         public String toString() {
             return service;
@@ -57,16 +57,16 @@ class ServiceProblemsIT {
     @BeforeAll
     void breakAll() throws IOException {
         place.create("one", "two");
-        registry = ImageRegistry.in(place, "busybox");
+        registry = ImageRegistry.start(place, "busybox");
         run("mkdir /var/state; docker swarm init");
-        place.inside("two", run("docker swarm join-token worker | grep docker")).must();
+        place.runInside("two", run("docker swarm join-token worker | grep docker")).requireSuccess();
         for (BrokenService row : ROWS) {
             create(row.service(), "one --mount=type=bind,src=/var/state,dst=/state " + row.options(), row.script());
         }
     }
 
     @AfterAll
-    void clear() {
+    void tearDown() {
         try (place) {
             Optional.ofNullable(registry).ifPresent(ImageRegistry::close);
         }
@@ -74,45 +74,45 @@ class ServiceProblemsIT {
 
     @ParameterizedTest(name = "{0}")
     @FieldSource("ROWS")
-    void isNamedAndGoesWithItsCure(BrokenService row) {
+    void aBrokenServiceIsReportedAndClearedByTheRemedy(BrokenService row) {
         String start = "WRONG  services: service " + row.service();
-        String said = Eventually.holds(
+        String said = Eventually.awaitMatch(
                 row.cause(),
                 this::doctor,
                 text -> text.lines().anyMatch(line -> line.matches(start + ".*" + row.cause() + ".*")));
         String command = said.substring(said.indexOf(start)).split("`", 3)[1];
 
         assertThat(run(command.contains("update") ? "touch /var/state/%s; %s -d".formatted(row, command) : command))
-                .contains(row.shown());
+                .contains(row.remedyOutput());
         run("touch /var/state/" + row);
         if (command.contains("logs")) {
             // The mended program is deployed.
             run("docker service update -d --force " + row);
         }
 
-        Eventually.asserted(() -> assertThat(doctor()).contains("ok     leader").doesNotContain(start));
+        Eventually.untilAsserted(() -> assertThat(doctor()).contains("ok     leader").doesNotContain(start));
     }
 
     @Test
-    void aDeadNodeHasItsEffectsUnderItWithTheSeverityThatClientsFeel() {
+    void aDeadNodesEffectsAreGroupedUnderTheNodeAndRatedByClientImpact() {
         for (String name : List.of("db", "unused")) {
             create(name, "two --mount=src=%s,dst=/data".formatted(name), "touch /data/row; exec sleep 9999");
-            Eventually.asserted(() -> assertThat(run("docker service ps --format {{.CurrentState}} " + name))
+            Eventually.untilAsserted(() -> assertThat(run("docker service ps --format {{.CurrentState}} " + name))
                     .contains("Running"));
         }
         run("docker service rm unused");
 
-        place.machine("kill", "two").must();
+        place.machine("kill", "two").requireSuccess();
 
-        Eventually.asserted(() -> assertThat(doctor())
+        Eventually.untilAsserted(() -> assertThat(doctor())
                 .containsSubsequence(
                         "\nWRONG  nodes: node two is down",
                         "   WRONG  services: service db",
                         "no task is ready (critical",
                         "   note   volumes: volume unused",
                         "#nodes"));
-        place.machine("start", "two").must();
-        Eventually.asserted(() ->
+        place.machine("start", "two").requireSuccess();
+        Eventually.untilAsserted(() ->
                 assertThat(doctor()).contains("ok     nodes", "ok     volumes").doesNotContain("service db"));
     }
 
@@ -123,10 +123,10 @@ class ServiceProblemsIT {
     }
 
     private String doctor() {
-        return MachineFixture.here(place.byNetwork("one"), List.of("doctor")).said();
+        return MachineFixture.runCliInProcess(place.tlsEnvironment("one"), List.of("doctor")).output();
     }
 
     private String run(String script) {
-        return place.inside("one", script).must();
+        return place.runInside("one", script).requireSuccess();
     }
 }

@@ -18,15 +18,15 @@ final class SharedCluster implements ParameterResolver {
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
         CreationResult made = context.getRoot()
                 .getStore(Namespace.create(SharedCluster.class))
-                .computeIfAbsent(CreationResult.class, _ -> CreationResult.now(), CreationResult.class);
+                .computeIfAbsent(CreationResult.class, _ -> CreationResult.attempt(), CreationResult.class);
         return made.cluster();
     }
 
     /// If the cluster cannot be created, all tests fail with this error, and nobody tries again.
     private record CreationResult(Optional<Cluster> made, Optional<Throwable> failed) implements AutoCloseable {
-        static CreationResult now() {
+        static CreationResult attempt() {
             try {
-                return new CreationResult(Optional.of(Cluster.make()), Optional.empty());
+                return new CreationResult(Optional.of(Cluster.create()), Optional.empty());
             } catch (IOException | RuntimeException | AssertionError failed) {
                 return new CreationResult(Optional.empty(), Optional.of(failed));
             }

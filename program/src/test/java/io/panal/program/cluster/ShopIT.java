@@ -27,10 +27,10 @@ class ShopIT {
 
     @BeforeAll
     void deploy() throws IOException {
-        swarm = ApplicationSwarm.make("library/etcd", "library/patroni");
+        swarm = ApplicationSwarm.create("library/etcd", "library/patroni");
         address = swarm.place().host().replaceFirst("\\d+$", "10");
-        swarm.secret("postgres_admin", "secret");
-        swarm.secret("postgres_shop", "another");
+        swarm.createSecret("postgres_admin", "secret");
+        swarm.createSecret("postgres_shop", "another");
         swarm.deploy("patroni", "postgres", Map.of());
         swarm.deploy("shop", "shop", Map.of());
         swarm.panal("address add " + address);
@@ -50,41 +50,41 @@ class ShopIT {
 
     /// Those of the manager whose names contain this text.
     private String containers(String name) {
-        return swarm.place().docker("one", "ps", "-q", "-f", "name=" + name).must();
+        return swarm.place().docker("one", "ps", "-q", "-f", "name=" + name).requireSuccess();
     }
 
     private ProcessResult inMember(String node, String command) {
-        return swarm.place().inside(node, "docker exec $(docker ps -q -f name=postgres_db) " + command);
+        return swarm.place().runInside(node, "docker exec $(docker ps -q -f name=postgres_db) " + command);
     }
 
     /// @param role as in the paths of Patroni's health checks
-    private List<String> nodesWith(String role) {
+    private List<String> nodesWithRole(String role) {
         return ApplicationSwarm.MACHINES.stream()
-                .filter(node -> inMember(node, "curl -f 127.0.0.1:8008/" + role).isWell())
+                .filter(node -> inMember(node, "curl -f 127.0.0.1:8008/" + role).isSuccess())
                 .toList();
     }
 
     /// Returns PostgreSQL's timeline, which each new primary increments.
     private int timeline() {
         String query = "psql -Atc 'select left(pg_walfile_name(pg_current_wal_lsn()), 8)'";
-        String digits = inMember(nodesWith("primary").getFirst(), query).must();
+        String digits = inMember(nodesWithRole("primary").getFirst(), query).requireSuccess();
         return Integer.parseInt(digits, 16);
     }
 
     private void awaitMembers() {
-        Eventually.asserted(() -> {
+        Eventually.untilAsserted(() -> {
             assertThat(swarm.nodesOf("postgres_etcd")).hasSize(3);
             assertThat(swarm.nodesOf("postgres_db")).hasSize(3);
             assertThat(swarm.nodesOf("shop_web")).hasSize(2).doesNotHaveDuplicates();
-            assertThat(nodesWith("sync")).hasSize(1);
+            assertThat(nodesWithRole("sync")).hasSize(1);
         });
     }
 
     @AfterAll
-    void clear() throws InterruptedException {
+    void tearDown() throws InterruptedException {
         try (var _ = swarm;
                 var _ = client) {
-            System.out.println(swarm.place().docker("two", "ps", "-a").said());
+            System.out.println(swarm.place().docker("two", "ps", "-a").output());
         }
     }
 
@@ -93,25 +93,25 @@ class ShopIT {
     void thePrimaryHandsItsRoleOverInAnUpdate() {
         int before = timeline();
 
-        List<String> failures = client.during("an update", () -> swarm.panal("service update -q --force postgres_db"));
+        List<String> failures = client.failuresDuring("an update", () -> swarm.panal("service update -q --force postgres_db"));
 
         int handovers = timeline() - before;
         assertThat(handovers).as("changes of the primary").isBetween(1, 3);
         assertThat(failures)
                 .hasSizeLessThanOrEqualTo(handovers * FAILURES_PER_HANDOVER_MAX)
                 .allMatch(failure -> failure.contains("Try again"));
-        assertThat(swarm.place().panal("one", "service", "logs", "postgres_db").said())
+        assertThat(swarm.place().panal("one", "service", "logs", "postgres_db").output())
                 .contains("demoting myself");
         awaitMembers();
-        assertThat(inMember("one", "patronictl -c /patroni.yaml list").must()).contains("Leader");
+        assertThat(inMember("one", "patronictl -c /patroni.yaml list").requireSuccess()).contains("Leader");
     }
 
     @Test
     @Order(2)
     void aDrainLosesNoRowAndTheMembersReturn() {
-        assertThat(client.during("a drain", () -> {
+        assertThat(client.failuresDuring("a drain", () -> {
                     swarm.panal("node update --availability drain one");
-                    Eventually.is("containers", "", () -> containers("_"));
+                    Eventually.awaitEqual("containers", "", () -> containers("_"));
                     swarm.panal("node update --availability active one");
                     awaitMembers();
                 }))
@@ -125,20 +125,20 @@ class ShopIT {
     @Test
     @Order(3)
     void aPowerCutOfThePrimaryLosesNoRowAndAnUpdateOfEtcdWaitsForItsNode() {
-        String node = nodesWith("primary").getFirst();
+        String node = nodesWithRole("primary").getFirst();
         String living = containers("postgres_etcd");
 
-        client.during("a power cut", () -> {
-            swarm.place().machine("kill", node).must();
-            Eventually.asserted(() -> assertThat(swarm.nodesOf("postgres_etcd")).hasSize(2));
+        client.failuresDuring("a power cut", () -> {
+            swarm.place().machine("kill", node).requireSuccess();
+            Eventually.untilAsserted(() -> assertThat(swarm.nodesOf("postgres_etcd")).hasSize(2));
             swarm.panal("service update -d --force --update-monitor 1s postgres_etcd");
         });
         assertThat(swarm.nodesOf("postgres_etcd")).hasSize(2);
         assertThat(containers("postgres_etcd")).isEqualTo(living);
 
-        client.during("the return", () -> {
-            swarm.place().machine("start", node).must();
-            Eventually.is(
+        client.failuresDuring("the return", () -> {
+            swarm.place().machine("start", node).requireSuccess();
+            Eventually.awaitEqual(
                     "the update",
                     "completed",
                     () -> swarm.panal("service inspect -f {{.UpdateStatus.State}} postgres_etcd"));
@@ -154,9 +154,9 @@ class ShopIT {
     void theRouteAvoidsADeadNodeWithoutAnyManager() {
         assertThat(swarm.nodesOf("shop_web")).contains("one");
 
-        swarm.place().machine("kill", "one").must();
+        swarm.place().machine("kill", "one").requireSuccess();
 
-        Eventually.asserted(() ->
+        Eventually.untilAsserted(() ->
                 assertThat(curl("-m 1.9", "?[1-8]").out().lines()).hasSize(8).containsOnly("Welcome to the shop."));
     }
 }

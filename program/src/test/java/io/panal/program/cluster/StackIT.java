@@ -55,15 +55,15 @@ class StackIT {
     StackIT(Cluster cluster) {
         this.cluster = cluster;
         this.place = cluster.place();
-        this.port = cluster.port();
+        this.port = cluster.allocatePort();
     }
 
     @AfterEach
     void remove() {
-        place.panal(MANAGER, "stack", "rm", STACK).must();
+        place.panal(MANAGER, "stack", "rm", STACK).requireSuccess();
     }
 
-    private String file(String variable, String page) throws IOException {
+    private String writeComposeFile(String variable, String page) throws IOException {
         Files.writeString(directory.resolve("page"), page + "\n");
         Files.writeString(directory.resolve("password"), "secret\n");
         Path file = directory.resolve("compose.yaml");
@@ -77,7 +77,7 @@ class StackIT {
 
     private String tasks() {
         return cluster.docker("stack", "ps", "-q", "--filter", "desired-state=running", STACK)
-                .must()
+                .requireSuccess()
                 .lines()
                 .sorted()
                 .toList()
@@ -87,55 +87,55 @@ class StackIT {
     private String versions() {
         return cluster.docker(
                         "service", "inspect", "--format", "{{.Spec.Name}} {{.Version.Index}}", "shop_web", "shop_db")
-                .must();
+                .requireSuccess();
     }
 
     @Test
     void aStackIsDeployedChangedAndRolledBack() throws IOException {
-        assertThat(stack("deploy", file("a", "first")).must()).endsWith("Stack shop runs: 2 services, 3 tasks.");
+        assertThat(stack("deploy", writeComposeFile("a", "first")).requireSuccess()).endsWith("Stack shop runs: 2 services, 3 tasks.");
 
         String before = versions();
-        assertThat(stack("deploy", file("a", "first")).must()).endsWith("Stack shop runs: 2 services, 3 tasks.");
+        assertThat(stack("deploy", writeComposeFile("a", "first")).requireSuccess()).endsWith("Stack shop runs: 2 services, 3 tasks.");
         assertThat(versions()).isEqualTo(before);
 
-        String changed = file("b", "second");
+        String changed = writeComposeFile("b", "second");
         assertThat(place.panal(MANAGER, "stack", "deploy", "--dry-run", "-f", changed, STACK)
-                        .must())
+                        .requireSuccess())
                 .contains("service shop_web: its tasks are replaced", "- environment: PLACE=a", "+ second");
         assertThat(versions()).isEqualTo(before);
-        stack("deploy", changed).must();
-        Eventually.asserted(() -> assertThat(
-                        place.panal(MANAGER, "stack", "logs", "--raw", STACK).must())
+        stack("deploy", changed).requireSuccess();
+        Eventually.untilAsserted(() -> assertThat(
+                        place.panal(MANAGER, "stack", "logs", "--raw", STACK).requireSuccess())
                 .contains("first", "second"));
 
         cluster.docker("service", "rollback", "--detach=false", "-q", "shop_web")
-                .must();
+                .requireSuccess();
         assertThat(cluster.docker(
                                 "service",
                                 "inspect",
                                 "--format",
                                 "{{range .Spec.TaskTemplate.ContainerSpec.Configs}}{{.ConfigName}}{{end}}",
                                 "shop_web")
-                        .must())
+                        .requireSuccess())
                 .isEqualTo(PAGE);
     }
 
     @Test
-    void eitherClientTakesOverFromTheOther() throws IOException {
-        String file = file("a", "first");
-        cluster.docker("stack", "deploy", "-c", file, STACK).must();
+    void eitherClientCanManageAStackThatTheOtherDeployed() throws IOException {
+        String file = writeComposeFile("a", "first");
+        cluster.docker("stack", "deploy", "-c", file, STACK).requireSuccess();
         cluster.awaitRunning("shop_web", 2);
         cluster.awaitRunning("shop_db", 1);
         String tasks = tasks();
 
-        assertThat(stack("diff", file).said()).isEmpty();
-        stack("deploy", file).must();
+        assertThat(stack("diff", file).output()).isEmpty();
+        stack("deploy", file).requireSuccess();
         assertThat(tasks()).isEqualTo(tasks);
 
-        stack("deploy", file("b", "first")).must();
+        stack("deploy", writeComposeFile("b", "first")).requireSuccess();
         tasks = tasks();
-        cluster.docker("stack", "deploy", "-c", file, STACK).must();
-        assertThat(stack("diff", file).said()).isEmpty();
+        cluster.docker("stack", "deploy", "-c", file, STACK).requireSuccess();
+        assertThat(stack("diff", file).output()).isEmpty();
         assertThat(tasks()).isEqualTo(tasks);
     }
 
@@ -161,16 +161,16 @@ class StackIT {
                 """.formatted(cluster.image("busybox")))
                 .toString();
 
-        stack("deploy", file).must();
+        stack("deploy", file).requireSuccess();
         assertThat(inWeb("cat /www/link /nothing; stat -c ' %a' /start; touch /www/new 2>&1; touch /www/deep/empty/x"))
                 .isEqualTo("first 750\ntouch: /www/new: Read-only file system");
 
         Files.writeString(site.resolve("deep/página"), "second");
-        stack("deploy", file).must();
+        stack("deploy", file).requireSuccess();
         assertThat(inWeb("cat /www/link")).isEqualTo("second");
 
-        cluster.docker("service", "rollback", "-d", "shop_web").must();
-        Eventually.asserted(() -> assertThat(inWeb("cat /www/link")).isEqualTo("first"));
+        cluster.docker("service", "rollback", "-d", "shop_web").requireSuccess();
+        Eventually.untilAsserted(() -> assertThat(inWeb("cat /www/link")).isEqualTo("first"));
     }
 
     @Test
@@ -191,17 +191,17 @@ class StackIT {
                 """.formatted(cluster.image("busybox")))
                 .toString();
 
-        stack("deploy", file).must();
+        stack("deploy", file).requireSuccess();
         assertThat(inWeb("ls -A /www; cat /www/page")).isEqualTo("page\nfirst");
-        assertThat(stack("deploy", file).must()).doesNotContain("Updating");
+        assertThat(stack("deploy", file).requireSuccess()).doesNotContain("Updating");
 
         Files.writeString(context.resolve("page"), "second");
-        stack("deploy", file).must();
+        stack("deploy", file).requireSuccess();
         assertThat(inWeb("cat /www/page")).isEqualTo("second");
     }
 
     private String inWeb(String script) {
-        return cluster.docker("exec", "shop_web.1", "sh", "-c", script).said().strip();
+        return cluster.docker("exec", "shop_web.1", "sh", "-c", script).output().strip();
     }
 
     @Test
@@ -223,23 +223,23 @@ class StackIT {
 
         String deploy =
                 "mkdir -p /root/shop && cd /root/shop && panal stack deploy -f - shop <<'END'\n%sEND".formatted(text);
-        ProcessResult inside = place.inside("manager-2", deploy);
-        assertThat(inside.must()).endsWith("Stack shop runs: 1 service, 2 tasks.");
+        ProcessResult inside = place.runInside("manager-2", deploy);
+        assertThat(inside.requireSuccess()).endsWith("Stack shop runs: 1 service, 2 tasks.");
         assertThat(inside.err()).contains("shop_web runs only on node manager-2", "starts empty");
-        assertThat(place.inside("manager-2", "cat /root/shop/data/rows").must()).isEqualTo("row\nrow");
+        assertThat(place.runInside("manager-2", "cat /root/shop/data/rows").requireSuccess()).isEqualTo("row\nrow");
 
-        ProcessResult elsewhere = place.inside("manager-3", deploy);
+        ProcessResult elsewhere = place.runInside("manager-3", deploy);
         assertThat(elsewhere.status()).isEqualTo(1);
         assertThat(elsewhere.err()).contains("has its data in /root/shop/data on another node");
 
-        ProcessResult excluded = place.inside(
+        ProcessResult excluded = place.runInside(
                 "manager-2", deploy.replace("replicas: 2", "placement: {constraints: [node.role==worker]}"));
         assertThat(excluded.status()).isEqualTo(1);
         assertThat(excluded.err()).contains("has its data in /root/shop/data");
     }
 
     @Test
-    void whatDoesNotRunIsExplained() throws IOException {
+    void aDeployExplainsWhyAServiceDoesNotRun() throws IOException {
         Path file = directory.resolve("large.yaml");
         Files.writeString(file, """
                 services:

@@ -49,17 +49,17 @@ class StackRecoveryIT {
 
     @BeforeAll
     void deploy() throws IOException {
-        swarm = ApplicationSwarm.make("library/busybox");
+        swarm = ApplicationSwarm.create("library/busybox");
         place = swarm.place();
-        swarm.secret("password", "first");
-        swarm.secret("backups", "'RESTIC_REPOSITORY=/var/lib/panal/repository\\nRESTIC_PASSWORD=x\\n'");
+        swarm.createSecret("password", "first");
+        swarm.createSecret("backups", "'RESTIC_REPOSITORY=/var/lib/panal/repository\\nRESTIC_PASSWORD=x\\n'");
         Path file = Files.writeString(place.storage().resolve("site.yaml"), STACK);
-        docker("stack deploy -c " + file + " site").must();
-        Eventually.asserted(() -> assertThat(swarm.nodesOf("site_web")).hasSize(1));
+        docker("stack deploy -c " + file + " site").requireSuccess();
+        Eventually.untilAsserted(() -> assertThat(swarm.nodesOf("site_web")).hasSize(1));
     }
 
     @AfterAll
-    void clear() {
+    void tearDown() {
         swarm.close();
     }
 
@@ -67,23 +67,23 @@ class StackRecoveryIT {
         return place.docker("one", words.split(" "));
     }
 
-    private String in(String service, String script) {
-        return place.docker("one", "exec", service + ".1", "sh", "-c", script).must();
+    private String execInTask(String service, String script) {
+        return place.docker("one", "exec", service + ".1", "sh", "-c", script).requireSuccess();
     }
 
     /// Runs the last command that a text names.
-    private void cure(String text) {
+    private void applyRemedy(String text) {
         List<String> commands = Pattern.compile("`docker (service update[^`]+)`")
                 .matcher(text)
                 .results()
                 .map(found -> found.group(1))
                 .toList();
-        docker(commands.getLast()).must();
+        docker(commands.getLast()).requireSuccess();
     }
 
     @Test
     void aRegistryThatRefusesOrHangsStopsNoTask() throws IOException {
-        String serving = in("site_web", "hostname");
+        String serving = execInTask("site_web", "hostname");
         String image = swarm.registry().image("next:2");
 
         try (var silent = new ServerSocket(0, 50, InetAddress.getByName(place.host()))) {
@@ -91,64 +91,64 @@ class StackRecoveryIT {
             assertThat(docker(
                                     "service update --no-resolve-image --update-failure-action rollback --rollback-monitor 1s --image "
                                             + hanging + " site_web")
-                            .said())
+                            .output())
                     .contains("No such image", "rollback");
         }
-        assertThat(docker("service update --image " + image + " site_web").said())
+        assertThat(docker("service update --image " + image + " site_web").output())
                 .contains("update paused", "No such image");
-        assertThat(in("site_web", "hostname")).isEqualTo(serving);
-        Eventually.asserted(() -> assertThat(swarm.panal("service why site_web"))
+        assertThat(execInTask("site_web", "hostname")).isEqualTo(serving);
+        Eventually.untilAsserted(() -> assertThat(swarm.panal("service why site_web"))
                 .contains("two cannot pull its image")
                 .doesNotContain("crash loop"));
 
-        docker("pull busybox").must();
-        docker("tag busybox " + image).must();
-        docker("push " + image).must();
-        cure(swarm.panal("service why site_web"));
-        assertThat(in("site_web", "hostname")).isNotEqualTo(serving);
+        docker("pull busybox").requireSuccess();
+        docker("tag busybox " + image).requireSuccess();
+        docker("push " + image).requireSuccess();
+        applyRemedy(swarm.panal("service why site_web"));
+        assertThat(execInTask("site_web", "hostname")).isNotEqualTo(serving);
         assertThat(swarm.panal("service why site_web")).doesNotContain("Problem");
     }
 
     @Test
-    void volumesOfTwoNodesAreProvenAndRestoredTogether() {
-        in("site_db", "echo saved >/v/row");
+    void volumesOfTwoNodesAreVerifiedAndRestoredTogether() {
+        execInTask("site_db", "echo saved >/v/row");
         swarm.panal("stack backup site");
         String repository = "/proc/%d/root/var/lib/panal/repository/volumes/";
         Commands.run(
                         "cp",
                         "-a",
-                        repository.formatted(place.process("one")) + "site_db",
-                        repository.formatted(place.process("two")))
-                .must();
-        in("site_db", "echo later >/v/row");
-        in("site_web", "echo later >/v/file");
+                        repository.formatted(place.initPid("one")) + "site_db",
+                        repository.formatted(place.initPid("two")))
+                .requireSuccess();
+        execInTask("site_db", "echo later >/v/row");
+        execInTask("site_web", "echo later >/v/file");
 
-        String refusal = place.panal("one", "volume", "verify", "site_uploads").said();
+        String refusal = place.panal("one", "volume", "verify", "site_uploads").output();
         assertThat(refusal).contains("the check failed", "the constraints of site_db");
-        cure(refusal);
+        applyRemedy(refusal);
         String check = "wget -O- db/row | grep saved && ! wget -O- %s:8080/file".formatted(place.address("two"));
         assertThat(place.panal("one", "volume", "verify", "--command", check, "site_uploads")
-                        .said())
+                        .output())
                 .contains("is proven")
                 .doesNotContain("Warning");
         assertThat(swarm.panal("stack verify site")).contains("site_db is proven", "site_uploads is proven");
 
-        place.inside("two", "cd /var/lib/panal/repository/volumes/site_uploads; mv data away")
-                .must();
-        assertThat(place.panal("one", "stack", "restore", "site").said())
+        place.runInside("two", "cd /var/lib/panal/repository/volumes/site_uploads; mv data away")
+                .requireSuccess();
+        assertThat(place.panal("one", "stack", "restore", "site").output())
                 .contains("the restore failed")
                 .doesNotContain("has changed");
-        assertThat(in("site_db", "cat /v/row")).isEqualTo("later");
-        place.inside("two", "cd /var/lib/panal/repository/volumes/site_uploads; mv -T away data")
-                .must();
+        assertThat(execInTask("site_db", "cat /v/row")).isEqualTo("later");
+        place.runInside("two", "cd /var/lib/panal/repository/volumes/site_uploads; mv -T away data")
+                .requireSuccess();
 
-        swarm.secret("next", "second");
+        swarm.createSecret("next", "second");
         docker("service update -d --secret-rm password --secret-add source=next,target=password site_db")
-                .must();
+                .requireSuccess();
         ProcessResult restore = place.panal("one", "stack", "restore", "site");
-        restore.must();
+        restore.requireSuccess();
         assertThat(restore.err()).contains("secret password has changed since this snapshot of site_db");
-        assertThat(in("site_web", "cat /v/file; wget -qO- db/row"))
+        assertThat(execInTask("site_web", "cat /v/file; wget -qO- db/row"))
                 .contains("first", "saved")
                 .doesNotContain("later");
     }

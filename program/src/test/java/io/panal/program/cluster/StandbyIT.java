@@ -42,7 +42,7 @@ class StandbyIT {
 
     @BeforeAll
     void start() throws Exception {
-        swarm = ThreeManagers.make("postgres");
+        swarm = ThreeManagers.create("postgres");
         place = swarm.place();
         deploy("manual");
         query("create table if not exists marks (name text)");
@@ -58,7 +58,7 @@ class StandbyIT {
         Path file =
                 Files.writeString(place.storage().resolve("compose.yaml"), STACK.formatted(swarm.image(), takeover));
         place.panal(manager(), "stack", "deploy", "--detach=false", "-c", file.toString(), "shop")
-                .must();
+                .requireSuccess();
     }
 
     private String manager() {
@@ -68,8 +68,8 @@ class StandbyIT {
                 .orElseThrow();
     }
 
-    private String node(String field) {
-        return Eventually.holds(
+    private String awaitVolumeNode(String field) {
+        return Eventually.awaitMatch(
                 field,
                 () -> place.panal(manager(), "volume", "inspect", "-f", "{{." + field + "}}", VOLUME)
                         .out()
@@ -78,8 +78,8 @@ class StandbyIT {
     }
 
     private String container() {
-        String owner = node("Hostname");
-        return Eventually.holds(
+        String owner = awaitVolumeNode("Hostname");
+        return Eventually.awaitMatch(
                 "the container",
                 () -> place.docker(owner, "ps", "-q", "-f", "name=shop_db")
                         .out()
@@ -88,49 +88,49 @@ class StandbyIT {
     }
 
     private String inDatabase(String script) {
-        return place.docker(node("Hostname"), "exec", container(), "sh", "-ec", script)
-                .must();
+        return place.docker(awaitVolumeNode("Hostname"), "exec", container(), "sh", "-ec", script)
+                .requireSuccess();
     }
 
     private List<String> query(String sql) {
         List<String> rows = new ArrayList<>();
-        Eventually.asserted(() -> {
+        Eventually.untilAsserted(() -> {
             try (var database = new Postgres(place.address(manager()), 5432)) {
                 rows.addAll(database.query(sql));
             } catch (IOException notYet) {
                 throw new AssertionError(
-                        place.panal(manager(), "service", "why", "shop_db").said(), notYet);
+                        place.panal(manager(), "service", "why", "shop_db").output(), notYet);
             }
         });
         return rows;
     }
 
     private void startPgbench() {
-        place.docker(node("Hostname"), "exec", "-d", container(), "pgbench", "-n", "-c2", "-R100", "-T3600")
-                .must();
+        place.docker(awaitVolumeNode("Hostname"), "exec", "-d", container(), "pgbench", "-n", "-c2", "-R100", "-T3600")
+                .requireSuccess();
         List<String> before = query("select count(*) from pgbench_history");
-        Eventually.holds("new rows", () -> query("select count(*) from pgbench_history"), now -> !now.equals(before));
+        Eventually.awaitMatch("new rows", () -> query("select count(*) from pgbench_history"), now -> !now.equals(before));
     }
 
     /// Writes to both volumes, and waits until the standby has that.
-    private void mark(String name) {
+    private void replicateMarker(String name) {
         query("insert into marks values ('%s')".formatted(name));
         inDatabase("echo %s > /notes/mark".formatted(name));
         place.awaitStandby(manager(), VOLUME);
     }
 
     /// Signals a machine's daemon when a round has made this file.
-    private void signalAt(String machine, String file, String signal) {
+    private void signalWhenFileExists(String machine, String file, String signal) {
         String script = """
                 daemon=$(grep -lx java /proc/[0-9]*/comm | cut -d/ -f3)
                 exists() { [ -e "$1" ]; }
                 until exists /var/lib/panal/volumes/%s; do sleep 0.01; done
                 kill -%s $daemon
                 """;
-        place.inside(machine, script.formatted(file, signal)).must();
+        place.runInside(machine, script.formatted(file, signal)).requireSuccess();
     }
 
-    private void assertWhole(String mark) {
+    private void assertDatabaseConsistent(String mark) {
         assertThat(query("select name from marks")).contains(mark);
         assertThat(query(SUMS)).as("pgbench's different sums").hasSize(1);
         assertThat(inDatabase("pg_amcheck --install-missing --heapallindexed postgres; ls -A /notes; cat /notes/mark"))
@@ -139,100 +139,100 @@ class StandbyIT {
 
     @Test
     @Order(1)
-    void roundsGoOnAfterDaemonsAreKilledInThem() throws IOException {
+    void replicationResumesAfterDaemonsAreKilledDuringARound() throws IOException {
         startPgbench();
-        mark("first");
+        replicateMarker("first");
         String task = container();
 
-        signalAt(node("Standby.Hostname"), ".incoming/*/journal", "KILL");
+        signalWhenFileExists(awaitVolumeNode("Standby.Hostname"), ".incoming/*/journal", "KILL");
         place.awaitStandby(manager(), VOLUME);
         // The daemon needs about 6 s of CPU time to rejoin, and must do so within three heartbeats to keep its task.
         // Beside other suites it would get a third of a core.
         place.withCpuPriority(() -> {
-            signalAt(node("Hostname"), ".backups/paused", "KILL");
+            signalWhenFileExists(awaitVolumeNode("Hostname"), ".backups/paused", "KILL");
             place.awaitStandby(manager(), VOLUME);
         });
 
-        mark("second");
+        replicateMarker("second");
         assertThat(container()).isEqualTo(task);
     }
 
     @Test
     @Order(2)
-    void aTakeOverByHandFindsAWholeCopyAndTheLastRowsCanBeRescued() {
-        ThreeManagers.MACHINES.forEach(swarm::awaitWhole);
-        mark("by hand");
-        String lost = node("Hostname");
-        String standby = node("Standby.Hostname");
-        signalAt(standby, ".incoming/*/journal", "STOP");
-        place.machine("kill", standby).must();
+    void aManualFailoverUsesAConsistentCopyAndTheLastRowsCanBeRescued() {
+        ThreeManagers.MACHINES.forEach(swarm::awaitHealthy);
+        replicateMarker("by hand");
+        String lost = awaitVolumeNode("Hostname");
+        String standby = awaitVolumeNode("Standby.Hostname");
+        signalWhenFileExists(standby, ".incoming/*/journal", "STOP");
+        place.machine("kill", standby).requireSuccess();
         query("insert into marks values ('last')");
-        place.machine("kill", lost).must();
-        place.machine("start", standby).must();
-        Eventually.holds("the node is down", () -> swarm.status(standby, lost), status -> status.startsWith("Down"));
-        Eventually.holds(
+        place.machine("kill", lost).requireSuccess();
+        place.machine("start", standby).requireSuccess();
+        Eventually.awaitMatch("the node is down", () -> swarm.status(standby, lost), status -> status.startsWith("Down"));
+        Eventually.awaitMatch(
                 "the standby's node", () -> swarm.status(standby, standby), status -> status.startsWith("Ready"));
 
-        assertThat(place.panal(standby, "volume", "takeover", "--force", VOLUME).must())
+        assertThat(place.panal(standby, "volume", "takeover", "--force", VOLUME).requireSuccess())
                 .contains("will be lost");
 
-        assertThat(node("Hostname")).isEqualTo(standby);
-        assertWhole("by hand");
+        assertThat(awaitVolumeNode("Hostname")).isEqualTo(standby);
+        assertDatabaseConsistent("by hand");
         place.awaitStandby(standby, VOLUME);
-        place.machine("start", lost).must();
-        String copy = Eventually.holds(
+        place.machine("start", lost).requireSuccess();
+        String copy = Eventually.awaitMatch(
                         "the previous copy",
                         () -> place.panal(standby, "volume", "copies", VOLUME).out(),
                         list -> list.contains(".replaced-"))
                 .replaceFirst("(?s).*?(shop_db\\.replaced-[-\\d]+).*", "$1");
         place.docker(lost, "run", "-d", "--name", "rescue", "-v", copy + ":/var/lib/postgresql/data", swarm.image())
-                .must();
-        Eventually.asserted(
+                .requireSuccess();
+        Eventually.untilAsserted(
                 () -> assertThat(place.docker(lost, "exec", "rescue", "psql", "-U", "postgres", "-c", "table marks")
                                 .out())
                         .contains("last"));
-        place.docker(lost, "rm", "-f", "rescue").must();
+        place.docker(lost, "rm", "-f", "rescue").requireSuccess();
         assertThat(query("select name from marks")).doesNotContain("last");
     }
 
     @Test
     @Order(3)
-    void theStandbyTakesOverByItselfFromANodeThatDiesInAPause() throws IOException {
-        ThreeManagers.MACHINES.forEach(swarm::awaitWhole);
+    void failoverIsAutomaticWhenANodeDiesWhileItsContainersArePaused() throws IOException {
+        ThreeManagers.MACHINES.forEach(swarm::awaitHealthy);
         deploy("auto");
         startPgbench();
-        mark("by itself");
-        String lost = node("Hostname");
-        String standby = node("Standby.Hostname");
+        replicateMarker("by itself");
+        String lost = awaitVolumeNode("Hostname");
+        String standby = awaitVolumeNode("Standby.Hostname");
 
-        signalAt(lost, ".backups/paused", "STOP");
-        place.machine("kill", lost).must();
+        signalWhenFileExists(lost, ".backups/paused", "STOP");
+        place.machine("kill", lost).requireSuccess();
 
-        Eventually.is("the owner", standby, () -> node("Hostname"));
-        assertWhole("by itself");
+        Eventually.awaitEqual("the owner", standby, () -> awaitVolumeNode("Hostname"));
+        assertDatabaseConsistent("by itself");
         place.awaitStandby(standby, VOLUME);
-        assertThat(node("Standby.Hostname")).isNotIn(lost, standby);
+        assertThat(awaitVolumeNode("Standby.Hostname")).isNotIn(lost, standby);
     }
 
     @Test
     @Order(4)
     void theStandbyFollowsAMoveAndEndsWithItsLabel() throws IOException {
-        String source = node("Hostname");
-        place.panal(source, "volume", "move", VOLUME, node("Standby.Hostname")).must();
-        mark("moved");
-        assertThat(node("Standby.Hostname")).isEqualTo(source);
+        String source = awaitVolumeNode("Hostname");
+        place.panal(source, "volume", "move", VOLUME, awaitVolumeNode("Standby.Hostname")).requireSuccess();
+        replicateMarker("moved");
+        assertThat(awaitVolumeNode("Standby.Hostname")).isEqualTo(source);
 
         Path file = Files.writeString(
                 place.storage().resolve("compose.yaml"),
                 STACK.formatted(swarm.image(), "").replaceFirst("labels: .*", "labels: {}"));
         place.panal(source, "stack", "deploy", "--detach", "-c", file.toString(), "shop")
-                .must();
+                .requireSuccess();
 
-        for (String machine : List.of(source, node("Hostname"))) {
-            Eventually.is(
+        for (String machine : List.of(source, awaitVolumeNode("Hostname"))) {
+            Eventually.awaitEqual(
                     "what is left",
                     "",
-                    () -> place.inside(machine, "cd /var/lib/panal/volumes; ls -d .incoming/* .outgoing/*")
+                    () -> place.runInside(machine, "cd /var/lib/panal/volumes; ls -d .incoming/* .outgoing/*")
                             .out()
                             .strip());
         }

@@ -125,7 +125,7 @@ class StreamsIT {
         }
 
         void awaitStall() {
-            Eventually.holds(name, () -> Files.exists(directory.resolve("stalled")) || ran.isDone(), is -> is);
+            Eventually.awaitMatch(name, () -> Files.exists(directory.resolve("stalled")) || ran.isDone(), is -> is);
             assertThat(ran.getNow(null)).as("%s has ended early", name).isNull();
         }
 
@@ -151,30 +151,30 @@ class StreamsIT {
         // Machines serve TCP only with TLS.
         alone = new DaemonProcess(work, Map.of(), List.of(), List.of("--host", "tcp://127.0.0.1:2375", "--tls=false"));
         place.create("manager-1", "manager-2", "worker-1");
-        clients.put(Route.UNIX, place.surroundings("manager-1"));
-        clients.put(Route.TLS, place.byNetwork("manager-1"));
+        clients.put(Route.UNIX, place.clientEnvironment("manager-1"));
+        clients.put(Route.TLS, place.tlsEnvironment("manager-1"));
         clients.put(Route.TCP, Map.of("DOCKER_HOST", "tcp://127.0.0.1:2375"));
-        clients.put(Route.LEADER, place.surroundings("manager-1"));
-        clients.put(Route.FOLLOWER, place.surroundings("manager-2"));
+        clients.put(Route.LEADER, place.clientEnvironment("manager-1"));
+        clients.put(Route.FOLLOWER, place.clientEnvironment("manager-2"));
         checksum = shell(Route.UNIX, "make_files; md5sum <$DATA");
         join();
         Stream.of(Route.UNIX, Route.TCP, Route.LEADER)
-                .map(route -> begin(route, "quick", new Row("service", "printing_service")))
+                .map(route -> startTransfer(route, "quick", new Row("service", "printing_service")))
                 .toList()
-                .forEach(transfer -> transfer.ran().join().must());
-        List.of("manager-1", "manager-2", "worker-1").forEach(machine -> idle.put(machine, held(machine)));
+                .forEach(transfer -> transfer.ran().join().requireSuccess());
+        List.of("manager-1", "manager-2", "worker-1").forEach(machine -> idle.put(machine, openResources(machine)));
     }
 
     private void join() {
         String leader = place.address("manager-1");
-        place.docker("manager-1", "swarm", "init", "--advertise-addr", leader).must();
+        place.docker("manager-1", "swarm", "init", "--advertise-addr", leader).requireSuccess();
         for (String role : List.of("manager", "worker")) {
             String token = shell(Route.UNIX, "docker swarm join-token -q " + role);
             String machine = role.equals("manager") ? "manager-2" : "worker-1";
             place.docker(machine, "swarm", "join", "--token", token, leader + ":2377")
-                    .must();
+                    .requireSuccess();
         }
-        Eventually.asserted(() -> shell(Route.TCP, "docker version"));
+        Eventually.untilAsserted(() -> shell(Route.TCP, "docker version"));
         shell(Route.TCP, "docker swarm init --advertise-addr 127.0.0.1; import_image");
         shell(Route.UNIX, "import_image; make_archives");
         shell(Route.UNIX, "DOCKER_HOST=unix://%s import_image".formatted(place.socket("worker-1")));
@@ -197,8 +197,8 @@ class StreamsIT {
     @ParameterizedTest(name = "{0} by {1}")
     @MethodSource("table")
     void quickAndSlowClientsGetEveryByteWhileAnotherLeaves(Row row, Route route) {
-        List<Transfer> staying = List.of(begin(route, "quick", row), begin(route, "slow", row));
-        Transfer leaving = begin(route, "gone", row);
+        List<Transfer> staying = List.of(startTransfer(route, "quick", row), startTransfer(route, "slow", row));
+        Transfer leaving = startTransfer(route, "gone", row);
 
         for (Transfer transfer : staying) {
             ProcessResult ran = transfer.ran().join();
@@ -211,18 +211,18 @@ class StreamsIT {
 
     @Order(2)
     @Test
-    void clientsThatLeaveSilentStreamsLeaveNothingBehind() {
+    void clientsThatDisconnectFromIdleStreamsLeakNoResources() {
         for (Route route : List.of(Route.UNIX, Route.LEADER, Route.FOLLOWER)) {
             shell(route, "leave_silent_streams");
         }
 
         // This also finds what the clients of the table have left.
-        idle.forEach((machine, before) -> Eventually.is("what " + machine + " holds", before, () -> held(machine)));
+        idle.forEach((machine, before) -> Eventually.awaitEqual("what " + machine + " holds", before, () -> openResources(machine)));
     }
 
     /// The pipes and logs that a machine's daemon has open, its clients, and the processes that still print.
-    private String held(String machine) {
-        return place.inside(machine, """
+    private String openResources(String machine) {
+        return place.runInside(machine, """
                         ls -l /proc/[0-9]*/fd 2>/dev/null | grep -oE 'std(in|out|err)|json.log' | sort | uniq -c
                         find /run/panal/containers -type p | wc -l
                         grep -cE '/run/panal/[a-z]+.sock' /proc/net/unix
@@ -242,7 +242,7 @@ class StreamsIT {
             """)
     void aSourceThatFailsHalfwayFailsItsClient(String name, Route route, String script, String damage)
             throws IOException {
-        Transfer transfer = begin(route, "stalled", new Row(name, script + " >/dev/null"));
+        Transfer transfer = startTransfer(route, "stalled", new Row(name, script + " >/dev/null"));
         transfer.awaitStall();
 
         shell(route, damage);
@@ -262,16 +262,16 @@ class StreamsIT {
         List<Transfer> transfers = new ArrayList<>();
         for (String name : routes.split(" ")) {
             Route route = Route.valueOf(name);
-            route.rows().forEach(row -> transfers.add(begin(route, "stalled", row)));
+            route.rows().forEach(row -> transfers.add(startTransfer(route, "stalled", row)));
             transfers.forEach(Transfer::awaitStall);
         }
 
         if (victim.equals("alone")) {
             alone.signal("KILL");
         } else {
-            place.inside(victim, FaultIT.toDaemon("KILL")).must();
+            place.runInside(victim, FaultIT.signalDaemonScript("KILL")).requireSuccess();
             // The clients ask for their status when everything answers again.
-            Eventually.asserted(() -> shell(Route.FOLLOWER, "docker logs --tail 1 $TASK"));
+            Eventually.untilAsserted(() -> shell(Route.FOLLOWER, "docker logs --tail 1 $TASK"));
         }
         for (Transfer transfer : transfers) {
             transfer.proceed();
@@ -282,13 +282,13 @@ class StreamsIT {
     }
 
     private String shell(Route route, String script) {
-        return begin(route, "quick", new Row(script, "set -e; " + script))
+        return startTransfer(route, "quick", new Row(script, "set -e; " + script))
                 .ran()
                 .join()
-                .must();
+                .requireSuccess();
     }
 
-    private Transfer begin(Route route, String pace, Row row) {
+    private Transfer startTransfer(Route route, String pace, Row row) {
         Path directory;
         try {
             directory = Files.createTempDirectory(work, "t");
@@ -298,7 +298,7 @@ class StreamsIT {
         Map<String, String> environment = new HashMap<>(clients.get(route));
         environment.putAll(Map.of("WORK", work.toString(), "OWN", directory.toString(), "PACE", pace));
         environment.put("HOST", route.host);
-        List<String> line = new ArrayList<>(route == Route.TCP ? alone.inItsNetwork() : List.of());
+        List<String> line = new ArrayList<>(route == Route.TCP ? alone.networkNamespacePrefix() : List.of());
         line.addAll(List.of("bash", "-c", ". $WORK/streams.sh; " + row.script()));
         return new Transfer(
                 "%s by %s, %s".formatted(row, route, pace),

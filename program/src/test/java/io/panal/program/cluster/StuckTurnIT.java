@@ -34,20 +34,20 @@ class StuckTurnIT {
     @BeforeAll
     void deploy() throws Exception {
         place.create("one", "two", "three");
-        registry = ImageRegistry.in(place, "busybox");
+        registry = ImageRegistry.start(place, "busybox");
         String control = Files.readString(Path.of("..", "setup", "machine-daemon"));
-        on("one", "set -- debug %s:%s\n%s".formatted(place.address("one"), DEBUG_PORT, control));
-        Eventually.asserted(() -> on("one", "docker info"));
-        on("one", "docker swarm init --advertise-addr " + place.address("one"));
-        String token = on("one", "docker swarm join-token -q worker");
+        runOn("one", "set -- debug %s:%s\n%s".formatted(place.address("one"), DEBUG_PORT, control));
+        Eventually.untilAsserted(() -> runOn("one", "docker info"));
+        runOn("one", "docker swarm init --advertise-addr " + place.address("one"));
+        String token = runOn("one", "docker swarm join-token -q worker");
         for (String worker : List.of("two", "three")) {
-            on(worker, "docker swarm join --token %s %s:2377".formatted(token, place.address("one")));
+            runOn(worker, "docker swarm join --token %s %s:2377".formatted(token, place.address("one")));
         }
-        on(
+        runOn(
                 "one",
                 "docker service create -d --name db --mode global --label io.panal.fence=true %s sleep 100000"
                         .formatted(registry.image("busybox")));
-        Eventually.is("the tasks", "3/3", () -> on("one", "docker service ls --format {{.Replicas}}"));
+        Eventually.awaitEqual("the tasks", "3/3", () -> runOn("one", "docker service ls --format {{.Replicas}}"));
         processes = listProcesses();
     }
 
@@ -62,42 +62,42 @@ class StuckTurnIT {
     @Test
     @Order(1)
     void theOnlyManagerRenewsLeasesDuringAStuckTurn() throws Exception {
-        VirtualMachine debugger = holdNextRequest();
+        VirtualMachine debugger = suspendLeaderOnNextRequest();
         try {
             assertThat(createConfig("one", "late")).contains("the leader is stuck on this request");
-            assertThat(place.inside("one", "panal doctor").said()).contains("a turn of the leader takes more than");
+            assertThat(place.runInside("one", "panal doctor").output()).contains("a turn of the leader takes more than");
             assertProcessesSurvive(Duration.ofSeconds(Long.getLong("panal.stall", 75)));
         } finally {
             debugger.dispose();
         }
 
-        Eventually.is("the configs", "late", this::listConfigs);
-        assertNothingWasGivenUp();
-        on("one", "docker config rm late");
+        Eventually.awaitEqual("the configs", "late", this::listConfigs);
+        assertAllTasksAndNodesSurvived();
+        runOn("one", "docker config rm late");
     }
 
     @Test
     @Order(2)
     void aStuckLeaderHandsOverAndItsRequestIsNeitherRepeatedNorCommitted() throws Exception {
-        on("one", "docker node promote two three");
-        Eventually.asserted(
+        runOn("one", "docker node promote two three");
+        Eventually.untilAsserted(
                 () -> assertThat(listManagers()).containsOnly("one Leader", "two Reachable", "three Reachable"));
-        VirtualMachine debugger = holdNextRequest();
+        VirtualMachine debugger = suspendLeaderOnNextRequest();
         try {
             assertThat(createConfig("two", "poison")).contains("the leader is stuck on this request");
-            Eventually.asserted(() -> assertThat(listManagers()).containsAnyOf("two Leader", "three Leader"));
+            Eventually.untilAsserted(() -> assertThat(listManagers()).containsAnyOf("two Leader", "three Leader"));
             createConfig("one", "next");
             assertProcessesSurvive(Duration.ofSeconds(35));
-            assertThat(place.inside("two", "panal doctor").said()).contains("a turn of the leader takes more than");
+            assertThat(place.runInside("two", "panal doctor").output()).contains("a turn of the leader takes more than");
         } finally {
             debugger.dispose();
         }
 
-        assertNothingWasGivenUp();
+        assertAllTasksAndNodesSurvived();
         assertThat(listConfigs()).isEqualTo("next");
     }
 
-    private VirtualMachine holdNextRequest() throws Exception {
+    private VirtualMachine suspendLeaderOnNextRequest() throws Exception {
         var connector = Bootstrap.virtualMachineManager().attachingConnectors().stream()
                 .filter(candidate -> candidate.name().equals("com.sun.jdi.SocketAttach"))
                 .findFirst()
@@ -115,12 +115,12 @@ class StuckTurnIT {
         return daemon;
     }
 
-    private void assertNothingWasGivenUp() throws InterruptedException {
+    private void assertAllTasksAndNodesSurvived() throws InterruptedException {
         assertProcessesSurvive(Duration.ofSeconds(20));
         // A node that was down for a moment would have a second task.
-        assertThat(on("one", "docker service ps db --format {{.DesiredState}}").lines())
+        assertThat(runOn("one", "docker service ps db --format {{.DesiredState}}").lines())
                 .containsExactly("Running", "Running", "Running");
-        assertThat(on("one", "docker node ls --format {{.Status}}").lines()).containsOnly("Ready");
+        assertThat(runOn("one", "docker node ls --format {{.Status}}").lines()).containsOnly("Ready");
     }
 
     /// The period is the input of the test: nothing may happen in it.
@@ -134,26 +134,26 @@ class StuckTurnIT {
 
     private List<String> listProcesses() {
         return MACHINES.stream()
-                .map(machine -> on(machine, "ls /run/panal/fences/*.lease && pgrep -xf 'sleep 100000'"))
+                .map(machine -> runOn(machine, "ls /run/panal/fences/*.lease && pgrep -xf 'sleep 100000'"))
                 .toList();
     }
 
     private List<String> listManagers() {
-        return on("two", "docker node ls --format '{{.Hostname}} {{.ManagerStatus}}'")
+        return runOn("two", "docker node ls --format '{{.Hostname}} {{.ManagerStatus}}'")
                 .lines()
                 .toList();
     }
 
     private String createConfig(String machine, String name) {
-        return place.inside(machine, "echo content | docker config create %s -".formatted(name))
-                .said();
+        return place.runInside(machine, "echo content | docker config create %s -".formatted(name))
+                .output();
     }
 
     private String listConfigs() {
-        return on("one", "docker config ls --format {{.Name}}");
+        return runOn("one", "docker config ls --format {{.Name}}");
     }
 
-    private String on(String machine, String script) {
-        return place.inside(machine, script).must();
+    private String runOn(String machine, String script) {
+        return place.runInside(machine, script).requireSuccess();
     }
 }

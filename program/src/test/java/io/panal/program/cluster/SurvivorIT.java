@@ -17,27 +17,27 @@ class SurvivorIT {
 
     @BeforeEach
     void makeThreeManagers() throws Exception {
-        swarm = ThreeManagers.make("busybox");
+        swarm = ThreeManagers.create("busybox");
         place = swarm.place();
     }
 
     @AfterEach
-    void clear() {
+    void tearDown() {
         swarm.close();
     }
 
     @Test
-    void oneSurvivorBeginsTheSwarmAnewAndTheFormerMajorityDoesNoHarm() throws IOException {
-        swarm.service("one", 4);
-        place.docker("one", "secret", "create", "kept", "/etc/hostname").must();
+    void aSurvivorForcesANewClusterAndThePreviousMajorityStepsDown() throws IOException {
+        swarm.createService("one", 4);
+        place.docker("one", "secret", "create", "kept", "/etc/hostname").requireSuccess();
         String tokens =
-                place.docker("three", "swarm", "join-token", "-q", "worker").must();
-        place.machine("kill", "one", "two").must();
+                place.docker("three", "swarm", "join-token", "-q", "worker").requireSuccess();
+        place.machine("kill", "one", "two").requireSuccess();
 
-        Eventually.holds(
+        Eventually.awaitMatch(
                 "a refusal",
                 () -> place.docker("three", "service", "scale", "-d", "sleeps=5"),
-                ran -> ran.said()
+                ran -> ran.output()
                         .contains("The swarm does not have a leader. It's possible that too few managers are online. "
                                 + "Make sure more than half of the managers are online."));
         assertThat(place.docker("three", "swarm", "leave").err()).contains("--force-new-cluster");
@@ -49,43 +49,43 @@ class SurvivorIT {
                                 "--force-new-cluster",
                                 "--advertise-addr",
                                 place.address("three"))
-                        .must())
+                        .requireSuccess())
                 .startsWith("Swarm initialized: current node (");
 
-        assertThat(place.docker("three", "node", "ls", "-q").must().lines()).hasSize(3);
+        assertThat(place.docker("three", "node", "ls", "-q").requireSuccess().lines()).hasSize(3);
         assertThat(swarm.status("three", "three")).isEqualTo("ReadyLeader");
         assertThat(place.docker("three", "secret", "ls", "--format", "{{.Name}}")
-                        .must())
+                        .requireSuccess())
                 .isEqualTo("kept");
-        assertThat(place.docker("three", "swarm", "join-token", "-q", "worker").must())
+        assertThat(place.docker("three", "swarm", "join-token", "-q", "worker").requireSuccess())
                 .isEqualTo(tokens);
-        place.docker("three", "service", "scale", "-d", "sleeps=5").must();
+        place.docker("three", "service", "scale", "-d", "sleeps=5").requireSuccess();
         swarm.awaitReplicas("three", "5/5");
 
-        place.machine("start", "one", "two").must();
-        Eventually.is("a former manager", "Ready", () -> swarm.status("three", "one"));
-        Eventually.is("the other former manager", "Ready", () -> swarm.status("three", "two"));
+        place.machine("start", "one", "two").requireSuccess();
+        Eventually.awaitEqual("a former manager", "Ready", () -> swarm.status("three", "one"));
+        Eventually.awaitEqual("the other former manager", "Ready", () -> swarm.status("three", "two"));
         assertThat(swarm.status("three", "three")).isEqualTo("ReadyLeader");
         // Its agent may connect before its manager has stepped down.
-        Eventually.asserted(
+        Eventually.untilAsserted(
                 () -> assertThat(place.panal("one", "node", "ls").err()).contains("This node is not a swarm manager."));
         swarm.awaitReplicas("three", "5/5");
 
         // A manager that stepped down continues with its own log, and the others become its workers.
-        place.docker("two", "swarm", "init", "--force-new-cluster").must();
-        Eventually.is("the manager that is back", "ReadyLeader", () -> swarm.status("two", "two"));
-        Eventually.is("the one that stepped down for it", "Ready", () -> swarm.status("two", "three"));
-        assertThat(place.docker("two", "secret", "ls", "--format", "{{.Name}}").must())
+        place.docker("two", "swarm", "init", "--force-new-cluster").requireSuccess();
+        Eventually.awaitEqual("the manager that is back", "ReadyLeader", () -> swarm.status("two", "two"));
+        Eventually.awaitEqual("the one that stepped down for it", "Ready", () -> swarm.status("two", "three"));
+        assertThat(place.docker("two", "secret", "ls", "--format", "{{.Name}}").requireSuccess())
                 .isEqualTo("kept");
         swarm.awaitReplicas("two", "4/4");
 
-        place.docker("one", "swarm", "leave", "--force").must();
+        place.docker("one", "swarm", "leave", "--force").requireSuccess();
         String token =
-                place.docker("two", "swarm", "join-token", "-q", "manager").must();
+                place.docker("two", "swarm", "join-token", "-q", "manager").requireSuccess();
         place.docker("one", "swarm", "join", "--token", token, place.address("two") + ":2377")
-                .must();
-        Eventually.asserted(() -> assertThat(place.panal("one", "node", "ls", "--format", "{{.ManagerStatus}}")
-                        .must()
+                .requireSuccess();
+        Eventually.untilAsserted(() -> assertThat(place.panal("one", "node", "ls", "--format", "{{.ManagerStatus}}")
+                        .requireSuccess()
                         .lines())
                 .contains("Leader", "Reachable"));
 
@@ -98,41 +98,41 @@ class SurvivorIT {
                         place.storage().resolve("repository"),
                         "RESTIC_REPOSITORY=/var/lib/backups\nRESTIC_PASSWORD=secret\n")
                 .toString();
-        place.docker("two", "secret", "create", "backups", file).must();
-        place.docker("two", "swarm", "update", "--autolock").must();
-        String key = place.docker("two", "swarm", "unlock-key", "-q").must();
+        place.docker("two", "secret", "create", "backups", file).requireSuccess();
+        place.docker("two", "swarm", "update", "--autolock").requireSuccess();
+        String key = place.docker("two", "swarm", "unlock-key", "-q").requireSuccess();
         // The worker may still run tasks of the swarm that it led.
-        Eventually.asserted(() -> assertThat(
-                        place.docker("three", "ps", "--format", TASK_ID).must().lines())
+        Eventually.untilAsserted(() -> assertThat(
+                        place.docker("three", "ps", "--format", TASK_ID).requireSuccess().lines())
                 .containsExactlyInAnyOrderElementsOf(
                         place.panal("two", "node", "ps", "-q", "--no-trunc", "-f", "desired-state=running", "three")
-                                .must()
+                                .requireSuccess()
                                 .lines()
                                 .toList()));
-        String tasks = place.docker("three", "ps", "-q").must();
-        place.panal("two", "swarm", "backup", "--to", "backups").must();
-        place.docker("two", "secret", "create", "later", file).must();
+        String tasks = place.docker("three", "ps", "-q").requireSuccess();
+        place.panal("two", "swarm", "backup", "--to", "backups").requireSuccess();
+        place.docker("two", "secret", "create", "later", file).requireSuccess();
         assertThat(place.panal("two", "swarm", "restore", file).err()).contains("--force");
-        place.machine("kill", "one").must();
-        place.docker("two", "swarm", "leave", "--force").must();
+        place.machine("kill", "one").requireSuccess();
+        place.docker("two", "swarm", "leave", "--force").requireSuccess();
 
         assertThat(place.panal("two", "swarm", "restore", "--advertise-addr", place.address("two"), file)
-                        .must())
+                        .requireSuccess())
                 .contains(key);
 
         assertThat(place.docker("two", "secret", "ls", "--format", "{{.Name}}")
-                        .must()
+                        .requireSuccess()
                         .lines())
                 .containsExactlyInAnyOrder("kept", "backups");
         // A new manager gets the restored state from the log.
-        place.docker("two", "node", "promote", "three").must();
-        Eventually.is("the worker that is back", "ReadyReachable", () -> swarm.status("three", "three"));
-        assertThat(place.docker("three", "ps", "-q").must().lines())
+        place.docker("two", "node", "promote", "three").requireSuccess();
+        Eventually.awaitEqual("the worker that is back", "ReadyReachable", () -> swarm.status("three", "three"));
+        assertThat(place.docker("three", "ps", "-q").requireSuccess().lines())
                 .containsAll(tasks.lines().toList());
-        place.machine("start", "one").must();
-        Eventually.asserted(() -> place.inside("one", "echo %s | docker swarm unlock".formatted(key))
-                .must());
-        Eventually.asserted(
+        place.machine("start", "one").requireSuccess();
+        Eventually.untilAsserted(() -> place.runInside("one", "echo %s | docker swarm unlock".formatted(key))
+                .requireSuccess());
+        Eventually.untilAsserted(
                 () -> assertThat(place.panal("one", "node", "ls").err()).contains("This node is not a swarm manager."));
     }
 }

@@ -18,9 +18,9 @@ class SwarmIT {
     }
 
     @Test
-    void tokensGiveTheirRoles() {
+    void theJoinTokenDeterminesTheNodesRole() {
         assertThat(cluster.docker("node", "ls", "--format", "{{.Hostname}} {{.ManagerStatus}}")
-                        .must()
+                        .requireSuccess()
                         .lines())
                 .hasSize(5)
                 .filteredOn(line -> line.contains(" Leader") || line.contains(" Reachable"))
@@ -30,7 +30,7 @@ class SwarmIT {
     }
 
     @Test
-    void oneJoinsOnlyOnce() {
+    void aNodeInASwarmCannotJoinAgain() {
         ProcessResult ran = join("worker-1", cluster.token("worker"));
         assertThat(ran.status()).isEqualTo(1);
         assertThat(ran.err())
@@ -55,7 +55,7 @@ class SwarmIT {
                             cluster.image("busybox"),
                             "sleep",
                             "1000")
-                    .must();
+                    .requireSuccess();
             String token = cluster.token("worker");
             String otherSecret = token.substring(0, token.lastIndexOf('-')) + "-5x92zb4snn0i92o1gzc9aaaaa";
             String otherAuthority = "SWMTKN-1-11111111111111111111111111111111111111111111111111"
@@ -75,54 +75,54 @@ class SwarmIT {
                             .err())
                     .contains("connection refused");
             assertThat(place.docker("stranger", "info", "--format", "{{.Swarm.LocalNodeState}}")
-                            .must())
+                            .requireSuccess())
                     .isEqualTo("inactive");
             assertThat(place.docker("stranger", "node", "ls").err())
                     .contains("This node is not a swarm manager. Use \"docker swarm init\" or \"docker swarm join\"");
 
-            joinsAndLeaves(token);
+            assertJoinAndLeave(token);
         } finally {
-            cluster.remove(EVERYWHERE);
+            cluster.removeService(EVERYWHERE);
             place.machine("rm", "-f", "-y", "stranger");
         }
-        cluster.awaitWhole();
+        cluster.awaitHealthy();
     }
 
-    private void joinsAndLeaves(String token) {
-        assertThat(join("stranger", token).must()).isEqualTo("This node joined a swarm as a worker.");
-        Eventually.is("the stranger", "Ready", () -> status("stranger"));
-        aGlobalServiceFollows();
-        assertThat(place.docker("stranger", "swarm", "leave").must()).isEqualTo("Node left the swarm.");
-        assertThat(place.inside(
+    private void assertJoinAndLeave(String token) {
+        assertThat(join("stranger", token).requireSuccess()).isEqualTo("This node joined a swarm as a worker.");
+        Eventually.awaitEqual("the stranger", "Ready", () -> status("stranger"));
+        assertGlobalServiceCoversNewNode();
+        assertThat(place.docker("stranger", "swarm", "leave").requireSuccess()).isEqualTo("Node left the swarm.");
+        assertThat(place.runInside(
                                 "stranger",
                                 "nft list tables; ip -br link; ip rule | grep fwmark; ls -A /run/panal/network/overlays /run/panal/netns")
-                        .said())
+                        .output())
                 .doesNotContain("panal_", "inet panal", "panalv", "fwmark")
                 .doesNotContainPattern("\\d-\\w{8}");
-        Eventually.is("the stranger", "Down", () -> status("stranger"));
-        assertThat(place.panal("manager-2", "node", "rm", "stranger").must()).isEqualTo("stranger");
+        Eventually.awaitEqual("the stranger", "Down", () -> status("stranger"));
+        assertThat(place.panal("manager-2", "node", "rm", "stranger").requireSuccess()).isEqualTo("stranger");
         assertThat(status("stranger")).isEmpty();
     }
 
     /// A service that existed before the machine joined.
-    private void aGlobalServiceFollows() {
-        Eventually.asserted(() -> assertThat(cluster.machinesOf(EVERYWHERE)).containsAll(Cluster.MACHINES));
-        Eventually.asserted(
+    private void assertGlobalServiceCoversNewNode() {
+        Eventually.untilAsserted(() -> assertThat(cluster.machinesOf(EVERYWHERE)).containsAll(Cluster.MACHINES));
+        Eventually.untilAsserted(
                 () -> assertThat(cluster.machinesOf(EVERYWHERE)).hasSize(6).contains("stranger"));
-        cluster.docker("node", "update", "--availability", "drain", "stranger").must();
-        Eventually.asserted(() -> {
+        cluster.docker("node", "update", "--availability", "drain", "stranger").requireSuccess();
+        Eventually.untilAsserted(() -> {
             assertThat(cluster.machinesOf(EVERYWHERE)).containsExactlyInAnyOrderElementsOf(Cluster.MACHINES);
-            assertThat(place.docker("stranger", "ps", "-q").must()).isEmpty();
+            assertThat(place.docker("stranger", "ps", "-q").requireSuccess()).isEmpty();
         });
-        cluster.docker("node", "update", "--availability", "active", "stranger").must();
-        Eventually.asserted(
+        cluster.docker("node", "update", "--availability", "active", "stranger").requireSuccess();
+        Eventually.untilAsserted(
                 () -> assertThat(cluster.machinesOf(EVERYWHERE)).hasSize(6).contains("stranger"));
     }
 
     @Test
-    void aFollowerAnswersWhatTheLeaderCan() {
+    void aFollowerServesTheSameRequestsAsTheLeader() {
         String follower = Cluster.otherManager(cluster.leader());
-        String port = Integer.toString(cluster.port());
+        String port = Integer.toString(cluster.allocatePort());
         try {
             place.docker(
                             follower,
@@ -134,42 +134,42 @@ class SwarmIT {
                             "-p",
                             port + ":80",
                             cluster.image("nginx"))
-                    .must();
-            Eventually.is(
+                    .requireSuccess();
+            Eventually.awaitEqual(
                     "the task",
                     "1/1",
                     () -> place.panal(
                                     follower, "service", "ls", "--filter", "name=follows", "--format", "{{.Replicas}}")
-                            .must());
-            place.docker(follower, "service", "scale", "-d", "follows=2").must();
-            Eventually.holds(
+                            .requireSuccess());
+            place.docker(follower, "service", "scale", "-d", "follows=2").requireSuccess();
+            Eventually.awaitMatch(
                     "tasks of the service",
                     () -> place.panal(follower, "service", "ps", "follows", "--format", "{{.CurrentState}}")
-                            .must(),
+                            .requireSuccess(),
                     said -> said.lines()
                                     .filter(line -> line.startsWith("Running"))
                                     .count()
                             == 2);
-            Eventually.asserted(() -> assertThat(Commands.run(
+            Eventually.untilAsserted(() -> assertThat(Commands.run(
                                     "curl",
                                     "-sf",
                                     "--max-time",
                                     "10",
                                     "http://%s:%s/".formatted(cluster.address(follower), port))
-                            .must())
+                            .requireSuccess())
                     .contains("nginx"));
-            Eventually.holds(
+            Eventually.awaitMatch(
                     "the log",
-                    () -> place.docker(follower, "service", "logs", "follows").must(),
+                    () -> place.docker(follower, "service", "logs", "follows").requireSuccess(),
                     said -> said.contains("\"GET / HTTP/1.1\" 200"));
         } finally {
-            assertThat(place.docker(follower, "service", "rm", "follows").must())
+            assertThat(place.docker(follower, "service", "rm", "follows").requireSuccess())
                     .isEqualTo("follows");
         }
     }
 
     @Test
-    void aWorkerSendsItsUserToTheManagers() {
+    void aWorkerRejectsManagerCommands() {
         for (String[] words :
                 new String[][] {{"node", "ls"}, {"service", "ls"}, {"service", "create", "--name", "x", "y"}}) {
             ProcessResult ran = place.docker("worker-1", words);
@@ -189,6 +189,6 @@ class SwarmIT {
 
     private String status(String node) {
         return cluster.panal("node", "ls", "--filter", "name=" + node, "--format", "{{.Status}}")
-                .must();
+                .requireSuccess();
     }
 }

@@ -11,15 +11,15 @@ class TaskSurroundingsIT extends OnApplicationSwarm {
     private static final String ON_ONE = "placement: {constraints: [node.hostname==one]}";
 
     /// Runs Python in the network of a service's task on `one`.
-    private String python(String service, String program) {
-        return on(
+    private String runPython(String service, String program) {
+        return runOn(
                 "one",
                 "nsenter -n -t $(docker inspect -f '{{.State.Pid}}' $(docker ps -qf name=%s)) python3 - <<'END'\n%s\nEND"
                         .formatted(service, program));
     }
 
     @Test
-    void anEndThatTheHostHasCausedUsesUpNoAttempt() throws IOException {
+    void anExitCausedByTheHostConsumesNoRestartAttempt() throws IOException {
         deploy("""
                 services:
                   web: {<<: *idle, deploy: {%1$s, restart_policy: {condition: on-failure, max_attempts: 1}}}
@@ -31,12 +31,12 @@ class TaskSurroundingsIT extends OnApplicationSwarm {
         awaitTask("s_once", "Complete");
 
         for (String how : List.of("stop", "kill", "kill")) {
-            swarm.place().machine(how, "one").must();
-            swarm.place().machine("start", "one").must();
-            Eventually.asserted(() -> assertThat(on("one", "docker ps")).as(how).contains("s_web"));
+            swarm.place().machine(how, "one").requireSuccess();
+            swarm.place().machine("start", "one").requireSuccess();
+            Eventually.untilAsserted(() -> assertThat(runOn("one", "docker ps")).as(how).contains("s_web"));
         }
 
-        Eventually.asserted(() -> assertThat(swarm.panal("node ls")).doesNotContain("Down", "Unknown"));
+        Eventually.untilAsserted(() -> assertThat(swarm.panal("node ls")).doesNotContain("Down", "Unknown"));
         assertThat(swarm.panal("service ps -q s_once s_never").lines()).hasSize(2);
         assertThat(swarm.panal("service why s_once")).contains("0 of 1 tasks", "1 ended with status 0");
     }
@@ -50,21 +50,21 @@ class TaskSurroundingsIT extends OnApplicationSwarm {
                 """);
         awaitRunning("s_client");
 
-        Eventually.asserted(
-                () -> on("one", "docker exec s_client.1 sh -ec 'for n in 1 2 3; do nslookup -type=a x-$n.; done'"));
+        Eventually.untilAsserted(
+                () -> runOn("one", "docker exec s_client.1 sh -ec 'for n in 1 2 3; do nslookup -type=a x-$n.; done'"));
         assertThat(swarm.place()
-                        .inside("one", "docker exec s_client.1 nslookup -type=a tasks.x.")
-                        .said())
+                        .runInside("one", "docker exec s_client.1 nslookup -type=a tasks.x.")
+                        .output())
                 .contains("NXDOMAIN");
     }
 
     /// The task's own name server answers only when it has all queries.
     @Test
-    void hundredsOfOpenLookupsAreAnswered() throws IOException {
+    void hundredsOfConcurrentDnsQueriesSucceed() throws IOException {
         deploy("services: {asks: {<<: *idle, dns: 127.0.0.53, deploy: {%s}}}".formatted(ON_ONE));
         awaitRunning("s_asks");
 
-        Eventually.asserted(() -> assertThat(python("s_asks", """
+        Eventually.untilAsserted(() -> assertThat(runPython("s_asks", """
                 import socket
                 socket.setdefaulttimeout(5)
                 server, client, held = socket.socket(type=socket.SOCK_DGRAM), socket.socket(type=socket.SOCK_DGRAM), []
@@ -83,9 +83,9 @@ class TaskSurroundingsIT extends OnApplicationSwarm {
     /// rsyslog's `imdocker` reads one frame of each chunk.
     @Test
     void eachLineOfALogIsOneChunk() {
-        on("one", "docker run --name lines busybox seq 101 130");
+        runOn("one", "docker run --name lines busybox seq 101 130");
 
-        String raw = on(
+        String raw = runOn(
                 "one",
                 "curl -s --raw --unix-socket /var/run/docker.sock 'http://x/containers/lines/logs?stdout=1&follow=1' | tr -cd '0-9a-f'");
 
@@ -98,9 +98,9 @@ class TaskSurroundingsIT extends OnApplicationSwarm {
                 services:
                   far: {image: busybox, command: [sh, -c, 'seq 101 130; exec sleep 9999'], deploy: {placement: {constraints: [node.hostname==two]}}}
                 """);
-        Eventually.asserted(() -> assertThat(on("one", "docker logs s_far.1")).endsWith("130"));
+        Eventually.untilAsserted(() -> assertThat(runOn("one", "docker logs s_far.1")).endsWith("130"));
 
-        String raw = on(
+        String raw = runOn(
                 "one",
                 "curl -s --raw --unix-socket /var/run/docker.sock 'http://x/containers/s_far.1/logs?stdout=1' | tr -cd '0-9a-f'");
 
@@ -108,50 +108,50 @@ class TaskSurroundingsIT extends OnApplicationSwarm {
     }
 
     @Test
-    void aForcedUpdateSaysThatItKeepsTheBuildBeforeTheNewest() {
+    void aForcedUpdateWarnsThatTheServiceKeepsAnOlderBuild() {
         String build = "printf 'FROM busybox\\nENV BUILD=%d' | docker build -q -t app:1 - && ";
         String force = "docker service update -d --force app 2>&1";
 
-        assertThat(on("one", build.formatted(1) + "docker service create -d --name app --replicas 0 app:1 && " + force))
+        assertThat(runOn("one", build.formatted(1) + "docker service create -d --name app --replicas 0 app:1 && " + force))
                 .doesNotContain("keeps its image");
-        assertThat(on("one", build.formatted(2) + force)).contains("--image app:1");
+        assertThat(runOn("one", build.formatted(2) + force)).contains("--image app:1");
     }
 
     @Test
-    void aTaskThatLogsSteadilyGoesOnWhileItsDaemonIsAway() {
-        on("two", """
+    void aTaskThatLogsSteadilyIsNotBlockedWhileItsDaemonIsSuspended() {
+        runOn("two", """
                 docker run -d --name steady -v /srv/steady:/out busybox sh -c 'for n in $(seq 999); do printf "%1999s\\n" $n; touch /out/$n; sleep 0.1; done'
                 timeout 60 sh -c 'until [ "$(docker logs steady | wc -l)" -gt 20 ]; do sleep 0.2; done'
                 """);
         String daemon = "$(pgrep -f '^[^ ]*java .*Main daemon')";
-        on("two", "kill -STOP " + daemon);
+        runOn("two", "kill -STOP " + daemon);
         try {
             // 240 kB, where the two usual pipes and the shim hold about 160.
-            on(
+            runOn(
                     "two",
                     "export n=$(($(ls /srv/steady | wc -l) + 120)); timeout 60 sh -c 'until [ -e /srv/steady/$n ]; do sleep 0.2; done'");
         } finally {
-            on("two", "kill -CONT %s; docker rm -f steady".formatted(daemon));
+            runOn("two", "kill -CONT %s; docker rm -f steady".formatted(daemon));
         }
-        Eventually.asserted(() -> assertThat(swarm.panal("node ls")).doesNotContain("Down", "Unknown"));
+        Eventually.untilAsserted(() -> assertThat(swarm.panal("node ls")).doesNotContain("Down", "Unknown"));
     }
 
     @Test
-    void multicastBetweenMachinesKeepsItsSender() {
+    void multicastBetweenMachinesKeepsTheSourceAddress() {
         String socket = "import socket, time; s = socket.socket(type=socket.SOCK_DGRAM); ";
-        on(
+        runOn(
                 "two",
                 "setsid python3 -c '%s[(s.sendto(b\"x\", (\"224.0.0.1\", 5405)), time.sleep(0.2)) for _ in range(150)]' >/dev/null 2>&1 &"
                         .formatted(socket));
 
-        assertThat(on(
+        assertThat(runOn(
                         "three",
                         "timeout 30 python3 -c '%ss.bind((\"\", 5405)); print(s.recvfrom(9)[1][0])'".formatted(socket)))
                 .isEqualTo(swarm.place().address("two"));
     }
 
     @Test
-    void aClientThatHasClosedItsSendingSideGetsALateAnswer() throws IOException {
+    void aHalfClosedConnectionReceivesALateResponse() throws IOException {
         deploy("""
                 services:
                   slow: {image: busybox, command: [nc, -ll, -p, '7', -e, sh, -c, 'cat >/dev/null; sleep 65; echo late'], deploy: {%1$s}}
@@ -159,10 +159,10 @@ class TaskSurroundingsIT extends OnApplicationSwarm {
                 """.formatted(ON_ONE));
         awaitRunning("s_slow");
         awaitRunning("s_waits");
-        String address = on("one", "docker service inspect -f '{{(index .Endpoint.VirtualIPs 0).Addr}}' s_slow")
+        String address = runOn("one", "docker service inspect -f '{{(index .Endpoint.VirtualIPs 0).Addr}}' s_slow")
                 .split("/")[0];
 
-        assertThat(python(
+        assertThat(runPython(
                         "s_waits",
                         "import socket; s = socket.create_connection(('%s', 7), 90); s.shutdown(socket.SHUT_WR); print(s.recv(4).decode())"
                                 .formatted(address)))
@@ -170,8 +170,8 @@ class TaskSurroundingsIT extends OnApplicationSwarm {
     }
 
     @Test
-    void aCloneUnderAnotherUmaskChangesNothing() {
-        assertThat(on("one", """
+    void deployingACheckoutWithAnotherUmaskUpdatesNothing() {
+        assertThat(runOn("one", """
                 for mask in 022 002; do
                     umask $mask; mkdir -p /root/$mask/site; cd /root/$mask; echo page >site/index.html; echo x >file
                     echo 'services: {web: {image: busybox, command: sleep 9999, volumes: ["./site:/www:ro", "./file:/file:ro"]}}' >compose.yaml

@@ -18,10 +18,10 @@ final class ThreeManagers implements AutoCloseable {
         this.image = image;
         this.place = place;
         place.createWithDisks(MACHINES);
-        this.registry = ImageRegistry.in(place, image);
+        this.registry = ImageRegistry.start(place, image);
     }
 
-    static ThreeManagers make(String image) throws Exception {
+    static ThreeManagers create(String image) throws Exception {
         MachineFixture place = MachineFixture.make();
         AutoCloseable made = place;
         try {
@@ -37,18 +37,18 @@ final class ThreeManagers implements AutoCloseable {
 
     private void join() {
         place.panal("one", "swarm", "init", "--advertise-addr", place.address("one"))
-                .must();
+                .requireSuccess();
         for (String other : List.of("two", "three")) {
             join(other);
-            awaitWhole(other);
+            awaitHealthy(other);
         }
     }
 
     /// Waits until a manager is ready and reachable.
-    void awaitWhole(String manager) {
-        Eventually.asserted(() -> assertThat(
+    void awaitHealthy(String manager) {
+        Eventually.untilAsserted(() -> assertThat(
                         place.panal("one", "node", "ls", "--format", "{{.Hostname}} {{.Status}} {{.ManagerStatus}}")
-                                .must()
+                                .requireSuccess()
                                 .lines()
                                 .map(String::strip))
                 .containsAnyOf(manager + " Ready Reachable", manager + " Ready Leader"));
@@ -65,14 +65,14 @@ final class ThreeManagers implements AutoCloseable {
     /// Joins a machine to the swarm of `one` as a manager.
     void join(String machine) {
         String token =
-                place.docker("one", "swarm", "join-token", "-q", "manager").must();
+                place.docker("one", "swarm", "join-token", "-q", "manager").requireSuccess();
         assertThat(place.docker(machine, "swarm", "join", "--token", token, place.address("one") + ":2377")
-                        .must())
+                        .requireSuccess())
                 .isEqualTo("This node joined a swarm as a manager.");
     }
 
     /// Creates the service and waits for its tasks.
-    void service(String machine, int replicas) {
+    void createService(String machine, int replicas) {
         place.docker(
                         machine,
                         "service",
@@ -85,12 +85,12 @@ final class ThreeManagers implements AutoCloseable {
                         image(),
                         "sleep",
                         "100000")
-                .must();
+                .requireSuccess();
         awaitReplicas(machine, "%1$d/%1$d".formatted(replicas));
     }
 
     void awaitReplicas(String machine, String expected) {
-        Eventually.is(
+        Eventually.awaitEqual(
                 "the service",
                 expected,
                 () -> place.panal(machine, "service", "ls", "--format", "{{.Replicas}}")

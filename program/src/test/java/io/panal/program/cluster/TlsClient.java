@@ -85,7 +85,7 @@ final class TlsClient implements AutoCloseable {
         return new String(in.readNBytes(count), US_ASCII);
     }
 
-    TlsClient upgraded() throws IOException {
+    TlsClient upgradeToWebSocket() throws IOException {
         assertThat(
                         send(
                                 "GET",
@@ -96,7 +96,7 @@ final class TlsClient implements AutoCloseable {
     }
 
     /// Sends a WebSocket's text with an empty mask, and expects it back.
-    void echo() throws IOException {
+    void assertEcho() throws IOException {
         socket.getOutputStream().write(new byte[] {(byte) 0x81, (byte) 0x82, 0, 0, 0, 0, 'h', 'i'});
         assertThat(read(4)).endsWith("hi");
     }

@@ -63,27 +63,27 @@ class UsersIT {
 
     @BeforeAll
     void deploy() throws Exception {
-        managers = ThreeManagers.make("nginx");
+        managers = ThreeManagers.create("nginx");
         place = managers.place();
         home = Files.createDirectory(place.storage().resolve("laptop"));
         Files.writeString(home.resolve("stack.yml"), FILE.formatted(managers.image()));
         shell("docker context create root --docker host=unix://%s; docker context use root"
                         .formatted(place.socket("two")))
-                .must();
-        add("ana", "--deploy blog");
-        add("vera", "--view blog");
-        add("otto", "--deploy bank --grant volume-labels");
-        add("boss", "--admin");
+                .requireSuccess();
+        addUser("ana", "--deploy blog");
+        addUser("vera", "--view blog");
+        addUser("otto", "--deploy bank --grant volume-labels");
+        addUser("boss", "--admin");
         shell("docker -c otto stack deploy -c stack.yml bank; panal -c ana stack deploy -c stack.yml blog")
-                .must();
-        Eventually.is(
+                .requireSuccess();
+        Eventually.awaitEqual(
                 "both stacks",
                 "1/1\n1/1",
-                () -> panal("root", "service ls --format {{.Replicas}}").must());
+                () -> panal("root", "service ls --format {{.Replicas}}").requireSuccess());
     }
 
     @AfterAll
-    void clear() {
+    void tearDown() {
         Optional.ofNullable(managers).ifPresent(ThreeManagers::close);
     }
 
@@ -98,25 +98,25 @@ class UsersIT {
     }
 
     private ProcessResult panal(String context, String words) {
-        return MachineFixture.here(
+        return MachineFixture.runCliInProcess(
                 Map.of("DOCKER_CONFIG", home.toString(), "DOCKER_CONTEXT", context), List.of(words.split(" ")));
     }
 
-    private void add(String name, String options) {
+    private void addUser(String name, String options) {
         shell("panal user add %1$s %2$s >key.zip; docker context import %1$s key.zip".formatted(name, options))
-                .must();
+                .requireSuccess();
     }
 
     @Test
     void aUsersFiltersTakeOnlySimplePatterns() {
-        assertThat(panal("ana", "network ls -f name=^blog.*b$").must()).contains("blog_web");
-        assertThat(panal("ana", "network ls -f name=(blog)").said()).contains("may have no `(`");
-        assertThat(panal("root", "network ls -f name=(blog)").must()).contains("blog_web");
+        assertThat(panal("ana", "network ls -f name=^blog.*b$").requireSuccess()).contains("blog_web");
+        assertThat(panal("ana", "network ls -f name=(blog)").output()).contains("may have no `(`");
+        assertThat(panal("root", "network ls -f name=(blog)").requireSuccess()).contains("blog_web");
     }
 
     private String task() {
         return panal("root", "service ps --no-trunc -f desired-state=running --format {{.Name}}.{{.ID}} blog_web")
-                .must();
+                .requireSuccess();
     }
 
     private HttpClient client(String user) throws IOException {
@@ -152,7 +152,7 @@ class UsersIT {
                         Guide.read(Guide.page("guides/users.md")).lines().toList(),
                         home,
                         line -> line.replace("image: nginx", "image: " + managers.image())))
-                .must();
+                .requireSuccess();
         assertThat(said).containsPattern("luis +[0-9.]+ +service.remove +shop_web +denied");
     }
 
@@ -166,12 +166,12 @@ class UsersIT {
                 docker -c ana service logs --raw blog_web | sort -u
                 """;
 
-        assertThat(shell(script).must().lines()).containsExactly("100000", "blog_large", "hello");
+        assertThat(shell(script).requireSuccess().lines()).containsExactly("100000", "blog_large", "hello");
     }
 
     @Test
     void aViewerGetsNoExportThatLacksTheValues() {
-        assertThat(panal("ana", "stack export blog").must()).contains("hello");
+        assertThat(panal("ana", "stack export blog").requireSuccess()).contains("hello");
         assertThat(panal("vera", "stack export blog").err()).contains("only what you may deploy");
     }
 
@@ -179,9 +179,9 @@ class UsersIT {
     /// body.
     @ParameterizedTest
     @ValueSource(strings = {"", "vera", "otto", "ana", "boss"})
-    void eachRouteInEachRole(String user) throws Exception {
-        List<String> routes = List.of(place.inside("two", "curl -s --unix-socket /run/docker.sock http://x/panal/api")
-                .must()
+    void everyApiRouteEnforcesTheRightsOfEachRole(String user) throws Exception {
+        List<String> routes = List.of(place.runInside("two", "curl -s --unix-socket /run/docker.sock http://x/panal/api")
+                .requireSuccess()
                 .replaceAll("[\\[\\]\"]", "")
                 .split(","));
         assertThat(routes)
@@ -196,7 +196,7 @@ class UsersIT {
                     ? Operation.of(route).map(Operation::subject).orElse(Operation.Subject.NONE)
                     : Operation.Subject.NONE;
             int refusal =
-                    refusal(user, Operation.of(route).map(Operation::access).orElse(Access.ADMIN), subject);
+                    expectedRejectionStatus(user, Operation.of(route).map(Operation::access).orElse(Access.ADMIN), subject);
             boolean wouldAct = refusal == 0 && !route.matches("(GET|HEAD) .*|.*/(update|create|exec)");
             if (wouldAct && !route.contains("{")) {
                 continue;
@@ -234,7 +234,7 @@ class UsersIT {
     }
 
     /// The status that the gate must give; 0 if the request passes.
-    private static int refusal(String user, Access access, Operation.Subject subject) {
+    private static int expectedRejectionStatus(String user, Access access, Operation.Subject subject) {
         Access.Right right = access.right();
         boolean isUnseen = switch (subject) {
             case NONE, NODE -> false;
@@ -257,63 +257,63 @@ class UsersIT {
     }
 
     @Test
-    void aDeployerWorksInATaskOfAnotherNodeAndIsRecorded() {
+    void aDeployerUsesATaskOnAnotherNodeAndIsAudited() {
         String task = task();
         assertThat(shell("""
                 export DOCKER_CONTEXT=ana
                 head -c 5000000 /dev/urandom >big; docker cp big %1$s:/data/; docker exec %1$s cat /data/big | cmp - big
                 docker service update -d --label-add note=private-value blog_web
                 docker service logs blog_web; docker exec %1$s cat /proc/1/status
-                """.formatted(task)).must())
+                """.formatted(task)).requireSuccess())
                 .as("Docker's default set without NET_RAW")
                 .contains("hello", "00000000a80405fb");
         assertThat(shell("docker -c ana exec --privileged %s id".formatted(task))
                         .err())
                 .contains("may not use Privileged");
-        assertThat(panal("root", "audit --user ana").must())
+        assertThat(panal("root", "audit --user ana").requireSuccess())
                 .containsPattern("container.exec +%s +ok".formatted(task))
                 .containsPattern("service.update +blog_web +ok +Labels")
                 .contains("container.copy-to", place.host());
-        assertThat(panal("root", "audit --json -n 5000").must()).doesNotContain("private-value");
+        assertThat(panal("root", "audit --json -n 5000").requireSuccess()).doesNotContain("private-value");
         assertThat(panal("root", "audit -f from=manager -f action=container.exec")
-                        .must())
+                        .requireSuccess())
                 .contains("ana");
-        assertThat(shell("docker -c ana events --since 1h --until 0s").must())
+        assertThat(shell("docker -c ana events --since 1h --until 0s").requireSuccess())
                 .contains("blog_web")
                 .doesNotContain("bank");
     }
 
     @Test
     void aNodeDoesNotMountAVolumeThatOnlyHasTheRightName() {
-        place.docker("three", "volume", "create", "bank_old").must();
+        place.docker("three", "volume", "create", "bank_old").requireSuccess();
         shell("""
                 docker -c otto service create -d --name bank_old -l %1$s --constraint node.hostname==three --restart-condition none \
                 --mount src=bank_old,dst=/data,volume-label=%1$s,volume-label=io.panal.volume.pin=false %2$s
                 """.formatted("com.docker.stack.namespace=bank", managers.image()))
-                .must();
-        Eventually.asserted(
-                () -> assertThat(panal("otto", "service ps --no-trunc bank_old").must())
+                .requireSuccess();
+        Eventually.untilAsserted(
+                () -> assertThat(panal("otto", "service ps --no-trunc bank_old").requireSuccess())
                         .contains("Rejected", "volume bank_old"));
-        panal("otto", "service rm bank_old").must();
+        panal("otto", "service rm bank_old").requireSuccess();
     }
 
     /// Starts a service of the stack with which its name begins, and returns the name of its task.
-    private String started(String user, String name, String options) {
+    private String startService(String user, String name, String options) {
         shell(
                         "docker -c %s service create -d --name %s -l com.docker.stack.namespace=%s --constraint node.hostname==three --stop-grace-period 1s --entrypoint sleep %s %s 9999"
                                 .formatted(user, name, name.substring(0, name.indexOf('_')), options, managers.image()))
-                .must();
-        Eventually.asserted(
+                .requireSuccess();
+        Eventually.untilAsserted(
                 () -> assertThat(panal("root", "service ps --no-trunc --format {{.CurrentState}}{{.Error}} " + name)
-                                .must())
+                                .requireSuccess())
                         .startsWith("Running"));
         return panal("root", "service ps --no-trunc --format {{.Name}}.{{.ID}} " + name)
-                .must();
+                .requireSuccess();
     }
 
     @Test
-    void aDeployerEntersNoTaskWhoseVolumeWasMadeWithOptions() {
-        place.inside("three", "mkdir -p /srv/bound/marker").must();
+    void aDeployerCannotAccessATaskWhoseVolumeHasDriverOptions() {
+        place.runInside("three", "mkdir -p /srv/bound/marker").requireSuccess();
         place.docker(
                         "three",
                         "volume",
@@ -325,34 +325,34 @@ class UsersIT {
                         "-o",
                         "device=/srv/bound",
                         "bank_bound")
-                .must();
-        String task = started(
+                .requireSuccess();
+        String task = startService(
                 "root",
                 "bank_bound",
                 "--mount src=bank_bound,dst=/data,volume-label=com.docker.stack.namespace=bank,volume-label=io.panal.volume.pin=false");
 
         assertThat(shell("docker -c otto exec %s ls /data".formatted(task)).err())
                 .contains("has driver options");
-        assertThat(shell("docker -c otto cp %s:/data - || true".formatted(task)).must())
+        assertThat(shell("docker -c otto cp %s:/data - || true".formatted(task)).requireSuccess())
                 .doesNotContain("marker");
-        assertThat(shell("docker -c boss exec %s ls /data".formatted(task)).must())
+        assertThat(shell("docker -c boss exec %s ls /data".formatted(task)).requireSuccess())
                 .contains("marker");
-        panal("root", "service rm bank_bound").must();
+        panal("root", "service rm bank_bound").requireSuccess();
     }
 
     @Test
-    void aDeployersHostNameAndAliasAnswerOnlyToItsStack() {
-        String posing = started("otto", "bank_posing", "--hostname edge_db --network name=bank_web,alias=edge_api");
-        String proxy = started("root", "edge_proxy", "--network bank_web --dns 127.0.0.1");
+    void aDeployersHostNameAndAliasResolveOnlyInsideTheStack() {
+        String posing = startService("otto", "bank_posing", "--hostname edge_db --network name=bank_web,alias=edge_api");
+        String proxy = startService("root", "edge_proxy", "--network bank_web --dns 127.0.0.1");
         String known =
                 "docker exec %s sh -c 'for name in edge_db edge_api bank_posing; do if curl -sv -m 2 $name 2>&1 | grep -q Trying; then echo $name; fi; done'";
 
-        Eventually.is(
+        Eventually.awaitEqual(
                 "in the stack",
                 "edge_db\nedge_api\nbank_posing",
-                () -> shell(known.formatted(posing)).must());
-        assertThat(shell(known.formatted(proxy)).must()).isEqualTo("bank_posing");
-        panal("root", "service rm bank_posing edge_proxy").must();
+                () -> shell(known.formatted(posing)).requireSuccess());
+        assertThat(shell(known.formatted(proxy)).requireSuccess()).isEqualTo("bank_posing");
+        panal("root", "service rm bank_posing edge_proxy").requireSuccess();
     }
 
     @Test
@@ -371,17 +371,17 @@ class UsersIT {
             shell(
                             "docker -c otto service create -d --name bank_led -l com.docker.stack.namespace=bank --restart-condition none %s/web"
                                     .formatted(address))
-                    .must();
-            Eventually.asserted(() -> assertThat(
-                            panal("otto", "service ps --no-trunc bank_led").must())
+                    .requireSuccess();
+            Eventually.untilAsserted(() -> assertThat(
+                            panal("otto", "service ps --no-trunc bank_led").requireSuccess())
                     .contains("loopback or link-local"));
-            panal("otto", "service rm bank_led").must();
+            panal("otto", "service rm bank_led").requireSuccess();
         } finally {
             registry.stop(0);
         }
     }
 
-    private static void awaitEnd(HttpResponse<InputStream> open) {
+    private static void awaitStreamAborted(HttpResponse<InputStream> open) {
         assertThat(open.statusCode()).isEqualTo(200);
         assertThat(CompletableFuture.runAsync(
                         () -> assertThatThrownBy(open.body()::readAllBytes).isInstanceOf(IOException.class)))
@@ -389,69 +389,69 @@ class UsersIT {
     }
 
     @Test
-    void aQuotaIsShownHoldsAndCanBeLifted() {
-        add("small", "--deploy tiny --max-cpus 0.5 --max-memory 1G");
+    void aQuotaIsShownEnforcedAndCanBeLifted() {
+        addUser("small", "--deploy tiny --max-cpus 0.5 --max-memory 1G");
         assertThat(panal("root", "user update small --max-memory 8").err()).contains("8 bytes", "with a unit");
-        assertThat(panal("root", "user ls").must()).contains("max-cpus=0.5 max-memory=1GiB");
+        assertThat(panal("root", "user ls").requireSuccess()).contains("max-cpus=0.5 max-memory=1GiB");
         String create =
                 "service create -d --no-resolve-image --name tiny_a --label com.docker.stack.namespace=tiny --limit-cpu 1 --limit-memory 2G web";
         assertThat(panal("small", create).err()).contains("--max-cpus 1");
-        panal("root", "user update small --max-cpus 0").must();
+        panal("root", "user update small --max-cpus 0").requireSuccess();
         assertThat(panal("small", create).err()).contains("--max-memory 2048MiB");
-        panal("root", "user rm small").must();
+        panal("root", "user rm small").requireSuccess();
     }
 
     @Test
-    void aKeyEndsWithItsStreamsAndSaysWhy() throws Exception {
-        add("temp", "--view blog");
+    void anInvalidatedKeyClosesItsStreamsAndTheErrorGivesTheReason() throws Exception {
+        addUser("temp", "--view blog");
         HttpClient client = client("temp");
         List<HttpResponse<InputStream>> open = new ArrayList<>();
         for (int count = 0; count < 100; count++) {
             open.add(send(client, "GET /events"));
         }
         assertThat(panal("temp", "service ls").err()).contains("100 open requests");
-        panal("vera", "service ls").must();
-        panal("root", "user update temp --expires 1s").must();
-        open.forEach(UsersIT::awaitEnd);
-        Eventually.asserted(
+        panal("vera", "service ls").requireSuccess();
+        panal("root", "user update temp --expires 1s").requireSuccess();
+        open.forEach(UsersIT::awaitStreamAborted);
+        Eventually.untilAsserted(
                 () -> assertThat(shell("docker -c temp service ls").err()).contains("the key of user temp expired"));
-        shell("panal user update temp --new-key >key.zip").must();
+        shell("panal user update temp --new-key >key.zip").requireSuccess();
         assertThat(shell("docker -c temp service ls").err()).contains("unknown to this swarm, or was replaced");
     }
 
     @Test
     void aManagerThatIsCutOffServesNoRemovedUser() throws Exception {
-        add("gone", "--view blog");
+        addUser("gone", "--view blog");
         var open = send(client("gone"), "GET /events");
-        place.inside(
+        place.runInside(
                         "two",
                         "nft 'table ip cut { chain in { type filter hook input priority -9; ip saddr { %s, %s } drop; }; }'"
                                 .formatted(place.address("one"), place.address("three")))
-                .must();
+                .requireSuccess();
         try {
-            Eventually.asserted(() -> place.panal("one", "user", "rm", "gone").must());
+            Eventually.untilAsserted(() -> place.panal("one", "user", "rm", "gone").requireSuccess());
             assertThat(panal("gone", "whoami").err()).contains("cannot check a user's key");
-            awaitEnd(open);
+            awaitStreamAborted(open);
         } finally {
-            place.inside("two", "nft delete table ip cut").must();
+            place.runInside("two", "nft delete table ip cut").requireSuccess();
         }
-        Eventually.asserted(() -> assertThat(panal("gone", "whoami").err()).contains("user gone was removed"));
-        managers.awaitWhole("two");
+        Eventually.untilAsserted(() -> assertThat(panal("gone", "whoami").err()).contains("user gone was removed"));
+        managers.awaitHealthy("two");
     }
 
     @Test
-    void aFullDiskLosesNoLine() {
-        place.inside("two", "mount -t tmpfs -o size=4k full /var/lib/panal/audit && echo >/var/lib/panal/audit/ballast")
-                .must();
+    void aFullDiskLosesNoAuditLine() {
+        place.runInside("two", "mount -t tmpfs -o size=4k full /var/lib/panal/audit && echo >/var/lib/panal/audit/ballast")
+                .requireSuccess();
         try {
-            panal("boss", "node update --label-add full=yes one").must();
+            panal("boss", "node update --label-add full=yes one").requireSuccess();
             assertThat(panal("ana", "service update -d blog_web").err()).contains("No space left");
-            Eventually.asserted(() -> assertThat(panal("boss", "doctor").said()).contains("the audit log"));
+            Eventually.untilAsserted(() -> assertThat(panal("boss", "doctor").output()).contains("the audit log"));
         } finally {
-            place.inside("two", "umount -l /var/lib/panal/audit").must();
+            place.runInside("two", "umount -l /var/lib/panal/audit").requireSuccess();
         }
-        panal("ana", "service update -d blog_web").must();
-        assertThat(place.inside("two", "cat /var/lib/panal/audit/audit.log").must())
+        panal("ana", "service update -d blog_web").requireSuccess();
+        assertThat(place.runInside("two", "cat /var/lib/panal/audit/audit.log").requireSuccess())
                 .containsPattern("boss.*node.update.*one.*ok");
     }
 
@@ -466,7 +466,7 @@ class UsersIT {
                     name() { %s "$@" info --format {{.Name}}; }; chmod +x ssh
                     name; DOCKER_HOST=%2$s DOCKER_CONTEXT=ana name; DOCKER_HOST=%2$s name -c ana; PATH=$PWD:$PATH name -H ssh://me@server
                     DOCKER_CONTEXT=absent name || echo refused
-                    """.formatted(client, one)).must().lines())
+                    """.formatted(client, one)).requireSuccess().lines())
                     .containsExactly("two", "one", "two", "three", "refused");
         }
     }
@@ -484,18 +484,18 @@ class UsersIT {
                                         Path.of("../setup/client.sh").toAbsolutePath(),
                                         place.launcher().getParent(),
                                         System.getProperty("java.home")))
-                        .must())
+                        .requireSuccess())
                 .contains("hello");
     }
 
     @TestFactory
     Stream<DynamicTest> theDashboardOffersWhatTheKeyMayDo() throws Exception {
-        add("mixed", "--deploy blog --view bank");
+        addUser("mixed", "--deploy blog --view bank");
         try (var server = PageServer.start(
                 home.resolve("dashboard.log"),
                 Map.of("DOCKER_CONFIG", home.toString(), "DOCKER_HOST", "", "DOCKER_CONTEXT", "mixed"),
                 "dashboard")) {
-            return server.tests("rights.mjs");
+            return server.runTests("rights.mjs");
         }
     }
 
@@ -504,71 +504,71 @@ class UsersIT {
         ProcessResult ran = shell(
                 "echo 'services: {a: {image: web}, b: {image: web, volumes: [/srv:/srv]}}' | panal -c ana stack deploy --resolve-image never -c - blog");
         assertThat(ran.err()).contains("service blog_b", "Mounts.Type bind");
-        assertThat(panal("root", "service ls").must()
-                        + panal("root", "network ls").must())
+        assertThat(panal("root", "service ls").requireSuccess()
+                        + panal("root", "network ls").requireSuccess())
                 .doesNotContain("blog_a", "blog_default");
     }
 
     @Test
     void aGrantedRepositoryServesAVolumeButCannotBeRead() {
-        add("saver", "--deploy saved --backup-to backups --grant volume-labels");
+        addUser("saver", "--deploy saved --backup-to backups --grant volume-labels");
         String deploy =
                 "echo 'services: {a: {image: web, %s volumes: [a:/a], deploy: {replicas: 0}}}\nsecrets: {backups: {external: true}}\nvolumes: {a: {labels: {io.panal.backup.to: backups}}}' | panal -c saver stack deploy --resolve-image never -c - saved";
         shell("printf 'RESTIC_REPOSITORY=/srv/b\nRESTIC_PASSWORD=x' | docker secret create backups -; "
                         + deploy.formatted(""))
-                .must();
+                .requireSuccess();
         assertThat(shell(deploy.formatted("secrets: [backups],")).err()).contains("--secrets backups");
     }
 
     @Test
-    void anAdministratorGivesAndTakesAGrant() {
-        add("tess", "--deploy slots");
+    void anAdministratorAddsAndRevokesAGrant() {
+        addUser("tess", "--deploy slots");
         String deploy =
                 "echo 'services: {a: {image: web, hostname: \"a{{.Task.Slot}}\", deploy: {replicas: 0}}}' | docker -c tess stack deploy --resolve-image never -c - slots";
         assertThat(shell(deploy).err()).contains("`panal user update tess --grant templates`");
         assertThat(panal("root", "user update tess --grant template").err()).contains("choose from templates");
-        panal("root", "user update tess --grant templates,move").must();
-        assertThat(panal("root", "user ls").must()).contains("grant=templates,move");
-        shell(deploy).must();
-        panal("root", "user update tess --grant-rm templates,move").must();
+        panal("root", "user update tess --grant templates,move").requireSuccess();
+        assertThat(panal("root", "user ls").requireSuccess()).contains("grant=templates,move");
+        shell(deploy).requireSuccess();
+        panal("root", "user update tess --grant-rm templates,move").requireSuccess();
         assertThat(shell(deploy).err()).contains("--grant templates");
     }
 
     @Test
-    void eachClientSaysWhatADeployerGainsFromAPrivilegedService() {
-        add("max", "--deploy mix");
+    void bothClientsExplainTheRiskOfAPrivilegedServiceInADeployersStack() {
+        addUser("max", "--deploy mix");
         String deploy =
                 "echo 'services: {a: {image: web, volumes: [/srv:/srv], deploy: {replicas: 0}}}' | %s stack deploy --resolve-image never -c - mix 2>&1";
         ProcessResult refused = shell(deploy.formatted("docker"));
         assertThat(refused.status()).isNotZero();
         assertThat(refused.out()).contains("mix_a is privileged");
-        assertThat(shell(deploy.formatted("panal")).must()).contains("mix_a is privileged");
-        assertThat(shell(deploy.formatted("docker")).must()).contains("mix_a is privileged");
+        assertThat(shell(deploy.formatted("panal")).requireSuccess()).contains("mix_a is privileged");
+        assertThat(shell(deploy.formatted("docker")).requireSuccess()).contains("mix_a is privileged");
         assertThat(shell("panal user add mia --deploy mix >mia.zip").err()).contains("mia may deploy");
     }
 
     @Test
     void aDeployerListsAndDeletesItsPrunedSecret() {
-        add("pia", "--deploy keys");
+        addUser("pia", "--deploy keys");
         shell("""
                 echo old >key.txt
                 deploy() { panal -c pia stack deploy --prune --resolve-image never -c - keys; }
                 echo '{services: {a: {image: web, secrets: [a], deploy: {replicas: 0}}}, secrets: {a: {file: key.txt}}}' | deploy
                 echo 'services: {a: {image: web, deploy: {replicas: 0}}}' | deploy
                 echo 'services: {a: {image: web, user: "1", deploy: {replicas: 0}}}' | deploy
-                """).must();
+                """).requireSuccess();
         String list = "docker -c %s secret ls -f pruned=true --format {{.Name}}";
-        assertThat(shell(list.formatted("pia")).must()).isEqualTo("keys_a");
-        assertThat(shell(list.formatted("otto")).must()).isEmpty();
+        assertThat(shell(list.formatted("pia")).requireSuccess()).isEqualTo("keys_a");
+        assertThat(shell(list.formatted("otto")).requireSuccess()).isEmpty();
         assertThat(shell("docker -c otto secret rm keys_a").status()).isNotZero();
-        shell("docker -c pia secret rm keys_a").must();
+        shell("docker -c pia secret rm keys_a").requireSuccess();
         assertThat(panal("pia", "stack rollback keys 1").err()).contains("keys_a was removed");
     }
 
     @Test
     void aForecastHasOnlyTheStacksThatAUserSees() {
         String node = panal("root", "service ps -f desired-state=running --format {{.Node}} blog_web")
-                .must();
+                .requireSuccess();
         ProcessResult ofViewer = panal("vera", "node what-if " + node);
         assertThat(ofViewer.status()).isEqualTo(2);
         assertThat(ofViewer.out())
@@ -580,13 +580,13 @@ class UsersIT {
     @Test
     void aViewerCannotGuessTheValueOfALabel() {
         String guess = "service ls -q -f label=com.docker.stack.image=" + managers.image();
-        assertThat(panal("ana", guess).must()).isNotEmpty();
-        assertThat(panal("vera", guess).must()).isEmpty();
+        assertThat(panal("ana", guess).requireSuccess()).isNotEmpty();
+        assertThat(panal("vera", guess).requireSuccess()).isEmpty();
     }
 
     @Test
     void aBodyOfManyValuesIsRefusedAndRefusalsHaveTheirOwnFile() throws Exception {
-        add("noisy", "--deploy noise");
+        addUser("noisy", "--deploy noise");
         try (HttpClient client = client("noisy")) {
             var large = HttpRequest.newBuilder(
                             URI.create("https://%s:2386/services/create".formatted(place.address("two"))))
@@ -596,75 +596,75 @@ class UsersIT {
                     .isEqualTo(413);
             send(client, "DELETE /services/absent").body().close();
         }
-        assertThat(place.inside("two", "grep -lr '.User.:.noisy' /var/lib/panal/audit")
-                        .must())
+        assertThat(place.runInside("two", "grep -lr '.User.:.noisy' /var/lib/panal/audit")
+                        .requireSuccess())
                 .isEqualTo("/var/lib/panal/audit/refused.log");
     }
 
     @Test
-    void afterARotationUsersNeedTheNewAuthorityAndKeepTheirKeys() {
-        add("far", "--view blog --address " + place.address("three"));
-        String previous = panal("root", "user ca").must();
+    void afterARotationUsersNeedTheNewCaAndKeepTheirKeys() {
+        addUser("far", "--view blog --address " + place.address("three"));
+        String previous = panal("root", "user ca").requireSuccess();
         assertThat(panal("ana", "user ca --rotate").err()).contains("only an administrator");
-        shell("panal -c boss user ca --rotate >ca.pem").must();
+        shell("panal -c boss user ca --rotate >ca.pem").requireSuccess();
         try {
-            assertThat(shell("cat ca.pem").must())
-                    .isEqualTo(panal("root", "user ca").must())
+            assertThat(shell("cat ca.pem").requireSuccess())
+                    .isEqualTo(panal("root", "user ca").requireSuccess())
                     .isNotEqualTo(previous);
-            Eventually.asserted(
+            Eventually.untilAsserted(
                     () -> assertThat(shell("docker -c far service ls").err()).contains("unknown authority"));
             assertThat(panal("far", "service ls").err()).contains("ask for the new ca.pem");
             shell(
                             "cp ca.pem \"$(docker context inspect -f '{{.Storage.TLSPath}}' far)/docker/\"; docker -c far service ls")
-                    .must();
+                    .requireSuccess();
         } finally {
-            shell("for keys in contexts/tls/*/docker; do cp ca.pem $keys; done").must();
+            shell("for keys in contexts/tls/*/docker; do cp ca.pem $keys; done").requireSuccess();
         }
-        assertThat(panal("boss", "audit --user boss").must()).containsPattern("user.ca-rotate +ok");
+        assertThat(panal("boss", "audit --user boss").requireSuccess()).containsPattern("user.ca-rotate +ok");
     }
 
     @Test
-    void eachReaderOfTheJoinTokensGetsOneLine() {
-        add("reader", "--admin");
+    void eachReaderOfTheJoinTokensIsAuditedOnce() {
+        addUser("reader", "--admin");
         String lines = "audit --json --user reader --user ana -f action=swarm.join-tokens";
         shell("for _ in 1 2 3; do docker -c reader swarm join-token -q worker; done")
-                .must();
+                .requireSuccess();
         panal("ana", "swarm join-token -q worker");
-        assertThat(panal("root", lines).must())
+        assertThat(panal("root", lines).requireSuccess())
                 .hasLineCount(1)
                 .contains("reader")
                 .doesNotContain("SWMTKN");
 
         shell("docker swarm join-token --rotate worker; docker -c reader swarm join-token worker")
-                .must();
-        assertThat(panal("root", lines).must()).hasLineCount(2);
-        assertThat(panal("root", "audit -f action=swarm.join-tokens").must()).contains("unix:root");
+                .requireSuccess();
+        assertThat(panal("root", lines).requireSuccess()).hasLineCount(2);
+        assertThat(panal("root", "audit -f action=swarm.join-tokens").requireSuccess()).contains("unix:root");
     }
 
     @Test
     void aWorkersAuditLinesDoNotCount() {
-        String line = panal("root", "audit --json -n 1").must().replaceFirst("\"20[0-9]{2}-", "\"2999-");
-        place.inside(
+        String line = panal("root", "audit --json -n 1").requireSuccess().replaceFirst("\"20[0-9]{2}-", "\"2999-");
+        place.runInside(
                         "three",
                         "mkdir -p /var/lib/panal/audit; echo '%s' >>/var/lib/panal/audit/audit.log".formatted(line))
-                .must();
+                .requireSuccess();
         try {
-            assertThat(panal("root", "audit -n 1").must()).contains("2999-");
-            panal("root", "node demote three").must();
-            Eventually.is("the worker", "Ready", () -> managers.status("two", "three"));
-            Eventually.asserted(() -> assertThat(panal("root", "audit -n 1").must())
+            assertThat(panal("root", "audit -n 1").requireSuccess()).contains("2999-");
+            panal("root", "node demote three").requireSuccess();
+            Eventually.awaitEqual("the worker", "Ready", () -> managers.status("two", "three"));
+            Eventually.untilAsserted(() -> assertThat(panal("root", "audit -n 1").requireSuccess())
                     .contains("node.update")
                     .doesNotContain("2999-"));
         } finally {
-            place.inside("three", "sed -i /2999-/d /var/lib/panal/audit/audit.log")
-                    .must();
-            panal("root", "node promote three").must();
-            managers.awaitWhole("three");
+            place.runInside("three", "sed -i /2999-/d /var/lib/panal/audit/audit.log")
+                    .requireSuccess();
+            panal("root", "node promote three").requireSuccess();
+            managers.awaitHealthy("three");
         }
     }
 
-    private String probe(String machine) {
-        return place.inside(machine, "curl -so /dev/null -w %{http_code} 127.0.0.1/.well-known/panal/ready")
+    private String readinessStatus(String machine) {
+        return place.runInside(machine, "curl -so /dev/null -w %{http_code} 127.0.0.1/.well-known/panal/ready")
                 .out()
                 .strip();
     }
@@ -681,23 +681,23 @@ class UsersIT {
                 secrets: {staff: {file: staff}}
                 """.formatted(managers.image()));
         String deploy = "htpasswd -cb staff ana %s; panal stack deploy -d -c staff.yml staff";
-        shell(deploy.formatted("first")).must();
-        Eventually.is("the probe", "200", () -> probe("one"));
-        place.inside(
+        shell(deploy.formatted("first")).requireSuccess();
+        Eventually.awaitEqual("the probe", "200", () -> readinessStatus("one"));
+        place.runInside(
                         "one",
                         "nft 'table ip cut { chain in { type filter hook input priority -9; ip saddr { %s, %s } %s drop; }; }'"
                                 .formatted(place.address("two"), place.address("three"), packets))
-                .must();
+                .requireSuccess();
         try {
-            Eventually.is("the probe", "503", () -> probe("one"));
-            Eventually.asserted(() -> assertThat(managers.status("two", "one")).startsWith("Down"));
+            Eventually.awaitEqual("the probe", "503", () -> readinessStatus("one"));
+            Eventually.untilAsserted(() -> assertThat(managers.status("two", "one")).startsWith("Down"));
             assertThat(shell(deploy.formatted("second")).err()).contains("the new guards do not reach one now");
-            assertThat(probe("two")).isEqualTo("200");
+            assertThat(readinessStatus("two")).isEqualTo("200");
         } finally {
-            place.inside("one", "nft delete table ip cut").must();
+            place.runInside("one", "nft delete table ip cut").requireSuccess();
         }
-        managers.awaitWhole("one");
-        Eventually.is("the probe", "200", () -> probe("one"));
-        panal("root", "stack rm staff").must();
+        managers.awaitHealthy("one");
+        Eventually.awaitEqual("the probe", "200", () -> readinessStatus("one"));
+        panal("root", "stack rm staff").requireSuccess();
     }
 }

@@ -52,14 +52,14 @@ class VolumeIT {
 
     @BeforeAll
     void deploy() throws Exception {
-        swarm = ThreeManagers.make("postgres");
+        swarm = ThreeManagers.create("postgres");
         place = swarm.place();
         s3 = new ProcessBuilder(
                         "../setup/s3-server", place.storage().resolve("s3").toString(), place.host())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         place.docker("one", "secret", "create", "backups", s3.inputReader().readLine())
-                .must();
+                .requireSuccess();
         Path file = Files.writeString(place.storage().resolve("compose.yaml"), """
                 services:
                   db:
@@ -73,7 +73,7 @@ class VolumeIT {
                     labels: {io.panal.volume.move: drain, io.panal.backup.to: backups}
                 """.formatted(swarm.image()));
         place.docker("one", "stack", "deploy", "--detach", "-c", file.toString(), "shop")
-                .must();
+                .requireSuccess();
         query("create table if not exists orders (id bigint primary key, padding text default repeat('x', 1000))");
         client = Thread.ofPlatform().daemon().start(this::insertRows);
         assertAllRows();
@@ -106,13 +106,13 @@ class VolumeIT {
 
     private List<String> query(String sql) {
         List<String> rows = new ArrayList<>();
-        Eventually.asserted(() -> {
+        Eventually.untilAsserted(() -> {
             try (var database = new Postgres(place.address(manager()), PORT)) {
                 rows.addAll(database.query(sql));
             } catch (IOException notYet) {
                 throw new AssertionError(
                         place.docker(manager(), "service", "ps", "--no-trunc", "shop_db")
-                                .said(),
+                                .output(),
                         notYet);
             }
         });
@@ -122,14 +122,14 @@ class VolumeIT {
     /// The database takes rows again, has all earlier ones, and is on one machine only.
     private void assertAllRows() {
         int before = committed.size();
-        Eventually.holds("new rows", committed::size, now -> now > before);
+        Eventually.awaitMatch("new rows", committed::size, now -> now > before);
         Set<String> missing = new TreeSet<>(committed);
         query("select id from orders").forEach(missing::remove);
         assertThat(missing).as("committed rows that are missing").isEmpty();
-        Eventually.asserted(() -> assertThat(ThreeManagers.MACHINES.stream()
+        Eventually.untilAsserted(() -> assertThat(ThreeManagers.MACHINES.stream()
                         .filter(machine -> place.isRunning(machine)
                                 && place.docker(machine, "volume", "inspect", "shop_db")
-                                        .isWell()))
+                                        .isSuccess()))
                 .containsExactly(owner()));
     }
 
@@ -147,7 +147,7 @@ class VolumeIT {
     }
 
     private String owner() {
-        return Eventually.holds(
+        return Eventually.awaitMatch(
                 "the owner",
                 () -> place.panal(manager(), "volume", "ls", "--format", "{{.Node}}")
                         .out()
@@ -155,16 +155,16 @@ class VolumeIT {
                 name -> !name.isEmpty());
     }
 
-    private static String other(String... than) {
+    private static String machineOtherThan(String... than) {
         return ThreeManagers.MACHINES.stream()
                 .filter(name -> !List.of(than).contains(name))
                 .findFirst()
                 .orElseThrow();
     }
 
-    private void awaitCalm() {
-        ThreeManagers.MACHINES.forEach(swarm::awaitWhole);
-        Eventually.is(
+    private void awaitNodesAndVolumeReady() {
+        ThreeManagers.MACHINES.forEach(swarm::awaitHealthy);
+        Eventually.awaitEqual(
                 "the volume",
                 "Ready",
                 () -> place.panal("one", "volume", "ls", "--format", "{{.Status}}")
@@ -174,18 +174,18 @@ class VolumeIT {
 
     @Test
     @Order(1)
-    void aDrainTakesTheDatabaseAlong() {
+    void aDrainMovesTheDatabaseWithItsVolume() {
         String source = owner();
 
-        place.docker("one", "node", "update", "--availability", "drain", source).must();
+        place.docker("one", "node", "update", "--availability", "drain", source).requireSuccess();
 
-        Eventually.holds("another owner", this::owner, now -> !now.equals(source));
+        Eventually.awaitMatch("another owner", this::owner, now -> !now.equals(source));
         assertAllRows();
-        assertThat(place.docker(source, "volume", "ls", "-q").must()).startsWith("shop_db.moved-");
-        assertThat(place.docker(owner(), "volume", "prune", "--all", "--force").must())
+        assertThat(place.docker(source, "volume", "ls", "-q").requireSuccess()).startsWith("shop_db.moved-");
+        assertThat(place.docker(owner(), "volume", "prune", "--all", "--force").requireSuccess())
                 .doesNotContain("shop_db");
         place.docker("one", "node", "update", "--availability", "active", source)
-                .must();
+                .requireSuccess();
     }
 
     /// `-Dpanal.faults=all` runs each fault at each step, which took 17 minutes on a busy host.
@@ -207,17 +207,17 @@ class VolumeIT {
     @ParameterizedTest(name = "{1} of the {0} at {2}")
     @MethodSource("faults")
     void aFaultDuringAMoveLosesNoRow(String who, String how, String phase) throws Exception {
-        awaitCalm();
+        awaitNodesAndVolumeReady();
         String source = owner();
         String leader = ThreeManagers.MACHINES.stream()
                 .filter(name -> swarm.status("one", name).equals("ReadyLeader"))
                 .findFirst()
                 .orElseThrow();
-        String target = other(source, leader);
+        String target = machineOtherThan(source, leader);
         String victim =
                 Map.of("source", source, "target", target, "leader", leader).get(who);
-        String asked = other(victim);
-        ProcessHandle daemon = ProcessHandle.of(place.process(victim))
+        String asked = machineOtherThan(victim);
+        ProcessHandle daemon = ProcessHandle.of(place.initPid(victim))
                 .orElseThrow()
                 .descendants()
                 .filter(process -> process.info().command().orElse("").endsWith("/java"))
@@ -235,15 +235,15 @@ class VolumeIT {
                 step = PHASES.indexOf(now.number("Epoch") > epoch ? "committed" : now.text("Transfer.Phase"));
             }
             assertThat(step)
-                    .as(() -> "the move has come that far: " + move.resultNow().said())
+                    .as(() -> "the move has come that far: " + move.resultNow().output())
                     .isGreaterThanOrEqualTo(PHASES.indexOf(phase));
             if (how.equals("kill")) {
                 daemon.destroyForcibly();
             } else {
-                place.machine("kill", victim).must();
-                Eventually.holds(
+                place.machine("kill", victim).requireSuccess();
+                Eventually.awaitMatch(
                         "the node is down", () -> swarm.status(asked, victim), status -> status.startsWith("Down"));
-                place.machine("start", victim).must();
+                place.machine("start", victim).requireSuccess();
             }
             ran = move.get();
             System.err.printf(
@@ -251,41 +251,41 @@ class VolumeIT {
                     how, who, PHASES.get(step), ran.status(), ran.err().strip());
         }
 
-        awaitCalm();
+        awaitNodesAndVolumeReady();
         assertAllRows();
-        boolean isMoved = ran.isWell() || ran.err().contains("the move was completed");
-        assertThat(owner()).as(ran.said()).isEqualTo(isMoved ? target : source);
+        boolean isMoved = ran.isSuccess() || ran.err().contains("the move was completed");
+        assertThat(owner()).as(ran.output()).isEqualTo(isMoved ? target : source);
     }
 
     @Test
     @Order(3)
     void aBackupFromS3ReplacesALostNodeWhoseOldCopyIsSetAside() {
-        awaitCalm();
+        awaitNodesAndVolumeReady();
         String lost = owner();
-        String asked = other(lost);
+        String asked = machineOtherThan(lost);
         writing.lock();
         try {
-            place.panal(asked, "volume", "backup", "shop_db").must();
-            place.machine("kill", lost).must();
+            place.panal(asked, "volume", "backup", "shop_db").requireSuccess();
+            place.machine("kill", lost).requireSuccess();
         } finally {
             writing.unlock();
         }
-        Eventually.asserted(() -> assertThat(
+        Eventually.untilAsserted(() -> assertThat(
                         place.panal(asked, "service", "why", "shop_db").out())
                 .contains("volume shop_db is on %s, which is down".formatted(lost), "panal volume forget shop_db"));
 
         assertThat(place.docker(asked, "service", "ls", "--format", "{{.Replicas}}")
-                        .must())
+                        .requireSuccess())
                 .isEqualTo("0/1");
 
-        place.panal(asked, "volume", "restore", "shop_db").must();
+        place.panal(asked, "volume", "restore", "shop_db").requireSuccess();
 
         assertAllRows();
-        place.machine("start", lost).must();
-        awaitCalm();
+        place.machine("start", lost).requireSuccess();
+        awaitNodesAndVolumeReady();
         assertAllRows();
         assertThat(owner()).isNotEqualTo(lost);
-        assertThat(place.docker(lost, "volume", "ls", "-q").must()).contains("shop_db.replaced-");
+        assertThat(place.docker(lost, "volume", "ls", "-q").requireSuccess()).contains("shop_db.replaced-");
     }
 
     @Test
@@ -294,12 +294,12 @@ class VolumeIT {
         String owner = owner();
         assertThat(place.panal("one", "volume", "rm", "shop_db").err()).contains("in use by shop_db");
 
-        place.docker("one", "stack", "rm", "shop").must();
+        place.docker("one", "stack", "rm", "shop").requireSuccess();
 
-        Eventually.is("the tasks", "", () -> place.docker(owner, "ps", "-aq").must());
+        Eventually.awaitEqual("the tasks", "", () -> place.docker(owner, "ps", "-aq").requireSuccess());
         assertThat(owner()).isEqualTo(owner);
-        place.panal("one", "volume", "rm", "shop_db").must();
+        place.panal("one", "volume", "rm", "shop_db").requireSuccess();
         assertThat(place.docker(owner, "volume", "inspect", "shop_db").err()).contains("no such volume");
-        assertThat(place.panal("one", "volume", "ls", "-q").must()).isEmpty();
+        assertThat(place.panal("one", "volume", "ls", "-q").requireSuccess()).isEmpty();
     }
 }

@@ -27,10 +27,10 @@ class WeightIT {
     @Test
     void aWorkerLoadsNothingOfAManagersLibraries() {
         for (String worker : Cluster.WORKERS) {
-            startAnew(worker);
-            List<String> loaded = Eventually.holds(
+            restartDaemon(worker);
+            List<String> loaded = Eventually.awaitMatch(
                     "the classes of " + worker,
-                    () -> place.inside(worker, "%s %s VM.classes".formatted(JCMD, DAEMON))
+                    () -> place.runInside(worker, "%s %s VM.classes".formatted(JCMD, DAEMON))
                             .out()
                             .lines()
                             .map(String::strip)
@@ -45,29 +45,29 @@ class WeightIT {
     }
 
     @Test
-    void anIdleDaemonIsLight() {
+    void anIdleDaemonStaysBelowItsMemoryLimit() {
         for (String worker : Cluster.WORKERS) {
-            Eventually.asserted(() -> assertThat(megabytes(worker)).isLessThan(WORKER_MEGABYTES));
+            Eventually.untilAsserted(() -> assertThat(residentMegabytes(worker)).isLessThan(WORKER_MEGABYTES));
         }
         for (String manager : Cluster.MANAGERS) {
-            Eventually.asserted(() -> assertThat(megabytes(manager)).isLessThan(MANAGER_MEGABYTES));
+            Eventually.untilAsserted(() -> assertThat(residentMegabytes(manager)).isLessThan(MANAGER_MEGABYTES));
         }
     }
 
     /// Another test may have made it a manager for some time, and loaded classes stay loaded.
-    private void startAnew(String worker) {
-        String before = place.inside(worker, "echo " + DAEMON).must();
-        place.inside(worker, "kill " + before).must();
-        String _ = Eventually.holds(
+    private void restartDaemon(String worker) {
+        String before = place.runInside(worker, "echo " + DAEMON).requireSuccess();
+        place.runInside(worker, "kill " + before).requireSuccess();
+        String _ = Eventually.awaitMatch(
                 "another daemon in " + worker,
-                () -> place.inside(worker, "echo " + DAEMON).out().strip(),
+                () -> place.runInside(worker, "echo " + DAEMON).out().strip(),
                 now -> !now.isEmpty() && !now.equals(before));
-        cluster.awaitWhole();
+        cluster.awaitHealthy();
     }
 
-    private long megabytes(String machine) {
-        String resident = place.inside(machine, "grep VmRSS /proc/%s/status".formatted(DAEMON))
-                .must();
+    private long residentMegabytes(String machine) {
+        String resident = place.runInside(machine, "grep VmRSS /proc/%s/status".formatted(DAEMON))
+                .requireSuccess();
         return Long.parseLong(resident.replaceAll("[^0-9]", "")) >> 10;
     }
 }

@@ -31,9 +31,9 @@ class WordPressIT {
 
     @BeforeAll
     void deploy() throws IOException {
-        swarm = ApplicationSwarm.make("library/wordpress:6", "library/mariadb:10.11");
-        swarm.secret("blog_database", "secret");
-        swarm.secret("blog_admin", "secret");
+        swarm = ApplicationSwarm.create("library/wordpress:6", "library/mariadb:10.11");
+        swarm.createSecret("blog_database", "secret");
+        swarm.createSecret("blog_admin", "secret");
         deploy(1);
         curl = "curl -sSfk -m 60 --connect-to ::%s: ".formatted(swarm.place().address("one"));
         client = new CountingClient(this::upload, this::uploads);
@@ -50,21 +50,21 @@ class WordPressIT {
         String file =
                 "<member><name>name</name><value>row%d.txt</value></member><member><name>type</name><value>text/plain</value></member><member><name>bits</name><value>%1$d</value></member>"
                         .formatted(row);
-        return Commands.run("sh", "-c", call("wp.uploadFile", file) + " | grep -x " + row);
+        return Commands.run("sh", "-c", xmlRpcCommand("wp.uploadFile", file) + " | grep -x " + row);
     }
 
     private List<String> uploads() {
         return Commands.run(
                         "sh",
                         "-c",
-                        call("wp.getMediaLibrary", "<member><name>number</name><value>9999</value></member>"))
+                        xmlRpcCommand("wp.getMediaLibrary", "<member><name>number</name><value>9999</value></member>"))
                 .out()
                 .lines()
                 .toList();
     }
 
     /// A command that calls a method of XML-RPC, and prints the files that the answer names.
-    private String call(String method, String members) {
+    private String xmlRpcCommand(String method, String members) {
         String body =
                 "<?xml version=\"1.0\"?><methodCall><methodName>%s</methodName><params>%s<param><value><struct>%s</struct></value></param></params></methodCall>"
                         .formatted(method, LOGIN, members);
@@ -84,31 +84,31 @@ class WordPressIT {
                         "wordpress",
                         "-Ne",
                         "select option_value from wp_options where option_name = 'migrations'")
-                .must();
+                .requireSuccess();
     }
 
     @AfterAll
-    void clear() throws InterruptedException {
+    void tearDown() throws InterruptedException {
         try (var _ = swarm;
                 var _ = client) {
             System.out.println(swarm.place()
                     .panal("one", "stack", "ps", "--no-trunc", "blog")
-                    .said());
+                    .output());
         }
     }
 
     @Test
     @Order(1)
     void anUpdateMigratesOnceAndFailsNoRequest() {
-        assertThat(client.during("an update", () -> deploy(2))).isEmpty();
+        assertThat(client.failuresDuring("an update", () -> deploy(2))).isEmpty();
         assertThat(migrations()).isEqualTo("2");
-        assertThat(Commands.run("sh", "-c", curl + "https://blog.test/").must()).contains("Hello world!");
+        assertThat(Commands.run("sh", "-c", curl + "https://blog.test/").requireSuccess()).contains("Hello world!");
     }
 
     @Test
     @Order(2)
     void aRestartOfEachDaemonFailsNoRequest() {
-        assertThat(client.during("restarts", swarm::restartEachDaemon)).isEmpty();
+        assertThat(client.failuresDuring("restarts", swarm::restartEachDaemon)).isEmpty();
     }
 
     /// WordPress answers 500 while its only database moves.
@@ -117,10 +117,10 @@ class WordPressIT {
     void uploadsAndRowsLeaveADrainedNode() {
         for (String service : List.of("blog_web", "blog_db")) {
             String node = swarm.nodesOf(service).getFirst();
-            client.during("a drain of " + service, () -> {
+            client.failuresDuring("a drain of " + service, () -> {
                 swarm.panal("node update --availability drain " + node);
                 for (String each : List.of("blog_web", "blog_db")) {
-                    Eventually.asserted(
+                    Eventually.untilAsserted(
                             () -> assertThat(swarm.nodesOf(each)).hasSize(1).doesNotContain(node));
                 }
                 swarm.panal("node update --availability active " + node);
@@ -130,8 +130,8 @@ class WordPressIT {
 
     @Test
     @Order(4)
-    void itReturnsAfterARebootOfEverything() {
-        client.during("a reboot", swarm::rebootEverything);
+    void wordPressRecoversAfterAllNodesReboot() {
+        client.failuresDuring("a reboot", swarm::rebootEverything);
         assertThat(migrations()).isEqualTo("2");
         swarm.awaitNoProblem();
     }
@@ -151,18 +151,18 @@ class WordPressIT {
             swarm.panal("alert add --after=1s hook http://%s:%d/"
                     .formatted(swarm.place().host(), hook.getAddress().getPort()));
             deploy(3);
-            assertThat(swarm.place().inside("one", "panal doctor").said()).contains("ok     services");
+            assertThat(swarm.place().runInside("one", "panal doctor").output()).contains("ok     services");
             assertThat(alerts.toString()).doesNotContain("blog");
 
             assertThatThrownBy(() -> swarm.deploy("wordpress", "blog", Map.of("WORDPRESS_CONFIG_EXTRA", "no PHP")))
                     .hasMessageContaining("rolled back");
 
-            Eventually.asserted(() -> assertThat(alerts.toString()).contains("of stack blog was rolled back"));
+            Eventually.untilAsserted(() -> assertThat(alerts.toString()).contains("of stack blog was rolled back"));
             assertThat(swarm.panal("stack history blog"))
                     .containsPattern("rolled back +blog_web=wordpress:6.*pre_start.*\n.*succeeded");
             swarm.panal("stack rollback blog");
             swarm.awaitNoProblem();
-            assertThat(Commands.run("sh", "-c", curl + "https://blog.test/").must())
+            assertThat(Commands.run("sh", "-c", curl + "https://blog.test/").requireSuccess())
                     .contains("Hello world!");
         } finally {
             hook.stop(0);
@@ -172,18 +172,18 @@ class WordPressIT {
     /// A directory is a repository of one node, so the check gets a copy of the database's.
     @Test
     @Order(9)
-    void theUploadsAreProvenWithTheirDatabase() {
-        client.during("the first uploads", () -> {});
-        swarm.secret("backups", "'RESTIC_REPOSITORY=/var/lib/panal/repository\\nRESTIC_PASSWORD=x\\n'");
+    void theUploadsBackupIsVerifiedTogetherWithTheDatabase() {
+        client.failuresDuring("the first uploads", () -> {});
+        swarm.createSecret("backups", "'RESTIC_REPOSITORY=/var/lib/panal/repository\\nRESTIC_PASSWORD=x\\n'");
         swarm.panal("stack backup --to backups blog");
         List<String> repositories = Stream.of("blog_db", "blog_web")
-                .map(service -> swarm.place().process(swarm.nodesOf(service).getFirst()))
+                .map(service -> swarm.place().initPid(swarm.nodesOf(service).getFirst()))
                 .distinct()
                 .map("/proc/%d/root/var/lib/panal/repository/volumes/"::formatted)
                 .toList();
         if (repositories.size() > 1) {
             Commands.run("cp", "-a", repositories.getFirst() + "blog_db", repositories.getLast())
-                    .must();
+                    .requireSuccess();
         }
         String check = """
                 php -r 'require "/var/www/html/wp-load.php"; $file = get_posts("post_type=attachment")[0];
@@ -192,12 +192,12 @@ class WordPressIT {
         ProcessResult proof =
                 swarm.place().panal("one", "volume", "verify", "--from", "backups", "--command", check, "blog_uploads");
 
-        assertThat(proof.said()).contains("is proven").doesNotContain("Warning");
+        assertThat(proof.output()).contains("is proven").doesNotContain("Warning");
     }
 
     @Test
     @Order(10)
-    void itSurvivesTheLossOfItsServer() {
+    void wordPressSurvivesTheLossOfItsServer() {
         swarm.panal("node promote two three");
         deploy(4, "standby.yaml");
         List<String> volumes = List.of("blog_db", "blog_uploads");
@@ -207,11 +207,11 @@ class WordPressIT {
             }
         }
         client.awaitRows();
-        List<String> copied = client.acknowledged();
+        List<String> copied = client.acknowledgedRows();
         volumes.forEach(volume -> swarm.place().awaitStandby("one", volume));
 
-        swarm.place().machine("kill", "three").must();
-        Eventually.asserted(() -> assertThat(swarm.place()
+        swarm.place().machine("kill", "three").requireSuccess();
+        Eventually.untilAsserted(() -> assertThat(swarm.place()
                         .panal("one", "volume", "ls", "--format", "{{.Node}}")
                         .out())
                 .hasLineCount(2)
@@ -219,7 +219,7 @@ class WordPressIT {
         client.awaitRows();
 
         assertThat(uploads()).containsAll(copied);
-        assertThat(swarm.place().inside("one", "panal doctor").said()).contains("has taken over from three");
+        assertThat(swarm.place().runInside("one", "panal doctor").output()).contains("has taken over from three");
         volumes.forEach(volume -> swarm.place().awaitStandby("one", volume));
     }
 }

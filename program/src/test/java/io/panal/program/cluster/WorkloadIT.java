@@ -23,16 +23,16 @@ class WorkloadIT {
     WorkloadIT(Cluster cluster) {
         this.cluster = cluster;
         this.place = cluster.place();
-        this.name = "work-" + cluster.port();
+        this.name = "work-" + cluster.allocatePort();
     }
 
     @AfterEach
-    void clear() {
-        cluster.remove(name);
+    void tearDown() {
+        cluster.removeService(name);
     }
 
     @Test
-    void aTaskRunsOnceItIsHealthyAndIsReplacedWhenItIsNoMore() {
+    void aTaskIsRunningOnceHealthyAndIsReplacedWhenUnhealthy() {
         create(
                 List.of(
                         "--constraint",
@@ -47,15 +47,15 @@ class WorkloadIT {
                         "100ms"),
                 "sleep 1000");
         String ill = awaitContainer("worker-1", "");
-        Eventually.is("health", "starting", () -> health(ill));
+        Eventually.awaitEqual("health", "starting", () -> health(ill));
         // The managers learn this a moment later.
-        Eventually.is("states", "[Starting]", () -> cluster.states(name).toString());
+        Eventually.awaitEqual("states", "[Starting]", () -> cluster.taskStates(name).toString());
 
         onWorker("exec", ill, "touch", "/tmp/well");
         cluster.awaitRunning(name, 1);
         assertThat(health(ill)).isEqualTo("healthy");
         cluster.docker("service", "update", "-d", "--health-retries", "20", name)
-                .must();
+                .requireSuccess();
         String well = awaitContainer("worker-1", ill);
         onWorker("exec", well, "touch", "/tmp/well");
         cluster.awaitRunning(name, 1);
@@ -64,7 +64,7 @@ class WorkloadIT {
         String next = awaitContainer("worker-1", well);
         assertThat(next).isNotEqualTo(well);
         assertThat(cluster.docker("service", "ps", "--format", "{{.DesiredState}} {{.CurrentState}}", name)
-                        .must()
+                        .requireSuccess()
                         .lines())
                 .anyMatch(line -> line.matches("Shutdown (Failed|Complete) .*"));
     }
@@ -74,47 +74,47 @@ class WorkloadIT {
     }
 
     private String onWorker(String... words) {
-        return place.docker("worker-1", words).must();
+        return place.docker("worker-1", words).requireSuccess();
     }
 
     @Test
-    void whereProcessorsAreShortTheDaemonComesBeforeContainers() {
+    void theDaemonHasAHigherCpuPriorityThanContainers() {
         String nice = "sed 's/.*) //' %s/stat | cut -d' ' -f17";
         String ofContainer =
                 onWorker("run", "--rm", cluster.image("busybox"), "sh", "-c", nice.formatted("/proc/self"));
-        String ofDaemon = place.inside(
+        String ofDaemon = place.runInside(
                         "worker-1",
                         "for each in /proc/$(pgrep -o -x java)/task/*; do %s; done | sort | uniq"
                                 .formatted(nice.formatted("$each")))
-                .must();
+                .requireSuccess();
 
         assertThat(List.of(ofContainer.strip(), ofDaemon.strip())).containsExactly("0", "-10");
     }
 
     @Test
-    void aServiceOnTheHostsNetworkIsInItsNodesOwn() {
-        int port = cluster.port();
+    void aServiceOnTheHostNetworkUsesTheNodesNetworkNamespace() {
+        int port = cluster.allocatePort();
         create(
                 List.of("--network", "host", "--constraint", "node.hostname==worker-2"),
                 "mkdir /w; echo of the host >/w/index.html; exec httpd -f -p %d -h /w".formatted(port));
         cluster.awaitRunning(name, 1);
         String container = awaitContainer("worker-2", "");
         assertThat(place.docker("worker-2", "exec", container, "readlink", "/proc/self/ns/net")
-                        .must())
+                        .requireSuccess())
                 .isEqualTo(
-                        place.inside("worker-2", "readlink /proc/self/ns/net").must());
-        assertThat(place.docker("worker-2", "exec", container, "hostname").must())
+                        place.runInside("worker-2", "readlink /proc/self/ns/net").requireSuccess());
+        assertThat(place.docker("worker-2", "exec", container, "hostname").requireSuccess())
                 .isEqualTo("worker-2");
         assertThat(place.docker("worker-2", "exec", container, "cat", "/etc/hosts")
-                        .must())
-                .isEqualTo(place.inside("worker-2", "cat /etc/hosts").must());
-        Eventually.asserted(() -> assertThat(Commands.run(
+                        .requireSuccess())
+                .isEqualTo(place.runInside("worker-2", "cat /etc/hosts").requireSuccess());
+        Eventually.untilAsserted(() -> assertThat(Commands.run(
                                 "curl",
                                 "-sf",
                                 "--max-time",
                                 "5",
                                 "http://%s:%d/".formatted(cluster.address("worker-2"), port))
-                        .must())
+                        .requireSuccess())
                 .isEqualTo("of the host"));
     }
 
@@ -123,13 +123,13 @@ class WorkloadIT {
         create(List.of("--replicas", "1"), "while :; do echo tick; sleep 0.2; done");
         cluster.awaitRunning(name, 1);
         Path said = Files.createTempFile(place.storage(), "followed", ".txt");
-        Process following = follow(said);
+        Process following = followLogs(said);
         try {
-            Eventually.asserted(() -> assertThat(heardOf(said, 1)).isGreaterThan(3));
-            cluster.docker("service", "scale", "-d", name + "=5").must();
+            Eventually.untilAsserted(() -> assertThat(countLinesOfSlot(said, 1)).isGreaterThan(3));
+            cluster.docker("service", "scale", "-d", name + "=5").requireSuccess();
             for (int slot = 1; slot <= 5; slot++) {
                 int each = slot;
-                Eventually.asserted(() -> assertThat(heardOf(said, each)).isGreaterThan(3));
+                Eventually.untilAsserted(() -> assertThat(countLinesOfSlot(said, each)).isGreaterThan(3));
             }
             assertThat(following.isAlive()).isTrue();
             for (String machine : cluster.machinesOf(name)) {
@@ -141,16 +141,16 @@ class WorkloadIT {
         }
     }
 
-    private Process follow(Path said) throws IOException {
+    private Process followLogs(Path said) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(
                         Commands.require("docker").toString(), "service", "logs", "-f", name)
                 .redirectOutput(said.toFile())
                 .redirectErrorStream(true);
-        builder.environment().putAll(place.surroundings("manager-2"));
+        builder.environment().putAll(place.clientEnvironment("manager-2"));
         return builder.start();
     }
 
-    private long heardOf(Path said, int slot) {
+    private long countLinesOfSlot(Path said, int slot) {
         try (var lines = Files.lines(said)) {
             return lines.filter(line -> line.startsWith("%s.%d.".formatted(name, slot)) && line.endsWith(" tick"))
                     .count();
@@ -160,18 +160,18 @@ class WorkloadIT {
     }
 
     @Test
-    void jobsRunAsOftenAsTheyAreWantedAndCountWhatIsDone() {
+    void jobsRunTheDesiredNumberOfTimesAndCountCompletions() {
         create(List.of("--mode", "replicated-job", "--replicas", "3", "--max-concurrent", "2"), "echo done");
-        Eventually.is("the job", "0/2 (3/3 completed)", this::replicas);
+        Eventually.awaitEqual("the job", "0/2 (3/3 completed)", this::replicas);
         assertThat(cluster.docker("service", "ps", "--format", "{{.DesiredState}} {{.CurrentState}}", name)
-                        .must()
+                        .requireSuccess()
                         .lines())
                 .hasSize(3)
                 .allMatch(line -> line.startsWith("Complete Complete "));
-        cluster.remove(name);
+        cluster.removeService(name);
         create(List.of("--mode", "global-job"), "exit 0");
-        Eventually.is("the job on every machine", "0/0 (5/5 completed)", this::replicas);
-        cluster.remove(name);
+        Eventually.awaitEqual("the job on every machine", "0/0 (5/5 completed)", this::replicas);
+        cluster.removeService(name);
         create(
                 List.of(
                         "--mode",
@@ -183,16 +183,16 @@ class WorkloadIT {
                         "--constraint",
                         "node.hostname==worker-1"),
                 "test -e /v/tried || { touch /v/tried; exit 3; }");
-        Eventually.is("the job that failed first", "0/1 (1/1 completed)", this::replicas);
+        Eventually.awaitEqual("the job that failed first", "0/1 (1/1 completed)", this::replicas);
         assertThat(cluster.docker("service", "ps", "--format", "{{.CurrentState}} {{.Error}}", name)
-                        .must()
+                        .requireSuccess()
                         .lines())
                 .anyMatch(line -> line.startsWith("Failed ") && line.endsWith("\"task: non-zero exit (3)\""));
     }
 
     private String replicas() {
         return cluster.panal("service", "ls", "--filter", "name=" + name, "--format", "{{.Replicas}}")
-                .must();
+                .requireSuccess();
     }
 
     @Test
@@ -221,30 +221,30 @@ class WorkloadIT {
                 """.formatted(cluster.image("busybox")));
         ProcessResult removed;
         try {
-            assertThat(deploy(compose).must().lines())
+            assertThat(deploy(compose).requireSuccess().lines())
                     .contains("Creating network st_inner", "Creating secret st_key", "Creating config st_word")
                     .contains("Creating service st_page", "Creating service st_reader");
             cluster.awaitRunning("st_page", 2);
             cluster.awaitRunning("st_reader", 2);
             String reader = containers("worker-1", "st_reader").getFirst();
-            Eventually.is(
+            Eventually.awaitEqual(
                     "the page by its name",
                     "of a configof a config",
                     () -> place.docker("worker-1", "exec", reader, "wget", "-q", "-O", "-", "http://page/")
                             .out());
             assertThat(cluster.docker("service", "inspect", "--format", "{{.Endpoint.Spec.Mode}}", "st_page")
-                            .must())
+                            .requireSuccess())
                     .isEqualTo("vip");
             Files.writeString(place.storage().resolve("word.txt"), "of another");
             assertThat(deploy(compose).err()).contains("only updates to Labels are allowed");
         } finally {
             removed = cluster.docker("stack", "rm", "st");
         }
-        assertThat(removed.must()).contains("Removing network st_inner");
+        assertThat(removed.requireSuccess()).contains("Removing network st_inner");
         assertThat(cluster.docker("network", "ls", "-q", "--filter", "name=st_inner")
-                        .must())
+                        .requireSuccess())
                 .isEmpty();
-        assertThat(cluster.docker("stack", "ls", "--format", "{{.Name}}").must())
+        assertThat(cluster.docker("stack", "ls", "--format", "{{.Name}}").requireSuccess())
                 .isEmpty();
     }
 
@@ -256,11 +256,11 @@ class WorkloadIT {
         List<String> words = new ArrayList<>(List.of("service", "create", "-d", "--name", name));
         words.addAll(options);
         words.addAll(List.of(cluster.image("busybox"), "sh", "-c", script));
-        cluster.docker(words.toArray(String[]::new)).must();
+        cluster.docker(words.toArray(String[]::new)).requireSuccess();
     }
 
     private String awaitContainer(String machine, String otherThan) {
-        return Eventually.holds(
+        return Eventually.awaitMatch(
                         "a container on " + machine,
                         () -> containers(machine, name),
                         found -> found.size() == 1 && !found.contains(otherThan))
@@ -269,13 +269,13 @@ class WorkloadIT {
 
     private List<String> containers(String machine, String service) {
         return place.docker(machine, "ps", "-q", "--no-trunc", "--filter", "name=" + service + ".")
-                .must()
+                .requireSuccess()
                 .lines()
                 .toList();
     }
 
     @Test
-    void tasksShareShimsAndAKilledShimIsHealedAsKilledTasksAre() {
+    void tasksShareShimsAndTheTasksOfAKilledShimAreReplaced() {
         create(List.of("--constraint=node.hostname==worker-1", "--replicas=5", "--restart-delay=100ms"), "sleep 1000");
         cluster.awaitRunning(name, 5);
         String shared = shimOf(2);
@@ -285,20 +285,20 @@ class WorkloadIT {
         // The shim outlives the container for which it was started, whichever that is.
         for (int slot : List.of(2, 4)) {
             onWorker("rm", "-f", containerIn(slot));
-            Eventually.asserted(() -> assertThat(shimOf(slot)).isEqualTo(shared));
+            Eventually.untilAsserted(() -> assertThat(shimOf(slot)).isEqualTo(shared));
         }
         assertThat(onWorker("exec", containerIn(2), "echo", "well")).isEqualTo("well");
         String spared = containerIn(3);
         String processes = onWorker("inspect", "-f", "/proc/{{.State.Pid}}", containerIn(2), containerIn(4));
 
-        place.inside("worker-1", "kill -9 " + shared).must();
+        place.runInside("worker-1", "kill -9 " + shared).requireSuccess();
 
-        Eventually.is(
+        Eventually.awaitEqual(
                 "their processes",
                 "",
-                () -> place.inside("worker-1", "ls -d " + processes.replace('\n', ' '))
+                () -> place.runInside("worker-1", "ls -d " + processes.replace('\n', ' '))
                         .out());
-        Eventually.asserted(() -> assertThat(List.of(shimOf(2), shimOf(4))).doesNotContain(shared));
+        Eventually.untilAsserted(() -> assertThat(List.of(shimOf(2), shimOf(4))).doesNotContain(shared));
         cluster.awaitRunning(name, 5);
         assertThat(containerIn(3)).isEqualTo(spared);
     }
@@ -308,13 +308,13 @@ class WorkloadIT {
     }
 
     private String shimOf(int slot) {
-        return place.inside("worker-1", "ps -o ppid= " + onWorker("inspect", "-f", "{{.State.Pid}}", containerIn(slot)))
-                .must()
+        return place.runInside("worker-1", "ps -o ppid= " + onWorker("inspect", "-f", "{{.State.Pid}}", containerIn(slot)))
+                .requireSuccess()
                 .strip();
     }
 
     @Test
-    void theCountFollowsTheCoresThatTasksUse() {
+    void theReplicaCountScalesWithCpuUsage() {
         create(
                 List.of(
                         "--constraint=node.hostname==worker-1",

@@ -103,7 +103,7 @@ final class AcmeClient implements AutoCloseable {
     AcmeClient(HttpsSettings settings, Issuer issuer, Optional<ExternalAccountBinding> binding) throws IOException {
         this.binding = binding;
         this.settings = settings;
-        this.account = CertificateChains.keys(issuer.accountKeys());
+        this.account = CertificateChains.parseKeyPair(issuer.accountKeys());
         URI directory = URI.create(settings.directory());
         HttpClient client = web.clientFor(directory, Pem.certificates(settings.directoryCa()));
         this.http = client;
@@ -127,22 +127,22 @@ final class AcmeClient implements AutoCloseable {
 
     /// @throws RefusedException if the authority says no; any other IOException if it is down or slow
     private <T> T call(AcmeOperation<T> step) throws IOException, InterruptedException {
-        Thread watch = Thread.ofVirtual().name("acme-watch").start(this::abortLater);
+        Thread watch = Thread.ofVirtual().name("acme-watch").start(this::abortAfterTimeout);
         try {
             return step.run();
         } catch (AcmeException failed) {
-            throw explained(failed);
+            throw translateFailure(failed);
         } catch (AcmeLazyLoadingException failed) {
-            throw explained(Objects.requireNonNullElse(failed.getCause(), failed));
+            throw translateFailure(Objects.requireNonNullElse(failed.getCause(), failed));
         } catch (RuntimeException failed) {
             // A stranger's answer can make the library fail in any way.
-            throw explained(failed);
+            throw translateFailure(failed);
         } finally {
             watch.interrupt();
         }
     }
 
-    private void abortLater() {
+    private void abortAfterTimeout() {
         try {
             Thread.sleep(CALL_TIMEOUT);
             isAborted = true;
@@ -152,7 +152,7 @@ final class AcmeClient implements AutoCloseable {
         }
     }
 
-    private IOException explained(Throwable failure) {
+    private IOException translateFailure(Throwable failure) {
         String authority = URI.create(settings.directory()).getHost();
         if (isAborted) {
             return new IOException(
@@ -175,7 +175,7 @@ final class AcmeClient implements AutoCloseable {
                 new RefusedException(
                         "%s refuses: %s".formatted(authority, refusal.getMessage()), true, Optional.empty());
             case AcmeNetworkException _
-            when TlsFailures.isUnknownAuthority(failure) ->
+            when TlsFailures.isUnknownCa(failure) ->
                 new IOException(
                         "the certificate of %s has an unknown root: name it with panal route settings --directory-ca FILE"
                                 .formatted(authority),
@@ -212,14 +212,14 @@ final class AcmeClient implements AutoCloseable {
     ///
     /// @param previous the certificate of this authority that the new one replaces, which spares its rate limits
     /// @param place the record for DNS-01; empty for HTTP-01
-    Certificate.Order order(String host, Optional<Certificate.Issued> previous, Optional<Certificate.TxtRecord> place)
+    Certificate.Order createOrder(String host, Optional<Certificate.Issued> previous, Optional<Certificate.TxtRecord> place)
             throws IOException, InterruptedException {
         Order order = call(() -> {
             if (previous.isPresent() && hasRenewalInformation()) {
                 try {
                     return login().newOrder()
                             .domain(host)
-                            .replaces(first(previous.get()))
+                            .replaces(leafCertificate(previous.get()))
                             .create();
                 } catch (AcmeServerException refused) {
                     // An order that was given up may have replaced it already, or the authority has forgotten it.
@@ -230,11 +230,11 @@ final class AcmeClient implements AutoCloseable {
             }
             return login().newOrder().domain(host).create();
         });
-        String proof = call(() -> proof(order, place.isPresent()));
+        String proof = call(() -> challengeValue(order, place.isPresent()));
         return new Certificate.Order(
                 settings.directory(),
                 order.getLocation().toString(),
-                CertificateChains.text(SigningRequest.newKey()),
+                CertificateChains.toPem(SigningRequest.newKey()),
                 place.isPresent() ? "" : proof,
                 proof.isEmpty()
                         ? Optional.empty()
@@ -242,7 +242,7 @@ final class AcmeClient implements AutoCloseable {
     }
 
     /// The record's value or the token; empty if the authority remembers an earlier proof.
-    private static String proof(Order order, boolean isByDns) throws IOException {
+    private static String challengeValue(Order order, boolean isByDns) throws IOException {
         Authorization authorization = order.getAuthorizations().getFirst();
         if (authorization.getStatus() == Status.VALID) {
             return "";
@@ -268,13 +268,13 @@ final class AcmeClient implements AutoCloseable {
         return session.resourceUrlOptional(Resource.RENEWAL_INFO).isPresent();
     }
 
-    private static X509Certificate first(Certificate.Issued issued) throws IOException {
+    private static X509Certificate leafCertificate(Certificate.Issued issued) throws IOException {
         return Pem.certificates(issued.pem()).getFirst();
     }
 
     /// Brings an order from any state to its certificate.
     Certificate.Issued complete(String host, Certificate.Order stored) throws IOException, InterruptedException {
-        KeyPair keys = CertificateChains.keys(stored.keys());
+        KeyPair keys = CertificateChains.parseKeyPair(stored.keys());
         List<X509Certificate> chain = call(() -> {
             Order order = login().bindOrder(URI.create(stored.url()).toURL());
             if (order.getStatus() == Status.PENDING) {
@@ -288,13 +288,13 @@ final class AcmeClient implements AutoCloseable {
                 order.execute(keys);
             }
             if (order.waitForCompletion(STEP_TIMEOUT) != Status.VALID) {
-                throw invalid(order.getError());
+                throw validationFailure(order.getError());
             }
             return order.getCertificate().getCertificateChain();
         });
         try {
-            return CertificateChains.issued(stored.source(), host, chain, keys.getPrivate())
-                    .renewing(CertificateChains.usualRenewal(chain.getFirst()));
+            return CertificateChains.validate(stored.source(), host, chain, keys.getPrivate())
+                    .withRenewal(CertificateChains.defaultRenewal(chain.getFirst()));
         } catch (IOException useless) {
             throw new RefusedException(
                     "the CA's certificate is useless: " + useless.getMessage(), true, Optional.empty());
@@ -309,12 +309,12 @@ final class AcmeClient implements AutoCloseable {
                 challenge.trigger();
             }
             if (challenge.waitForCompletion(STEP_TIMEOUT) != Status.VALID) {
-                throw invalid(challenge.getError());
+                throw validationFailure(challenge.getError());
             }
         }
     }
 
-    private static RefusedException invalid(Optional<Problem> problem) {
+    private static RefusedException validationFailure(Optional<Problem> problem) {
         return new RefusedException(
                 "the CA could not validate the name: "
                         + problem.map(Problem::toString).orElse("it gives no reason"),
@@ -326,13 +326,13 @@ final class AcmeClient implements AutoCloseable {
     ///
     /// @param random a number from 0 to 1; chooses the time in the authority's window
     /// @return the present plan without further inquiries, if the authority does not tell
-    Certificate.Renewal renewal(Certificate.Issued issued, Instant now, double random)
+    Certificate.Renewal fetchRenewalPlan(Certificate.Issued issued, Instant now, double random)
             throws IOException, InterruptedException {
         return call(() -> {
             if (!hasRenewalInformation()) {
                 return new Certificate.Renewal(issued.renewal().at(), Optional.empty());
             }
-            RenewalInfo information = login().bindRenewalInfo(first(issued));
+            RenewalInfo information = login().bindRenewalInfo(leafCertificate(issued));
             Duration pause =
                     information.fetch().map(at -> Duration.between(now, at)).orElse(USUAL_INQUIRY);
             Instant start = information.getSuggestedWindowStart();
@@ -348,7 +348,7 @@ final class AcmeClient implements AutoCloseable {
             return new Certificate.Renewal(
                     Optional.of(
                             at.isAfter(issued.end())
-                                    ? CertificateChains.usualRenewal(first(issued)).at().orElseThrow()
+                                    ? CertificateChains.defaultRenewal(leafCertificate(issued)).at().orElseThrow()
                                     : at),
                     Optional.of(now.plusSeconds(seconds)));
         });

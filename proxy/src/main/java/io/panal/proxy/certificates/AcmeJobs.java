@@ -37,7 +37,7 @@ record AcmeJobs(View view, CertificateIssuer.Log log) {
         String host = present.host();
         try (AcmeClient client = client()) {
             DnsChallenges dns = DnsChallenges.of(view);
-            Optional<Certificate.TxtRecord> place = dns.placeOf(host);
+            Optional<Certificate.TxtRecord> place = dns.locateRecord(host);
             if (present.order()
                     .filter(order -> order.source().equals(job.source().key()))
                     .filter(order -> order.record().isEmpty()
@@ -47,16 +47,16 @@ record AcmeJobs(View view, CertificateIssuer.Log log) {
                     .isEmpty()) {
                 removeRecord(present);
                 if (place.isEmpty() && view.httpsSettings().checksNames()) {
-                    new Http01Precheck(host, view).require();
+                    new Http01Precheck(host, view).verify();
                 }
-                present = store(present.ordered(Optional.of(client.order(host, job.issued(), place))));
+                present = store(present.withOrder(Optional.of(client.createOrder(host, job.certificateFromSource(), place))));
             }
             Certificate.Issued issued = complete(present, client, dns);
             Certificate.Renewal renewal = renewal(client, issued);
             Instant earliest = Instant.now().plus(YOUNGEST_RENEWAL);
             boolean isEarly = renewal.at().filter(earliest::isAfter).isPresent()
                     && issued.renewal().at().filter(earliest::isBefore).isPresent();
-            var _ = store(present.received(issued.renewing(
+            var _ = store(present.withIssued(issued.withRenewal(
                     isEarly ? new Certificate.Renewal(Optional.of(earliest), renewal.askAt()) : renewal)));
             LOG.log(
                     INFO,
@@ -65,14 +65,14 @@ record AcmeJobs(View view, CertificateIssuer.Log log) {
         } catch (NotStoredException lost) {
             throw lost;
         } catch (AcmeClient.RefusedException refused) {
-            fail(
+            storeFailure(
                     new CertificatePlan.Job(
-                            refused.endsOrder ? present.ordered(Optional.empty()) : present, job.source()),
+                            refused.endsOrder ? present.withOrder(Optional.empty()) : present, job.source()),
                     refused,
                     true,
                     refused.retryAt);
         } catch (IOException unreached) {
-            fail(new CertificatePlan.Job(present, job.source()), unreached, false, Optional.empty());
+            storeFailure(new CertificatePlan.Job(present, job.source()), unreached, false, Optional.empty());
         }
     }
 
@@ -107,10 +107,10 @@ record AcmeJobs(View view, CertificateIssuer.Log log) {
     /// Gives up the order of a name that has no route any more.
     void abandon(CertificatePlan.Job job) throws IOException, InterruptedException {
         removeRecord(job.present());
-        var _ = store(job.present().ordered(Optional.empty()));
+        var _ = store(job.present().withOrder(Optional.empty()));
     }
 
-    private void fail(CertificatePlan.Job job, IOException failure, boolean isCounted, Optional<Instant> earliest)
+    private void storeFailure(CertificatePlan.Job job, IOException failure, boolean isCounted, Optional<Instant> earliest)
             throws IOException, InterruptedException {
         if (Thread.interrupted()) {
             throw new InterruptedException();
@@ -119,19 +119,19 @@ record AcmeJobs(View view, CertificateIssuer.Log log) {
                 WARNING,
                 () -> "no certificate host=%s reason=%s"
                         .formatted(job.present().host(), Printable.line(String.valueOf(failure.getMessage()))));
-        var _ = store(job.failed(String.valueOf(failure.getMessage()), isCounted, Instant.now(), earliest));
+        var _ = store(job.recordFailure(String.valueOf(failure.getMessage()), isCounted, Instant.now(), earliest));
     }
 
-    void inquire(CertificatePlan.Job job) throws IOException, InterruptedException {
+    void refreshRenewalTime(CertificatePlan.Job job) throws IOException, InterruptedException {
         try (AcmeClient client = client()) {
-            var _ = store(job.present().renewing(renewal(client, job.issued().orElseThrow())));
+            var _ = store(job.present().withRenewal(renewal(client, job.certificateFromSource().orElseThrow())));
         }
     }
 
     private static Certificate.Renewal renewal(AcmeClient client, Certificate.Issued issued)
             throws InterruptedException {
         try {
-            return client.renewal(
+            return client.fetchRenewalPlan(
                     issued, Instant.now(), ThreadLocalRandom.current().nextDouble());
         } catch (IOException failed) {
             LOG.log(

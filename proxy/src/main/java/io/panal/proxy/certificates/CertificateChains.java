@@ -35,12 +35,12 @@ final class CertificateChains {
 
     private CertificateChains() {}
 
-    static String text(KeyPair keys) {
+    static String toPem(KeyPair keys) {
         return Pem.text("PUBLIC KEY", keys.getPublic().getEncoded()) + Pem.text(keys.getPrivate());
     }
 
-    /// Reads the result of [#text].
-    static KeyPair keys(String text) throws IOException {
+    /// Reads the result of [#toPem].
+    static KeyPair parseKeyPair(String text) throws IOException {
         PrivateKey key = Pem.key(text);
         try {
             var encoded = new X509EncodedKeySpec(Pem.blocks(text, "PUBLIC KEY").getFirst());
@@ -54,7 +54,7 @@ final class CertificateChains {
     ///
     /// @param chain begins with the host's certificate
     /// @throws IOException with the reason for the user
-    static Certificate.Issued issued(String source, String host, List<X509Certificate> chain, PrivateKey key)
+    static Certificate.Issued validate(String source, String host, List<X509Certificate> chain, PrivateKey key)
             throws IOException {
         if (chain.isEmpty()) {
             throw new IOException("it has no certificate in PEM; " + UserCertificates.BOTH);
@@ -65,10 +65,10 @@ final class CertificateChains {
             throw new IOException(
                     "browsers need an ECDSA key, or an RSA key of %d bits or more".formatted(RSA_BITS_MIN));
         }
-        if (!new Credentials(key, chain, List.of()).keyFits()) {
+        if (!new Credentials(key, chain, List.of()).keyMatchesCertificate()) {
             throw new IOException("the key does not belong to the first certificate");
         }
-        List<String> names = names(leaf);
+        List<String> names = dnsNames(leaf);
         if (names.isEmpty()) {
             throw new IOException("the certificate has no subjectAltName, which clients require: it needs DNS:" + host);
         }
@@ -88,7 +88,7 @@ final class CertificateChains {
     }
 
     /// Browsers read only the alternative names, and a certificate's subject may be empty.
-    private static List<String> names(X509Certificate certificate) throws IOException {
+    private static List<String> dnsNames(X509Certificate certificate) throws IOException {
         try {
             return Stream.ofNullable(certificate.getSubjectAlternativeNames())
                     .flatMap(Collection::stream)
@@ -110,8 +110,8 @@ final class CertificateChains {
     }
 
     /// Two thirds into the validity, for an authority that does not say when.
-    static Certificate.Renewal usualRenewal(X509Certificate certificate) {
-        Instant at = CertificatePlan.usualRenewal(
+    static Certificate.Renewal defaultRenewal(X509Certificate certificate) {
+        Instant at = CertificatePlan.defaultRenewalTime(
                 certificate.getNotBefore().toInstant(),
                 certificate.getNotAfter().toInstant());
         return new Certificate.Renewal(Optional.of(at), Optional.empty());

@@ -68,8 +68,8 @@ public final class CertificateIssuer implements AutoCloseable {
 
     /// Call this after each change of the state; never blocks.
     @SuppressWarnings("ReferenceEquality") // an unchanged table is the same object
-    public void changed(View before, View after) {
-        if (isConcerned(after)
+    public void onStateChanged(View before, View after) {
+        if (hasRoutesOrCertificates(after)
                 && (before.services() != after.services()
                         || before.certificates() != after.certificates()
                         || !before.cluster().equals(after.cluster()))) {
@@ -77,7 +77,7 @@ public final class CertificateIssuer implements AutoCloseable {
         }
     }
 
-    private static boolean isConcerned(View view) {
+    private static boolean hasRoutesOrCertificates(View view) {
         return view.certificates().size() > 0 || Routes.hasClaimants(view);
     }
 
@@ -87,7 +87,7 @@ public final class CertificateIssuer implements AutoCloseable {
             while (true) {
                 boolean _ = changes.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS);
                 changes.drainPermits();
-                pause = round();
+                pause = reconcile();
             }
         } catch (InterruptedException _) {
             running.values().forEach(Thread::interrupt);
@@ -96,7 +96,7 @@ public final class CertificateIssuer implements AutoCloseable {
     }
 
     /// @return the time until the next round, if nothing changes
-    private Duration round() throws InterruptedException {
+    private Duration reconcile() throws InterruptedException {
         boolean isLeading = log.isLeading();
 
         // Before the view: a job that ends in between has stored what the view would lack.
@@ -107,7 +107,7 @@ public final class CertificateIssuer implements AutoCloseable {
             running.values().forEach(Thread::interrupt);
             settings = view.httpsSettings();
         }
-        if (!isLeading || !isConcerned(view)) {
+        if (!isLeading || !hasRoutesOrCertificates(view)) {
             return LONGEST_PAUSE;
         }
         Instant now = Instant.now();
@@ -117,11 +117,11 @@ public final class CertificateIssuer implements AutoCloseable {
                 return Duration.ZERO;
             }
             CertificatePlan plan = CertificatePlan.of(view, now);
-            storeOwn(plan, view, now);
+            storeLocalChanges(plan, view, now);
             var jobs = new AcmeJobs(view, log);
-            plan.obtain().forEach(job -> begin(job, busy, () -> jobs.obtain(job)));
-            plan.inquire().forEach(job -> begin(job, busy, () -> jobs.inquire(job)));
-            plan.abandon().forEach(job -> begin(job, busy, () -> jobs.abandon(job)));
+            plan.obtain().forEach(job -> startJobIfIdle(job, busy, () -> jobs.obtain(job)));
+            plan.inquire().forEach(job -> startJobIfIdle(job, busy, () -> jobs.refreshRenewalTime(job)));
+            plan.abandon().forEach(job -> startJobIfIdle(job, busy, () -> jobs.abandon(job)));
             return plan.askAgain()
                     .map(at -> Duration.between(now, at))
                     .filter(wait -> wait.compareTo(LONGEST_PAUSE) < 0)
@@ -134,11 +134,11 @@ public final class CertificateIssuer implements AutoCloseable {
     }
 
     /// Does a part of what needs no other server. Storing it causes the next round.
-    private void storeOwn(CertificatePlan plan, View view, Instant now) throws IOException, InterruptedException {
+    private void storeLocalChanges(CertificatePlan plan, View view, Instant now) throws IOException, InterruptedException {
         List<Certificate> put = new ArrayList<>();
         for (CertificatePlan.Job job : plan.obtain()) {
             if (put.size() < STORED_AT_ONCE && !(job.source() instanceof CertificateSource.Acme)) {
-                put.add(supplied(job, view, now));
+                put.add(obtainLocally(job, view, now));
             }
         }
         List<Certificate> gone = plan.forget().stream().limit(STORED_AT_ONCE).toList();
@@ -147,16 +147,16 @@ public final class CertificateIssuer implements AutoCloseable {
         }
     }
 
-    private static Certificate supplied(CertificatePlan.Job job, View view, Instant now) {
+    private static Certificate obtainLocally(CertificatePlan.Job job, View view, Instant now) {
         String host = job.present().host();
         try {
             return job.present()
-                    .received(
+                    .withIssued(
                             job.source() instanceof CertificateSource.UserSupplied(Secret secret)
                                     ? UserCertificates.read(secret, host)
                                     : new LocalCa(view.issuer().orElseThrow()).issue(host, now));
         } catch (IOException wrong) {
-            return job.failed(String.valueOf(wrong.getMessage()), false, now, Optional.empty());
+            return job.recordFailure(String.valueOf(wrong.getMessage()), false, now, Optional.empty());
         }
     }
 
@@ -171,16 +171,16 @@ public final class CertificateIssuer implements AutoCloseable {
         void run() throws IOException, InterruptedException;
     }
 
-    private void begin(CertificatePlan.Job job, Set<String> busy, AcmeJobAction work) {
+    private void startJobIfIdle(CertificatePlan.Job job, Set<String> busy, AcmeJobAction work) {
         String host = job.present().host();
         if (job.source() instanceof CertificateSource.Acme && !busy.contains(host) && running.size() < ORDERS_AT_ONCE) {
-            Thread worker = Thread.ofVirtual().name("acme " + host).unstarted(() -> perform(host, work));
+            Thread worker = Thread.ofVirtual().name("acme " + host).unstarted(() -> runJob(host, work));
             running.put(host, worker);
             worker.start();
         }
     }
 
-    private void perform(String host, AcmeJobAction work) {
+    private void runJob(String host, AcmeJobAction work) {
         try {
             try {
                 work.run();

@@ -42,7 +42,7 @@ final class Cloudflare implements DnsProvider {
                 credentials.find(BASE).isEmpty()
                         ? "https://api.cloudflare.com/client/v4"
                         : credentials.require(BASE, "https?://\\S*[^/]", "a URL without a slash at its end"));
-        server = credentials.find(RESOLVER).isEmpty() ? Optional.empty() : Optional.of(credentials.server(RESOLVER));
+        server = credentials.find(RESOLVER).isEmpty() ? Optional.empty() : Optional.of(credentials.requireNameServer(RESOLVER));
     }
 
     @Override
@@ -52,8 +52,8 @@ final class Cloudflare implements DnsProvider {
 
     @Override
     public void add(Name zone, Certificate.TxtRecord record) throws IOException, InterruptedException {
-        String records = records(zone);
-        if (ids(records, record).isEmpty()) {
+        String records = recordsPath(zone);
+        if (findRecordIds(records, record).isEmpty()) {
             var _ = call(
                     "POST",
                     records,
@@ -71,8 +71,8 @@ final class Cloudflare implements DnsProvider {
 
     @Override
     public void remove(Name zone, Certificate.TxtRecord record) throws IOException, InterruptedException {
-        String records = records(zone);
-        for (String id : ids(records, record)) {
+        String records = recordsPath(zone);
+        for (String id : findRecordIds(records, record)) {
             var _ = call("DELETE", records + "/" + id, Map.of());
         }
     }
@@ -81,7 +81,7 @@ final class Cloudflare implements DnsProvider {
         return record.name().substring(0, record.name().length() - 1);
     }
 
-    private String records(Name zone) throws IOException, InterruptedException {
+    private String recordsPath(Name zone) throws IOException, InterruptedException {
         String id = id(call("GET", "/zones?name=" + URLEncoder.encode(zone.toString(true), UTF_8), Map.of())
                 .path(0));
         if (id.isEmpty()) {
@@ -91,7 +91,7 @@ final class Cloudflare implements DnsProvider {
         return "/zones/%s/dns_records".formatted(id);
     }
 
-    private List<String> ids(String records, Certificate.TxtRecord record) throws IOException, InterruptedException {
+    private List<String> findRecordIds(String records, Certificate.TxtRecord record) throws IOException, InterruptedException {
         return call("GET", records + "?type=TXT&name=" + URLEncoder.encode(name(record), UTF_8), Map.of())
                 .valueStream()
                 .filter(found ->

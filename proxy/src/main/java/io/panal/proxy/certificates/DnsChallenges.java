@@ -34,7 +34,7 @@ record DnsChallenges(Map<String, DnsProvider> providers) {
     /// Where a host's record belongs. A CNAME may lead from any provider's zone into one of these.
     ///
     /// @return a record without its value; empty if the host must use HTTP-01
-    Optional<Certificate.TxtRecord> placeOf(String host) throws IOException {
+    Optional<Certificate.TxtRecord> locateRecord(String host) throws IOException {
         if (providers.isEmpty()) {
             return Optional.empty();
         }
@@ -42,7 +42,7 @@ record DnsChallenges(Map<String, DnsProvider> providers) {
         DnsProvider asked = zoneOf(name)
                 .map(providers::get)
                 .orElse(providers.values().iterator().next());
-        Name target = new DnsLookups(asked.server()).canonical(name);
+        Name target = new DnsLookups(asked.server()).followCnames(name);
         // A wildcard CNAME, as to a dynamic address, gives way to a record of the name itself.
         Name place = zoneOf(target).isPresent() ? target : name;
         if (zoneOf(place).isEmpty() && host.startsWith("*.")) {
@@ -61,11 +61,11 @@ record DnsChallenges(Map<String, DnsProvider> providers) {
     void publish(Certificate.TxtRecord record) throws IOException, InterruptedException {
         DnsProvider provider = provider(record);
         var lookups = new DnsLookups(provider.server());
-        Name zone = zone(record, lookups);
+        Name zone = findZoneApex(record, lookups);
         provider.add(zone, record);
         Deadline end = Deadline.after(PROPAGATION_TIMEOUT);
         for (InetSocketAddress server : lookups.serversOf(zone)) {
-            while (DnsLookups.lacks(server, record)) {
+            while (DnsLookups.lacksRecord(server, record)) {
                 if (end.isOver()) {
                     throw new IOException("the name server %s still lacks the record %s after %d minutes"
                             .formatted(server.getHostString(), record.name(), PROPAGATION_TIMEOUT.toMinutes()));
@@ -79,7 +79,7 @@ record DnsChallenges(Map<String, DnsProvider> providers) {
     void remove(Certificate.TxtRecord record) throws InterruptedException {
         try {
             DnsProvider provider = provider(record);
-            provider.remove(zone(record, new DnsLookups(provider.server())), record);
+            provider.remove(findZoneApex(record, new DnsLookups(provider.server())), record);
         } catch (IOException failed) {
             LOG.log(
                     WARNING,
@@ -89,7 +89,7 @@ record DnsChallenges(Map<String, DnsProvider> providers) {
     }
 
     /// The settings may name only a part of a zone.
-    private static Name zone(Certificate.TxtRecord record, DnsLookups lookups) throws IOException {
+    private static Name findZoneApex(Certificate.TxtRecord record, DnsLookups lookups) throws IOException {
         return lookups.zoneOf(Name.fromString(record.zone(), Name.root));
     }
 

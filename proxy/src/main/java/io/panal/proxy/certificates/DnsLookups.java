@@ -33,12 +33,12 @@ record DnsLookups(Optional<InetSocketAddress> first) {
     private static final int ALIASES_MAX = 8;
 
     static Resolver resolver(InetSocketAddress server) throws IOException {
-        var resolver = new SimpleResolver(resolved(server));
+        var resolver = new SimpleResolver(resolveAddress(server));
         resolver.setTimeout(TIMEOUT);
         return resolver;
     }
 
-    private static InetSocketAddress resolved(InetSocketAddress server) throws IOException {
+    private static InetSocketAddress resolveAddress(InetSocketAddress server) throws IOException {
         return server.isUnresolved()
                 ? new InetSocketAddress(InetAddress.getByName(server.getHostString()), server.getPort())
                 : server;
@@ -54,16 +54,16 @@ record DnsLookups(Optional<InetSocketAddress> first) {
     }
 
     /// @return empty also if the server does not know, or refers to another
-    private static Optional<Message> ask(Resolver resolver, Name name, int type) {
+    private static Optional<Message> query(Resolver resolver, Name name, int type) {
         return send(resolver, Message.newQuery(org.xbill.DNS.Record.newRecord(name, type, DClass.IN)))
                 .filter(response -> response.getRcode() == Rcode.NOERROR || response.getRcode() == Rcode.NXDOMAIN)
                 .filter(response -> response.getHeader().getFlag(Flags.AA)
                         || response.getHeader().getFlag(Flags.RA));
     }
 
-    private Optional<Message> ask(Name name, int type) throws IOException {
-        Optional<Message> response = first.isEmpty() ? Optional.empty() : ask(resolver(first.get()), name, type);
-        return response.or(() -> ask(new ExtendedResolver(), name, type));
+    private Optional<Message> query(Name name, int type) throws IOException {
+        Optional<Message> response = first.isEmpty() ? Optional.empty() : query(resolver(first.get()), name, type);
+        return response.or(() -> query(new ExtendedResolver(), name, type));
     }
 
     private static <T> List<T> records(Optional<Message> response, Class<T> type) {
@@ -75,10 +75,10 @@ record DnsLookups(Optional<InetSocketAddress> first) {
     }
 
     /// Where its CNAME records lead.
-    Name canonical(Name name) throws IOException {
+    Name followCnames(Name name) throws IOException {
         Name last = name;
         for (int count = 0; count < ALIASES_MAX; count++) {
-            List<CNAMERecord> aliases = records(ask(last, Type.CNAME), CNAMERecord.class);
+            List<CNAMERecord> aliases = records(query(last, Type.CNAME), CNAMERecord.class);
             if (aliases.isEmpty()) {
                 return last;
             }
@@ -89,7 +89,7 @@ record DnsLookups(Optional<InetSocketAddress> first) {
 
     /// An answer without a record names the zone too (RFC 2308, 3).
     Name zoneOf(Name name) throws IOException {
-        return ask(name, Type.SOA).stream()
+        return query(name, Type.SOA).stream()
                 .flatMap(response -> Stream.concat(
                         response.getSection(Section.ANSWER).stream(), response.getSection(Section.AUTHORITY).stream()))
                 .filter(record -> record.getType() == Type.SOA)
@@ -102,13 +102,13 @@ record DnsLookups(Optional<InetSocketAddress> first) {
     List<InetSocketAddress> serversOf(Name zone) throws IOException {
         List<InetSocketAddress> servers = new ArrayList<>();
         if (first.isPresent()) {
-            servers.add(resolved(first.get()));
+            servers.add(resolveAddress(first.get()));
         }
-        for (NSRecord server : records(ask(zone, Type.NS), NSRecord.class)) {
+        for (NSRecord server : records(query(zone, Type.NS), NSRecord.class)) {
             Stream.concat(
-                            records(ask(server.getTarget(), Type.A), ARecord.class).stream()
+                            records(query(server.getTarget(), Type.A), ARecord.class).stream()
                                     .map(ARecord::getAddress),
-                            records(ask(server.getTarget(), Type.AAAA), AAAARecord.class).stream()
+                            records(query(server.getTarget(), Type.AAAA), AAAARecord.class).stream()
                                     .map(AAAARecord::getAddress))
                     .findFirst()
                     .filter(address -> servers.stream().noneMatch(known -> address.equals(known.getAddress())))
@@ -119,8 +119,8 @@ record DnsLookups(Optional<InetSocketAddress> first) {
 
     /// Whether a server answers with authority, and without this record. The authority passes over a silent one
     /// too.
-    static boolean lacks(InetSocketAddress server, Certificate.TxtRecord record) throws IOException {
-        Optional<Message> response = ask(resolver(server), Name.fromString(record.name()), Type.TXT)
+    static boolean lacksRecord(InetSocketAddress server, Certificate.TxtRecord record) throws IOException {
+        Optional<Message> response = query(resolver(server), Name.fromString(record.name()), Type.TXT)
                 .filter(message -> message.getHeader().getFlag(Flags.AA));
         return response.isPresent()
                 && records(response, TXTRecord.class).stream()

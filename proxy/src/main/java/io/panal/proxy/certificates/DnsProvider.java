@@ -28,8 +28,8 @@ sealed interface DnsProvider permits Rfc2136, Cloudflare {
                 return new Cloudflare(credentials);
             }
         } catch (IllegalArgumentException mayQuoteTheKey) {
-            throw credentials.wrong("has an address, a key or an algorithm that is not valid");
+            throw credentials.invalidSecretError("has an address, a key or an algorithm that is not valid");
         }
-        throw credentials.wrong("needs a line %s=... or %s=...".formatted(Rfc2136.SERVER, Cloudflare.TOKEN));
+        throw credentials.invalidSecretError("needs a line %s=... or %s=...".formatted(Rfc2136.SERVER, Cloudflare.TOKEN));
     }
 }

@@ -43,7 +43,7 @@ record Http01Precheck(String host, View view) {
     /// node, which must not keep the others from their certificate.
     ///
     /// @throws IOException with the reason for the user
-    void require() throws IOException, InterruptedException {
+    void verify() throws IOException, InterruptedException {
         List<InetAddress> addresses;
         try {
             addresses = List.of(InetAddress.getAllByName(host));
@@ -54,28 +54,28 @@ record Http01Precheck(String host, View view) {
         Map<Reply, InetAddress> replies = new EnumMap<>(Reply.class);
         Deadline end = Deadline.after(NODE_TIMEOUT);
         for (InetAddress address : addresses) {
-            boolean isNode = node(address).filter(node -> !node.isDown()).isPresent();
+            boolean isNode = findNodeAt(address).filter(node -> !node.isDown()).isPresent();
             replies.putIfAbsent(
-                    await(address, Certificate.Order.TEST_TOKEN, isNode ? end : Deadline.after(Duration.ZERO)),
+                    pollToken(address, Certificate.Order.TEST_TOKEN, isNode ? end : Deadline.after(Duration.ZERO)),
                     address);
         }
         if (replies.containsKey(Reply.WRONG) || !replies.containsKey(Reply.RIGHT)) {
             InetAddress address = replies.getOrDefault(Reply.WRONG, addresses.getFirst());
-            String shown = Cidr.shown(address);
-            throw new IOException(node(address)
+            String shown = Cidr.formatAddress(address);
+            throw new IOException(findNodeAt(address)
                     .map(node -> "%s points to node %s (%s), but Panal does not respond on its port 80: run panal doctor"
                             .formatted(host, node.hostname(), shown))
                     .orElse("%s points to %s, which is no node".formatted(host, shown)));
         }
     }
 
-    private Optional<Node> node(InetAddress address) {
+    private Optional<Node> findNodeAt(InetAddress address) {
         return view.nodes().all().stream()
-                .filter(node -> node.senderAddresses().contains(Cidr.shown(address))
+                .filter(node -> node.senderAddresses().contains(Cidr.formatAddress(address))
                         || node.senderAddresses().contains(address.getHostAddress())
                         || (!node.isDown()
                                 && node.addressReport()
-                                        .stateOf(Cidr.shown(address))
+                                        .stateOf(Cidr.formatAddress(address))
                                         .flatMap(AddressReport.State::heldSince)
                                         .isPresent()))
                 .findFirst();
@@ -88,23 +88,23 @@ record Http01Precheck(String host, View view) {
                 .filter(node -> !node.isDown())
                 .limit(NODES_ASKED_MAX)
                 .<Callable<Reply>>map(
-                        node -> () -> await(InetAddress.ofLiteral(node.status().addr()), token, end))
+                        node -> () -> pollToken(InetAddress.ofLiteral(node.status().addr()), token, end))
                 .toList();
         try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
             var _ = scope.invokeAll(questions);
         }
     }
 
-    private Reply await(InetAddress address, String token, Deadline end) throws InterruptedException {
-        Reply reply = ask(address, token);
+    private Reply pollToken(InetAddress address, String token, Deadline end) throws InterruptedException {
+        Reply reply = fetchToken(address, token);
         while (reply != Reply.RIGHT && !end.isOver()) {
             Thread.sleep(POLL_INTERVAL);
-            reply = ask(address, token);
+            reply = fetchToken(address, token);
         }
         return reply;
     }
 
-    private Reply ask(InetAddress address, String token) {
+    private Reply fetchToken(InetAddress address, String token) {
         try (var socket = new Socket()) {
             socket.connect(new InetSocketAddress(address, 80), TIMEOUT_MILLIS);
             socket.setSoTimeout(TIMEOUT_MILLIS);

@@ -86,9 +86,9 @@ final class LocalCa {
         return new Issuer(
                 Issuer.ID,
                 Meta.UNSTAMPED,
-                Pem.text(List.of(signed(builder, keys.getPrivate()))),
+                Pem.text(List.of(sign(builder, keys.getPrivate()))),
                 Pem.text(keys.getPrivate()),
-                CertificateChains.text(account),
+                CertificateChains.toPem(account),
                 AcmeUtils.base64UrlEncode(JoseUtils.thumbprint(account.getPublic())));
     }
 
@@ -112,13 +112,13 @@ final class LocalCa {
                         Extension.authorityKeyIdentifier,
                         false,
                         identifiers().createAuthorityKeyIdentifier(root.getPublicKey()));
-        X509Certificate leaf = signed(builder, key);
+        X509Certificate leaf = sign(builder, key);
         return new Certificate.Issued(
                 new CertificateSource.PrivateCa().key(),
                 Pem.text(List.of(leaf)) + Pem.text(keys.getPrivate()),
                 "this swarm",
                 leaf.getNotAfter().toInstant(),
-                CertificateChains.usualRenewal(leaf));
+                CertificateChains.defaultRenewal(leaf));
     }
 
     private static X509v3CertificateBuilder builder(
@@ -135,7 +135,7 @@ final class LocalCa {
         }
     }
 
-    private static X509Certificate signed(X509v3CertificateBuilder builder, PrivateKey key) {
+    private static X509Certificate sign(X509v3CertificateBuilder builder, PrivateKey key) {
         try {
             return new JcaX509CertificateConverter()
                     .getCertificate(builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(key)));

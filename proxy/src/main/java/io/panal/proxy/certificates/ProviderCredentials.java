@@ -34,7 +34,7 @@ public final class ProviderCredentials {
     }
 
     /// Why the swarm may not have the secrets that its new settings name. Asks no server.
-    public static Optional<Response> refusal(Command command, View view) {
+    public static Optional<Response> validateSettings(Command command, View view) {
         try {
             if (command instanceof Command.UpdateCluster update) {
                 var settings = new HttpsSettings(update.spec().labels());
@@ -58,17 +58,17 @@ public final class ProviderCredentials {
     String require(String key, String pattern, String meaning) throws IOException {
         return find(key)
                 .filter(value -> value.matches(pattern))
-                .orElseThrow(() -> wrong("needs a line %s=... with %s".formatted(key, meaning)));
+                .orElseThrow(() -> invalidSecretError("needs a line %s=... with %s".formatted(key, meaning)));
     }
 
     /// An unresolved `HOST[:PORT]` of a name server.
-    InetSocketAddress server(String key) throws IOException {
+    InetSocketAddress requireNameServer(String key) throws IOException {
         URI address = URI.create(
                 "dns://" + require(key, "([A-Za-z0-9.-]+|\\[[0-9A-Fa-f:]+])(:[0-9]{1,5})?", "HOST or HOST:PORT"));
         return InetSocketAddress.createUnresolved(address.getHost(), address.getPort() < 0 ? 53 : address.getPort());
     }
 
-    IOException wrong(String reason) {
+    IOException invalidSecretError(String reason) {
         return new IOException("secret %s %s".formatted(secret, reason));
     }
 }

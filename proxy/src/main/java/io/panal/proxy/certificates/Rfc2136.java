@@ -21,7 +21,7 @@ final class Rfc2136 implements DnsProvider {
     private final TSIG key;
 
     Rfc2136(ProviderCredentials credentials) throws IOException {
-        server = credentials.server(SERVER);
+        server = credentials.requireNameServer(SERVER);
         key = new TSIG(
                 Name.fromString(credentials.find("RFC2136_TSIG_ALGORITHM").orElse("hmac-sha256"), Name.root),
                 credentials.require("RFC2136_TSIG_KEY", "[\\w.-]+", "the key's name"),

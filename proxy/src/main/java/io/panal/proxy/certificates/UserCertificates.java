@@ -25,14 +25,14 @@ public final class UserCertificates {
 
     /// Why a service may not have the certificate that its label names. Core cannot read certificates, so the manager
     /// that receives the command calls this; secrets never change.
-    public static Optional<Response> refusal(Command command, View view) {
+    public static Optional<Response> validateService(Command command, View view) {
         Optional<ServiceSpec> spec = switch (command) {
             case Command.CreateService create -> Optional.of(create.spec());
             case Command.UpdateService update when !update.rollback() -> Optional.of(update.spec());
             default -> Optional.empty();
         };
         Optional<Secret> secret =
-                spec.flatMap(service -> Routes.secretOf(service, view)).flatMap(view::secretNamed);
+                spec.flatMap(service -> Routes.certificateSecretName(service, view)).flatMap(view::secretNamed);
         try {
             for (String host : secret.isEmpty()
                     ? List.<String>of()
@@ -54,7 +54,7 @@ public final class UserCertificates {
             if (!text.contains("PRIVATE KEY")) {
                 throw new IOException("it has no key in PEM; " + BOTH);
             }
-            return CertificateChains.issued(new CertificateSource.UserSupplied(secret).key(), host, Pem.certificates(text), Pem.key(text));
+            return CertificateChains.validate(new CertificateSource.UserSupplied(secret).key(), host, Pem.certificates(text), Pem.key(text));
         } catch (IOException | IllegalArgumentException wrong) {
             throw new IOException("secret %s: %s".formatted(secret.spec().name(), wrong.getMessage()), wrong);
         }

@@ -27,13 +27,13 @@ record AccessLog(Path file) {
     /// The last field is only for [TrafficCounter].
     private static final Pattern WAIT = Pattern.compile("(?<= [A-Za-z-]{2}) -?[0-9]+$");
 
-    Path create() throws IOException {
+    Path createDirectory() throws IOException {
         Path directory = Files.createDirectories(Objects.requireNonNull(file.getParent()));
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
         return file;
     }
 
-    private Path previous() {
+    private Path rotatedFile() {
         return file.resolveSibling(file.getFileName() + ".1");
     }
 
@@ -44,7 +44,7 @@ record AccessLog(Path file) {
         if (Files.exists(file) && Files.size(file) > BYTES_MAX) {
             try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
                 try {
-                    Files.copy(file, previous(), StandardCopyOption.REPLACE_EXISTING);
+                    Files.copy(file, rotatedFile(), StandardCopyOption.REPLACE_EXISTING);
                 } finally {
                     channel.truncate(0);
                 }
@@ -57,7 +57,7 @@ record AccessLog(Path file) {
     /// The last lines, oldest first.
     List<String> tail(int count) throws IOException {
         List<String> lines = new ArrayList<>();
-        for (Path part : List.of(previous(), file)) {
+        for (Path part : List.of(rotatedFile(), file)) {
             if (count > 0 && Files.exists(part)) {
                 try (InputStream in = Files.newInputStream(part)) {
                     long skipped = in.skip(Math.max(0, Files.size(part) - TAIL_BYTES));

@@ -67,12 +67,12 @@ final class Haproxy {
         return layout.orElse(HaproxyLayout.NONE);
     }
 
-    List<String> refusedHosts() {
+    List<String> hostsWithRejectedCertificates() {
         return List.copyOf(refused.keySet());
     }
 
     /// Without orders, as after a restart without a leader, starts HAProxy again with what it had.
-    void revive() throws IOException, InterruptedException {
+    void restartWithLastLayout() throws IOException, InterruptedException {
         if (layout.isPresent() && !process.isRunning()) {
             start(layout.get());
         }
@@ -80,18 +80,18 @@ final class Haproxy {
 
     /// @return the servers that get no more requests from now on
     /// @throws IOException with the reason for the user
-    Set<HaproxyLayout.Server> match(Sites desired) throws IOException, InterruptedException {
+    Set<HaproxyLayout.Server> reconcile(Sites desired) throws IOException, InterruptedException {
         if (desired.routes().isEmpty()) {
             remove();
             return Set.of();
         }
-        files.create();
+        files.createDirectories();
         refused.entrySet()
                 .removeIf(certificate ->
                         !certificate.getValue().equals(desired.certificates().get(certificate.getKey())));
         while (true) {
             try {
-                return matchAll(desired.withoutCertificates(refused.keySet()));
+                return applySites(desired.withoutCertificates(refused.keySet()));
             } catch (HaproxyProcess.CertificateRefusedException failed) {
                 var certificate = desired.certificates().entrySet().stream()
                         .filter(entry -> files.certificate(entry.getKey()).endsWith(failed.file)
@@ -108,20 +108,20 @@ final class Haproxy {
         }
     }
 
-    private Set<HaproxyLayout.Server> matchAll(Sites desired) throws IOException, InterruptedException {
+    private Set<HaproxyLayout.Server> applySites(Sites desired) throws IOException, InterruptedException {
         Optional<HaproxyLayout> previous = layout.isPresent() && process.isRunning() ? layout : Optional.empty();
-        HaproxyLayout next = layout().next(desired, writeCertificates(desired.certificates()), Instant.now());
+        HaproxyLayout next = layout().withSites(desired, writeCertificates(desired.certificates()), Instant.now());
         // Requests under the former rules are still on their way.
         Map<String, List<String>> both = new HashMap<>(layout().passwords());
         both.putAll(next.passwords());
         passwords.serve(both);
         // Before the change, so that no request waits unheard.
-        counter.follow(previous.isPresent() ? next : HaproxyLayout.NONE, process.hasPredecessors());
+        counter.updateLayout(previous.isPresent() ? next : HaproxyLayout.NONE, process.hasPredecessors());
         if (previous.equals(Optional.of(next))) {
             return Set.of();
         }
         layout = Optional.empty();
-        files.forgetLayout();
+        files.deleteLayout();
         Set<HaproxyLayout.Server> present = next.servers();
         Set<HaproxyLayout.Server> gone = previous.orElse(HaproxyLayout.NONE).servers();
         gone.removeAll(present);
@@ -130,7 +130,7 @@ final class Haproxy {
                 && previous.get().settings().equals(next.settings())
                 && previous.get().hasDefaultCertificate() == next.hasDefaultCertificate()
                 && previous.get().hasHostlessRoutes() == next.hasHostlessRoutes()
-                && isChanged(previous.get(), next, desired)) {
+                && tryChangeAtRuntime(previous.get(), next, desired)) {
             retired.removeAll(present);
             retired.addAll(gone);
         } else {
@@ -138,12 +138,12 @@ final class Haproxy {
         }
         layout = Optional.of(next);
         files.writeLayout(next);
-        counter.follow(next, process.hasPredecessors());
+        counter.updateLayout(next, process.hasPredecessors());
         return gone;
     }
 
     /// @return false if HAProxy has refused a step; a reload does them all
-    private boolean isChanged(HaproxyLayout previous, HaproxyLayout next, Sites desired) throws InterruptedException {
+    private boolean tryChangeAtRuntime(HaproxyLayout previous, HaproxyLayout next, Sites desired) throws InterruptedException {
         try {
             socket.change(previous, next, desired.certificates());
             return true;
@@ -214,13 +214,13 @@ final class Haproxy {
     }
 
     /// Notices a process that hangs, and deletes the disabled servers whose connections have ended.
-    void tidy() throws IOException {
+    void runMaintenance() throws IOException {
         if (layout.isPresent()) {
             passwords.serve(layout.get().passwords());
-            counter.follow(layout.get(), process.hasPredecessors());
+            counter.updateLayout(layout.get(), process.hasPredecessors());
         }
-        process.check();
-        process.keepAppender();
+        process.checkLiveness();
+        process.ensureAppender();
         files.limitMessages();
         for (HaproxyLayout.Server server : List.copyOf(retired)) {
             if (socket.delete(server)) {
@@ -230,12 +230,12 @@ final class Haproxy {
     }
 
     /// Whether it has not answered the last question.
-    boolean isSilent() {
-        return process.isSilent();
+    boolean isUnresponsive() {
+        return process.isUnresponsive();
     }
 
     /// HAProxy goes on without this daemon.
-    void leave() {
+    void detach() {
         counter.stop();
         passwords.stop();
     }

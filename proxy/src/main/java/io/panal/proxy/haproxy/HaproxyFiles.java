@@ -53,12 +53,12 @@ record HaproxyFiles(Path directory) {
     private static final int NOBODY = 65_534;
 
     record Protocol(String prefix, String options, String alpn) {
-        String backend(int number) {
+        String backendName(int number) {
             return prefix + number;
         }
 
         /// `NAME ADDRESS OPTIONS`, the same in the file and at the socket.
-        String server(HaproxyLayout.Server server) {
+        String formatServer(HaproxyLayout.Server server) {
             String tls = server.usesTls() ? " ssl verify none alpn " + alpn : "";
             return server.name() + " " + server.address() + options + tls + SERVER_OPTIONS;
         }
@@ -102,7 +102,7 @@ record HaproxyFiles(Path directory) {
         return directory.resolve("layout");
     }
 
-    void create() throws IOException {
+    void createDirectories() throws IOException {
         Files.createDirectories(directory);
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
         Files.setPosixFilePermissions(
@@ -134,15 +134,15 @@ record HaproxyFiles(Path directory) {
         }
     }
 
-    void forgetLayout() throws IOException {
+    void deleteLayout() throws IOException {
         Files.deleteIfExists(layout());
     }
 
-    private static String head(HttpsSettings settings) throws IOException {
+    private static String renderTemplate(HttpsSettings settings) throws IOException {
         long connections = Math.clamp(
                 Math.min(
                         CgroupLimits.memoryBytes() / MEMORY_BYTES_FOR_A_CONNECTION,
-                        OpenFileLimit.most() / DESCRIPTORS_OF_A_CONNECTION),
+                        OpenFileLimit.read() / DESCRIPTORS_OF_A_CONNECTION),
                 1024,
                 50_000);
         boolean hasIpv6 = Files.exists(Path.of("/proc/net/if_inet6"));
@@ -171,14 +171,14 @@ record HaproxyFiles(Path directory) {
 
     /// Writes all but the certificates.
     void write(HaproxyLayout desired) throws IOException {
-        var text = new StringBuilder(head(desired.settings())
+        var text = new StringBuilder(renderTemplate(desired.settings())
                 .replace("@HAS_ANY_HOST@", desired.hasHostlessRoutes() ? "1" : "0")
                 .replace("@STRICT_SNI@", desired.hasDefaultCertificate() ? "" : "strict-sni"));
         for (int number = 0; number < desired.backends().size(); number++) {
             for (Protocol protocol : PROTOCOLS) {
-                text.append("\nbackend ").append(protocol.backend(number)).append(" from tasks\n");
+                text.append("\nbackend ").append(protocol.backendName(number)).append(" from tasks\n");
                 for (HaproxyLayout.Server server : desired.backends().get(number).serversAt(number)) {
-                    text.append("    server ").append(protocol.server(server)).append('\n');
+                    text.append("    server ").append(protocol.formatServer(server)).append('\n');
                 }
             }
         }
@@ -198,12 +198,12 @@ record HaproxyFiles(Path directory) {
                 desired.certificates().keySet().stream()
                         // The first certificate is HAProxy's default.
                         .sorted(Comparator.comparing(host -> !host.equals(Route.DEFAULT_CERTIFICATE_HOST)))
-                        .map(this::listed)
+                        .map(this::formatCertificateListLine)
                         .toList());
     }
 
     /// The line that serves a certificate for exactly one name, whatever other names it has.
-    String listed(String host) {
+    String formatCertificateListLine(String host) {
         return certificate(host).getFileName() + " " + host;
     }
 

@@ -88,7 +88,7 @@ record HaproxyLayout(
     /// The layout for other sites. It has more backends only if the spare ones do not suffice.
     ///
     /// @param digests the digests of the certificates, by host name
-    HaproxyLayout next(Sites desired, Map<String, String> digests, Instant now) {
+    HaproxyLayout withSites(Sites desired, Map<String, String> digests, Instant now) {
         List<Backend> next = new ArrayList<>();
         Map<String, Integer> numbers = new HashMap<>();
         // A backend that becomes spare in this step still has its former routes while the new ones are added.
@@ -114,10 +114,10 @@ record HaproxyLayout(
         desired.servers()
                 .forEach((target, servers) ->
                         next.set(numbers.computeIfAbsent(target, _ -> spare.remove()), new Backend(target, servers)));
-        return new HaproxyLayout(next, nextMaps(desired, numbers, now), digests, desired.passwords(), desired.settings());
+        return new HaproxyLayout(next, buildMaps(desired, numbers, now), digests, desired.passwords(), desired.settings());
     }
 
-    private Map<String, Map<String, String>> nextMaps(Sites desired, Map<String, Integer> numbers, Instant now) {
+    private Map<String, Map<String, String>> buildMaps(Sites desired, Map<String, Integer> numbers, Instant now) {
         Map<String, String> targets = new TreeMap<>();
         Map<String, String> rules = new TreeMap<>();
         Map<String, String> routes = new TreeMap<>();
@@ -130,7 +130,7 @@ record HaproxyLayout(
                 NODES,
                 desired.nodes(),
                 AWAITED,
-                nextWaits(desired, numbers, now),
+                buildAwaitedMap(desired, numbers, now),
                 CHALLENGES,
                 desired.challenges(),
                 TARGETS,
@@ -146,14 +146,14 @@ record HaproxyLayout(
     }
 
     /// Nobody waits for a service that has had no ready task yet. Its port may have changed.
-    private Map<String, String> nextWaits(Sites desired, Map<String, Integer> numbers, Instant now) {
+    private Map<String, String> buildAwaitedMap(Sites desired, Map<String, Integer> numbers, Instant now) {
         Map<String, String> byService = new HashMap<>();
         for (int number = 0; number < backends.size(); number++) {
             Backend backend = backends.get(number);
             String until = map(AWAITED).get("b" + number);
             if (until != null || !backend.servers().isEmpty()) {
                 byService.put(
-                        Sites.service(backend.target()),
+                        Sites.serviceIdOf(backend.target()),
                         until != null && !until.equals(ON_DEMAND)
                                 ? until
                                 : Long.toString(now.plus(WAIT_FOR_TASK).getEpochSecond()));
@@ -162,7 +162,7 @@ record HaproxyLayout(
         Map<String, String> next = new TreeMap<>();
         desired.awaited()
                 .forEach((target, isOnDemand) -> Optional.ofNullable(
-                                isOnDemand ? ON_DEMAND : byService.get(Sites.service(target)))
+                                isOnDemand ? ON_DEMAND : byService.get(Sites.serviceIdOf(target)))
                         .ifPresent(until -> next.put("b" + numbers.get(target), until)));
         return next;
     }
@@ -181,12 +181,12 @@ record HaproxyLayout(
         return map(RULES).values().stream().anyMatch(RuleLines::isGuard);
     }
 
-    boolean hasSleepers() {
+    boolean hasSleepingServices() {
         return map(AWAITED).containsValue(ON_DEMAND);
     }
 
     /// The targets for whose tasks requests still wait.
-    List<String> awaited(Instant now) {
+    List<String> awaitedTargets(Instant now) {
         return IntStream.range(0, backends.size())
                 .filter(number -> Long.parseLong(map(AWAITED).getOrDefault("b" + number, "0")) > now.getEpochSecond())
                 .mapToObj(number -> backends.get(number).target())

@@ -42,8 +42,8 @@ final class HaproxyProcess {
     /// Processes from before a reload. They serve their remaining connections, and have no socket for questions.
     private final List<ProcessHandle> predecessors = new ArrayList<>();
 
-    /// @param used the processor time that it had used when it last did anything
-    private record UnresponsivePeriod(Optional<Duration> used, Deadline end) {}
+    /// @param cpuTime the processor time that it had used when it last did anything
+    private record UnresponsivePeriod(Optional<Duration> cpuTime, Deadline end) {}
 
     /// HAProxy did not start because of one certificate.
     static final class CertificateRefusedException extends IOException {
@@ -66,24 +66,24 @@ final class HaproxyProcess {
 
     /// Finds the process that an earlier daemon has started.
     void adopt() {
-        current = new HaproxySocket(files).process().or(this::listener);
+        current = new HaproxySocket(files).queryProcess().or(this::findListeningProcess);
         appender = current.flatMap(haproxy -> ProcessHandle.allProcesses()
-                .filter(other -> CommandLines.of(other).equals("cat\0" + output(haproxy) + "\0"))
+                .filter(other -> CommandLines.of(other).equals("cat\0" + stdoutPath(haproxy) + "\0"))
                 .findFirst());
         current.ifPresent(newest ->
-                ours().stream().filter(process -> !process.equals(newest)).forEach(predecessors::add));
+                findOwnProcesses().stream().filter(process -> !process.equals(newest)).forEach(predecessors::add));
     }
 
     boolean hasPredecessors() {
-        predecessors.removeIf(process -> !isOurs(process));
+        predecessors.removeIf(process -> !isOwnHaproxy(process));
         return !predecessors.isEmpty();
     }
 
     boolean isRunning() {
-        return !isHung && current.filter(this::isOurs).isPresent();
+        return !isHung && current.filter(this::isOwnHaproxy).isPresent();
     }
 
-    boolean isSilent() {
+    boolean isUnresponsive() {
         return silence.isPresent();
     }
 
@@ -91,31 +91,31 @@ final class HaproxyProcess {
     /// alone, because its end would cut all streams; HAProxy's own watchdog ends one that loops.
     ///
     /// @throws IOException if it does not answer
-    void check() throws IOException {
-        Optional<Duration> before = used();
+    void checkLiveness() throws IOException {
+        Optional<Duration> before = readCpuTime();
         var begun = new UnresponsivePeriod(before, Deadline.after(IDLE_SILENCE));
-        if (new HaproxySocket(files).process().isPresent()) {
+        if (new HaproxySocket(files).queryProcess().isPresent()) {
             silence = Optional.empty();
             isHung = false;
             return;
         }
-        UnresponsivePeriod known = silence.filter(earlier -> earlier.used().equals(before)).orElse(begun);
+        UnresponsivePeriod known = silence.filter(earlier -> earlier.cpuTime().equals(before)).orElse(begun);
         silence = Optional.of(known);
         boolean isHeld = current.flatMap(process -> ProcessStatus.of((int) process.pid()))
                 .filter(ProcessStatus::isHeld)
                 .isPresent();
         // Without its socket it can never be changed again.
         isHung = !Files.exists(files.socket())
-                || (known.used().equals(used()) && (isHeld || known.end().isOver()));
+                || (known.cpuTime().equals(readCpuTime()) && (isHeld || known.end().isOver()));
         throw new IOException(isHung ? "HAProxy hangs, and will be replaced" : "HAProxy does not respond");
     }
 
-    private Optional<Duration> used() {
+    private Optional<Duration> readCpuTime() {
         return current.flatMap(process -> process.info().totalCpuDuration());
     }
 
     /// A process that has ended has no command line, even before its parent has noticed.
-    private boolean isOurs(ProcessHandle process) {
+    private boolean isOwnHaproxy(ProcessHandle process) {
         return CommandLines.of(process).contains("-db\0-f\0" + files.configuration() + "\0");
     }
 
@@ -131,7 +131,7 @@ final class HaproxyProcess {
                 "-db",
                 "-f",
                 files.configuration().toString()));
-        Optional<ProcessHandle> previous = new HaproxySocket(files).process();
+        Optional<ProcessHandle> previous = new HaproxySocket(files).queryProcess();
         if (previous.isPresent()) {
             command.addAll(List.of(
                     "-x",
@@ -142,8 +142,8 @@ final class HaproxyProcess {
             throw new IOException("HAProxy is too busy to take the newest routes; it goes on with the previous ones");
         } else {
             // One that hangs has the ports, and cannot hand them over. An earlier daemon may have started it.
-            end(listener().isPresent() ? ours() : List.of());
-            requirePorts();
+            killAndWait(findListeningProcess().isPresent() ? findOwnProcesses() : List.of());
+            requireFreePorts();
         }
         var builder = new ProcessBuilder(command)
                 .directory(files.directory().toFile())
@@ -162,23 +162,23 @@ final class HaproxyProcess {
         isHung = false;
     }
 
-    private static String output(ProcessHandle haproxy) {
+    private static String stdoutPath(ProcessHandle haproxy) {
         return "/proc/%d/fd/1".formatted(haproxy.pid());
     }
 
     /// HAProxy takes the flag for appending off its log's descriptor, and would overwrite a file; so it writes into a
     /// pipe. As a batch process, cat does not interrupt HAProxy for each line.
     private void startAppender(ProcessHandle haproxy) throws IOException {
-        appender = Optional.of(new ProcessBuilder("setsid", "chrt", "--batch", "0", "cat", output(haproxy))
+        appender = Optional.of(new ProcessBuilder("setsid", "chrt", "--batch", "0", "cat", stdoutPath(haproxy))
                 .redirectInput(Path.of("/dev/null").toFile())
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.create().toFile()))
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.createDirectory().toFile()))
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start()
                 .toHandle());
     }
 
     /// The log's writer ends when the disk is full, and does not notice that its file was deleted or moved.
-    void keepAppender() throws IOException {
+    void ensureAppender() throws IOException {
         if (Files.notExists(log.file())) {
             appender.ifPresent(ProcessHandle::destroy);
             appender = Optional.empty();
@@ -188,20 +188,20 @@ final class HaproxyProcess {
         }
     }
 
-    private List<ProcessHandle> ours() {
-        return ProcessHandle.allProcesses().filter(this::isOurs).toList();
+    private List<ProcessHandle> findOwnProcesses() {
+        return ProcessHandle.allProcesses().filter(this::isOwnHaproxy).toList();
     }
 
-    private Optional<ProcessHandle> listener() {
+    private Optional<ProcessHandle> findListeningProcess() {
         return PortOwners.HERE
                 .find("tcp", PORTS.getLast())
                 .flatMap(owner -> owner instanceof PortOwners.Owner.Program(String _, long id)
                         ? ProcessHandle.of(id)
                         : Optional.empty())
-                .filter(this::isOurs);
+                .filter(this::isOwnHaproxy);
     }
 
-    private static void requirePorts() throws IOException {
+    private static void requireFreePorts() throws IOException {
         for (int port : PORTS) {
             try (var probe = new ServerSocket()) {
                 probe.bind(new InetSocketAddress(port));
@@ -210,7 +210,7 @@ final class HaproxyProcess {
                         .find("tcp", port)
                         .map(found -> found.isSelf()
                                 ? "a container's published port (`docker ps --filter publish=%d`)".formatted(port)
-                                : found.shown())
+                                : found.description())
                         .orElse("another program");
                 throw new IOException(
                         "port %d/tcp is in use by %s; the routes open as soon as it is free".formatted(port, owner),
@@ -223,7 +223,7 @@ final class HaproxyProcess {
         Deadline end = Deadline.after(START_TIMEOUT);
         // A question that reaches the former process as it stops gets no answer.
         while (new HaproxySocket(files, Duration.ofSeconds(1))
-                .process()
+                .queryProcess()
                 .filter(process -> process.pid() == started.pid())
                 .isEmpty()) {
             if (started.waitFor(POLL_INTERVAL)) {
@@ -246,14 +246,14 @@ final class HaproxyProcess {
 
     /// Also ends former processes that still have connections.
     void stop() throws InterruptedException {
-        end(ours());
+        killAndWait(findOwnProcesses());
         current = Optional.empty();
     }
 
-    private void end(List<ProcessHandle> processes) throws InterruptedException {
+    private void killAndWait(List<ProcessHandle> processes) throws InterruptedException {
         processes.forEach(ProcessHandle::destroyForcibly);
         Deadline end = Deadline.after(STOP_TIMEOUT);
-        while (processes.stream().anyMatch(this::isOurs) && !end.isOver()) {
+        while (processes.stream().anyMatch(this::isOwnHaproxy) && !end.isOver()) {
             Thread.sleep(POLL_INTERVAL);
         }
     }

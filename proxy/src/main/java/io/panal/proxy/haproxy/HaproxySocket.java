@@ -46,7 +46,7 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
         this(files, TIMEOUT);
     }
 
-    private String ask(String command) throws IOException {
+    private String send(String command) throws IOException {
         Deadline end = Deadline.after(timeout);
         try (var channel = SocketChannel.open(StandardProtocolFamily.UNIX);
                 var selector = Selector.open()) {
@@ -65,7 +65,7 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
                 if (count == 0) {
                     channel.register(
                             selector, SelectionKey.OP_READ | (question.hasRemaining() ? SelectionKey.OP_WRITE : 0));
-                    selector.select(_ -> {}, Math.max(1, end.left().toMillis()));
+                    selector.select(_ -> {}, Math.max(1, end.remaining().toMillis()));
                 }
             }
             throw new IOException("HAProxy does not respond");
@@ -74,7 +74,7 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
 
     /// @param successes any of them is a part of a good answer; without any, a good answer is empty
     private void run(String command, String... successes) throws IOException {
-        String response = ask(command);
+        String response = send(command);
         if (successes.length == 0 ? !response.isEmpty() : Stream.of(successes).noneMatch(response::contains)) {
             throw new IOException("HAProxy refused \"%s\": %s"
                     .formatted(command.split("[,\n]", 2)[0], Printable.line(response, 300)));
@@ -82,9 +82,9 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
     }
 
     /// The process that listens on the socket; empty if none answers.
-    Optional<ProcessHandle> process() {
+    Optional<ProcessHandle> queryProcess() {
         try {
-            return PROCESS.matcher(ask("show info"))
+            return PROCESS.matcher(send("show info"))
                     .results()
                     .findFirst()
                     .flatMap(found -> ProcessHandle.of(Long.parseLong(found.group(1))));
@@ -101,7 +101,7 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
         for (var certificate : next.certificates().entrySet()) {
             String known = previous.certificates().get(certificate.getKey());
             if (!certificate.getValue().equals(known)) {
-                serve(certificate.getKey(), Objects.requireNonNull(pems.get(certificate.getKey())), known == null);
+                installCertificate(certificate.getKey(), Objects.requireNonNull(pems.get(certificate.getKey())), known == null);
             }
         }
 
@@ -115,7 +115,7 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
         changeMaps(previous, next);
         for (HaproxyLayout.Server server : had) {
             for (var protocol : HaproxyFiles.PROTOCOLS) {
-                run("disable server " + name(protocol, server));
+                run("disable server " + qualifiedServerName(protocol, server));
             }
         }
         for (String host : previous.certificates().keySet()) {
@@ -150,12 +150,12 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
     }
 
     /// @param ledUntil until when HAProxy tells other nodes that this one has a leader
-    void tellContact(boolean isCutOff, Instant ledUntil) throws IOException {
+    void updateContactState(boolean isCutOff, Instant ledUntil) throws IOException {
         run("set map contact.map cut-off %s; set map contact.map led-until %s"
                 .formatted(isCutOff, ledUntil.getEpochSecond()));
     }
 
-    private void serve(String host, String pem, boolean isNew) throws IOException {
+    private void installCertificate(String host, String pem, boolean isNew) throws IOException {
         Path file = files.certificate(host).getFileName();
         if (isNew) {
             run("new ssl cert " + file, "New empty");
@@ -163,7 +163,7 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
         run("set ssl cert %s <<\n%s\n".formatted(file, pem.strip()), "Transaction");
         run("commit ssl cert " + file, "Success!");
         if (isNew) {
-            run("add ssl crt-list certificates.list <<\n%s\n".formatted(files.listed(host)), "Success!");
+            run("add ssl crt-list certificates.list <<\n%s\n".formatted(files.formatCertificateListLine(host)), "Success!");
         }
     }
 
@@ -171,23 +171,23 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
         for (var protocol : HaproxyFiles.PROTOCOLS) {
             // A former task with this address may still be there, disabled.
             run(
-                    "add server %s/%s".formatted(protocol.backend(server.backend()), protocol.server(server)),
+                    "add server %s/%s".formatted(protocol.backendName(server.backend()), protocol.formatServer(server)),
                     "New server registered",
                     "Already exists");
-            run("enable server " + name(protocol, server));
+            run("enable server " + qualifiedServerName(protocol, server));
         }
     }
 
-    private static String name(HaproxyFiles.Protocol protocol, HaproxyLayout.Server server) {
-        return protocol.backend(server.backend()) + "/" + server.name();
+    private static String qualifiedServerName(HaproxyFiles.Protocol protocol, HaproxyLayout.Server server) {
+        return protocol.backendName(server.backend()) + "/" + server.name();
     }
 
     /// Whether a server is answering a request, or has a WebSocket.
     boolean isBusy(HaproxyLayout.Server server) throws IOException {
         for (var protocol : HaproxyFiles.PROTOCOLS) {
-            String backend = protocol.backend(server.backend());
+            String backend = protocol.backendName(server.backend());
             String prefix = backend + "," + server.name() + ",";
-            if (ask("show stat %s 4 -1".formatted(backend))
+            if (send("show stat %s 4 -1".formatted(backend))
                     .lines()
                     .anyMatch(line -> line.startsWith(prefix) && !line.split(",", -1)[REQUESTS_COLUMN].equals("0"))) {
                 return true;
@@ -204,15 +204,15 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
     }
 
     /// The requests, by the number of each of these backends.
-    Map<Integer, RequestCounts> requests(List<Integer> backends) throws IOException {
+    Map<Integer, RequestCounts> queryRequestCounts(List<Integer> backends) throws IOException {
         Map<Integer, RequestCounts> counts = new HashMap<>();
         for (List<Integer> some : backends.stream()
                 .gather(Gatherers.windowFixed(BACKENDS_AT_ONCE))
                 .toList()) {
             Map<String, Integer> numbers = new HashMap<>();
             some.forEach(number ->
-                    HaproxyFiles.PROTOCOLS.forEach(protocol -> numbers.put(protocol.backend(number), number)));
-            String response = ask(numbers.keySet().stream()
+                    HaproxyFiles.PROTOCOLS.forEach(protocol -> numbers.put(protocol.backendName(number), number)));
+            String response = send(numbers.keySet().stream()
                     .map("show stat %s 2 -1"::formatted)
                     .collect(Collectors.joining(";")));
             response.lines()
@@ -234,7 +234,7 @@ record HaproxySocket(HaproxyFiles files, Duration timeout) {
     boolean delete(HaproxyLayout.Server server) throws IOException {
         boolean isGone = true;
         for (var protocol : HaproxyFiles.PROTOCOLS) {
-            String response = ask("del server " + name(protocol, server));
+            String response = send("del server " + qualifiedServerName(protocol, server));
             isGone &= response.contains("Server deleted") || response.contains("No such server");
         }
         return isGone;

@@ -94,13 +94,13 @@ public final class HttpsProxy implements AutoCloseable {
     ///
     /// @param done called when the tasks that these orders, or later ones, take out have finished their requests;
     ///     also if HAProxy cannot run, because it sends no requests then
-    public void order(NetworkOrders orders, Runnable done) {
+    public void submitOrders(NetworkOrders orders, Runnable done) {
         Sites sites = Sites.of(orders);
         ordered = orders;
         lock.lock();
         try {
             if (thread.isEmpty() && sites.routes().isEmpty()) {
-                addresses.order(orders.addresses(), false);
+                addresses.submitOrders(orders.addresses(), false);
                 done.run();
             } else if (!isClosed) {
                 pending = Optional.of(new Order(sites, orders.addresses(), done));
@@ -113,7 +113,7 @@ public final class HttpsProxy implements AutoCloseable {
     }
 
     /// Lets the readiness probe follow this node's contact with the swarm. The suppliers must not block.
-    public void watch(Supplier<Session> withLeader, Supplier<Surroundings> surroundings) {
+    public void watchSwarmContact(Supplier<Session> withLeader, Supplier<Surroundings> surroundings) {
         around = surroundings;
         session = withLeader;
     }
@@ -123,7 +123,7 @@ public final class HttpsProxy implements AutoCloseable {
         var done = new CountDownLatch(1);
         try {
             addresses.clear();
-            order(NetworkOrders.NONE, done::countDown);
+            submitOrders(NetworkOrders.NONE, done::countDown);
             boolean _ = done.await(2 * DRAIN_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -141,18 +141,18 @@ public final class HttpsProxy implements AutoCloseable {
 
     /// By the name of a route, a sentence about a ready task of this node that does not listen on the route's port.
     public Map<String, String> closedPorts() {
-        return ports.closed(ordered);
+        return ports.findClosedRoutePorts(ordered);
     }
 
     /// The services with a ready task on this node that listens on none of its published ports.
     public List<io.panal.core.model.Condition> closedPublishedPorts() {
-        return ports.closedPublished(ordered);
+        return ports.findClosedPublishedPorts(ordered);
     }
 
     /// Whether requests wait for a task of a service, because its last one is being replaced.
-    public boolean awaits(Id<Service> service, int port) {
+    public boolean isHoldingRequests(Id<Service> service, int port) {
         String target = Sites.target(service, port);
-        return applied.awaited(Instant.now()).stream().anyMatch(List.of(target, target + Sites.TLS_SUFFIX)::contains);
+        return applied.awaitedTargets(Instant.now()).stream().anyMatch(List.of(target, target + Sites.TLS_SUFFIX)::contains);
     }
 
     /// They get each order after the proxy, so that a node takes no address before it can serve there.
@@ -165,11 +165,11 @@ public final class HttpsProxy implements AutoCloseable {
     }
 
     /// The last lines of the access log, oldest first.
-    public List<String> requests(int count) throws IOException {
+    public List<String> tailAccessLog(int count) throws IOException {
         return log.tail(count);
     }
 
-    private Optional<Order> take(Duration timeout) throws InterruptedException {
+    private Optional<Order> pollOrder(Duration timeout) throws InterruptedException {
         lock.lockInterruptibly();
         try {
             long left = timeout.toNanos();
@@ -186,13 +186,13 @@ public final class HttpsProxy implements AutoCloseable {
 
     private void run() {
         var loop = new ReconcileLoop();
-        counter.traffic().skip(log.file());
+        counter.traffic().seekToEnd(log.file());
         try {
             loop.run();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
-            loop.haproxy.leave();
+            loop.haproxy.detach();
         }
     }
 
@@ -208,23 +208,23 @@ public final class HttpsProxy implements AutoCloseable {
 
         void run() throws InterruptedException {
             while (true) {
-                openFirewall();
-                Optional<Order> order = take(drains.isEmpty() ? POLL_INTERVAL : DRAIN_POLL_INTERVAL);
+                updateFirewall();
+                Optional<Order> order = pollOrder(drains.isEmpty() ? POLL_INTERVAL : DRAIN_POLL_INTERVAL);
                 boolean isNew = order.isPresent() && !order.map(Order::sites).equals(desired);
                 // The leader may have died with the host, so its orders come seconds later.
                 Set<InetAddress> silent = unresponsive.get();
                 isNew |= !silent.equals(avoided);
                 avoided = silent;
                 desired = order.map(Order::sites).or(() -> desired);
-                order.ifPresent(_ -> counter.traffic().follow(Sites.routed(ordered)));
+                order.ifPresent(_ -> counter.traffic().updateRoutes(Sites.proxiedServices(ordered)));
                 boolean isDue = retry.map(Deadline::isOver).orElseGet(() -> isNeeded() && !haproxy.isRunning());
-                Set<HaproxyLayout.Server> gone = isNew || isDue ? match() : Set.of();
-                order.ifPresent(current -> addresses.order(current.addresses(), isNeeded()));
+                Set<HaproxyLayout.Server> gone = isNew || isDue ? reconcile() : Set.of();
+                order.ifPresent(current -> addresses.submitOrders(current.addresses(), isNeeded()));
                 order.ifPresent(current ->
                         drains.add(new Drain(new HashSet<>(gone), Deadline.after(DRAIN_TIMEOUT), current.done())));
-                acknowledge();
-                tidy();
-                isSilent = isOpen && haproxy.isSilent();
+                completeDrains();
+                runMaintenanceIfDue();
+                isSilent = isOpen && haproxy.isUnresponsive();
             }
         }
 
@@ -232,49 +232,49 @@ public final class HttpsProxy implements AutoCloseable {
             return desired.filter(sites -> sites.routes().isEmpty()).isEmpty();
         }
 
-        private Set<HaproxyLayout.Server> match() throws InterruptedException {
+        private Set<HaproxyLayout.Server> reconcile() throws InterruptedException {
             Set<HaproxyLayout.Server> gone = Set.of();
             try {
                 if (desired.isPresent()) {
-                    gone = haproxy.match(desired.get().avoiding(avoided, ordered));
+                    gone = haproxy.reconcile(desired.get().withoutTasksOn(avoided, ordered));
                 } else {
-                    haproxy.revive();
+                    haproxy.restartWithLastLayout();
                 }
                 applied = haproxy.layout();
                 // Without orders and without a known layout, nothing can start.
                 retry = isNeeded() && !haproxy.isRunning()
                         ? Optional.of(Deadline.after(RETRY_DELAY))
                         : Optional.empty();
-                report(
-                        haproxy.refusedHosts().isEmpty()
+                setProblem(
+                        haproxy.hostsWithRejectedCertificates().isEmpty()
                                 ? ""
                                 : "HAProxy cannot load the certificate of %s: the daemon's log says why"
-                                        .formatted(String.join(", ", haproxy.refusedHosts())));
+                                        .formatted(String.join(", ", haproxy.hostsWithRejectedCertificates())));
             } catch (IOException | IllegalArgumentException failed) {
                 retry = Optional.of(Deadline.after(RETRY_DELAY));
-                report("this node does not serve its routes: " + failed.getMessage());
+                setProblem("this node does not serve its routes: " + failed.getMessage());
             }
             return gone;
         }
 
-        private void report(String next) {
+        private void setProblem(String next) {
             if (!next.isEmpty() && !next.equals(problem)) {
                 LOG.log(WARNING, next);
             }
             problem = next;
         }
 
-        private void openFirewall() {
+        private void updateFirewall() {
             // Another program's ports must not be opened for it.
             boolean isServing = isNeeded() && haproxy.isRunning();
             if (isServing != isOpen) {
                 isOpen = isServing;
-                listeners.listens(NodeListeners.Purpose.HTTP, isServing ? Optional.of(80) : Optional.empty());
-                listeners.listens(NodeListeners.Purpose.HTTPS, isServing ? Optional.of(443) : Optional.empty());
+                listeners.setPort(NodeListeners.Purpose.HTTP, isServing ? Optional.of(80) : Optional.empty());
+                listeners.setPort(NodeListeners.Purpose.HTTPS, isServing ? Optional.of(443) : Optional.empty());
             }
         }
 
-        private void acknowledge() {
+        private void completeDrains() {
             while (!drains.isEmpty()) {
                 Drain first = drains.getFirst();
                 first.servers().removeIf(server -> first.end().isOver() || !haproxy.isBusy(server));
@@ -285,18 +285,18 @@ public final class HttpsProxy implements AutoCloseable {
             }
         }
 
-        private void tidy() {
+        private void runMaintenanceIfDue() {
             if (isOpen && tidying.isOver()) {
                 tidying = Deadline.after(RETRY_DELAY);
                 try {
-                    haproxy.tidy();
+                    haproxy.runMaintenance();
                     counter.traffic().read(log.file());
                     if (log.rotate()) {
-                        counter.traffic().skip(log.file());
+                        counter.traffic().seekToEnd(log.file());
                     }
                     // Without a layout, HAProxy may have the configuration of another release.
                     if (!haproxy.layout().equals(HaproxyLayout.NONE)) {
-                        contact.look(
+                        contact.updateReadiness(
                                 session.get(), around.get(), haproxy.layout().hasGuards());
                     }
                 } catch (IOException failed) {

@@ -42,7 +42,7 @@ final class IsolationMonitor {
     }
 
     /// Takes two seconds if the session is lost and a neighbour is silent.
-    void look(Session session, Surroundings around, boolean hasGuards) throws IOException {
+    void updateReadiness(Session session, Surroundings around, boolean hasGuards) throws IOException {
         // A daemon that starts while it is cut off learns no neighbours.
         if (!around.equals(Surroundings.NONE) && !(around.equals(saved) && Files.exists(files.neighbours()))) {
             Files.write(files.neighbours(), Codec.BINARY.write(around));
@@ -51,9 +51,9 @@ final class IsolationMonitor {
         if (session == Session.SEEKING) {
             return;
         }
-        boolean isCutOff = session != Session.OPEN && PartitionCheck.isCutOff(askNeighbours(), hasGuards);
+        boolean isCutOff = session != Session.OPEN && PartitionCheck.isCutOff(probeNeighbours(), hasGuards);
         new HaproxySocket(files)
-                .tellContact(isCutOff, session == Session.OPEN ? Instant.now().plus(LEADER_LEASE) : Instant.EPOCH);
+                .updateContactState(isCutOff, session == Session.OPEN ? Instant.now().plus(LEADER_LEASE) : Instant.EPOCH);
         if (isCutOff != wasCutOff) {
             LOG.log(
                     INFO,
@@ -64,17 +64,17 @@ final class IsolationMonitor {
         wasCutOff = isCutOff;
     }
 
-    private List<Neighbour> askNeighbours() {
+    private List<Neighbour> probeNeighbours() {
         List<Neighbour> responses = new CopyOnWriteArrayList<>();
         try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (Surroundings.Peer peer : neighbours()) {
-                scope.execute(() -> responses.add(ask(peer)));
+            for (Surroundings.Peer peer : readSavedNeighbours()) {
+                scope.execute(() -> responses.add(probe(peer)));
             }
         }
         return responses;
     }
 
-    private List<Surroundings.Peer> neighbours() {
+    private List<Surroundings.Peer> readSavedNeighbours() {
         try {
             return Codec.BINARY
                     .read(Files.readAllBytes(files.neighbours()), Surroundings.class)
@@ -84,7 +84,7 @@ final class IsolationMonitor {
         }
     }
 
-    private static Neighbour ask(Surroundings.Peer peer) {
+    private static Neighbour probe(Surroundings.Peer peer) {
         try (var socket = new Socket(Proxy.NO_PROXY)) {
             socket.connect(new InetSocketAddress(InetAddress.ofLiteral(peer.address()), 80), TIMEOUT_MILLIS);
             socket.setSoTimeout(TIMEOUT_MILLIS);
@@ -93,7 +93,7 @@ final class IsolationMonitor {
             return response.equals(HAS_LEADER) ? Neighbour.HAS_LEADER : Neighbour.ALIVE;
         } catch (IOException | IllegalArgumentException _) {
             // A firewall may open port 80 only to the load balancer.
-            return PeerProbes.knock(peer.address(), peer.port()) == Candidacy.ProbeResult.SILENT
+            return PeerProbes.probeTcpPort(peer.address(), peer.port()) == Candidacy.ProbeResult.SILENT
                     ? Neighbour.SILENT
                     : Neighbour.ALIVE;
         }

@@ -33,7 +33,7 @@ final class LineServer {
     }
 
     /// Safe to repeat.
-    void listen(boolean isNeeded) throws IOException {
+    void setListening(boolean isNeeded) throws IOException {
         if (!isNeeded) {
             stop();
         } else if (thread.filter(Thread::isAlive).isEmpty() || !Files.exists(socket)) {

@@ -28,11 +28,11 @@ public record OpenRequests(Id<Service> service, NetworkNamespace namespace, Supp
     ///
     /// @return what is left of the grace period
     public Duration await(Duration grace) {
-        Stopwatch waited = Stopwatch.started();
+        Stopwatch waited = Stopwatch.start();
         Duration left = grace;
         while (left.compareTo(ContainerSpec.DEFAULT_GRACE) > 0
                 && !Thread.currentThread().isInterrupted()
-                && exist()) {
+                && hasRequestsToAwait()) {
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             left = grace.minus(waited.elapsed());
         }
@@ -41,7 +41,7 @@ public record OpenRequests(Id<Service> service, NetworkNamespace namespace, Supp
     }
 
     /// Nothing waits if no task remains: whoever stops a service, as before a backup, wants its end.
-    private boolean exist() {
+    private boolean hasRequestsToAwait() {
         List<NetworkOrders.Overlay> ingress = orders.get().overlays().stream()
                 .filter(NetworkOrders.Overlay::ingress)
                 .toList();

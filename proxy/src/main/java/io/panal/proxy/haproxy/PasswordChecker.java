@@ -33,7 +33,7 @@ final class PasswordChecker {
     private volatile Map<String, List<String>> passwords = Map.of();
 
     PasswordChecker(Path socket) {
-        server = new LineServer(socket, line -> verdict(line.split(" ", 2)));
+        server = new LineServer(socket, line -> respond(line.split(" ", 2)));
     }
 
     /// Listens as long as there are passwords.
@@ -41,7 +41,7 @@ final class PasswordChecker {
     /// @param desired lines of htpasswd, by their digest
     void serve(Map<String, List<String>> desired) throws IOException {
         passwords = desired;
-        server.listen(!desired.isEmpty());
+        server.setListening(!desired.isEmpty());
     }
 
     /// Roughly the time of the slowest hash: 80 µs for a round of bcrypt, and 2 µs for one of SHA-crypt.
@@ -58,13 +58,13 @@ final class PasswordChecker {
         server.stop();
     }
 
-    private String verdict(String[] question) {
+    private String respond(String[] question) {
         List<String> users = passwords.get(question[0]);
         if (users == null || question.length < 2) {
             return "unknown";
         }
         try {
-            return user(Base64.getDecoder().decode(question[1]), users)
+            return authenticate(Base64.getDecoder().decode(question[1]), users)
                     .map(name -> "right " + name)
                     .orElse("wrong");
         } catch (IllegalArgumentException malformed) {
@@ -72,7 +72,7 @@ final class PasswordChecker {
         }
     }
 
-    private static Optional<String> user(byte[] login, List<String> users) {
+    private static Optional<String> authenticate(byte[] login, List<String> users) {
         int colon = new String(login, ISO_8859_1).indexOf(':');
         byte[] password = Arrays.copyOfRange(login, colon + 1, login.length);
         if (colon < 0 || password.length > PASSWORD_BYTES_MAX || users.isEmpty()) {

@@ -36,11 +36,11 @@ public final class RequestCounter {
     private volatile Runnable listener = () -> {};
     private Map<String, Long> totals = Map.of();
 
-    private record WaitingRequests(int count, Deadline forgotten) {}
+    private record WaitingRequests(int count, Deadline expiry) {}
 
     RequestCounter(HaproxyFiles files) {
         socket = new HaproxySocket(files, Duration.ofSeconds(2));
-        server = new LineServer(files.waitingSocket(), this::heard);
+        server = new LineServer(files.waitingSocket(), this::onWaitingReport);
     }
 
     /// @param called when requests begin to wait for a service; must not block
@@ -53,12 +53,12 @@ public final class RequestCounter {
     }
 
     /// Only for the thread that changes HAProxy.
-    void follow(HaproxyLayout next, boolean isReloaded) throws IOException {
+    void updateLayout(HaproxyLayout next, boolean isReloaded) throws IOException {
         layout = next;
         hasPredecessors = isReloaded;
-        server.listen(next.hasSleepers());
+        server.setListening(next.hasSleepingServices());
         if (!waiting.isEmpty()) {
-            waiting.keySet().retainAll(Set.copyOf(next.awaited(Instant.now())));
+            waiting.keySet().retainAll(Set.copyOf(next.awaitedTargets(Instant.now())));
         }
     }
 
@@ -67,14 +67,14 @@ public final class RequestCounter {
         server.stop();
     }
 
-    private String heard(String line) {
+    private String onWaitingReport(String line) {
         Matcher parts = WAITING.matcher(line);
         List<HaproxyLayout.Backend> backends = layout.backends();
         if (parts.matches() && Integer.parseInt(parts.group(1)) < backends.size()) {
             String target = backends.get(Integer.parseInt(parts.group(1))).target();
             WaitingRequests previous =
                     waiting.put(target, new WaitingRequests(Integer.parseInt(parts.group(2)), Deadline.after(RETENTION)));
-            if (previous == null || previous.forgotten().isOver()) {
+            if (previous == null || previous.expiry().isOver()) {
                 listener.run();
             }
         }
@@ -87,24 +87,24 @@ public final class RequestCounter {
     /// @throws IOException if HAProxy does not answer
     public Map<String, Integer> count(Set<Id<Service>> awake) throws IOException {
         Map<String, Integer> counts = new HashMap<>();
-        waiting.values().removeIf(queue -> queue.forgotten().isOver());
-        waiting.forEach((target, queue) -> counts.merge(Sites.service(target), queue.count(), Integer::sum));
+        waiting.values().removeIf(queue -> queue.expiry().isOver());
+        waiting.forEach((target, queue) -> counts.merge(Sites.serviceIdOf(target), queue.count(), Integer::sum));
         List<HaproxyLayout.Backend> backends = layout.backends();
         List<Integer> numbers = IntStream.range(0, backends.size())
                 .filter(number -> !backends.get(number).servers().isEmpty()
                         && !backends.get(number).target().isEmpty()
                         && awake.contains(new Id<Service>(
-                                Sites.service(backends.get(number).target()))))
+                                Sites.serviceIdOf(backends.get(number).target()))))
                 .boxed()
                 .toList();
         Map<String, Long> next = new HashMap<>();
-        for (var counted : socket.requests(numbers).entrySet()) {
+        for (var counted : socket.queryRequestCounts(numbers).entrySet()) {
             HaproxyLayout.Backend backend = backends.get(counted.getKey());
             long total = counted.getValue().total();
-            int open = Math.max(counted.getValue().open(), hasPredecessors ? connections(backend) : 0);
+            int open = Math.max(counted.getValue().open(), hasPredecessors ? countConnections(backend) : 0);
             next.put(backend.target(), total);
             if (open > 0 || total != totals.getOrDefault(backend.target(), 0L)) {
-                counts.merge(Sites.service(backend.target()), open, Integer::sum);
+                counts.merge(Sites.serviceIdOf(backend.target()), open, Integer::sum);
             }
         }
         totals = next;
@@ -115,7 +115,7 @@ public final class RequestCounter {
 
     /// Only the kernel knows the WebSockets of former processes. An idle connection counts too, until it is
     /// closed.
-    private static int connections(HaproxyLayout.Backend backend) throws IOException {
+    private static int countConnections(HaproxyLayout.Backend backend) throws IOException {
         try (TcpSockets sockets = TcpSockets.open(NetworkNamespace.ofProcess())) {
             return sockets.connectionsTo(backend.servers().stream()
                     .map(address -> new HaproxyLayout.Server(0, address, false).socketAddress())

@@ -21,9 +21,9 @@ record RuleLines(List<String> lines, boolean compresses, boolean allowsTunnels, 
     /// @param guarded the keys of other routes with guards, to which no other spelling of a path may lead
     /// @param services the ids of those in the ingress network, by name
     static RuleLines of(Route route, List<String> guarded, Map<String, Id<Service>> services) {
-        Stream<String> outside = guarded.stream().map(key -> line("outside", List.of(key.toLowerCase(Locale.ROOT))));
+        Stream<String> outside = guarded.stream().map(key -> formatLine("outside", List.of(key.toLowerCase(Locale.ROOT))));
         Stream<String> ofRoute =
-                route.rules().stream().map(rule -> line(rule, services)).filter(line -> !line.isEmpty());
+                route.rules().stream().map(rule -> formatRule(rule, services)).filter(line -> !line.isEmpty());
         return new RuleLines(
                 Stream.concat(outside, ofRoute).toList(),
                 route.rules().contains(new RouteRule.Compress()),
@@ -31,13 +31,13 @@ record RuleLines(List<String> lines, boolean compresses, boolean allowsTunnels, 
                 route.rules().contains(new RouteRule.PlainHttp()));
     }
 
-    private static String line(RouteRule rule, Map<String, Id<Service>> services) {
+    private static String formatRule(RouteRule rule, Map<String, Id<Service>> services) {
         return switch (rule) {
-            case RouteRule.Allow(List<String> networks) -> line("allow", networks);
-            case RouteRule.RateLimit(Duration interval, int burst) -> line("rate", List.of(interval.toNanos(), burst));
-            case RouteRule.Redirect(String host, int status) -> line("redirect", List.of(host, status));
+            case RouteRule.Allow(List<String> networks) -> formatLine("allow", networks);
+            case RouteRule.RateLimit(Duration interval, int burst) -> formatLine("rate", List.of(interval.toNanos(), burst));
+            case RouteRule.Redirect(String host, int status) -> formatLine("redirect", List.of(host, status));
             case RouteRule.Passwords passwords ->
-                line(
+                formatLine(
                         "passwords",
                         List.of(
                                 digest(passwords.users()),
@@ -45,19 +45,19 @@ record RuleLines(List<String> lines, boolean compresses, boolean allowsTunnels, 
                                 passwords.userHeader(),
                                 PasswordChecker.costMicros(passwords.users())));
             case RouteRule.ForwardAuth auth ->
-                line("auth", fields(auth, Optional.ofNullable(services.get(auth.service()))));
-            case RouteRule.StripPrefix(List<String> prefixes) -> line("strip", prefixes);
-            case RouteRule.RequestHeader(String name, String value) -> line("request_header", List.of(name, value));
-            case RouteRule.ResponseHeader(String name, String value) -> line("response_header", List.of(name, value));
-            case RouteRule.AddPrefix(String prefix) -> line("add_prefix", List.of(prefix));
-            case RouteRule.Cors cors -> line("cors", fields(cors));
+                formatLine("auth", fields(auth, Optional.ofNullable(services.get(auth.service()))));
+            case RouteRule.StripPrefix(List<String> prefixes) -> formatLine("strip", prefixes);
+            case RouteRule.RequestHeader(String name, String value) -> formatLine("request_header", List.of(name, value));
+            case RouteRule.ResponseHeader(String name, String value) -> formatLine("response_header", List.of(name, value));
+            case RouteRule.AddPrefix(String prefix) -> formatLine("add_prefix", List.of(prefix));
+            case RouteRule.Cors cors -> formatLine("cors", fields(cors));
             case RouteRule.Exclude(List<String> hosts, List<String> paths) ->
-                line(
+                formatLine(
                         "exclude",
                         Stream.concat(hosts.stream(), paths.stream().map(Route::pathKey))
                                 .toList());
             case RouteRule.ReplacePrefix(String prefix, String repeated, boolean needsBoundary, String replacement) ->
-                line("replace_prefix", List.of(prefix, repeated, needsBoundary, replacement));
+                formatLine("replace_prefix", List.of(prefix, repeated, needsBoundary, replacement));
             case RouteRule.Compress _, RouteRule.BackendTls _, RouteRule.PlainHttp _ -> "";
         };
     }
@@ -81,7 +81,7 @@ record RuleLines(List<String> lines, boolean compresses, boolean allowsTunnels, 
         return fields;
     }
 
-    private static String line(String kind, List<?> fields) {
+    private static String formatLine(String kind, List<?> fields) {
         return fields.stream()
                 .map(field -> "," + URLEncoder.encode(field.toString(), UTF_8).replace("+", "%20"))
                 .collect(Collectors.joining("", kind, ""));

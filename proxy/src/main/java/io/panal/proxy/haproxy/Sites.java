@@ -61,7 +61,7 @@ record Sites(
 
     /// @throws IllegalArgumentException if a leader has sent what it should have refused
     static Sites of(NetworkOrders orders) {
-        return of(routed(orders), orders.https(), orders.nodes());
+        return of(proxiedServices(orders), orders.https(), orders.nodes());
     }
 
     static Sites of(List<NetworkOrders.BalancedService> services, NetworkOrders.Https https, List<String> nodes) {
@@ -72,15 +72,15 @@ record Sites(
         sites.addNodes(nodes);
         Map<String, Id<Service>> ids = new HashMap<>();
         services.forEach(service -> ids.put(service.name(), service.id()));
-        Map<String, List<Route>> guarded = guardedPaths(services, https.closed());
+        Map<String, List<Route>> guarded = indexGuardedRoutes(services, https.closed());
         for (NetworkOrders.BalancedService service : services) {
             for (Route route : service.routes()) {
-                sites.add(service, route, RuleLines.of(route, guardedBeside(route, guarded), ids));
+                sites.add(service, route, RuleLines.of(route, findGuardedKeysBelow(route, guarded), ids));
             }
             service.authPorts().forEach(port -> sites.addTarget(service, target(service.id(), port), _ -> port));
         }
         for (Route route : https.closed()) {
-            route.keys().forEach(sites::close);
+            route.keys().forEach(sites::addClosedRoute);
         }
         sites.addHostlessPaths(
                 services.stream().flatMap(service -> service.routes().stream()).toList());
@@ -96,7 +96,7 @@ record Sites(
     }
 
     /// Makes a key respond with 503, unless a route has it.
-    private void close(String key) {
+    private void addClosedRoute(String key) {
         routes.putIfAbsent(key, new Site(CLOSED, new RuleLines(List.of(), false, false, false)));
         servers.put(CLOSED, List.of());
     }
@@ -129,7 +129,7 @@ record Sites(
     }
 
     /// By their host, by the wildcard that covers it, and by [Route#ANY_HOST] if requests can fall to that.
-    private static Map<String, List<Route>> guardedPaths(List<NetworkOrders.BalancedService> services, List<Route> closed) {
+    private static Map<String, List<Route>> indexGuardedRoutes(List<NetworkOrders.BalancedService> services, List<Route> closed) {
         Map<String, List<Route>> guarded = new HashMap<>();
         Set<String> wholeHosts = services.stream()
                 .flatMap(service -> service.routes().stream())
@@ -153,7 +153,7 @@ record Sites(
     }
 
     /// The keys of the guarded routes whose requests this one would get if their paths were spelt otherwise.
-    private static List<String> guardedBeside(Route route, Map<String, List<Route>> guarded) {
+    private static List<String> findGuardedKeysBelow(Route route, Map<String, List<Route>> guarded) {
         String path = route.keys().getFirst().substring(route.host().length());
         return guarded.getOrDefault(route.host(), List.of()).stream()
                 .filter(other -> !other.equals(route))
@@ -164,15 +164,15 @@ record Sites(
 
     private void addNodes(List<String> addresses) {
         List<String> named = settings.trustedProxies().stream()
-                .flatMap(network -> address(network.replaceFirst(network.contains(":") ? "/128$" : "/32$", "")))
+                .flatMap(network -> normalizeAddress(network.replaceFirst(network.contains(":") ? "/128$" : "/32$", "")))
                 .toList();
         addresses.stream()
-                .flatMap(Sites::address)
+                .flatMap(Sites::normalizeAddress)
                 .forEach(address -> nodes.put(address, named.contains(address) ? "named" : "unnamed"));
     }
 
     /// Nodes report their addresses themselves, so the text may be anything.
-    private static Stream<String> address(String text) {
+    private static Stream<String> normalizeAddress(String text) {
         try {
             InetAddress address = InetAddress.ofLiteral(text.split("%", 2)[0]);
             return address.isLoopbackAddress() ? Stream.empty() : Stream.of(address.getHostAddress());
@@ -189,7 +189,7 @@ record Sites(
             // An older leader may have accepted a second claim whose labels it did not understand.
             if (routes.put(key, new Site(target, rules)) != null) {
                 routes.remove(key);
-                close(key);
+                addClosedRoute(key);
             }
         }
         for (RouteRule rule : route.rules()) {
@@ -213,7 +213,7 @@ record Sites(
     }
 
     /// The services that have routes, or judge the requests of others.
-    static List<NetworkOrders.BalancedService> routed(NetworkOrders orders) {
+    static List<NetworkOrders.BalancedService> proxiedServices(NetworkOrders orders) {
         return orders.overlays().stream()
                 .filter(NetworkOrders.Overlay::ingress)
                 .flatMap(overlay -> overlay.services().stream())
@@ -226,12 +226,12 @@ record Sites(
         return service + ":" + port;
     }
 
-    static String service(String target) {
+    static String serviceIdOf(String target) {
         return target.split(":", -1)[0];
     }
 
     /// Without the tasks on some hosts. A target keeps them if it has no others, as a virtual address does.
-    Sites avoiding(Set<InetAddress> hosts, NetworkOrders orders) {
+    Sites withoutTasksOn(Set<InetAddress> hosts, NetworkOrders orders) {
         if (hosts.isEmpty()) {
             return this;
         }

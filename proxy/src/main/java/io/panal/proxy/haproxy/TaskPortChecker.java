@@ -52,24 +52,24 @@ final class TaskPortChecker {
     }
 
     /// @return by the name of a route, a sentence about one of its tasks
-    synchronized Map<String, String> closed(NetworkOrders orders) {
+    synchronized Map<String, String> findClosedRoutePorts(NetworkOrders orders) {
         Map<String, String> closed = new TreeMap<>();
         Map<TaskPort, Optional<String>> reasons = new HashMap<>();
-        List<NetworkOrders.BalancedService> services = Sites.routed(orders);
+        List<NetworkOrders.BalancedService> services = Sites.proxiedServices(orders);
         for (NetworkOrders.BalancedService service : services) {
             for (NetworkOrders.Backend task : service.backends()) {
-                if (dataplane.attached(id(task)).isEmpty()) {
+                if (dataplane.findSandbox(id(task)).isEmpty()) {
                     continue;
                 }
                 IntFunction<Optional<String>> reason = port -> reasons.computeIfAbsent(
                         new TaskPort(id(task), port),
-                        taskPort -> listening.contains(taskPort) ? Optional.empty() : reason(task, port, "label's"));
+                        taskPort -> listening.contains(taskPort) ? Optional.empty() : describeIfClosed(task, port, "label's"));
                 for (Route route : service.routes()) {
                     reason.apply(task.port(route)).ifPresent(text -> closed.putIfAbsent(route.name(), text));
                 }
                 for (int port : service.authPorts()) {
                     reason.apply(port)
-                            .ifPresent(text -> asking(services, service.name(), port)
+                            .ifPresent(text -> routesAuthenticatedBy(services, service.name(), port)
                                     .forEach(route -> closed.putIfAbsent(route.name(), text)));
                 }
             }
@@ -80,13 +80,13 @@ final class TaskPortChecker {
     }
 
     /// Many services publish a port that they do not use, so a task counts only if all of them refuse.
-    synchronized List<Condition> closedPublished(NetworkOrders orders) {
+    synchronized List<Condition> findClosedPublishedPorts(NetworkOrders orders) {
         Map<String, Condition> found = new TreeMap<>();
         Map<String, Optional<Deadline>> next = new HashMap<>();
         for (NetworkOrders.Overlay overlay : orders.overlays()) {
             for (NetworkOrders.BalancedService service :
                     overlay.ingress() ? overlay.services() : List.<NetworkOrders.BalancedService>of()) {
-                closedPublished(service, next)
+                checkPublishedPorts(service, next)
                         .ifPresent(cause -> found.put(
                                 service.name(),
                                 Condition.warning(Condition.Kind.SERVICES, cause, Remedy.CORRECT_TARGET.text())
@@ -97,19 +97,19 @@ final class TaskPortChecker {
         return List.copyOf(found.values());
     }
 
-    private Optional<String> closedPublished(NetworkOrders.BalancedService service, Map<String, Optional<Deadline>> next) {
+    private Optional<String> checkPublishedPorts(NetworkOrders.BalancedService service, Map<String, Optional<Deadline>> next) {
         Optional<String> cause = Optional.empty();
         if (service.ports().isEmpty()
                 || service.ports().stream().anyMatch(port -> port.protocol() != PortConfig.Protocol.TCP)) {
             return cause;
         }
         for (NetworkOrders.Backend task : service.backends()) {
-            if (task.lacksPorts() || dataplane.attached(id(task)).isEmpty()) {
+            if (task.lacksPorts() || dataplane.findSandbox(id(task)).isEmpty()) {
                 continue;
             }
             Optional<Deadline> due = published.getOrDefault(task.name(), Optional.of(Deadline.after(START_GRACE)));
             if (cause.isEmpty() && due.filter(Deadline::isOver).isPresent()) {
-                cause = refusal(task, service.ports());
+                cause = describeIfAllClosed(task, service.ports());
                 due = cause.isEmpty() ? Optional.empty() : due;
             }
             next.put(task.name(), due);
@@ -118,17 +118,17 @@ final class TaskPortChecker {
     }
 
     /// A range of ports is not tried, because that would take long.
-    private Optional<String> refusal(NetworkOrders.Backend task, List<PortConfig> ports) {
+    private Optional<String> describeIfAllClosed(NetworkOrders.Backend task, List<PortConfig> ports) {
         return ports.size() <= PORTS_SHOWN_MAX
                         && ports.stream()
                                 .skip(1)
-                                .allMatch(port -> reason(task, port.targetPort(), "target")
+                                .allMatch(port -> describeIfClosed(task, port.targetPort(), "target")
                                         .isPresent())
-                ? reason(task, ports.getFirst().targetPort(), "target")
+                ? describeIfClosed(task, ports.getFirst().targetPort(), "target")
                 : Optional.empty();
     }
 
-    private static Stream<Route> asking(List<NetworkOrders.BalancedService> all, String service, int port) {
+    private static Stream<Route> routesAuthenticatedBy(List<NetworkOrders.BalancedService> all, String service, int port) {
         return all.stream()
                 .flatMap(balanced -> balanced.routes().stream())
                 .filter(route -> route.rules().stream()
@@ -141,10 +141,10 @@ final class TaskPortChecker {
         return task.name().substring(task.name().lastIndexOf('.') + 1);
     }
 
-    private Optional<String> reason(NetworkOrders.Backend task, int port, String role) {
+    private Optional<String> describeIfClosed(NetworkOrders.Backend task, int port, String role) {
         try (TcpSockets sockets = TcpSockets.open(new NetworkNamespace(dataplane.namespace(id(task))))) {
             Set<Integer> ports = sockets.listeningPorts();
-            if (ports.contains(port) || !refuses(task.ip(), port)) {
+            if (ports.contains(port) || !refusesConnection(task.ip(), port)) {
                 return Optional.empty();
             }
             String name = task.name().substring(0, task.name().lastIndexOf('.'));
@@ -165,7 +165,7 @@ final class TaskPortChecker {
     }
 
     /// A task may get a port's connections without a socket on it, by its own rules of nf_tables.
-    private static boolean refuses(String address, int port) throws IOException {
+    private static boolean refusesConnection(String address, int port) throws IOException {
         try (var socket = new Socket()) {
             socket.connect(new InetSocketAddress(address, port), RESPONSE_MILLIS);
             return false;

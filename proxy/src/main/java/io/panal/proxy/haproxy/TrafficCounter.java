@@ -52,12 +52,12 @@ public final class TrafficCounter {
     private Deadline nextReport = Deadline.after(Duration.ZERO);
     private long position;
 
-    /// @param called when there is something to [#take]; must not block
-    public void onNews(Runnable called) {
+    /// @param called when there is something to [#takeReport]; must not block
+    public void onReportReady(Runnable called) {
         listener = called;
     }
 
-    void follow(List<NetworkOrders.BalancedService> services) {
+    void updateRoutes(List<NetworkOrders.BalancedService> services) {
         prefixes.clear();
         for (NetworkOrders.BalancedService service : services) {
             service.backends().forEach(task -> tasks.put(task.ip(), new Id<>(task.task())));
@@ -75,7 +75,7 @@ public final class TrafficCounter {
     }
 
     /// Passes over what the log has now, at the daemon's start and after a rotation.
-    void skip(Path log) {
+    void seekToEnd(Path log) {
         position = log.toFile().length();
     }
 
@@ -92,7 +92,7 @@ public final class TrafficCounter {
                 }
             }
         }
-        if (hasNews() && nextReport.isOver()) {
+        if (hasUnreportedCounts() && nextReport.isOver()) {
             nextReport = Deadline.after(REPORT_INTERVAL);
             listener.run();
         }
@@ -103,7 +103,7 @@ public final class TrafficCounter {
         int start = 0;
         for (int end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', start)) {
             if (end - start < LINE_BYTES_MAX) {
-                count(text.substring(start, end));
+                countLine(text.substring(start, end));
             }
             start = end + 1;
         }
@@ -112,22 +112,22 @@ public final class TrafficCounter {
 
     /// Reads `TIME CLIENT STATUS BYTES TOTAL "METHOD" "HOST" "PATH" [unix:]TASK STATE WAIT`. A pattern would cost
     /// a busy proxy too much of its rate.
-    private void count(String text) {
+    private void countLine(String text) {
         var line = new LogFields(text);
         if (!line.isComplete()) {
             return;
         }
         String server = line.text(8, 0);
         Id<Task> task = tasks.get(server.startsWith("unix:") ? server.substring("unix:".length()) : server);
-        RequestCounts counts = outcome(line, task != null);
+        RequestCounts counts = classifyRequest(line, task != null);
         if (counts.requests() == 0) {
             return;
         }
         String host = line.text(6, 1);
         String path = line.text(7, 1) + "?";
-        route(host, path)
-                .or(() -> route("*" + host.substring(Math.max(0, host.indexOf('.'))), path))
-                .or(() -> route(Route.ANY_HOST, path))
+        findRoute(host, path)
+                .or(() -> findRoute("*" + host.substring(Math.max(0, host.indexOf('.'))), path))
+                .or(() -> findRoute(Route.ANY_HOST, path))
                 .ifPresent(route -> ofRoutes.merge(route, counts, RequestCounts::plus));
         if (task != null) {
             ofTasks.merge(task, counts, RequestCounts::plus);
@@ -135,7 +135,7 @@ public final class TrafficCounter {
     }
 
     /// The state's letters say who ended the request, and in which phase (configuration manual 2.6, section 8.5).
-    private static RequestCounts outcome(LogFields line, boolean hasTask) {
+    private static RequestCounts classifyRequest(LogFields line, boolean hasTask) {
         long status = line.number(2);
         char ender = line.letter(9, 0);
         boolean isAnswered = line.number(10) >= 0;
@@ -154,7 +154,7 @@ public final class TrafficCounter {
         return hasTask ? new RequestCounts(1, 0, 0, millis >= SLOW_MILLIS ? 1 : 0, millis) : RequestCounts.NONE;
     }
 
-    private Optional<RouteTraffic.Key> route(String host, String path) {
+    private Optional<RouteTraffic.Key> findRoute(String host, String path) {
         for (RoutePrefix prefix : prefixes.getOrDefault(host, List.of())) {
             if (path.startsWith(prefix.path())) {
                 return Optional.of(prefix.route());
@@ -163,13 +163,13 @@ public final class TrafficCounter {
         return Optional.empty();
     }
 
-    private synchronized boolean hasNews() {
+    private synchronized boolean hasUnreportedCounts() {
         return !ofRoutes.isEmpty() || !ofTasks.isEmpty();
     }
 
     /// What has been counted since the last call. For any thread.
-    public synchronized Optional<TrafficReport> take() {
-        if (!hasNews()) {
+    public synchronized Optional<TrafficReport> takeReport() {
+        if (!hasUnreportedCounts()) {
             return Optional.empty();
         }
         return Optional.of(new TrafficReport(

@@ -42,7 +42,7 @@ final class AddressHandover {
     /// Returns when the address may go.
     void begin() throws InterruptedException {
         try (Netlink netfilter = Netlink.netfilter(NetworkNamespace.ofProcess())) {
-            Set<InetSocketAddress> lasting = await(netfilter, clients(netfilter, _ -> true)::contains);
+            Set<InetSocketAddress> lasting = awaitDisconnect(netfilter, connectedClients(netfilter, _ -> true)::contains);
             // The element ends by itself, should the daemon die.
             Programs.run("nft", """
                     table %1$s %2$s {
@@ -52,8 +52,8 @@ final class AddressHandover {
                             %1$s daddr @closed tcp flags & (syn | ack) == syn drop;
                         }
                     }
-                    """.formatted(family, table, Cidr.shown(address)));
-            var _ = await(netfilter, client -> !lasting.contains(client));
+                    """.formatted(family, table, Cidr.formatAddress(address)));
+            var _ = awaitDisconnect(netfilter, client -> !lasting.contains(client));
         } catch (IOException failed) {
             LOG.log(WARNING, () -> "an address moves without waiting for its requests reason=" + failed.getMessage());
         }
@@ -65,20 +65,20 @@ final class AddressHandover {
     }
 
     /// @return the clients that are still connected
-    private Set<InetSocketAddress> await(Netlink netfilter, Predicate<InetSocketAddress> isAwaited)
+    private Set<InetSocketAddress> awaitDisconnect(Netlink netfilter, Predicate<InetSocketAddress> isAwaited)
             throws IOException, InterruptedException {
         Deadline end = Deadline.after(REQUEST_TIMEOUT);
-        Set<InetSocketAddress> open = clients(netfilter, isAwaited);
+        Set<InetSocketAddress> open = connectedClients(netfilter, isAwaited);
         while (!open.isEmpty() && !end.isOver()) {
             Thread.sleep(POLL_INTERVAL);
-            open = clients(netfilter, isAwaited);
+            open = connectedClients(netfilter, isAwaited);
         }
         return open;
     }
 
-    private Set<InetSocketAddress> clients(Netlink netfilter, Predicate<InetSocketAddress> isAwaited)
+    private Set<InetSocketAddress> connectedClients(Netlink netfilter, Predicate<InetSocketAddress> isAwaited)
             throws IOException {
-        return Conntrack.matching(
+        return Conntrack.list(
                         netfilter,
                         each -> each.isOpen() && each.destination().getAddress().equals(address))
                 .stream()

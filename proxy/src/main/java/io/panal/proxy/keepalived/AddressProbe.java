@@ -41,21 +41,21 @@ public record AddressProbe(String user, List<Integer> routerIds) {
         routerIds = List.copyOf(routerIds).stream().limit(255).toList();
     }
 
-    public static AddressProbe of(MovingAddress requested) throws IOException, InterruptedException {
+    public static AddressProbe probe(MovingAddress requested) throws IOException, InterruptedException {
         InetAddress address = InetAddress.ofLiteral(requested.address());
         if (NetworkInterface.getByInetAddress(address) != null) {
             return new AddressProbe("one of the nodes", List.of());
         }
         if (requested.hook().isEmpty()) {
             return new AddressProbe(
-                    neighbour(address).map("the host with the MAC "::concat).orElse(""), foreignIds());
+                    resolveMac(address).map("the host with the MAC "::concat).orElse(""), readHostRouterIds());
         }
         // A cloud's network may answer ARP for every address.
-        return new AddressProbe(address.isReachable(TIMEOUT_MILLIS) ? "a host that responds there" : "", foreignIds());
+        return new AddressProbe(address.isReachable(TIMEOUT_MILLIS) ? "a host that responds there" : "", readHostRouterIds());
     }
 
     /// What several nodes have found; empty if none has answered.
-    public static Optional<AddressProbe> joined(List<Future<AddressProbe>> responses) {
+    public static Optional<AddressProbe> merge(List<Future<AddressProbe>> responses) {
         return responses.stream()
                 .filter(response -> response.state() == Future.State.SUCCESS)
                 .map(Future::resultNow)
@@ -66,7 +66,7 @@ public record AddressProbe(String user, List<Integer> routerIds) {
                                 .toList()));
     }
 
-    public static Optional<Response> refusal(Optional<AddressProbe> found, MovingAddress requested) {
+    public static Optional<Response> findRejection(Optional<AddressProbe> found, MovingAddress requested) {
         if (found.isEmpty()) {
             return Optional.of(new Response.Unavailable(
                     "no candidate could check whether the address is free: run `panal doctor`, and try again"));
@@ -76,7 +76,7 @@ public record AddressProbe(String user, List<Integer> routerIds) {
     }
 
     /// Has the kernel ask by ARP or neighbour discovery, which a host answers also behind a firewall.
-    private static Optional<String> neighbour(InetAddress address) throws IOException, InterruptedException {
+    private static Optional<String> resolveMac(InetAddress address) throws IOException, InterruptedException {
         try (Netlink route = Netlink.route(NetworkNamespace.ofProcess());
                 var socket = new DatagramSocket()) {
             route.send(Routes.addresses(route).stream()
@@ -89,7 +89,7 @@ public record AddressProbe(String user, List<Integer> routerIds) {
         }
     }
 
-    private static List<Integer> foreignIds() throws IOException {
+    private static List<Integer> readHostRouterIds() throws IOException {
         List<Integer> found = new ArrayList<>();
         try (Stream<Path> files = Files.isDirectory(SETTINGS) ? Files.walk(SETTINGS) : Stream.empty()) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {

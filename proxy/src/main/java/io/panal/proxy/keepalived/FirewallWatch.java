@@ -71,7 +71,7 @@ final class FirewallWatch {
                         .ifPresent(chains::add);
             }
             if (!chains.isEmpty() && chains.size() == devices.size()) {
-                blocked.add(new BlockedPort(port, chains.getFirst().shown()));
+                blocked.add(new BlockedPort(port, chains.getFirst().displayName()));
             }
         }
         return blocked;
@@ -82,7 +82,7 @@ final class FirewallWatch {
         InetAddress source = InetAddress.ofLiteral(order.source());
         List<Links.Link> devices = new ArrayList<>();
         try (Netlink route = Netlink.routeHere()) {
-            for (Routes.LinkAddress held : HostAddresses.outer(route)) {
+            for (Routes.LinkAddress held : HostAddresses.externalAddresses(route)) {
                 if (held.address().equals(source)
                         || (order.hook().isPresent() && !held.address().isLoopbackAddress())) {
                     Links.find(route, held.link()).ifPresent(devices::add);

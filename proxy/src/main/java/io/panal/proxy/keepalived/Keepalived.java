@@ -70,11 +70,11 @@ final class Keepalived {
         address = InetAddress.ofLiteral(first.order().address());
         conflicts = new ConflictWatch(address);
         watcher = ProcessHandle.allProcesses().filter(this::isWatcher).findFirst();
-        HostAddresses.noteMoving(address, true);
+        HostAddresses.setMoving(address, true);
     }
 
     /// Whether the running process can take this order by a reload.
-    boolean suits(AddressOrder order) {
+    boolean canReloadTo(AddressOrder order) {
         AddressOrder present = desired.order();
         return order.address().equals(present.address())
                 && order.source().equals(present.source())
@@ -82,7 +82,7 @@ final class Keepalived {
     }
 
     /// Former peers stay: one that has not heard of its removal would take the silence for the holder's death.
-    void order(AddressOrder order, boolean hasRoutes) {
+    void updateOrder(AddressOrder order, boolean hasRoutes) {
         List<String> peers = Stream.concat(order.group().stream(), desired.peers().stream())
                 .filter(peer -> !peer.equals(order.source()))
                 .distinct()
@@ -96,17 +96,17 @@ final class Keepalived {
     /// Starts what does not run, and renews the lease.
     ///
     /// @param witnesses other hosts whose answers show that this one is not cut off
-    AddressReport.State match(List<Routes.LinkAddress> present, boolean hasLeader, List<String> witnesses)
+    AddressReport.State reconcile(List<Routes.LinkAddress> present, boolean hasLeader, List<String> witnesses)
             throws InterruptedException {
         String name = desired.order().address();
         try {
-            follow(present.stream().anyMatch(held -> held.address().equals(address)));
+            recordHolding(present.stream().anyMatch(held -> held.address().equals(address)));
             checkReachability();
             if (retry.isOver()) {
-                run((hasLeader ? 1 : 0) + (hasContact(witnesses) ? 2 : 0));
+                ensureRunning((hasLeader ? 1 : 0) + (probePeers(witnesses) ? 2 : 0));
                 error = "";
             }
-            return state();
+            return readState();
         } catch (IOException failed) {
             if (!error.equals(failed.getMessage())) {
                 LOG.log(
@@ -159,7 +159,7 @@ final class Keepalived {
         files.write("lease", System.nanoTime() + " " + backup + " " + (holder - HOLDER_PRIORITY + bonus) + "\n");
     }
 
-    private void follow(boolean isHeld) throws IOException {
+    private void recordHolding(boolean isHeld) throws IOException {
         if (isHeld != heldSince.isPresent()) {
             LOG.log(
                     INFO,
@@ -175,13 +175,13 @@ final class Keepalived {
     }
 
     /// @param bonus is added to a holder's priority
-    private void run(int bonus) throws IOException, InterruptedException {
+    private void ensureRunning(int bonus) throws IOException, InterruptedException {
         if (!isWritten) {
             Programs.require("keepalived");
             if (desired.order().hook().isPresent()) {
                 Programs.require("curl");
             }
-            files.store(desired, device());
+            files.store(desired, findSourceInterface());
             isWritten = true;
         }
         renewLease(bonus);
@@ -194,8 +194,8 @@ final class Keepalived {
                             "setsid",
                             "bash",
                             files.path("watch.sh").toString(),
-                            KeepalivedFiles.withPrefix(desired.order().address()),
-                            device()))
+                            KeepalivedFiles.withHostPrefix(desired.order().address()),
+                            findSourceInterface()))
                     .redirectOutput(
                             ProcessBuilder.Redirect.appendTo(files.path("log").toFile()))
                     .start()
@@ -206,13 +206,13 @@ final class Keepalived {
     }
 
     /// A node that is cut off takes the address too. When it returns, the holder that had company keeps it.
-    private boolean hasContact(List<String> witnesses) {
+    private boolean probePeers(List<String> witnesses) {
         List<String> peers = Stream.concat(desired.peers().stream(), witnesses.stream())
                 .distinct()
                 .toList();
         if (heldSince.isPresent()
                 && !peers.isEmpty()
-                && isAnswering(peers.get(Math.floorMod(lostPings, peers.size())))) {
+                && respondsToPing(peers.get(Math.floorMod(lostPings, peers.size())))) {
             answeredPings = Math.min(answeredPings + 1, PINGS_FOR_CONTACT);
         } else {
             answeredPings = 0;
@@ -221,7 +221,7 @@ final class Keepalived {
         return answeredPings == PINGS_FOR_CONTACT;
     }
 
-    private static boolean isAnswering(String peer) {
+    private static boolean respondsToPing(String peer) {
         try {
             return InetAddress.ofLiteral(peer).isReachable(PING_TIMEOUT_MILLIS);
         } catch (IOException | IllegalArgumentException unreachable) {
@@ -229,7 +229,7 @@ final class Keepalived {
         }
     }
 
-    private String device() throws IOException {
+    private String findSourceInterface() throws IOException {
         String source = desired.order().source();
         // An address with a label has an interface such as eth0:1.
         return Optional.ofNullable(NetworkInterface.getByInetAddress(InetAddress.ofLiteral(source)))
@@ -237,7 +237,7 @@ final class Keepalived {
                 .orElseThrow(() -> new IOException("no interface has the address " + source));
     }
 
-    private AddressReport.State state() throws IOException {
+    private AddressReport.State readState() throws IOException {
         String state = files.read("state");
         String hook = files.read("hook-error");
         boolean isWorking = state.equals(heldSince.isPresent() ? "MASTER" : "BACKUP");
@@ -246,7 +246,7 @@ final class Keepalived {
         }
         String reason = error;
         if (hook.contains(" ")) {
-            reason = hookError(hook.split(" ", 2));
+            reason = describeHookError(hook.split(" ", 2));
         } else if (started.isOver()) {
             reason = state.equals("FAULT")
                     ? "its interface is down"
@@ -262,7 +262,7 @@ final class Keepalived {
     }
 
     /// @param result curl's exit status and the server's status. curl's own words would quote the secret
-    private static String hookError(String[] result) {
+    private static String describeHookError(String[] result) {
         return "the hook is not accepted: "
                 + switch (result[0]) {
                     case "0" -> "its server responds with status " + result[1];
@@ -284,11 +284,11 @@ final class Keepalived {
     }
 
     private boolean isWatcher(ProcessHandle process) {
-        return hasWords(process, "bash", "watch.sh");
+        return matchesCommandLine(process, "bash", "watch.sh");
     }
 
     /// A container or a machine may have a process with the same command line.
-    private boolean hasWords(ProcessHandle process, String word, String file) {
+    private boolean matchesCommandLine(ProcessHandle process, String word, String file) {
         try {
             return CommandLines.of(process).contains(word + "\0" + files.path(file) + "\0")
                     && Files.isSameFile(Path.of("/proc/" + process.pid() + "/ns/pid"), Path.of("/proc/self/ns/pid"));
@@ -299,7 +299,7 @@ final class Keepalived {
 
     private void kill() throws IOException {
         ProcessHandle.allProcesses()
-                .filter(process -> isWatcher(process) || hasWords(process, "--use-file", "vrrp.conf"))
+                .filter(process -> isWatcher(process) || matchesCommandLine(process, "--use-file", "vrrp.conf"))
                 .forEach(ProcessHandle::destroyForcibly);
         try (Netlink route = Netlink.route(NetworkNamespace.ofProcess())) {
             route.send(Routes.addresses(route).stream()
@@ -321,8 +321,8 @@ final class Keepalived {
                 Thread.sleep(10);
             }
             kill();
-            follow(false);
-            HostAddresses.noteMoving(address, false);
+            recordHolding(false);
+            HostAddresses.setMoving(address, false);
             FileTrees.delete(files.directory());
             handover.end();
         } catch (IOException failed) {

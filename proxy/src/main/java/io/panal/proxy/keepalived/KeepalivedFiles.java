@@ -25,7 +25,7 @@ record KeepalivedFiles(Path directory) {
     /// @param peers the addresses to which the holder advertises
     record StoredOrder(String boot, AddressOrder order, List<String> peers, boolean hasRoutes) {}
 
-    static String boot() throws IOException {
+    static String readBootIdentity() throws IOException {
         return PathIdentity.of(Path.of("/proc/self/ns/net"));
     }
 
@@ -37,7 +37,7 @@ record KeepalivedFiles(Path directory) {
     Optional<StoredOrder> load() {
         try {
             StoredOrder stored = Codec.BINARY.read(Files.readAllBytes(path("order")), StoredOrder.class);
-            return stored.boot().equals(boot()) ? Optional.of(stored) : Optional.empty();
+            return stored.boot().equals(readBootIdentity()) ? Optional.of(stored) : Optional.empty();
         } catch (IOException | Codec.Malformed _) {
             return Optional.empty();
         }
@@ -54,7 +54,7 @@ record KeepalivedFiles(Path directory) {
         } else {
             Files.deleteIfExists(path("routes"));
         }
-        String configuration = configuration(stored, device);
+        String configuration = renderConfiguration(stored, device);
         if (!configuration.strip().equals(read("vrrp.conf"))) {
             write("next.conf", configuration);
             Programs.run(
@@ -67,7 +67,7 @@ record KeepalivedFiles(Path directory) {
         }
     }
 
-    private String configuration(StoredOrder stored, String device) throws IOException {
+    private String renderConfiguration(StoredOrder stored, String device) throws IOException {
         AddressOrder order = stored.order();
         // Without a peer keepalived would use multicast. Packets to the moving address stay on its holder.
         return resource("vrrp.conf")
@@ -80,25 +80,25 @@ record KeepalivedFiles(Path directory) {
                         stored.peers().isEmpty()
                                 ? order.address()
                                 : stored.peers().stream().sorted().collect(Collectors.joining("\n        ")))
-                .replace("@ADDRESS@", withPrefix(order.address()));
+                .replace("@ADDRESS@", withHostPrefix(order.address()));
     }
 
-    static String withPrefix(String address) {
+    static String withHostPrefix(String address) {
         return address + (address.contains(":") ? "/128" : "/32");
     }
 
     /// In a file, because everybody may read a command line.
     private static String curlOptions(AddressOrder.Hook hook) {
         boolean hasBody = !hook.body().isEmpty() || !hook.method().equals("GET");
-        return option("request", hook.method())
-                + option("url", hook.url())
+        return formatCurlOption("request", hook.method())
+                + formatCurlOption("url", hook.url())
                 + hook.headers().stream()
-                        .map(header -> option("header", header))
+                        .map(header -> formatCurlOption("header", header))
                         .collect(Collectors.joining())
-                + (hasBody ? option("data-raw", hook.body()) : "");
+                + (hasBody ? formatCurlOption("data-raw", hook.body()) : "");
     }
 
-    private static String option(String name, String text) {
+    private static String formatCurlOption(String name, String text) {
         return name + " = \""
                 + text.replace("\\", "\\\\")
                         .replace("\"", "\\\"")

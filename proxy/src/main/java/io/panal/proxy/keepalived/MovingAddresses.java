@@ -75,7 +75,7 @@ public final class MovingAddresses implements AutoCloseable {
         }
         // A greeting without interfaces would end this node's candidacy.
         try (Netlink route = Netlink.routeHere()) {
-            report = new AddressReport(interfaces(route), List.of());
+            report = new AddressReport(listInterfaceAddresses(route), List.of());
         }
     }
 
@@ -88,7 +88,7 @@ public final class MovingAddresses implements AutoCloseable {
     }
 
     /// Does not wait. Call it only when the kernel and the proxy match the same orders.
-    public void order(List<AddressOrder> addresses, boolean hasRoutes) {
+    public void submitOrders(List<AddressOrder> addresses, boolean hasRoutes) {
         var next = Optional.of(new Orders(addresses, hasRoutes));
         if (!next.equals(orders)) {
             orders = next;
@@ -98,7 +98,7 @@ public final class MovingAddresses implements AutoCloseable {
 
     /// Gives all addresses up, and waits for that.
     public void clear() throws InterruptedException {
-        order(List.of(), false);
+        submitOrders(List.of(), false);
         for (Deadline end = Deadline.after(CLEAR_TIMEOUT); !running.isEmpty() && !end.isOver(); ) {
             Thread.sleep(20);
         }
@@ -119,8 +119,8 @@ public final class MovingAddresses implements AutoCloseable {
             while (true) {
                 asked.drainPermits();
                 try (Netlink route = Netlink.routeHere()) {
-                    follow();
-                    look(route);
+                    applyOrders();
+                    reconcileAndReport(route);
                 } catch (IOException failed) {
                     LOG.log(WARNING, () -> "could not look after the moving addresses reason=" + failed.getMessage());
                 }
@@ -132,7 +132,7 @@ public final class MovingAddresses implements AutoCloseable {
         }
     }
 
-    private void follow() throws IOException {
+    private void applyOrders() throws IOException {
         Optional<Orders> given = orders;
         if (given.isEmpty()) {
             return;
@@ -140,7 +140,7 @@ public final class MovingAddresses implements AutoCloseable {
         List<AddressOrder> desired = isHostStopping ? List.of() : given.get().addresses();
         try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
             for (var entry : running.entrySet()) {
-                if (desired.stream().noneMatch(entry.getValue()::suits)) {
+                if (desired.stream().noneMatch(entry.getValue()::canReloadTo)) {
                     scope.execute(() -> {
                         Interrupts.runOrReturn(entry.getValue()::remove);
                         running.remove(entry.getKey());
@@ -149,28 +149,28 @@ public final class MovingAddresses implements AutoCloseable {
             }
         }
         for (AddressOrder order : desired) {
-            var first = new KeepalivedFiles.StoredOrder(KeepalivedFiles.boot(), order, List.of(), false);
+            var first = new KeepalivedFiles.StoredOrder(KeepalivedFiles.readBootIdentity(), order, List.of(), false);
             running.computeIfAbsent(
                             order.address(),
                             name -> new Keepalived(new KeepalivedFiles(directory.resolve(name)), first))
-                    .order(order, given.get().hasRoutes());
+                    .updateOrder(order, given.get().hasRoutes());
         }
     }
 
-    private void look(Netlink route) throws IOException, InterruptedException {
+    private void reconcileAndReport(Netlink route) throws IOException, InterruptedException {
         List<Routes.LinkAddress> present = Routes.addresses(route).stream()
                 .filter(held -> !held.address().isLinkLocalAddress())
                 .toList();
         List<AddressReport.State> states = new ArrayList<>();
         for (Keepalived keepalived : running.values()) {
-            states.add(keepalived.match(
+            states.add(keepalived.reconcile(
                     present,
                     hasLeader.getAsBoolean(),
                     around.get().peers().stream()
                             .map(Surroundings.Peer::address)
                             .toList()));
         }
-        var next = new AddressReport(present.equals(seen) ? report.interfaces() : interfaces(route), states);
+        var next = new AddressReport(present.equals(seen) ? report.interfaces() : listInterfaceAddresses(route), states);
         seen = present;
         if (!next.equals(report)) {
             report = next;
@@ -180,8 +180,8 @@ public final class MovingAddresses implements AutoCloseable {
 
     /// The oldest of each family first, so that a temporary address does not become the source of VRRP. The kernel
     /// lists those of IPv6 the other way round.
-    private static List<String> interfaces(Netlink route) throws IOException {
-        List<Cidr> all = HostAddresses.outer(route).stream()
+    private static List<String> listInterfaceAddresses(Netlink route) throws IOException {
+        List<Cidr> all = HostAddresses.externalAddresses(route).stream()
                 .filter(held -> !held.address().isLoopbackAddress())
                 .map(held -> new Cidr(held.address(), held.prefix()))
                 .toList();

@@ -62,7 +62,7 @@ class AcmeClientTest {
                 Optional.empty());
     }
 
-    private Process pebble(Path place, int port) throws Exception {
+    private Process startPebble(Path place, int port) throws Exception {
         Process unpacking = new ProcessBuilder("sh", "-c", ". ../setup/host.sh && panal_https_programs")
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
@@ -86,22 +86,22 @@ class AcmeClientTest {
     @Test
     void aRevokedCertificateIsDueAtOnceAndAnOrderCanBeRepeated(@TempDir Path place) throws Exception {
         int port = FreePort.of("tcp");
-        Process pebble = pebble(place, port);
+        Process pebble = startPebble(place, port);
         try (AcmeClient client = client(port)) {
-            Certificate.Order order = client.order(HOST, Optional.empty(), Optional.empty());
+            Certificate.Order order = client.createOrder(HOST, Optional.empty(), Optional.empty());
             Certificate.Issued issued = client.complete(HOST, order);
             assertThat(client.complete(HOST, order)).as("by the next leader").isEqualTo(issued);
             Instant now = Instant.now();
-            Certificate.Renewal first = client.renewal(issued, now, 0.1);
+            Certificate.Renewal first = client.fetchRenewalPlan(issued, now, 0.1);
             assertThat(first.at().orElseThrow()).isBetween(now.plus(Duration.ofDays(1)), issued.end());
-            assertThat(client.renewal(issued.renewing(first), now, 0.9).at()).isEqualTo(first.at());
+            assertThat(client.fetchRenewalPlan(issued.withRenewal(first), now, 0.9).at()).isEqualTo(first.at());
 
-            revoke(port, issued, CertificateChains.keys(order.keys()));
+            revoke(port, issued, CertificateChains.parseKeyPair(order.keys()));
 
-            assertThat(client.renewal(issued.renewing(first), now, 0.9).at().orElseThrow())
+            assertThat(client.fetchRenewalPlan(issued.withRenewal(first), now, 0.9).at().orElseThrow())
                     .isBefore(Instant.now());
-            Certificate.Order abandoned = client.order(HOST, Optional.of(issued), Optional.empty());
-            Certificate.Order next = client.order(HOST, Optional.of(issued), Optional.empty());
+            Certificate.Order abandoned = client.createOrder(HOST, Optional.of(issued), Optional.empty());
+            Certificate.Order next = client.createOrder(HOST, Optional.of(issued), Optional.empty());
             assertThat(next.url()).isNotEqualTo(abandoned.url());
             assertThat(client.complete(HOST, next).pem()).isNotEqualTo(issued.pem());
         } finally {
@@ -125,7 +125,7 @@ class AcmeClientTest {
         }
     }
 
-    private HttpsServer authority(HttpHandler response) throws IOException {
+    private HttpsServer startFakeCa(HttpHandler response) throws IOException {
         HttpsServer server = HttpsServer.create(new InetSocketAddress("localhost", 0), 0);
         server.setHttpsConfigurator(new HttpsConfigurator(TlsContexts.of(
                 Optional.of(TlsContexts.keys(Pem.certificates(pem), Pem.key(pem))), TlsContexts.trustingAnyone())));
@@ -135,11 +135,11 @@ class AcmeClientTest {
     }
 
     @Test
-    void anUnknownRootNamesItsOption() throws Exception {
-        HttpsServer server = authority(HttpExchange::close);
+    void anUntrustedCaRootGivesAnErrorThatNamesTheOption() throws Exception {
+        HttpsServer server = startFakeCa(HttpExchange::close);
         issuer = LocalCa.create(Instant.now());
         try (AcmeClient client = client(server.getAddress().getPort())) {
-            assertThatThrownBy(() -> client.order(HOST, Optional.empty(), Optional.empty()))
+            assertThatThrownBy(() -> client.createOrder(HOST, Optional.empty(), Optional.empty()))
                     .hasMessageEndingWith("--directory-ca FILE");
         } finally {
             server.stop(0);
@@ -148,8 +148,8 @@ class AcmeClientTest {
 
     @ParameterizedTest(name = "{1}")
     @CsvSource({"identity, exceeds capacity", "gzip, is compressed"})
-    void aLargeAnswerIsNotRead(String encoding, String words) throws Exception {
-        HttpsServer server = authority(exchange -> {
+    void anOversizedOrCompressedResponseIsRejected(String encoding, String words) throws Exception {
+        HttpsServer server = startFakeCa(exchange -> {
             exchange.getResponseHeaders().add("Content-Type", "application/json");
             exchange.getResponseHeaders().add("Content-Encoding", encoding);
             exchange.sendResponseHeaders(200, 0);
@@ -158,7 +158,7 @@ class AcmeClientTest {
             exchange.close();
         });
         try (AcmeClient client = client(server.getAddress().getPort())) {
-            assertThatThrownBy(() -> client.order(HOST, Optional.empty(), Optional.empty()))
+            assertThatThrownBy(() -> client.createOrder(HOST, Optional.empty(), Optional.empty()))
                     .hasStackTraceContaining(words);
         } finally {
             server.stop(0);
@@ -171,8 +171,8 @@ class AcmeClientTest {
         "403, rejectedIdentifier, true, refuses",
         "500, serverInternal, false, has failed"
     })
-    void onlyARefusalCountsAgainstTheLimits(int status, String type, boolean isCounted, String words) throws Exception {
-        HttpsServer server = authority(exchange -> {
+    void onlyARejectionCountsAgainstTheRateLimits(int status, String type, boolean isCounted, String words) throws Exception {
+        HttpsServer server = startFakeCa(exchange -> {
             byte[] body = "{\"type\": \"urn:ietf:params:acme:error:%s\", \"detail\": \"not now\"}"
                     .formatted(type)
                     .getBytes(UTF_8);
@@ -183,7 +183,7 @@ class AcmeClientTest {
             exchange.close();
         });
         try (AcmeClient client = client(server.getAddress().getPort())) {
-            assertThatThrownBy(() -> client.order(HOST, Optional.empty(), Optional.empty()))
+            assertThatThrownBy(() -> client.createOrder(HOST, Optional.empty(), Optional.empty()))
                     .hasMessageContainingAll(words, "not now")
                     .matches(failure -> failure instanceof AcmeClient.RefusedException == isCounted)
                     .matches(failure -> status != 429

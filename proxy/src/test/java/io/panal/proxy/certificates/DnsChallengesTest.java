@@ -95,7 +95,7 @@ class DnsChallengesTest implements CertificateIssuer.Log {
                     acl: update
                 """.formatted(knot.getPort(), place, KEY));
         start("exec knotd -c $0/knot.conf", knot.getPort());
-        while (!DnsLookups.lacks(knot, new Certificate.TxtRecord("example.net.", "", ""))) {
+        while (!DnsLookups.lacksRecord(knot, new Certificate.TxtRecord("example.net.", "", ""))) {
             Thread.sleep(50);
         }
         int port = FreePort.of("tcp");
@@ -159,9 +159,9 @@ class DnsChallengesTest implements CertificateIssuer.Log {
         view = view.after(new Batch(Instant.now(), List.of(new Change.Put(object))));
     }
 
-    private void set(String label, String secret) {
+    private void setSecretSetting(String label, String secret) {
         String data = Base64.getEncoder().encodeToString(secret.getBytes(UTF_8));
-        put(Secret.created(
+        put(Secret.create(
                 new Id<>(label), new Secret.SecretSpec(label, Map.of(), data, Optional.empty(), Optional.empty())));
         settings.put(label, label);
         var authority = new Cluster.RootCa(
@@ -177,12 +177,12 @@ class DnsChallengesTest implements CertificateIssuer.Log {
 
     /// The issuer of the new certificate, or why there is none.
     private String obtain(String host) throws Exception {
-        Certificate present = view.certificates().find(new Id<>(host)).orElse(Certificate.requested(host));
+        Certificate present = view.certificates().find(new Id<>(host)).orElse(Certificate.forHost(host));
         new AcmeJobs(view, this)
                 .obtain(new CertificatePlan.Job(
                         present, new CertificateSource.Acme(view.httpsSettings().directory())));
         for (Certificate.TxtRecord record : logged) {
-            assertThat(DnsLookups.lacks(knot, record)).as("removed: %s", record).isTrue();
+            assertThat(DnsLookups.lacksRecord(knot, record)).as("removed: %s", record).isTrue();
         }
         Certificate stored = view.certificates().require(new Id<>(host));
         return stored.failure()
@@ -192,30 +192,30 @@ class DnsChallengesTest implements CertificateIssuer.Log {
 
     @Test
     void aWildcardGetsItsCertificateOnceItsKeysAreRightAlsoThroughAnAlias() throws Exception {
-        set(Label.HTTPS_DNS.keyFor("example.net"), rfc2136.replace("0123456789", "9876543210"));
+        setSecretSetting(Label.HTTPS_DNS.keyFor("example.net"), rfc2136.replace("0123456789", "9876543210"));
         assertThat(obtain("*.example.net")).contains("--eab SECRET");
-        set(Label.HTTPS_EAB.key(), "EAB_KID=ana\nEAB_HMAC=" + KEY);
+        setSecretSetting(Label.HTTPS_EAB.key(), "EAB_KID=ana\nEAB_HMAC=" + KEY);
         assertThat(obtain("*.example.net")).contains("refuses to change example.net.");
-        set(Label.HTTPS_DNS.keyFor("example.net"), rfc2136);
+        setSecretSetting(Label.HTTPS_DNS.keyFor("example.net"), rfc2136);
         assertThat(obtain("*.example.net")).contains("Pebble");
         assertThat(Set.copyOf(logged)).as("the stored order goes on").hasSize(1);
-        assertThat(DnsLookups.lacks(knot, new Certificate.TxtRecord("_acme-challenge.example.net.", "foreign", "")))
+        assertThat(DnsLookups.lacksRecord(knot, new Certificate.TxtRecord("_acme-challenge.example.net.", "foreign", "")))
                 .isFalse();
         settings.remove(Label.HTTPS_DNS.keyFor("example.net"));
-        set(Label.HTTPS_DNS.keyFor("acme.example.net"), rfc2136);
+        setSecretSetting(Label.HTTPS_DNS.keyFor("acme.example.net"), rfc2136);
         assertThat(obtain("shop.example.net")).contains("Pebble");
         assertThat(logged.getLast().name()).isEqualTo("shop.acme.example.net.");
         assertThat(obtain("*.a.example.net")).contains("a wildcard needs its zone");
     }
 
     @Test
-    void cloudflareGetsAndLosesTheRecord() throws Exception {
+    void theTxtRecordIsCreatedAndDeletedThroughCloudflare() throws Exception {
         List<Certificate.TxtRecord> records = new CopyOnWriteArrayList<>();
         HttpServer api = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
         api.createContext("/", exchange -> {
             byte[] body = Codec.JSON.write(
                     "Bearer right".equals(exchange.getRequestHeaders().getFirst("Authorization"))
-                            ? Map.of("success", true, "result", cloudflare(exchange, records))
+                            ? Map.of("success", true, "result", handleCloudflareRequest(exchange, records))
                             : Map.of("success", false, "errors", List.of(Map.of("message", "bad token"))));
             exchange.sendResponseHeaders(200, body.length);
             exchange.getResponseBody().write(body);
@@ -225,17 +225,17 @@ class DnsChallengesTest implements CertificateIssuer.Log {
         try {
             String secret = "CLOUDFLARE_BASE_URL=http://127.0.0.1:%d\nDNS_RESOLVER=127.0.0.1:%d\nCF_DNS_API_TOKEN="
                     .formatted(api.getAddress().getPort(), knot.getPort());
-            set(Label.HTTPS_EAB.key(), "EAB_KID=ana\nEAB_HMAC=" + KEY);
-            set(Label.HTTPS_DNS.keyFor("apps.example.net"), secret + "wrong");
+            setSecretSetting(Label.HTTPS_EAB.key(), "EAB_KID=ana\nEAB_HMAC=" + KEY);
+            setSecretSetting(Label.HTTPS_DNS.keyFor("apps.example.net"), secret + "wrong");
             assertThat(obtain("*.apps.example.net")).isEqualTo("Cloudflare refuses: bad token");
-            set(Label.HTTPS_DNS.keyFor("apps.example.net"), secret + "right");
+            setSecretSetting(Label.HTTPS_DNS.keyFor("apps.example.net"), secret + "right");
             assertThat(obtain("*.apps.example.net")).contains("Pebble");
         } finally {
             api.stop(0);
         }
     }
 
-    private List<?> cloudflare(HttpExchange exchange, List<Certificate.TxtRecord> records) throws IOException {
+    private List<?> handleCloudflareRequest(HttpExchange exchange, List<Certificate.TxtRecord> records) throws IOException {
         var server = new Rfc2136(new ProviderCredentials("knot", rfc2136));
         Name zone = Name.fromString("example.net.");
         switch (exchange.getRequestMethod() + " " + exchange.getRequestURI()) {

@@ -81,7 +81,7 @@ class GuardsTest extends HaproxyHarness {
         return curl(words).replaceFirst("(?s)HTTP/\\S+ (\\d+).*", "$1");
     }
 
-    private static List<String> statuses(String words) throws IOException {
+    private static List<String> statusPerProtocol(String words) throws IOException {
         List<String> all = new ArrayList<>();
         for (String protocol : PROTOCOLS) {
             all.add(status(protocol + " https://a.test/ " + words));
@@ -104,7 +104,7 @@ class GuardsTest extends HaproxyHarness {
         return socket;
     }
 
-    private static String head(Socket socket) throws IOException {
+    private static String readHeaders(Socket socket) throws IOException {
         var head = new StringBuilder();
         while (head.indexOf("\r\n\r\n") < 0) {
             head.append((char) new DataInputStream(socket.getInputStream()).readByte());
@@ -118,27 +118,27 @@ class GuardsTest extends HaproxyHarness {
             users=secret                   ; -u B:wrong                                          ; 401 ; -u B:año:1
             auth=login:8080/auth           ; -b user=eve                                         ; 401 ; -b user=ana
             """)
-    void aGuardHoldsForEveryProtocolAndForConnectionsOfAFormerProcess(
+    void aGuardAppliesToEveryProtocolAndToConnectionsFromBeforeAReload(
             String guard, String wrong, String refusal, String right) throws Exception {
         serve("a.test:8080");
         try (Socket plain = connect();
                 Socket upgrading = connect()) {
-            assertThat(head(send(plain, "HEAD /"))).contains(" 200 ");
-            assertThat(head(send(upgrading, "HEAD /"))).contains(" 200 ");
+            assertThat(readHeaders(send(plain, "HEAD /"))).contains(" 200 ");
+            assertThat(readHeaders(send(upgrading, "HEAD /"))).contains(" 200 ");
             settings = Map.of(Label.HTTPS_CLIENT_LIMIT.key(), "99");
             serve("a.test:8080");
             await(() -> run("cat %s/log/access".formatted(place)).contains("stopped"));
             serve("a.test:8080|compress=true|" + guard);
-            assertThat(head(send(plain, "HEAD /"))).contains(" " + refusal + " ");
-            assertThat(head(send(upgrading, UPGRADE))).contains(" " + refusal + " ");
+            assertThat(readHeaders(send(plain, "HEAD /"))).contains(" " + refusal + " ");
+            assertThat(readHeaders(send(upgrading, UPGRADE))).contains(" " + refusal + " ");
         }
-        assertThat(statuses(right)).containsExactly("200", "200", "200", "200", "200", "101");
-        assertThat(statuses(wrong)).containsOnly(refusal);
+        assertThat(statusPerProtocol(right)).containsExactly("200", "200", "200", "200", "200", "101");
+        assertThat(statusPerProtocol(wrong)).containsOnly(refusal);
     }
 
     /// Traefik 3.7.1 gives a listed origin the same headers, but `Vary` only on demand.
     @Test
-    void aPreflightIsAnsweredBeforeThePasswordAndNeverReachesTheApplication() throws Exception {
+    void aCorsPreflightNeedsNoPasswordAndNeverReachesTheApplication() throws Exception {
         Map<String, String> labels = new TreeMap<>(Map.of("traefik.enable", "true"));
         """
         routers.r.rule=Host(`a.test`)
@@ -165,20 +165,20 @@ class GuardsTest extends HaproxyHarness {
     }
 
     @Test
-    void aGuardThatCannotDecideRefuses() throws Exception {
+    void aGuardFailsClosed() throws Exception {
         serve("a.test:8080|auth=missing:8080/auth");
-        assertThat(statuses("-b user=ana")).containsOnly("503");
+        assertThat(statusPerProtocol("-b user=ana")).containsOnly("503");
         serve("a.test:8080|auth=login:1/auth");
         assertThat(status("-b user=ana https://a.test/")).isEqualTo("503");
         serve("a.test:8080|users=secret");
         assertThat(status("-u B:año:1 https://a.test/")).isEqualTo("200");
-        haproxy.leave();
+        haproxy.detach();
         await(() ->
                 run("ss -xlH src %s/run/empty/passwords.sock".formatted(place)).isEmpty());
         assertThat(status("-u B:año:1 https://a.test/")).as("remembered").isEqualTo("200");
         assertThat(status("-u m:año:1 https://a.test/")).isEqualTo("503");
         startDaemon();
-        haproxy.tidy();
+        haproxy.runMaintenance();
         for (String hash : List.of("m", "s", "2", "5")) {
             assertThat(status("-u %s:año:1 https://a.test/".formatted(hash)))
                     .as(hash)
@@ -193,22 +193,22 @@ class GuardsTest extends HaproxyHarness {
     }
 
     @Test
-    void aHeldRequestMeetsTheGuardThatItsRouteGetsMeanwhile() throws Exception {
+    void aGuardAddedWhileARequestIsHeldAppliesToThatRequest() throws Exception {
         serve("a.test:8080");
         replaced = Set.of("web1");
         serve("a.test:8080");
         try (Socket held = send(connect(), "GET /")) {
             held.setSoTimeout(300);
-            assertThatThrownBy(() -> head(held)).isInstanceOf(SocketTimeoutException.class);
+            assertThatThrownBy(() -> readHeaders(held)).isInstanceOf(SocketTimeoutException.class);
             held.setSoTimeout(30_000);
             replaced = Set.of();
             serve("a.test:8080|users=secret");
-            assertThat(head(held)).contains(" 401 ");
+            assertThat(readHeaders(held)).contains(" 401 ");
         }
     }
 
     @Test
-    void theAuthServiceSeesTheRequestAndOnlyItNamesTheUser() throws Exception {
+    void theAuthServiceReceivesTheRequestAndUserHeadersCannotBeForged() throws Exception {
         serve("a.test/api:8080|auth=login:8080/auth|auth.headers=X-User,X-Role|strip-prefix=true");
         String forged =
                 " -H x-user:root -H X_User:root -H x.role:root -H x-forwarded-uri:/root -H x-original-url:/root";
@@ -245,7 +245,7 @@ class GuardsTest extends HaproxyHarness {
     }
 
     @Test
-    void requestsAndAnswersAreRewritten() throws Exception {
+    void requestsAndResponsesAreRewritten() throws Exception {
         String text = "100% of a; b, 'c' #%[src] $x+" + "x".repeat(2500);
         serve("a.test:8080");
         serve(
@@ -272,8 +272,8 @@ class GuardsTest extends HaproxyHarness {
     @Test
     void eachClientHasItsOwnRateAndAnIpv6NetworkIsOneClient() throws Exception {
         serve("a.test:8080|rate-limit=6/h|allow=127.0.0.0/8,fd00:1::/64");
-        assertThat(statuses("")).containsOnly("200", "101");
-        assertThat(statuses("")).containsOnly("429");
+        assertThat(statusPerProtocol("")).containsOnly("200", "101");
+        assertThat(statusPerProtocol("")).containsOnly("429");
         assertThat(status("--interface 127.0.0.2 https://a.test/")).isEqualTo("200");
         assertThat(curl("--connect-to ::[fd00:1::1]: https://a.test/[1-6]")).contains("\"/6\"");
         assertThat(curl("--connect-to ::[fd00:1::2]: https://a.test/")).contains(" 429", "retry-after: ");
@@ -300,7 +300,7 @@ class GuardsTest extends HaproxyHarness {
     }
 
     @Test
-    void onlyATrustedProxyNamesTheClientAndItsProtocol() throws Exception {
+    void forwardedHeadersAreAcceptedOnlyFromATrustedProxy() throws Exception {
         settings = Map.of(Label.HTTPS_TRUSTED_PROXIES.key(), "127.0.2.0/24");
         serve("a.test:8080|allow=192.0.2.0/24,127.0.2.0/24");
         String proxy = "--interface 127.0.2.1 ";
@@ -312,7 +312,7 @@ class GuardsTest extends HaproxyHarness {
         assertThat(curl(proxy + tunnel + "'\"a, 192.0.2.7'")).contains("-for\":\"192.0.2.7");
         assertThat(status(tunnel + "192.0.2.7")).isEqualTo("308");
         assertThat(status(proxy + "http://a.test/")).isEqualTo("308");
-        assertThat(statuses(proxy)).as("without a client").containsOnly("403");
+        assertThat(statusPerProtocol(proxy)).as("without a client").containsOnly("403");
         assertThat(curl(proxy + "-H x-forwarded-for:192.0.2.7 https://a.test/[1-2] -d x"))
                 .doesNotContain(" 403");
         assertThat(status("http://127.0.0.1/.well-known/panal/ready")).isEqualTo("200");
@@ -323,7 +323,7 @@ class GuardsTest extends HaproxyHarness {
         for (var client : Map.of("192.0.2.7", " 200 ", "203.0.113.9", " 403 ").entrySet()) {
             try (var balancer = new Socket("127.0.0.1", 80)) {
                 send(balancer, "PROXY TCP4 %s 192.0.2.1 999 443\r\n".formatted(client.getKey()));
-                assertThat(head(send(balancer, "GET / HTTP/1.1\r\nHost: a.test\r\nX-Forwarded-For: 192.0.2.7\r\n\r\n")))
+                assertThat(readHeaders(send(balancer, "GET / HTTP/1.1\r\nHost: a.test\r\nX-Forwarded-For: 192.0.2.7\r\n\r\n")))
                         .contains(client.getValue());
             }
         }
@@ -335,7 +335,7 @@ class GuardsTest extends HaproxyHarness {
         serve("a.test:8080");
         List<SocketChannel> waiting = new ArrayList<>();
         try (Socket kept = connect()) {
-            head(send(kept, "HEAD /"));
+            readHeaders(send(kept, "HEAD /"));
             await(() -> {
                 try {
                     waiting.add(SocketChannel.open(StandardProtocolFamily.UNIX));
@@ -345,9 +345,9 @@ class GuardsTest extends HaproxyHarness {
                     return true;
                 }
             });
-            assertThatThrownBy(haproxy::tidy).hasMessage("HAProxy does not respond");
+            assertThatThrownBy(haproxy::runMaintenance).hasMessage("HAProxy does not respond");
             assertThatThrownBy(() -> serve("a.test:8080,a.test/new:1")).hasMessageContaining("too busy");
-            assertThat(head(send(kept, "HEAD /"))).contains(" 200 ");
+            assertThat(readHeaders(send(kept, "HEAD /"))).contains(" 200 ");
         } finally {
             for (SocketChannel channel : waiting) {
                 channel.close();
@@ -364,7 +364,7 @@ class GuardsTest extends HaproxyHarness {
         replaced = Set.of("web1");
         serve("a.test:8080|allow=127.0.0.1/32");
 
-        assertThat(statuses("--interface 127.0.1.1")).containsOnly("403");
+        assertThat(statusPerProtocol("--interface 127.0.1.1")).containsOnly("403");
         assertThat(counter.count(web)).isEmpty();
         assertThat(calls).hasValue(0);
 
@@ -374,8 +374,8 @@ class GuardsTest extends HaproxyHarness {
             assertThat(calls).hasPositiveValue();
             replaced = Set.of();
             serve("a.test:8080|allow=127.0.0.1/32");
-            assertThat(head(plain)).contains(" 200 ");
-            assertThat(head(lasting)).contains(" 101 ");
+            assertThat(readHeaders(plain)).contains(" 200 ");
+            assertThat(readHeaders(lasting)).contains(" 101 ");
             await(() -> counter.count(web).equals(Map.of("web1", 1)));
 
             settings = Map.of(Label.HTTPS_CLIENT_LIMIT.key(), "99");
@@ -385,7 +385,7 @@ class GuardsTest extends HaproxyHarness {
                     .isPositive();
         }
         await(() -> counter.count(web).isEmpty());
-        assertThat(statuses("--interface 127.0.1.1")).containsOnly("403");
+        assertThat(statusPerProtocol("--interface 127.0.1.1")).containsOnly("403");
         assertThat(counter.count(web)).isEmpty();
         assertThat(status("https://a.test/")).isEqualTo("200");
         assertThat(counter.count(web)).containsKey("web1");
@@ -393,7 +393,7 @@ class GuardsTest extends HaproxyHarness {
 
     @ParameterizedTest
     @ValueSource(strings = {"--http1.1", "--http2", "--http2 --compressed", "--http2 -X DELETE"})
-    void aRequestWithoutAnAnswerReachesTheApplicationOnce(String protocol) throws Exception {
+    void aRequestWithoutAResponseIsNotRetried(String protocol) throws Exception {
         serve("a.test:8080|compress=true");
         assertThat(status(protocol + " https://a.test/")).isEqualTo("200");
         int before = Integer.parseInt(run("curl -s 127.0.0.1:8080/drops"));
@@ -419,7 +419,7 @@ class GuardsTest extends HaproxyHarness {
 
     /// On a busy host the daemon answers late.
     @Test
-    void aRequestThatWakesAServiceOutlastsASilentDaemon() throws Exception {
+    void aRequestThatWakesAServiceSurvivesASlowDaemon() throws Exception {
         counted = Optional.of(new NetworkOrders.RequestCounting(true));
         replaced = Set.of("web1");
         serve("a.test:8080");
@@ -432,13 +432,13 @@ class GuardsTest extends HaproxyHarness {
         try (Socket client = send(connect(), "GET /")) {
             heard.await();
             client.setSoTimeout(5000);
-            assertThatThrownBy(() -> head(client)).isInstanceOf(SocketTimeoutException.class);
+            assertThatThrownBy(() -> readHeaders(client)).isInstanceOf(SocketTimeoutException.class);
             released.release(1000);
             replaced = Set.of();
             serve("a.test:8080");
 
             client.setSoTimeout(30_000);
-            assertThat(head(client)).contains(" 200 ");
+            assertThat(readHeaders(client)).contains(" 200 ");
         }
     }
 
@@ -454,13 +454,13 @@ class GuardsTest extends HaproxyHarness {
         assertThat(connectByHttp2("example")).isEqualTo("403");
         assertThat(connectByHttp2("websocket")).isEqualTo("200");
         try (Socket client = send(connect(), connect)) {
-            assertThat(head(client)).contains(" 403 ");
+            assertThat(readHeaders(client)).contains(" 403 ");
         }
 
         serve("a.test:8080|tunnels=true|compress=true");
         assertThat(status(offer + "example")).isEqualTo("101");
         try (Socket client = send(connect(), connect)) {
-            assertThat(head(client)).contains(" 200 ");
+            assertThat(readHeaders(client)).contains(" 200 ");
         }
         serve("a.test:8080|tunnels=true|users=secret");
         assertThat(status(offer + "example")).isEqualTo("401");
@@ -475,25 +475,25 @@ class GuardsTest extends HaproxyHarness {
     }
 
     @Test
-    void aNodePassesAllowOnlyByItsSingleAddress() throws Exception {
+    void aNodePassesTheAllowListOnlyIfItsExactAddressIsListed() throws Exception {
         String node = "--interface 198.51.100.1";
         String nodeByIpv6 = "--connect-to ::[fd00:1::1]: https://a.test/";
         serve("a.test:8080");
         nodes = List.of("198.51.100.1", "fd00:1::1", "127.0.0.1", "no address", "");
         serve("a.test:8080|allow=198.51.100.0/24,fd00:1::/32,127.0.0.0/8");
-        assertThat(statuses(node)).containsOnly("403");
+        assertThat(statusPerProtocol(node)).containsOnly("403");
         assertThat(status(nodeByIpv6)).isEqualTo("403");
         assertThat(status("--interface 198.51.100.2 https://a.test/")).isEqualTo("200");
         assertThat(status("https://a.test/")).isEqualTo("200");
 
         serve("a.test:8080|allow=198.51.100.0/24,198.51.100.1,fd00:1::1");
-        assertThat(statuses(node)).containsOnly("200", "101");
+        assertThat(statusPerProtocol(node)).containsOnly("200", "101");
         assertThat(status(nodeByIpv6)).isEqualTo("200");
     }
 
     @ParameterizedTest
     @CsvSource({"198.51.100.0/24,403", "198.51.100.1/32,200"})
-    void aNodeNamesAClientForAllowOnlyIfItsSingleAddressIsTrusted(String trusted, String expected) throws Exception {
+    void aNodesForwardedForHeaderCountsOnlyIfItsExactAddressIsTrusted(String trusted, String expected) throws Exception {
         nodes = List.of("198.51.100.1");
         settings = Map.of(Label.HTTPS_TRUSTED_PROXIES.key(), trusted);
         serve("a.test:8080|allow=192.0.2.0/24");
@@ -502,20 +502,20 @@ class GuardsTest extends HaproxyHarness {
     }
 
     @Test
-    void haproxyTellsNeighboursOfALeaderOnlyWhileItsDaemonSaysSo() throws Exception {
+    void haproxyReportsALeaderToNeighboursOnlyWhileTheDaemonConfirmsOne() throws Exception {
         String question = "-H host:panal-leader http://127.0.0.1/";
         String probe = "http://127.0.0.1/.well-known/panal/ready";
         serve("a.test:8080");
         var socket = new HaproxySocket(new HaproxyFiles(place.resolve("run")));
-        socket.tellContact(true, Instant.now().minusSeconds(1));
+        socket.updateContactState(true, Instant.now().minusSeconds(1));
         assertThat(List.of(status(question), status(probe), status("https://a.test/")))
                 .containsExactly("404", "503", "200");
-        socket.tellContact(false, Instant.now().plusSeconds(90));
+        socket.updateContactState(false, Instant.now().plusSeconds(90));
         assertThat(List.of(status(question), status(probe))).containsExactly("204", "200");
     }
 
     @Test
-    void anUploadThatItsClientGivesUpIsNoTimeOutIfHaproxyTellsThemApart() throws Exception {
+    void anAbortedUploadIsNotCountedAsATimeoutIfHaproxyDistinguishesThem() throws Exception {
         String program = version.equals("3.0") ? "" : run(HaproxyProgram.OF_HOST.find() + " -v");
         Path log = place.resolve("log/access");
         serve("a.test:8080");
@@ -525,16 +525,16 @@ class GuardsTest extends HaproxyHarness {
         counter.traffic().read(log);
 
         // HAProxy 3.0 logs it like a request that has no answer.
-        assertThat(counter.traffic().take().isEmpty()).isEqualTo(program.contains("version 2.6"));
+        assertThat(counter.traffic().takeReport().isEmpty()).isEqualTo(program.contains("version 2.6"));
     }
 
     @Test
-    void aDeletedLogBeginsAgain() throws Exception {
+    void aDeletedAccessLogIsRecreated() throws Exception {
         Path log = place.resolve("log/access");
         serve("a.test:8080");
         Files.delete(log);
 
-        haproxy.tidy();
+        haproxy.runMaintenance();
 
         await(() -> status("https://a.test/later").equals("200")
                 && Files.readString(log).contains("/later"));
@@ -559,7 +559,7 @@ class GuardsTest extends HaproxyHarness {
 
         counter.traffic().read(log);
 
-        TrafficReport report = counter.traffic().take().orElseThrow();
+        TrafficReport report = counter.traffic().takeReport().orElseThrow();
         assertThat(report.routes())
                 .map(route -> "%s %d %d %d"
                         .formatted(

@@ -119,7 +119,7 @@ abstract class HaproxyHarness {
     }
 
     void serve(List<ServiceSpec> specs) throws Exception {
-        RouteResolver resolver = RouteResolver.among(
+        RouteResolver resolver = RouteResolver.forServices(
                 specs, new HttpsSettings(Map.of(Label.HTTPS_TRAEFIK_LABELS.key(), "true")), traefikFiles);
         List<NetworkOrders.Backend> tasks = taskAddresses.stream()
                 .map(address -> new NetworkOrders.Backend("task", address, List.of()))
@@ -139,8 +139,8 @@ abstract class HaproxyHarness {
                         Optional.empty(),
                         List.of()))
                 .toList();
-        counter.traffic().follow(balanced);
-        haproxy.match(Sites.of(
+        counter.traffic().updateRoutes(balanced);
+        haproxy.reconcile(Sites.of(
                 balanced,
                 new NetworkOrders.Https(
                         "thumb",

@@ -26,45 +26,45 @@ public record Backup(String id, Instant time, String host, List<String> tags) {
     }
 
     /// The id as restic shows it.
-    public String brief() {
+    public String shortId() {
         return "%.8s".formatted(id);
     }
 
     /// How it was made consistent: `dump`, `pause`, `snapshot` or `live`.
     public String method() {
-        return tag(METHOD).orElse("");
+        return tagValue(METHOD).orElse("");
     }
 
     /// The size of its files, with their holes. It is in a tag, because restic 0.14 does not store it.
     public Optional<Long> sizeBytes() {
-        return tag(BYTES).filter(text -> text.matches("\\d{1,18}")).map(Long::valueOf);
+        return tagValue(BYTES).filter(text -> text.matches("\\d{1,18}")).map(Long::valueOf);
     }
 
     /// See [io.panal.core.volume.Repositories#author]; empty if the snapshot names none.
     public String author() {
-        return tag(AUTHOR).orElse("");
+        return tagValue(AUTHOR).orElse("");
     }
 
     /// The other volumes that were saved at the same moment.
     public List<String> companions() {
-        return tags(COMPANION).toList();
+        return tagValues(COMPANION).toList();
     }
 
-    public boolean isOfSameMoment(Backup other) {
-        return tag(MOMENT).isPresent() && tag(MOMENT).equals(other.tag(MOMENT));
+    public boolean isFromSameRun(Backup other) {
+        return tagValue(MOMENT).isPresent() && tagValue(MOMENT).equals(other.tagValue(MOMENT));
     }
 
-    Optional<String> tag(String prefix) {
-        return tags(prefix).findFirst();
+    Optional<String> tagValue(String prefix) {
+        return tagValues(prefix).findFirst();
     }
 
-    Stream<String> tags(String prefix) {
+    Stream<String> tagValues(String prefix) {
         return tags.stream().filter(tag -> tag.startsWith(prefix)).map(tag -> tag.substring(prefix.length()));
     }
 
     /// @param requested at least eight digits of an id
     /// @return empty also if several begin so
-    public static Optional<Backup> among(List<Backup> backups, String requested) {
+    public static Optional<Backup> findByIdPrefix(List<Backup> backups, String requested) {
         List<Backup> found = backups.stream()
                 .filter(backup -> requested.length() >= 8 && backup.id().startsWith(requested))
                 .toList();

@@ -15,19 +15,19 @@ public record BackupResult(String snapshot, String notice, long sizeBytes) {
     /// Deletes the swarm's older snapshots. If that fails, the new one is good nevertheless.
     ///
     /// @param tags that all of them have, separated by commas
-    BackupResult retaining(Restic restic, String tags, Map<String, Integer> keep) throws InterruptedException {
+    BackupResult applyRetention(Restic restic, String tags, Map<String, Integer> keep) throws InterruptedException {
         try {
-            restic.retain(tags, keep);
+            restic.applyRetention(tags, keep);
             return this;
         } catch (IOException failed) {
             LOG.log(
                     WARNING,
                     () -> "could not delete old snapshots tags=%s reason=%s".formatted(tags, failed.getMessage()));
-            return noting("old snapshots stay until the next backup, because " + failed.getMessage());
+            return withNotice("old snapshots stay until the next backup, because " + failed.getMessage());
         }
     }
 
-    public BackupResult noting(String more) {
+    public BackupResult withNotice(String more) {
         return new BackupResult(snapshot, notice.isEmpty() ? more : notice + "; " + more, sizeBytes);
     }
 }

@@ -40,11 +40,11 @@ public final class Repository {
 
     /// @throws IOException if its text is wrong
     public static Repository of(Secret secret) throws IOException {
-        return decoded("secret " + secret.spec().name(), secret.spec().data());
+        return fromBase64("secret " + secret.spec().name(), secret.spec().data());
     }
 
     /// As [#of(String, String)], for a text in base 64.
-    public static Repository decoded(String origin, String base64) throws IOException {
+    public static Repository fromBase64(String origin, String base64) throws IOException {
         return of(origin, new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8));
     }
 
@@ -72,11 +72,11 @@ public final class Repository {
         values.computeIfPresent(
                 LOCATION, (_, place) -> SHORT_SFTP.matcher(place).replaceFirst("sftp://$1/$2"));
         var repository = new Repository(origin, values);
-        repository.check();
+        repository.validate();
         return repository;
     }
 
-    private void check() throws IOException {
+    private void validate() throws IOException {
         require(LOCATION, "a directory, sftp:USER@HOST:PATH or s3:https://HOST/BUCKET");
         require(PASSWORD, "the password that encrypts the backups");
         if (SFTP.matcher(value(LOCATION)).matches()) {
@@ -106,10 +106,10 @@ public final class Repository {
     }
 
     /// One of those that are derived from this one; see [Repositories].
-    public Repository derived(String path) throws IOException {
+    public Repository derive(String path) throws IOException {
         return of(
                 origin,
-                Repositories.derived(
+                Repositories.deriveSettings(
                         values.entrySet().stream()
                                 .map(each -> each.getKey() + "=" + each.getValue())
                                 .collect(Collectors.joining("\n")),
@@ -119,7 +119,7 @@ public final class Repository {
     /// The repository beside this one that a further swarm gets.
     ///
     /// @param number the repository's number, from 1, which is this one
-    Repository numbered(int number) {
+    Repository withNumber(int number) {
         Map<String, String> other = new TreeMap<>(values);
         other.put(LOCATION, value(LOCATION) + (number == 1 ? "" : "+" + number));
         return new Repository(origin, other);
@@ -146,27 +146,27 @@ public final class Repository {
     ///
     /// @param directory a directory that only root can read
     /// @return restic's options
-    List<String> prepare(Path directory) throws IOException {
+    List<String> writeCredentialFiles(Path directory) throws IOException {
         Matcher sftp = SFTP.matcher(value(LOCATION));
         if (sftp.matches()) {
             return List.of(
                     "--option",
                     "sftp.command=ssh -F '%s' -E '%s' -s repository sftp"
-                            .formatted(ssh(sftp, directory), directory.resolve(SSH_LOG)));
+                            .formatted(writeSshConfig(sftp, directory), directory.resolve(SSH_LOG)));
         }
         return value(CERTIFICATE).isEmpty()
                 ? List.of()
-                : List.of("--cacert", write(directory, decoded(CERTIFICATE)).toString());
+                : List.of("--cacert", writePrivateFile(directory, decodeBase64Value(CERTIFICATE)).toString());
     }
 
-    private Path ssh(Matcher sftp, Path directory) throws IOException {
+    private Path writeSshConfig(Matcher sftp, Path directory) throws IOException {
         String hostKey = PUBLIC_KEY
                 .matcher(value(HOST_KEY))
                 .results()
                 .findFirst()
                 .orElseThrow()
                 .group(1);
-        return write(directory, """
+        return writePrivateFile(directory, """
                 HostName %s
                 Port %s
                 User %s
@@ -184,11 +184,11 @@ public final class Repository {
                         sftp.group("host").replaceAll("[\\[\\]]", ""),
                         sftp.group("port") == null ? "22" : sftp.group("port"),
                         sftp.group("user"),
-                        write(directory, decoded(PRIVATE_KEY)),
-                        write(directory, "repository " + hostKey + "\n")));
+                        writePrivateFile(directory, decodeBase64Value(PRIVATE_KEY)),
+                        writePrivateFile(directory, "repository " + hostKey + "\n")));
     }
 
-    private String decoded(String key) throws IOException {
+    private String decodeBase64Value(String key) throws IOException {
         try {
             return new String(Base64.getDecoder().decode(value(key).strip()), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException _) {
@@ -197,12 +197,12 @@ public final class Repository {
     }
 
     /// A temporary file has the mode 0600, which ssh demands.
-    private static Path write(Path directory, String content) throws IOException {
+    private static Path writePrivateFile(Path directory, String content) throws IOException {
         return Files.writeString(Files.createTempFile(directory, "", ""), content);
     }
 
     /// Removes the secrets from what a program or a server has said.
-    String withoutSecrets(String words) {
+    String redactSecrets(String words) {
         String clean = words;
         for (String key : List.of(PASSWORD, "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN")) {
             // Hiding a very short one would show it, by the gaps in known words.

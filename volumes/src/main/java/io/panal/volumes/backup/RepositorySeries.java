@@ -26,29 +26,29 @@ public record RepositorySeries(Repository first, Restic.Setup setup) {
     ///
     /// @throws IOException also if none of the repositories exists
     public List<Backup> list(String tag) throws IOException, InterruptedException {
-        return all(tag).stream().map(LocatedBackup::backup).toList();
+        return locateAll(tag).stream().map(LocatedBackup::backup).toList();
     }
 
-    List<LocatedBackup> all(String tag) throws IOException, InterruptedException {
+    List<LocatedBackup> locateAll(String tag) throws IOException, InterruptedException {
         List<LocatedBackup> all = new ArrayList<>();
         boolean exists = false;
         for (int number = 1, gap = 0; gap < GAP_MAX && number <= NUMBER_MAX; number++) {
-            Repository repository = first.numbered(number);
-            Optional<List<Backup>> backups = listed(repository, tag);
+            Repository repository = first.withNumber(number);
+            Optional<List<Backup>> backups = listIfPresent(repository, tag);
             backups.orElse(List.of()).forEach(backup -> all.add(new LocatedBackup(repository, backup)));
             gap = backups.isEmpty() ? gap + 1 : 0;
             exists |= backups.isPresent();
         }
         if (!exists) {
-            throw new IOException(first + " " + ResticFailure.MISSING.sentence());
+            throw new IOException(first + " " + ResticFailure.MISSING.explanation());
         }
         all.sort(Comparator.comparing(found -> found.backup().time()));
         return all;
     }
 
     LocatedBackup find(String tag, String snapshot) throws IOException, InterruptedException {
-        List<LocatedBackup> all = all(tag);
-        Backup requested = Backup.among(all.stream().map(LocatedBackup::backup).toList(), snapshot)
+        List<LocatedBackup> all = locateAll(tag);
+        Backup requested = Backup.findByIdPrefix(all.stream().map(LocatedBackup::backup).toList(), snapshot)
                 .orElseThrow(() ->
                         new IOException("%s has no snapshot %.8s with the tag %s".formatted(first, snapshot, tag)));
         return all.stream()
@@ -57,7 +57,7 @@ public record RepositorySeries(Repository first, Restic.Setup setup) {
                 .orElseThrow();
     }
 
-    private Optional<List<Backup>> listed(Repository repository, String tag) throws IOException, InterruptedException {
+    private Optional<List<Backup>> listIfPresent(Repository repository, String tag) throws IOException, InterruptedException {
         try (var restic = new Restic(repository, setup)) {
             return restic.listIfPresent(tag);
         }
@@ -65,17 +65,17 @@ public record RepositorySeries(Repository first, Restic.Setup setup) {
 
     /// Opens the repository that has this swarm's snapshots, or else the first that has no other swarm's; creates it
     /// if need be.
-    Restic open(String tag, String author) throws IOException, InterruptedException {
+    Restic openForWriting(String tag, String author) throws IOException, InterruptedException {
         Optional<Repository> free = Optional.empty();
         for (int number = 1, gap = 0; gap < GAP_MAX && number <= NUMBER_MAX; number++) {
-            Optional<List<Backup>> backups = listed(first.numbered(number), tag);
+            Optional<List<Backup>> backups = listIfPresent(first.withNumber(number), tag);
             List<String> authors =
                     backups.orElse(List.of()).stream().map(Backup::author).toList();
             if (authors.contains(author)) {
-                return new Restic(first.numbered(number), setup);
+                return new Restic(first.withNumber(number), setup);
             }
             free = free.isEmpty() && authors.stream().allMatch(String::isEmpty)
-                    ? Optional.of(first.numbered(number))
+                    ? Optional.of(first.withNumber(number))
                     : free;
             gap = backups.isEmpty() ? gap + 1 : 0;
         }

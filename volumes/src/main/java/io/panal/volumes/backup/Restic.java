@@ -52,9 +52,9 @@ public final class Restic implements Closeable {
 
     /// @param program restic's name or path
     /// @param secrets a directory in memory, for files with keys
-    /// @param silence how long a repository may fail to answer
-    /// @param locked how long to wait for the lock of another restic
-    public record Setup(String program, Path secrets, Duration silence, Duration locked) {
+    /// @param responseTimeout how long a repository may fail to answer
+    /// @param lockWait how long to wait for the lock of another restic
+    public record Setup(String program, Path secrets, Duration responseTimeout, Duration lockWait) {
         /// @param run the daemon's directory in memory
         public static Setup standard(Path run) {
             return new Setup("restic", run.resolve("backups"), Duration.ofSeconds(45), Duration.ofSeconds(15));
@@ -77,7 +77,7 @@ public final class Restic implements Closeable {
         private final ResticFailure kind;
 
         ResticException(ResticFailure kind, String said) {
-            super("%s %s%s".formatted(repository, kind.sentence(), quoted(said)));
+            super("%s %s%s".formatted(repository, kind.explanation(), quoteErrorLine(said)));
             this.kind = kind;
         }
     }
@@ -87,19 +87,19 @@ public final class Restic implements Closeable {
         this.setup = setup;
         directory = Files.createTempDirectory(Files.createDirectories(setup.secrets()), "");
         try {
-            options = repository.prepare(directory);
+            options = repository.writeCredentialFiles(directory);
         } catch (IOException wrong) {
             FileTrees.delete(directory);
             throw wrong;
         }
     }
 
-    private String quoted(String said) {
-        ResticFailure kind = ResticFailure.of(said);
+    private String quoteErrorLine(String said) {
+        ResticFailure kind = ResticFailure.classify(said);
         return said.lines()
-                .filter(line -> ResticFailure.of(line) == kind)
+                .filter(line -> ResticFailure.classify(line) == kind)
                 .findFirst()
-                .map(line -> " (restic: %s)".formatted(repository.withoutSecrets(line.strip())))
+                .map(line -> " (restic: %s)".formatted(repository.redactSecrets(line.strip())))
                 .orElse("");
     }
 
@@ -108,7 +108,7 @@ public final class Restic implements Closeable {
     void create() throws IOException, InterruptedException {
         for (int attempt = 1; !exists(); attempt++) {
             try {
-                String _ = briefly(List.of("init"), Deadline.after(setup.silence()));
+                String _ = runWithDeadline(List.of("init"), Deadline.after(setup.responseTimeout()));
                 return;
             } catch (ResticException failure) {
                 // Another repository's restic may just have created the bucket.
@@ -134,7 +134,7 @@ public final class Restic implements Closeable {
     /// Deletes snapshots, and then their data.
     void forget(List<Backup> backups) throws IOException, InterruptedException {
         if (!backups.isEmpty()) {
-            String _ = unlocked(() -> runWatched(Stream.concat(
+            String _ = retryIfLocked(() -> runMonitored(Stream.concat(
                             Stream.of("forget", "--prune"), backups.stream().map(Backup::id))
                     .toList()));
         }
@@ -153,14 +153,14 @@ public final class Restic implements Closeable {
     }
 
     private void awaitResponse() throws IOException, InterruptedException {
-        Deadline deadline = Deadline.after(setup.silence());
+        Deadline deadline = Deadline.after(setup.responseTimeout());
         while (true) {
             try {
-                String _ = briefly(List.of("cat", "config", "--no-lock"), deadline);
+                String _ = runWithDeadline(List.of("cat", "config", "--no-lock"), deadline);
                 return;
             } catch (ResticException failure) {
                 if (failure.kind != ResticFailure.SILENT
-                        || deadline.left().compareTo(RETRY_DELAY.multipliedBy(2)) < 0) {
+                        || deadline.remaining().compareTo(RETRY_DELAY.multipliedBy(2)) < 0) {
                     throw failure;
                 }
                 Thread.sleep(RETRY_DELAY);
@@ -170,7 +170,7 @@ public final class Restic implements Closeable {
 
     /// The snapshots with a tag, oldest first. Reading takes no lock, so that of a dead node is no obstacle.
     List<Backup> list(String tag) throws IOException, InterruptedException {
-        String response = runWatched(List.of("snapshots", "--json", "--no-lock", "--tag", tag));
+        String response = runMonitored(List.of("snapshots", "--json", "--no-lock", "--tag", tag));
         return Codec.JSON
                 .read(response.getBytes(StandardCharsets.UTF_8), JsonNode.class)
                 .valueStream()
@@ -191,29 +191,29 @@ public final class Restic implements Closeable {
     /// @param isLive whether files may vanish meanwhile
     /// @return the snapshot's whole id, of which restic 0.14 prints only the beginning
     String save(Path source, List<String> tags, boolean isLive) throws IOException, InterruptedException {
-        String printed = store(source, tags, isLive);
+        String printed = runBackup(source, tags, isLive);
         return printed.length() > 8
                 ? printed
-                : Backup.among(list(String.join(",", tags)), printed)
+                : Backup.findByIdPrefix(list(String.join(",", tags)), printed)
                         .map(Backup::id)
                         .orElse(printed);
     }
 
-    private String store(Path source, List<String> tags, boolean isLive) throws IOException, InterruptedException {
-        List<String> words = saving(tags, "--force", String.valueOf(source.getFileName()));
-        return unlocked(() -> {
+    private String runBackup(Path source, List<String> tags, boolean isLive) throws IOException, InterruptedException {
+        List<String> words = backupArguments(tags, "--force", String.valueOf(source.getFileName()));
+        return retryIfLocked(() -> {
             try (ResticProcess restic = start(words, source.resolveSibling(""))) {
-                watch(restic);
-                if (restic.status() == INCOMPLETE && isLive && restic.hasOnlyVanished()) {
-                    return savedId(restic.output());
+                awaitExit(restic);
+                if (restic.exitStatus() == INCOMPLETE && isLive && restic.hasOnlyVanishedFileErrors()) {
+                    return parseSnapshotId(restic.output());
                 }
-                if (restic.status() == INCOMPLETE) {
-                    String _ = unlocked(() -> runWatched(List.of("forget", savedId(restic.output()))));
+                if (restic.exitStatus() == INCOMPLETE) {
+                    String _ = retryIfLocked(() -> runMonitored(List.of("forget", parseSnapshotId(restic.output()))));
                     throw new IOException(
                             "restic could not read all files, so no backup was kept: check this node's disk"
-                                    + quoted(restic.errors()));
+                                    + quoteErrorLine(restic.errors()));
                 }
-                return savedId(result(restic));
+                return parseSnapshotId(outputOrThrow(restic));
             }
         });
     }
@@ -222,23 +222,23 @@ public final class Restic implements Closeable {
     ///
     /// @param content may be called again
     String save(String name, Content content, List<String> tags) throws IOException, InterruptedException {
-        return unlocked(() -> {
-            try (ResticProcess restic = start(saving(tags, "--stdin", "--stdin-filename", name), directory)) {
-                restic.feed(content);
-                watch(restic);
-                return savedId(result(restic));
+        return retryIfLocked(() -> {
+            try (ResticProcess restic = start(backupArguments(tags, "--stdin", "--stdin-filename", name), directory)) {
+                restic.writeStdin(content);
+                awaitExit(restic);
+                return parseSnapshotId(outputOrThrow(restic));
             }
         });
     }
 
-    private static List<String> saving(List<String> tags, String... more) throws IOException {
+    private static List<String> backupArguments(List<String> tags, String... more) throws IOException {
         List<String> words = new ArrayList<>(List.of("backup", "--json", "--tag", String.join(",", tags)));
-        words.add("--host=" + kernelValue("hostname"));
+        words.add("--host=" + readKernelSysctl("hostname"));
         words.addAll(List.of(more));
         return words;
     }
 
-    private String savedId(String output) throws IOException {
+    private String parseSnapshotId(String output) throws IOException {
         Matcher id = SAVED.matcher(output);
         if (!id.find()) {
             throw new IOException("restic named no snapshot: look into %s with restic snapshots".formatted(repository));
@@ -249,13 +249,13 @@ public final class Restic implements Closeable {
     /// Deletes the snapshots with a tag that no rule keeps, whichever node has made them, and then their data.
     ///
     /// @param rules such as `daily` and 7; none keeps all
-    void retain(String tag, Map<String, Integer> rules) throws IOException, InterruptedException {
+    void applyRetention(String tag, Map<String, Integer> rules) throws IOException, InterruptedException {
         if (rules.isEmpty()) {
             return;
         }
         List<String> words = new ArrayList<>(List.of("forget", "--prune", "--tag", tag, "--group-by", ""));
         rules.forEach((unit, count) -> words.add("--keep-%s=%d".formatted(unit, count)));
-        String _ = unlocked(() -> runWatched(words));
+        String _ = retryIfLocked(() -> runMonitored(words));
     }
 
     /// Writes a snapshot's file or directory into a directory, and reads it again to compare it.
@@ -264,28 +264,28 @@ public final class Restic implements Closeable {
     void restore(Backup backup, Path target, LongConsumer progress) throws IOException, InterruptedException {
         List<String> words = new ArrayList<>(
                 List.of("restore", backup.id(), "--no-lock", "--verify", "--target", target.toString()));
-        boolean keepsHoles = runWatched(List.of("help", "restore")).contains("--sparse");
+        boolean keepsHoles = runMonitored(List.of("help", "restore")).contains("--sparse");
         if (keepsHoles) {
             words.add("--sparse");
         } else {
-            requireRoom(backup, target);
+            requireFreeSpace(backup, target);
         }
         try (ResticProcess restic = start(words, directory)) {
-            watch(restic, progress);
-            String _ = result(restic);
+            awaitExit(restic, progress);
+            String _ = outputOrThrow(restic);
         }
         if (!keepsHoles) {
             digHoles(target);
         }
     }
 
-    private static void requireRoom(Backup backup, Path target) throws IOException {
+    private static void requireFreeSpace(Backup backup, Path target) throws IOException {
         long free = Files.getFileStore(target).getUsableSpace();
         long needed = backup.sizeBytes().orElse(0L);
         if (needed > free - RESERVE_BYTES) {
             throw new IOException(
                     "snapshot %s needs %s, and this node has %s free: free some space. If its files have holes, install restic 0.15 or later, which does not fill them"
-                            .formatted(backup.brief(), Sizes.decimal(needed), Sizes.decimal(free)));
+                            .formatted(backup.shortId(), Sizes.decimal(needed), Sizes.decimal(free)));
         }
     }
 
@@ -305,128 +305,128 @@ public final class Restic implements Closeable {
     byte[] read(Backup backup, String name) throws IOException, InterruptedException {
         try (ResticProcess restic =
                 start(List.of("dump", "--no-lock", backup.id(), "/" + name), directory, FILE_EXPANSION)) {
-            watch(restic);
+            awaitExit(restic);
             requireSuccess(restic);
             return restic.outputBytes();
         }
     }
 
     private interface Attempt {
-        String make() throws IOException, InterruptedException;
+        String run() throws IOException, InterruptedException;
     }
 
     /// Repeats what a lock prevents.
-    private String unlocked(Attempt attempt) throws IOException, InterruptedException {
+    private String retryIfLocked(Attempt attempt) throws IOException, InterruptedException {
         for (int failures = 0; ; failures++) {
             try {
-                return attempt.make();
+                return attempt.run();
             } catch (ResticException failure) {
                 if (failure.kind != ResticFailure.LOCKED || failures == 2) {
                     throw failure;
                 }
             }
-            Thread.sleep(failures == 1 ? setup.locked() : Duration.ZERO);
-            removeEndedLocks();
+            Thread.sleep(failures == 1 ? setup.lockWait() : Duration.ZERO);
+            removeStaleLocks();
         }
     }
 
     /// `restic unlock` removes a lock of its [#lockHost] whose process is gone, and any lock that nobody has renewed
     /// for 30 minutes. A stranger's restic may only be suspended, so all locks must be Panal's.
     /// Only one swarm writes to a repository.
-    private void removeEndedLocks() throws IOException, InterruptedException {
+    private void removeStaleLocks() throws IOException, InterruptedException {
         for (String id :
-                runWatched(List.of("list", "locks", "--no-lock")).lines().toList()) {
+                runMonitored(List.of("list", "locks", "--no-lock")).lines().toList()) {
             if (!PANALS_LOCK
-                    .matcher(runWatched(List.of("cat", "lock", "--no-lock", id)))
+                    .matcher(runMonitored(List.of("cat", "lock", "--no-lock", id)))
                     .find()) {
                 return;
             }
         }
-        String _ = runWatched(List.of("unlock"));
+        String _ = runMonitored(List.of("unlock"));
     }
 
     /// The host name that restic sees. It stands for this table of processes, which a real host name does not:
     /// `findings/restic-unlock-removes-a-living-lock.sh`.
     private static String lockHost() throws IOException {
         return "panal-%s-%s"
-                .formatted(kernelValue("random/boot_id"), Files.getAttribute(Path.of("/proc/self/ns/pid"), "unix:ino"));
+                .formatted(readKernelSysctl("random/boot_id"), Files.getAttribute(Path.of("/proc/self/ns/pid"), "unix:ino"));
     }
 
-    private static String kernelValue(String name) throws IOException {
+    private static String readKernelSysctl(String name) throws IOException {
         return Files.readAllLines(Path.of("/proc/sys/kernel", name)).getFirst();
     }
 
-    private String briefly(List<String> words, Deadline deadline) throws IOException, InterruptedException {
+    private String runWithDeadline(List<String> words, Deadline deadline) throws IOException, InterruptedException {
         try (ResticProcess restic = start(words, directory)) {
             while (!restic.await(POLL_INTERVAL)) {
-                refuseLasting(restic);
+                failOnPermanentError(restic);
                 if (deadline.isOver()) {
                     throw new ResticException(ResticFailure.SILENT, restic.errors());
                 }
             }
-            return result(restic);
+            return outputOrThrow(restic);
         }
     }
 
-    private String runWatched(List<String> words) throws IOException, InterruptedException {
+    private String runMonitored(List<String> words) throws IOException, InterruptedException {
         try (ResticProcess restic = start(words, directory)) {
-            watch(restic);
-            return result(restic);
+            awaitExit(restic);
+            return outputOrThrow(restic);
         }
     }
 
-    private void watch(ResticProcess restic) throws IOException, InterruptedException {
-        watch(restic, _ -> {});
+    private void awaitExit(ResticProcess restic) throws IOException, InterruptedException {
+        awaitExit(restic, _ -> {});
     }
 
     /// Waits as long as restic moves data. While it does not, a second restic asks whether the repository answers.
-    private void watch(ResticProcess restic, LongConsumer written) throws IOException, InterruptedException {
-        Duration quiet = setup.silence().dividedBy(3);
-        var stuck = new StallDeadline(STALL_TIMEOUT, () -> restic.movedBytes() >> 18);
-        var idle = new StallDeadline(quiet, () -> restic.movedBytes() >> 18);
+    private void awaitExit(ResticProcess restic, LongConsumer written) throws IOException, InterruptedException {
+        Duration quiet = setup.responseTimeout().dividedBy(3);
+        var stuck = new StallDeadline(STALL_TIMEOUT, () -> restic.transferredBytes() >> 18);
+        var idle = new StallDeadline(quiet, () -> restic.transferredBytes() >> 18);
         while (!restic.await(POLL_INTERVAL)) {
-            refuseLasting(restic);
+            failOnPermanentError(restic);
             written.accept(restic.writtenBytes());
             if (stuck.isOver()) {
                 throw new ResticException(ResticFailure.SILENT, restic.errors());
             }
             if (idle.isOver()) {
                 awaitResponse();
-                idle = new StallDeadline(quiet, () -> restic.movedBytes() >> 18);
+                idle = new StallDeadline(quiet, () -> restic.transferredBytes() >> 18);
             }
         }
     }
 
-    private void refuseLasting(ResticProcess restic) throws ResticException {
+    private void failOnPermanentError(ResticProcess restic) throws ResticException {
         String said = restic.errors();
-        if (ResticFailure.of(said).isLasting()) {
-            throw new ResticException(ResticFailure.of(said), said);
+        if (ResticFailure.classify(said).isPermanent()) {
+            throw new ResticException(ResticFailure.classify(said), said);
         }
     }
 
-    private String result(ResticProcess restic) throws IOException {
+    private String outputOrThrow(ResticProcess restic) throws IOException {
         requireSuccess(restic);
         return restic.output();
     }
 
     private void requireSuccess(ResticProcess restic) throws IOException {
-        if (restic.isCutOff()) {
+        if (restic.isOutputTooLarge()) {
             throw new IOException(
                     "%s responds with too much for the daemon's memory: delete snapshots with restic forget, or give the daemon more memory with PANAL_DAEMON_HEAP"
                             .formatted(repository));
         }
-        if (restic.status() == NOT_INSTALLED) {
+        if (restic.exitStatus() == NOT_INSTALLED) {
             throw new IOException("restic is not installed on this node: run apt-get install restic there");
         }
-        if (restic.status() != 0) {
-            String said = Optional.of(sshErrors() + restic.errors())
+        if (restic.exitStatus() != 0) {
+            String said = Optional.of(takeSshErrors() + restic.errors())
                     .filter(text -> !text.isEmpty())
-                    .orElse("ended with status " + restic.status());
-            throw new ResticException(ResticFailure.of(said), said);
+                    .orElse("ended with status " + restic.exitStatus());
+            throw new ResticException(ResticFailure.classify(said), said);
         }
     }
 
-    private String sshErrors() throws IOException {
+    private String takeSshErrors() throws IOException {
         var log = new DurableFile(directory.resolve(Repository.SSH_LOG));
         String said = log.read()
                 .map(bytes -> new String(bytes, StandardCharsets.UTF_8))

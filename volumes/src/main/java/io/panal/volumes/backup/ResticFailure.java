@@ -39,7 +39,7 @@ enum ResticFailure {
         this.sentence = sentence;
     }
 
-    static ResticFailure of(String said) {
+    static ResticFailure classify(String said) {
         return Arrays.stream(values())
                 .filter(kind -> kind.words.matcher(said).find())
                 .findFirst()
@@ -47,12 +47,12 @@ enum ResticFailure {
     }
 
     /// Whether it is pointless to let restic repeat its request, which it would do for 15 minutes.
-    boolean isLasting() {
+    boolean isPermanent() {
         return this == DENIED || this == UNTRUSTED || this == FULL || this == MISSING;
     }
 
     /// Continues "the repository ...".
-    String sentence() {
+    String explanation() {
         return sentence;
     }
 }

@@ -87,7 +87,7 @@ final class ResticProcess implements AutoCloseable {
             isCutOff = true;
             process.toHandle().destroyForcibly();
         } catch (IOException failed) {
-            note("cannot read the output: " + failed.getMessage());
+            recordErrorLine("cannot read the output: " + failed.getMessage());
         }
     }
 
@@ -108,19 +108,19 @@ final class ResticProcess implements AutoCloseable {
             var line = new StringBuilder();
             for (int each = lines.read(); each >= 0; each = lines.read()) {
                 if (each == '\n' || each == '\r') {
-                    note(line.toString());
+                    recordErrorLine(line.toString());
                     line.setLength(0);
                 } else if (line.length() < LONGEST_READ_LINE) {
                     line.append((char) each);
                 }
             }
-            note(line.toString());
+            recordErrorLine(line.toString());
         } catch (IOException failed) {
-            note("cannot read the errors: " + failed.getMessage());
+            recordErrorLine("cannot read the errors: " + failed.getMessage());
         }
     }
 
-    private synchronized void note(String line) {
+    private synchronized void recordErrorLine(String line) {
         if (line.isBlank()) {
             return;
         }
@@ -135,14 +135,14 @@ final class ResticProcess implements AutoCloseable {
 
     /// Writes restic's input on another thread. If that fails, restic never sees the input's end, which it
     /// would take for the end of the data.
-    void feed(Restic.Content content) {
+    void writeStdin(Restic.Content content) {
         pipes.add(Thread.ofPlatform().daemon().start(() -> {
             OutputStream input = process.getOutputStream();
             try {
                 content.writeTo(input);
                 input.close();
             } catch (IOException | RuntimeException failed) {
-                note("the data ended early: " + failed.getMessage());
+                recordErrorLine("the data ended early: " + failed.getMessage());
                 process.toHandle().destroyForcibly();
             }
         }));
@@ -160,12 +160,12 @@ final class ResticProcess implements AutoCloseable {
         return true;
     }
 
-    int status() {
+    int exitStatus() {
         return process.exitValue();
     }
 
     /// Whether it has printed more than it may.
-    boolean isCutOff() {
+    boolean isOutputTooLarge() {
         return isCutOff;
     }
 
@@ -186,20 +186,20 @@ final class ResticProcess implements AutoCloseable {
     }
 
     /// Whether all its complaints are about files that were deleted while it ran.
-    boolean hasOnlyVanished() {
+    boolean hasOnlyVanishedFileErrors() {
         return hasOnlyVanished;
     }
 
     /// How much it has read and written, from files and sockets; zero when it has ended.
-    long movedBytes() {
-        return counted("[rw]char");
+    long transferredBytes() {
+        return sumIoCounters("[rw]char");
     }
 
     long writtenBytes() {
-        return counted("wchar");
+        return sumIoCounters("wchar");
     }
 
-    private long counted(String counters) {
+    private long sumIoCounters(String counters) {
         try {
             return Files.readAllLines(Path.of("/proc", Long.toString(process.pid()), "io")).stream()
                     .filter(line -> line.matches(counters + ": \\d+"))

@@ -18,12 +18,12 @@ import java.util.List;
 record ScratchDirectory(Path path, VolumeCommands commands) implements Closeable {
     private static final String VIEW = "view/_data";
 
-    static ScratchDirectory in(Path root, VolumeCommands commands) throws IOException {
+    static ScratchDirectory createIn(Path root, VolumeCommands commands) throws IOException {
         return new ScratchDirectory(Files.createTempDirectory(Files.createDirectories(root), ""), commands);
     }
 
     /// Names the process of a command while that runs.
-    DurableFile note() {
+    DurableFile pidFile() {
         return new DurableFile(path.resolve("process"));
     }
 
@@ -31,7 +31,7 @@ record ScratchDirectory(Path path, VolumeCommands commands) implements Closeable
     /// container could otherwise swap in a link to the host's files, and find them in its volume after a restore.
     ///
     /// @param access `ro` or `rw`
-    Path confined(Path tree, String access) throws IOException {
+    Path mountConfined(Path tree, String access) throws IOException {
         Path view = Files.createDirectories(path.resolve(VIEW)).toRealPath();
         HostMounts.mount("none", tree.toString(), view, List.of("bind", access, "nodev", "nosymfollow"));
         return view;
@@ -42,7 +42,7 @@ record ScratchDirectory(Path path, VolumeCommands commands) implements Closeable
     public void close() throws IOException {
         boolean _ = SingleUseThread.run(() -> {
             if (Files.isDirectory(path)) {
-                commands.endLeftover(note());
+                commands.killLeftoverCommand(pidFile());
                 HostMounts.unmount(path.toRealPath().resolve(VIEW));
             }
             Subvolumes.delete(path);

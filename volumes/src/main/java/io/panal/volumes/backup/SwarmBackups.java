@@ -45,7 +45,7 @@ public final class SwarmBackups {
 
     /// @param file the repository that the user's file names
     public SwarmBackups(Repository file, Restic.Setup setup) throws IOException {
-        series = new RepositorySeries(file.derived(Repositories.STATE), setup);
+        series = new RepositorySeries(file.derive(Repositories.STATE), setup);
     }
 
     /// @param keep the rules of retention, for this swarm's snapshots
@@ -53,7 +53,7 @@ public final class SwarmBackups {
             throws IOException, InterruptedException {
         String author = Repositories.author(view.cluster().orElseThrow());
         List<String> tags = new ArrayList<>(List.of(TAG, Backup.AUTHOR + author));
-        try (Restic restic = series.open(TAG, author)) {
+        try (Restic restic = series.openForWriting(TAG, author)) {
             List<Backup> present = images.isEmpty() ? List.of() : restic.list(IMAGES);
             for (Image image : images) {
                 tags.add(IMAGE + image.name());
@@ -62,13 +62,13 @@ public final class SwarmBackups {
                 }
             }
             BackupResult saved = new BackupResult(restic.save(FILE, to -> write(view, to), tags), "", 0)
-                    .retaining(restic, TAG + "," + Backup.AUTHOR + author, keep);
+                    .applyRetention(restic, TAG + "," + Backup.AUTHOR + author, keep);
             if (!keep.isEmpty() && saved.notice().isEmpty()) {
                 Set<String> needed = restic.list(TAG).stream()
-                        .flatMap(state -> state.tags(IMAGE))
+                        .flatMap(state -> state.tagValues(IMAGE))
                         .collect(Collectors.toSet());
                 restic.forget(restic.list(IMAGES).stream()
-                        .filter(backup -> backup.tags(IMAGE).noneMatch(needed::contains))
+                        .filter(backup -> backup.tagValues(IMAGE).noneMatch(needed::contains))
                         .toList());
             }
             return saved;
@@ -92,7 +92,7 @@ public final class SwarmBackups {
     /// @param requested an id; empty for the newest
     public Backup find(String requested) throws IOException, InterruptedException {
         List<Backup> all = list();
-        return (requested.isEmpty() ? Backup.newest(all) : Backup.among(all, requested))
+        return (requested.isEmpty() ? Backup.newest(all) : Backup.findByIdPrefix(all, requested))
                 .orElseThrow(() -> new IOException(
                         all.isEmpty()
                                 ? "the repository has no backup of a swarm: check RESTIC_REPOSITORY"
@@ -108,9 +108,9 @@ public final class SwarmBackups {
     public View read(Backup backup, ImageReader images, Path scratch) throws IOException, InterruptedException {
         try (var restic = new Restic(series.find(TAG, backup.id()).repository(), series.setup())) {
             View view = Snapshot.read(restic.read(backup, FILE));
-            List<String> requested = backup.tags(IMAGE).toList();
+            List<String> requested = backup.tagValues(IMAGE).toList();
             for (Backup image : requested.isEmpty() ? List.<Backup>of() : restic.list(IMAGES)) {
-                Optional<String> name = image.tag(IMAGE).filter(requested::contains);
+                Optional<String> name = image.tagValue(IMAGE).filter(requested::contains);
                 if (name.isPresent()) {
                     try {
                         restic.restore(image, Files.createDirectories(scratch), _ -> {});
@@ -124,7 +124,7 @@ public final class SwarmBackups {
         } catch (JacksonException | IllegalStateException | Codec.Malformed unreadable) {
             throw new IOException(
                     "cannot read snapshot %s: name an older one, or install the release of Panal that made it"
-                            .formatted(backup.brief()),
+                            .formatted(backup.shortId()),
                     unreadable);
         }
     }

@@ -18,10 +18,10 @@ import java.util.Optional;
 /// Loads dumps into the containers of a trial, and finds out whether they can use their data.
 ///
 /// @param ids the only containers that run a command, and whose health counts
-/// @param note see [VolumeCommands#endLeftover]
-/// @param patience until then a failure may be that of another service which is still starting
+/// @param note see [VolumeCommands#killLeftoverCommand]
+/// @param startupGrace until then a failure may be that of another service which is still starting
 record TrialSteps(
-        Containers containers, VolumeCommands commands, List<String> ids, DurableFile note, Deadline patience) {
+        Containers containers, VolumeCommands commands, List<String> ids, DurableFile note, Deadline startupGrace) {
     /// A database may have to recover first.
     private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
     /// Then a healthy service has had its chance.
@@ -31,30 +31,30 @@ record TrialSteps(
     private static final Duration RESTART_DELAY = Duration.ofSeconds(2);
 
     void load(Path data, String command, Path dump) throws IOException, InterruptedException {
-        repeat(() -> commands.admitting(ids).load(data, command, dump, note));
+        retry(() -> commands.withTrialContainers(ids).load(data, command, dump, note));
     }
 
     /// @param command empty for the health checks
     void check(Path data, String command) throws IOException, InterruptedException {
         if (!command.isEmpty()) {
-            repeat(() -> commands.admitting(ids).check(data, command, note));
-        } else if (all().stream()
+            retry(() -> commands.withTrialContainers(ids).check(data, command, note));
+        } else if (trialContainers().stream()
                 .allMatch(container -> container.plan().host().health().isEmpty())) {
             throw new IOException(
                     "its service has no health check: give a command with --command, or in the label io.panal.backup.check");
         } else {
-            repeat(this::requireHealth);
+            retry(this::requireHealth);
         }
     }
 
     /// Returns at once for containers without a health check.
     void awaitHealth() throws IOException, InterruptedException {
-        repeat(this::requireHealth);
+        retry(this::requireHealth);
     }
 
     private void requireHealth() throws IOException {
-        for (Container container : all()) {
-            if (container.plan().host().health().isPresent() && !is(container, Health.Status.HEALTHY)) {
+        for (Container container : trialContainers()) {
+            if (container.plan().host().health().isPresent() && !hasHealthStatus(container, Health.Status.HEALTHY)) {
                 String said = container.health().stream()
                         .flatMap(health -> health.log().reversed().stream())
                         .findFirst()
@@ -67,7 +67,7 @@ record TrialSteps(
     }
 
     /// A database may listen before it is ready.
-    private void repeat(Step work) throws IOException, InterruptedException {
+    private void retry(Step work) throws IOException, InterruptedException {
         Deadline end = Deadline.after(START_TIMEOUT);
         Deadline healthy = Deadline.after(HEALTHY_TIMEOUT);
         while (true) {
@@ -75,23 +75,23 @@ record TrialSteps(
                 work.run();
                 return;
             } catch (IOException failed) {
-                if (!patience.isOver()) {
-                    restartEnded();
+                if (!startupGrace.isOver()) {
+                    restartExitedContainers();
                     continue;
                 }
-                List<Container> running = all().stream()
+                List<Container> running = trialContainers().stream()
                         .filter(container -> container.state().isRunning())
                         .toList();
                 if (running.isEmpty()) {
                     throw new IOException(
-                            "its service ends at once with this data in a private network" + lastWords(), failed);
+                            "its service ends at once with this data in a private network" + formatLastLogLines(), failed);
                 }
-                healthy = running.stream().allMatch(container -> is(container, Health.Status.HEALTHY))
+                healthy = running.stream().allMatch(container -> hasHealthStatus(container, Health.Status.HEALTHY))
                         ? healthy
                         : Deadline.after(HEALTHY_TIMEOUT);
                 if (end.isOver()
                         || healthy.isOver()
-                        || running.stream().allMatch(container -> is(container, Health.Status.UNHEALTHY))) {
+                        || running.stream().allMatch(container -> hasHealthStatus(container, Health.Status.UNHEALTHY))) {
                     throw failed;
                 }
             }
@@ -100,16 +100,16 @@ record TrialSteps(
     }
 
     /// Many programs end if their database does not answer yet, and rely on the swarm to start them again.
-    private void restartEnded() throws IOException, InterruptedException {
+    private void restartExitedContainers() throws IOException, InterruptedException {
         Thread.sleep(RESTART_DELAY);
-        for (Container container : all()) {
+        for (Container container : trialContainers()) {
             if (!container.state().isRunning()) {
                 boolean _ = containers.start(container.id());
             }
         }
     }
 
-    private static boolean is(Container container, Health.Status status) {
+    private static boolean hasHealthStatus(Container container, Health.Status status) {
         return container.state().isRunning()
                 && container
                         .health()
@@ -117,13 +117,13 @@ record TrialSteps(
                         .isPresent();
     }
 
-    private List<Container> all() {
+    private List<Container> trialContainers() {
         return ids.stream().flatMap(id -> containers.find(id).stream()).toList();
     }
 
-    private String lastWords() throws IOException {
+    private String formatLastLogLines() throws IOException {
         var said = new StringBuilder();
-        for (Container container : all()) {
+        for (Container container : trialContainers()) {
             if (container.plan().host().log().kept()) {
                 containers.logs(
                         container.id(),

@@ -109,35 +109,35 @@ public final class VolumeBackups {
     /// Reads the repository of an order.
     ///
     /// @param content base 64; empty if its secret was removed
-    static Repository repository(String content) throws IOException {
+    static Repository parseRepository(String content) throws IOException {
         if (content.isEmpty()) {
             throw new IOException("the repository's secret was removed: create it again");
         }
-        return Repository.decoded("the backups' secret", content);
+        return Repository.fromBase64("the backups' secret", content);
     }
 
     /// A sender that runs the volume's command `flush`.
     public VolumeSender sender(Path data, VolumeSettings settings, Path scratch) {
         VolumeSender.Flush flush = () -> flush(data, settings);
         return new VolumeSender(
-                data, scratch, settings.text(Label.VOLUME_FLUSH).isEmpty() ? Optional.empty() : Optional.of(flush));
+                data, scratch, settings.stringValue(Label.VOLUME_FLUSH).isEmpty() ? Optional.empty() : Optional.of(flush));
     }
 
     /// Runs the volume's flush command in its container, if it has that label.
     public void flush(Path data, VolumeSettings settings) throws IOException, InterruptedException {
-        if (settings.text(Label.VOLUME_FLUSH).isEmpty()) {
+        if (settings.stringValue(Label.VOLUME_FLUSH).isEmpty()) {
             return;
         }
-        try (ScratchDirectory work = ScratchDirectory.in(root, commands)) {
-            commands.flush(data, settings.text(Label.VOLUME_FLUSH), work.note());
+        try (ScratchDirectory work = ScratchDirectory.createIn(root, commands)) {
+            commands.flush(data, settings.stringValue(Label.VOLUME_FLUSH), work.pidFile());
         } catch (IOException failed) {
             throw new CopyRefusedException(String.valueOf(failed.getMessage()));
         }
     }
 
     /// Runs work while no container of the volumes runs. Pauses take turns, and [#recover] ends a killed daemon's.
-    public Pause whileFrozen(List<Path> data, Pause.Action work) throws IOException, InterruptedException {
-        return users.whileFrozen(data, work);
+    public Pause runWhileFrozen(List<Path> data, Pause.Action work) throws IOException, InterruptedException {
+        return users.runWhileFrozen(data, work);
     }
 
     /// Saves volumes as they are at one moment, and then deletes the snapshots that their orders do not keep.
@@ -149,13 +149,13 @@ public final class VolumeBackups {
             List<PreparedPart> pieces = new ArrayList<>();
             for (Part part : parts) {
                 // First, so that a wrong password pauses nothing.
-                var series = new RepositorySeries(repository(part.order().repository()), setup);
+                var series = new RepositorySeries(parseRepository(part.order().repository()), setup);
                 pieces.add(new PreparedPart(
                         part,
-                        method(part),
-                        open.add(limited(
-                                () -> series.open(tag(part.name()), part.order().author()))),
-                        open.add(ScratchDirectory.in(root, commands))));
+                        chooseMethod(part),
+                        open.add(runWithResticPermit(
+                                () -> series.openForWriting(tag(part.name()), part.order().author()))),
+                        open.add(ScratchDirectory.createIn(root, commands))));
             }
             capture(pieces, mayPause);
             List<BackupResult> saved = new ArrayList<>();
@@ -167,26 +167,26 @@ public final class VolumeBackups {
             }
             // The good snapshots of a shrunken volume can only be restored with those of its companions.
             for (int at = 0; !isShrunken && at < pieces.size(); at++) {
-                saved.set(at, retain(pieces.get(at), saved.get(at)));
+                saved.set(at, applyRetention(pieces.get(at), saved.get(at)));
             }
             return saved;
         }
     }
 
     private interface ResticCall<T> {
-        T make() throws IOException, InterruptedException;
+        T run() throws IOException, InterruptedException;
     }
 
-    private <T> T limited(ResticCall<T> call) throws IOException, InterruptedException {
+    private <T> T runWithResticPermit(ResticCall<T> call) throws IOException, InterruptedException {
         restics.acquire();
         try {
-            return call.make();
+            return call.run();
         } finally {
             restics.release();
         }
     }
 
-    private static Method method(Part part) throws IOException {
+    private static Method chooseMethod(Part part) throws IOException {
         boolean isSubvolume = Subvolumes.isSubvolume(part.data());
         Method method = part.settings().method().orElse(isSubvolume ? Method.SNAPSHOT : Method.PAUSE);
         if (method == Method.SNAPSHOT && !isSubvolume) {
@@ -213,7 +213,7 @@ public final class VolumeBackups {
                     lasts.add(() -> Subvolumes.snapshot(piece.part().data(), work.resolve(DATA)));
                 } else {
                     // A first copy from before a long wait would make the pause long.
-                    await(mayPause);
+                    awaitReleasingLock(mayPause);
                     VolumeSender sender =
                             open.add(sender(piece.part().data(), piece.part().settings(), work.resolve("scratch")));
                     sender.copyTo(Pass.FIRST, work);
@@ -228,8 +228,8 @@ public final class VolumeBackups {
             if (still.size() == 1 && still.getFirst().method() == Method.SNAPSHOT) {
                 all.run();
             } else {
-                await(mayPause);
-                Pause pause = whileFrozen(
+                awaitReleasingLock(mayPause);
+                Pause pause = runWhileFrozen(
                         still.stream().map(piece -> piece.part().data()).toList(), all);
                 LOG.log(INFO, () -> "containers were paused for a backup took=" + pause.length());
                 if (pause.isDisturbed()) {
@@ -248,7 +248,7 @@ public final class VolumeBackups {
     }
 
     /// Other volumes are copied meanwhile.
-    private void await(BooleanSupplier condition) throws InterruptedException {
+    private void awaitReleasingLock(BooleanSupplier condition) throws InterruptedException {
         var unlocked = copying.newCondition();
         while (!condition.getAsBoolean()) {
             boolean _ = unlocked.await(200, TimeUnit.MILLISECONDS);
@@ -257,7 +257,7 @@ public final class VolumeBackups {
 
     private BackupResult save(PreparedPart piece, List<Part> all) throws IOException, InterruptedException {
         Part part = piece.part();
-        Path source = source(piece);
+        Path source = prepareSource(piece);
         long sizeBytes = FileTrees.sizeBytes(source);
         List<String> tags = new ArrayList<>(List.of(
                 tag(part.name()),
@@ -269,14 +269,14 @@ public final class VolumeBackups {
         tags.addAll(part.order().tags());
         try (ScratchDirectory _ = piece.work()) {
             return new BackupResult(
-                    limited(() -> piece.restic().save(source, tags, piece.method() == Method.LIVE)), "", sizeBytes);
+                    runWithResticPermit(() -> piece.restic().save(source, tags, piece.method() == Method.LIVE)), "", sizeBytes);
         }
     }
 
-    private Path source(PreparedPart piece) throws IOException, InterruptedException {
+    private Path prepareSource(PreparedPart piece) throws IOException, InterruptedException {
         Path data = piece.part().data();
         ScratchDirectory work = piece.work();
-        Optional<String> nested = piece.method() == Method.SNAPSHOT ? Subvolumes.nested(data) : Optional.empty();
+        Optional<String> nested = piece.method() == Method.SNAPSHOT ? Subvolumes.findNested(data) : Optional.empty();
         if (nested.isPresent()) {
             throw new IOException(
                     "a snapshot would lack the subvolume %s inside the volume: make it a directory, or back up by dump"
@@ -286,22 +286,22 @@ public final class VolumeBackups {
             case DUMP -> {
                 commands.dump(
                         data,
-                        piece.part().settings().text(Label.BACKUP_DUMP),
+                        piece.part().settings().stringValue(Label.BACKUP_DUMP),
                         work.path().resolve(DUMP),
-                        work.note());
+                        work.pidFile());
                 yield work.path().resolve(DUMP);
             }
-            case PAUSE, SNAPSHOT -> work.confined(work.path().resolve(DATA), "ro");
-            case LIVE -> work.confined(data, "ro");
+            case PAUSE, SNAPSHOT -> work.mountConfined(work.path().resolve(DATA), "ro");
+            case LIVE -> work.mountConfined(data, "ro");
         };
     }
 
     /// Empty snapshots must not push the good ones out.
-    private BackupResult retain(PreparedPart piece, BackupResult saved) throws IOException, InterruptedException {
+    private BackupResult applyRetention(PreparedPart piece, BackupResult saved) throws IOException, InterruptedException {
         VolumeOrder.Backup order = piece.part().order();
         return saved.sizeBytes() == 0
                 ? saved
-                : limited(() -> saved.retaining(
+                : runWithResticPermit(() -> saved.applyRetention(
                         piece.restic(), tag(piece.part().name()) + "," + Backup.AUTHOR + order.author(), order.keep()));
     }
 }

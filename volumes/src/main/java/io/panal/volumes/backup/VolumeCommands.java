@@ -59,15 +59,15 @@ final class VolumeCommands {
     }
 
     /// The same for those containers of a trial for which the leader has judged the commands.
-    VolumeCommands admitting(List<String> ids) {
+    VolumeCommands withTrialContainers(List<String> ids) {
         return new VolumeCommands(containers, users, silence, ids);
     }
 
     /// A command with its streams.
     ///
     /// @param label that has the command
-    /// @param note a file that names its process while it runs
-    private record Invocation(Setting<String> label, String command, Optional<Path> input, Output output, DurableFile note) {
+    /// @param pidFile a file that names its process while it runs
+    private record Invocation(Setting<String> label, String command, Optional<Path> input, Output output, DurableFile pidFile) {
         String kind() {
             return label.key().substring(label.key().lastIndexOf('.') + 1);
         }
@@ -77,11 +77,11 @@ final class VolumeCommands {
         void write(byte[] bytes) throws IOException;
     }
 
-    /// @param note a file for [#endLeftover]
+    /// @param note a file for [#killLeftoverCommand]
     void dump(Path data, String command, Path file, DurableFile note) throws IOException, InterruptedException {
         try (OutputStream to = Files.newOutputStream(file)) {
             FileStore disk = Files.getFileStore(file);
-            long reserve = DiskSpacePolicy.reserveBeside(disk);
+            long reserve = DiskSpacePolicy.reserveForServices(disk);
             Output guarded = bytes -> {
                 if (disk.getUsableSpace() < reserve) {
                     throw new IOException("this node's disk has no room for the dump: free some space, and try again");
@@ -118,7 +118,7 @@ final class VolumeCommands {
                         .formatted(run.kind());
         for (Container container : candidates(data, run)) {
             var errors = new StringBuilder();
-            int status = status(container, run, errors);
+            int status = execute(container, run, errors);
             if (status == 0) {
                 return;
             }
@@ -146,14 +146,14 @@ final class VolumeCommands {
                 : origin.hostConfig().files().mounts().stream()
                         .filter(mount -> mount.source().equals(Volumes.nameOf(data)))
                         .anyMatch(mount -> VolumeSettings.of(mount.volumeLabels())
-                                .text(run.label())
+                                .stringValue(run.label())
                                 .equals(run.command()));
     }
 
     private List<Container> candidates(Path data, Invocation run) {
-        return users.of(data).stream()
+        return users.findRunning(data).stream()
                 .filter(container -> mayRun(container, data, run))
-                .map(containers::afterBriefPause)
+                .map(containers::awaitBriefPauseEnd)
                 .filter(container -> !VolumeContainers.isPaused(container))
                 // Without its network, a trial's health check may never pass.
                 .filter(container -> container.plan().origin().owner() instanceof Owner.Trial
@@ -167,7 +167,7 @@ final class VolumeCommands {
                 .toList();
     }
 
-    private int status(Container container, Invocation run, StringBuilder errors) throws IOException, InterruptedException {
+    private int execute(Container container, Invocation run, StringBuilder errors) throws IOException, InterruptedException {
         var plan = new ExecPlan(
                 List.of("sh", "-c", run.command()),
                 List.of(),
@@ -182,10 +182,10 @@ final class VolumeCommands {
         var hung = new AtomicBoolean();
         Optional<Thread> feeder = Optional.empty();
         try {
-            run.note().write("%s %d".formatted(container.id(), execution.pid()).getBytes(UTF_8));
+            run.pidFile().write("%s %d".formatted(container.id(), execution.pid()).getBytes(UTF_8));
             feeder = Optional.of(Thread.ofVirtual()
                     .start(() -> run.input()
-                            .ifPresentOrElse(file -> feed(file, execution), () -> watch(execution, printed, hung))));
+                            .ifPresentOrElse(file -> writeStdin(file, execution), () -> killWhenStalled(execution, printed, hung))));
             execution.forward((stream, bytes) -> {
                 if (stream == LogStream.STDOUT) {
                     printed.addAndGet(bytes.length);
@@ -201,15 +201,15 @@ final class VolumeCommands {
             }
             return execution.await();
         } finally {
-            if (execution.code().isEmpty()) {
+            if (execution.exitCode().isEmpty()) {
                 kill(execution.pid());
             }
             feeder.ifPresent(Thread::interrupt);
-            run.note().remove();
+            run.pidFile().remove();
         }
     }
 
-    private void watch(Execution execution, AtomicLong printed, AtomicBoolean hung) {
+    private void killWhenStalled(Execution execution, AtomicLong printed, AtomicBoolean hung) {
         try {
             for (var stall = new StallDeadline(silence, printed::get); !stall.isOver(); ) {
                 Thread.sleep(POLL_INTERVAL);
@@ -222,20 +222,20 @@ final class VolumeCommands {
     }
 
     /// The input ends only after the whole file: a command would take an earlier end for that of the dump.
-    private static void feed(Path file, Execution execution) {
+    private static void writeStdin(Path file, Execution execution) {
         OutputStream input = execution.input().orElseThrow();
         try {
             Files.copy(file, input);
             input.close();
         } catch (IOException _) {
-            if (execution.code().isEmpty()) {
+            if (execution.exitCode().isEmpty()) {
                 kill(execution.pid());
             }
         }
     }
 
     /// Kills the command that a killed daemon has left: it would wait for ever, and hold its database's locks.
-    void endLeftover(DurableFile note) throws IOException {
+    void killLeftoverCommand(DurableFile note) throws IOException {
         String[] words =
                 note.read().map(bytes -> new String(bytes, UTF_8)).orElse("").split(" ", -1);
         boolean runs = containers

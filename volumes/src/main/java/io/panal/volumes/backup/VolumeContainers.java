@@ -40,11 +40,11 @@ final class VolumeContainers {
         frozen = new DurableFile(note);
     }
 
-    List<Container> of(Path data) {
-        return of(List.of(data));
+    List<Container> findRunning(Path data) {
+        return findRunning(List.of(data));
     }
 
-    private List<Container> of(List<Path> volumes) {
+    private List<Container> findRunning(List<Path> volumes) {
         return containers.list().stream()
                 .filter(container -> container.state() instanceof ContainerState.Running)
                 .filter(container -> mountsAny(container, volumes))
@@ -69,12 +69,12 @@ final class VolumeContainers {
 
     /// Runs work while no user of the volumes runs. Their health checks rest meanwhile, and a container that a user
     /// has paused stays so.
-    Pause whileFrozen(List<Path> data, Pause.Action work) throws IOException, InterruptedException {
+    Pause runWhileFrozen(List<Path> data, Pause.Action work) throws IOException, InterruptedException {
         List<HeldLock> announced = new ArrayList<>();
         pausing.lockInterruptibly();
         try {
             thaw();
-            List<String> ids = of(data).stream()
+            List<String> ids = findRunning(data).stream()
                     .filter(container -> !isPaused(container))
                     .map(Container::id)
                     .toList();
@@ -82,7 +82,7 @@ final class VolumeContainers {
                 containers.announceBriefPause(id).ifPresent(announced::add);
             }
             try (PauseGuard guard = containers.guardBriefPause(ids)) {
-                Pause pause = pause(ids, data, work);
+                Pause pause = pauseAndRun(ids, data, work);
                 return guard.dismiss() ? pause : new Pause(pause.length(), true);
             }
         } finally {
@@ -91,9 +91,9 @@ final class VolumeContainers {
         }
     }
 
-    private Pause pause(List<String> ids, List<Path> data, Pause.Action work) throws IOException, InterruptedException {
+    private Pause pauseAndRun(List<String> ids, List<Path> data, Pause.Action work) throws IOException, InterruptedException {
         frozen.write(String.join("\n", ids).getBytes(UTF_8));
-        Stopwatch pause = Stopwatch.started();
+        Stopwatch pause = Stopwatch.start();
         boolean isStill;
         try {
             for (String id : ids) {
@@ -101,7 +101,7 @@ final class VolumeContainers {
             }
             List<ContainerState> before = states(data);
             work.run();
-            isStill = states(data).equals(before) && of(data).stream().allMatch(VolumeContainers::isPaused);
+            isStill = states(data).equals(before) && findRunning(data).stream().allMatch(VolumeContainers::isPaused);
         } finally {
             thaw();
         }

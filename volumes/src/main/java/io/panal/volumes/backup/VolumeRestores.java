@@ -54,7 +54,7 @@ public final class VolumeRestores {
             throws IOException, InterruptedException {
         RepositorySeries.LocatedBackup found = find(source);
         if (isDump(found.backup()) && loader.isEmpty()) {
-            throw noLoader(found.backup());
+            throw missingLoaderError(found.backup());
         }
         unpack(found, staging, progress);
         if (isDump(found.backup())) {
@@ -69,15 +69,15 @@ public final class VolumeRestores {
         return backup.method().equals(DUMP);
     }
 
-    private static IOException noLoader(Backup backup) {
+    private static IOException missingLoaderError(Backup backup) {
         return new IOException(
                 "snapshot %s is a dump: first deploy a service whose volume has the label io.panal.backup.load, with the command that reads it"
-                        .formatted(backup.brief()));
+                        .formatted(backup.shortId()));
     }
 
     private void load(VolumeOrder.Trial loader, Path staging) throws IOException, InterruptedException {
         Path data = staging.resolve(DATA);
-        try (ScratchDirectory work = ScratchDirectory.in(root, commands);
+        try (ScratchDirectory work = ScratchDirectory.createIn(root, commands);
                 BackupTrials.OpenTrial trial = trials.open(loader.services())) {
             new TrialRun(work, trial, Map.of(loader.volume(), data))
                     .start(loader.services())
@@ -113,7 +113,7 @@ public final class VolumeRestores {
                 .toList();
         List<String> gaps = new ArrayList<>(
                 checks.stream().flatMap(check -> check.gaps().stream()).toList());
-        try (ScratchDirectory work = ScratchDirectory.in(root, commands);
+        try (ScratchDirectory work = ScratchDirectory.createIn(root, commands);
                 BackupTrials.OpenTrial trial = trials.open(
                         Stream.concat(services.stream(), partners.stream().map(VolumeOrder.Partner::service))
                                 .toList())) {
@@ -127,7 +127,7 @@ public final class VolumeRestores {
                         "the snapshot has no data: check that the service keeps its data where the volume is mounted");
             }
             for (VolumeOrder.Partner partner : partners) {
-                attempt.join(partner).ifPresent(gaps::add);
+                attempt.startDependency(partner).ifPresent(gaps::add);
             }
             try {
                 TrialSteps steps = attempt.start(services);
@@ -159,7 +159,7 @@ public final class VolumeRestores {
         void restore(VolumeOrder.Copy copy) throws IOException, InterruptedException {
             Path staging = Files.createDirectories(
                     work.path().resolve("of-" + copy.source().volume()));
-            unpackBeside(copy, staging);
+            unpackForCheck(copy, staging);
             data.put(copy.source().volume(), staging.resolve(DATA));
         }
 
@@ -172,7 +172,7 @@ public final class VolumeRestores {
             for (Assignment service : services) {
                 ids.add(trial.start(service, data));
             }
-            return new TrialSteps(containers, commands, ids, work.note(), patience);
+            return new TrialSteps(containers, commands, ids, work.pidFile(), patience);
         }
 
         void load(VolumeOrder.Copy copy, TrialSteps steps) throws IOException, InterruptedException {
@@ -185,7 +185,7 @@ public final class VolumeRestores {
         /// Starts a needed service on its own backups. The check decides whether it can do without.
         ///
         /// @return why it does not run
-        Optional<String> join(VolumeOrder.Partner partner) throws InterruptedException {
+        Optional<String> startDependency(VolumeOrder.Partner partner) throws InterruptedException {
             List<VolumeOrder.Copy> copies = partner.copies().stream()
                     .filter(copy -> !data.containsKey(copy.source().volume()))
                     .distinct()
@@ -210,13 +210,13 @@ public final class VolumeRestores {
         }
     }
 
-    private void unpackBeside(VolumeOrder.Copy copy, Path staging) throws IOException, InterruptedException {
+    private void unpackForCheck(VolumeOrder.Copy copy, Path staging) throws IOException, InterruptedException {
         RepositorySeries.LocatedBackup found = find(copy.source());
         if (isDump(found.backup()) && copy.load().isEmpty()) {
-            throw noLoader(found.backup());
+            throw missingLoaderError(found.backup());
         }
         FileStore disk = Files.getFileStore(staging);
-        long needed = found.backup().sizeBytes().orElse(0L) + DiskSpacePolicy.reserveBeside(disk);
+        long needed = found.backup().sizeBytes().orElse(0L) + DiskSpacePolicy.reserveForServices(disk);
         if (needed > disk.getUsableSpace()) {
             throw new IOException("the check needs %s on the volume's disk, which has %s free: free some space"
                     .formatted(Sizes.decimal(needed), Sizes.decimal(disk.getUsableSpace())));
@@ -225,7 +225,7 @@ public final class VolumeRestores {
     }
 
     private RepositorySeries.LocatedBackup find(VolumeOrder.FromBackup source) throws IOException, InterruptedException {
-        return new RepositorySeries(VolumeBackups.repository(source.repository()), setup)
+        return new RepositorySeries(VolumeBackups.parseRepository(source.repository()), setup)
                 .find(VolumeBackups.tag(source.volume()), source.snapshot());
     }
 
@@ -244,11 +244,11 @@ public final class VolumeRestores {
         FileTrees.delete(staging.resolve(DUMP));
         Subvolumes.create((isDump ? staging : unpacked).resolve(DATA));
         try (var restic = new Restic(found.repository(), setup);
-                ScratchDirectory work = ScratchDirectory.in(root, commands)) {
+                ScratchDirectory work = ScratchDirectory.createIn(root, commands)) {
             restic.restore(
                     backup,
-                    work.confined(Files.createDirectories(unpacked), "rw"),
-                    done -> progress.at(done, backup.sizeBytes().orElse(0L)));
+                    work.mountConfined(Files.createDirectories(unpacked), "rw"),
+                    done -> progress.onProgress(done, backup.sizeBytes().orElse(0L)));
         }
         String name = isDump ? DUMP : DATA;
         Path content = unpacked.resolve(name);
@@ -256,7 +256,7 @@ public final class VolumeRestores {
                 ? !Files.isRegularFile(content, LinkOption.NOFOLLOW_LINKS)
                 : !Files.isDirectory(content, LinkOption.NOFOLLOW_LINKS)) {
             throw new IOException("snapshot %s has no %s %s, so Panal has not made it: name another snapshot"
-                    .formatted(backup.brief(), isDump ? "file" : "directory", name));
+                    .formatted(backup.shortId(), isDump ? "file" : "directory", name));
         }
         DurableFile.rename(content, staging.resolve(name));
         Subvolumes.delete(unpacked);
@@ -264,7 +264,7 @@ public final class VolumeRestores {
                 && !backup.sizeBytes().equals(Optional.of(FileTrees.sizeBytes(staging.resolve(name))))) {
             throw new IOException(
                     "snapshot %s has not the size that was saved: check the repository with restic check, or name another snapshot"
-                            .formatted(backup.brief()));
+                            .formatted(backup.shortId()));
         }
     }
 }

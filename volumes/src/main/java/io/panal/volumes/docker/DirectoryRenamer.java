@@ -22,8 +22,8 @@ record DirectoryRenamer(MountTable table) {
             return mount.device().equals(device) && path.startsWith(mount.root());
         }
 
-        Path through(MountTable.Mount mount) {
-            return mount.place().resolve(mount.root().relativize(path));
+        Path pathUnder(MountTable.Mount mount) {
+            return mount.mountPoint().resolve(mount.root().relativize(path));
         }
     }
 
@@ -34,17 +34,17 @@ record DirectoryRenamer(MountTable table) {
     }
 
     /// Why a directory cannot get the other name. Neither needs to exist.
-    Optional<String> obstacle(Path from, Path to) throws IOException {
+    Optional<String> findObstacle(Path from, Path to) throws IOException {
         for (Path data : List.of(from, to)) {
-            Path real = real(data);
+            Path real = resolveParentSymlinks(data);
             if (Files.isSymbolicLink(data)
-                    || table.mounts().stream().anyMatch(mount -> mount.place().startsWith(real))) {
+                    || table.mounts().stream().anyMatch(mount -> mount.mountPoint().startsWith(real))) {
                 return Optional.of("%s is a link or has a mount: give the service a bind mount of the real directory"
                         .formatted(data));
             }
         }
         // Subvolumes of btrfs share a mount, and differ in their device.
-        boolean isPossible = route(from, to).isPresent() && parentDevice(from).equals(parentDevice(to));
+        boolean isPossible = findCommonMountPaths(from, to).isPresent() && parentDevice(from).equals(parentDevice(to));
         return isPossible
                 ? Optional.empty()
                 : Optional.of(
@@ -54,7 +54,7 @@ record DirectoryRenamer(MountTable table) {
 
     /// Replaces at most an empty directory, and survives a power failure.
     void rename(Path from, Path to) throws IOException {
-        RenamePaths route = route(from, to).orElse(new RenamePaths(from, to));
+        RenamePaths route = findCommonMountPaths(from, to).orElse(new RenamePaths(from, to));
         Files.move(route.from(), route.to(), StandardCopyOption.ATOMIC_MOVE);
         DurableFile.flush(to.resolveSibling(""));
         DurableFile.flush(from.resolveSibling(""));
@@ -63,7 +63,7 @@ record DirectoryRenamer(MountTable table) {
     /// Asks the kernel, which also knows bind mounts, and containers that have outlived their daemon.
     ///
     /// @throws IOException if a process has the directory or a part of it mounted
-    void refuseMounted(Path data) throws IOException {
+    void requireNotMounted(Path data) throws IOException {
         Location location = location(data);
         Set<Path> seen = new HashSet<>();
         for (Path process : Directories.list(Path.of("/proc"))) {
@@ -93,28 +93,28 @@ record DirectoryRenamer(MountTable table) {
         }
     }
 
-    private Optional<RenamePaths> route(Path from, Path to) throws IOException {
+    private Optional<RenamePaths> findCommonMountPaths(Path from, Path to) throws IOException {
         Location source = location(from);
         Location target = location(to);
         return table.mounts().stream()
                 .filter(mount -> Stream.of(source, target)
                         .allMatch(end -> end.isIn(mount)
-                                && table.under(end.through(mount)).equals(Optional.of(mount))))
+                                && table.findMountOf(end.pathUnder(mount)).equals(Optional.of(mount))))
                 .max(Comparator.comparingInt(mount -> mount.root().getNameCount()))
-                .map(mount -> new RenamePaths(source.through(mount), target.through(mount)));
+                .map(mount -> new RenamePaths(source.pathUnder(mount), target.pathUnder(mount)));
     }
 
     private Location location(Path data) throws IOException {
-        Path real = real(data);
-        MountTable.Mount mount = table.under(real).orElseThrow(() -> new IOException(real + " is on no known mount"));
-        return new Location(mount.device(), mount.root().resolve(mount.place().relativize(real)));
+        Path real = resolveParentSymlinks(data);
+        MountTable.Mount mount = table.findMountOf(real).orElseThrow(() -> new IOException(real + " is on no known mount"));
+        return new Location(mount.device(), mount.root().resolve(mount.mountPoint().relativize(real)));
     }
 
     private static Object parentDevice(Path path) throws IOException {
         return Files.getAttribute(existingParent(path), "unix:dev");
     }
 
-    private static Path real(Path path) throws IOException {
+    private static Path resolveParentSymlinks(Path path) throws IOException {
         Path parent = existingParent(path);
         return parent.toRealPath().resolve(parent.relativize(path));
     }

@@ -43,22 +43,22 @@ record DockerEngine(Path socket) {
     private record VolumeList(List<VolumeInfo> volumes) {}
 
     List<VolumeInfo> volumes() throws IOException {
-        return ask("GET /volumes", new byte[0], VolumeList.class)
+        return call("GET /volumes", new byte[0], VolumeList.class)
                 .map(VolumeList::volumes)
                 .orElse(List.of());
     }
 
     Optional<VolumeInfo> find(String name) throws IOException {
-        return ask("GET /volumes/" + name, new byte[0], VolumeInfo.class);
+        return call("GET /volumes/" + name, new byte[0], VolumeInfo.class);
     }
 
     VolumeInfo create(String name, Map<String, String> labels) throws IOException {
-        return ask("POST /volumes/create", Codec.JSON.write(Map.of("Name", name, "Labels", labels)), VolumeInfo.class)
+        return call("POST /volumes/create", Codec.JSON.write(Map.of("Name", name, "Labels", labels)), VolumeInfo.class)
                 .orElseThrow(() -> new IOException("Docker did not create volume %s: see its log".formatted(name)));
     }
 
     /// All containers, by the names of their volumes.
-    Map<String, List<DockerVolume.User>> users() throws IOException {
+    Map<String, List<DockerVolume.User>> containersByVolume() throws IOException {
         Map<String, List<DockerVolume.User>> users = new TreeMap<>();
         for (JsonNode container : listContainers()) {
             JsonNode labels = container.path("Labels");
@@ -81,13 +81,13 @@ record DockerEngine(Path socket) {
         return listContainers()
                 .valueStream()
                 .filter(container -> !container.path("Labels").has("com.docker.swarm.task.id"))
-                .map(DockerEngine::describe)
+                .map(DockerEngine::parseContainer)
                 .sorted(Comparator.comparing(container -> !container.isRunning()))
                 .limit(CONTAINERS_MAX)
                 .toList();
     }
 
-    private static DockerContainer describe(JsonNode container) {
+    private static DockerContainer parseContainer(JsonNode container) {
         return new DockerContainer(
                 container.path("Id").asString(""),
                 nameOf(container),
@@ -121,15 +121,15 @@ record DockerEngine(Path socket) {
     }
 
     private JsonNode listContainers() throws IOException {
-        return ask("GET /containers/json?all=1", new byte[0], JsonNode.class)
+        return call("GET /containers/json?all=1", new byte[0], JsonNode.class)
                 .orElseThrow(() -> new IOException("Docker did not list its containers: see its log"));
     }
 
     /// @return empty for status 404
-    private <T> Optional<T> ask(String request, byte[] body, Class<T> type) throws IOException {
+    private <T> Optional<T> call(String request, byte[] body, Class<T> type) throws IOException {
         Callable<Optional<T>> question = () -> exchange(request, body).map(json -> Codec.JSON.read(json, type));
         try {
-            return ParallelQueries.askAll(List.of(socket), _ -> question, TIMEOUT)
+            return ParallelQueries.queryAll(List.of(socket), _ -> question, TIMEOUT)
                     .getFirst()
                     .get();
         } catch (CancellationException _) {

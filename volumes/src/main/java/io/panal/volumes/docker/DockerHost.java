@@ -35,7 +35,7 @@ public final class DockerHost {
     }
 
     /// The parent of Docker's volumes, without links; empty if there is none.
-    Optional<Path> volumes() {
+    Optional<Path> volumesRoot() {
         String named = environment.getOrDefault(ROOT_VARIABLE, "");
         if (named.equals("none") || (named.isEmpty() && !isOfServer)) {
             return Optional.empty();
@@ -49,12 +49,12 @@ public final class DockerHost {
     }
 
     private String dataRoot() {
-        arguments().ifPresent(running -> lastArguments = running);
-        Path settings = Path.of(flag("--config-file").orElse("/etc/docker/daemon.json"));
-        return flag("--data-root").or(() -> member(settings, "data-root")).orElse("/var/lib/docker");
+        readDockerdArguments().ifPresent(running -> lastArguments = running);
+        Path settings = Path.of(dockerdFlag("--config-file").orElse("/etc/docker/daemon.json"));
+        return dockerdFlag("--data-root").or(() -> readJsonField(settings, "data-root")).orElse("/var/lib/docker");
     }
 
-    private Optional<String> flag(String name) {
+    private Optional<String> dockerdFlag(String name) {
         return lastArguments.stream()
                 .dropWhile(word -> !word.equals(name))
                 .skip(1)
@@ -62,11 +62,11 @@ public final class DockerHost {
     }
 
     /// Empty unless dockerd runs.
-    private static Optional<List<String>> arguments() {
-        return text(Path.of("/run/docker.pid"))
+    private static Optional<List<String>> readDockerdArguments() {
+        return readIfPresent(Path.of("/run/docker.pid"))
                 .map(String::strip)
                 .filter(pid -> pid.matches("\\d+"))
-                .flatMap(pid -> text(Path.of("/proc", pid, "cmdline")))
+                .flatMap(pid -> readIfPresent(Path.of("/proc", pid, "cmdline")))
                 .map(line -> List.of(line.split("[\0=]", -1)))
                 .filter(words -> words.getFirst().contains("dockerd"));
     }
@@ -77,12 +77,12 @@ public final class DockerHost {
         if (!named.isEmpty()) {
             return Optional.of(Path.of(named)).filter(Files::exists).map(DockerEngine::new);
         }
-        return arguments().map(_ -> new DockerEngine(Path.of("/run/docker.sock")));
+        return readDockerdArguments().map(_ -> new DockerEngine(Path.of("/run/docker.sock")));
     }
 
     /// Does not touch the directory of a volume with a device, which may be a share that does not answer.
     static DockerVolume.State state(Path data) throws IOException {
-        if (member(data.resolveSibling("opts.json"), "MountDevice").isPresent()) {
+        if (readJsonField(data.resolveSibling("opts.json"), "MountDevice").isPresent()) {
             return DockerVolume.State.ELSEWHERE;
         }
         try {
@@ -92,9 +92,9 @@ public final class DockerHost {
         }
     }
 
-    private static Optional<String> member(Path file, String name) {
+    private static Optional<String> readJsonField(Path file, String name) {
         try {
-            return text(file)
+            return readIfPresent(file)
                     .map(json -> Codec.JSON
                             .parse(json.getBytes(StandardCharsets.UTF_8))
                             .path(name))
@@ -106,7 +106,7 @@ public final class DockerHost {
         }
     }
 
-    private static Optional<String> text(Path file) {
+    private static Optional<String> readIfPresent(Path file) {
         try {
             return Files.isRegularFile(file) ? Optional.of(Files.readString(file)) : Optional.empty();
         } catch (IOException _) {

@@ -41,27 +41,27 @@ public final class VolumeCarrier {
     /// Panal's containers.
     public interface UsageCheck {
         /// @throws IOException if one runs with the volume, after waiting for those that are starting
-        void refuseRunning(String name) throws IOException;
+        void requireNoRunningContainer(String name) throws IOException;
     }
 
     /// The swarm's part in this server's volumes.
     public interface Pins {
         /// @throws IOException if the swarm is working on the volume
-        void refuseBusy(String name, boolean isLeaving) throws IOException;
+        void requireIdle(String name, boolean isLeaving) throws IOException;
 
         /// Notes that the volume's absence will be no loss.
         ///
         /// @return the note, if the volume is pinned
-        Optional<DurableFile> leaving(String name) throws IOException;
+        Optional<DurableFile> recordDeparture(String name) throws IOException;
 
         /// Returns when a report of the present state is on its way to the leader.
-        void report() throws InterruptedException;
+        void awaitReport() throws InterruptedException;
     }
 
     /// @param newName the name on the other side
     public record Carry(String name, String newName, boolean isBack) {
         /// Returns the name that the volume has in Panal, in either direction.
-        public String inPanal() {
+        public String nameInPanal() {
             return isBack ? name : newName;
         }
     }
@@ -90,7 +90,7 @@ public final class VolumeCarrier {
             return isChanged ? new CarryResult.Carried() : new CarryResult.AlreadyThere();
         }
 
-        public static Response failed(String error) {
+        public static Response ofError(String error) {
             return new Response(List.of(), false, false, error, List.of());
         }
     }
@@ -102,12 +102,12 @@ public final class VolumeCarrier {
     }
 
     /// @param swarm empty while this node is in no swarm
-    public void pinnedBy(Optional<Pins> swarm) {
+    public void attachSwarm(Optional<Pins> swarm) {
         pins = swarm;
     }
 
     /// No volume changes sides during the work.
-    public <T> T undisturbed(Supplier<T> work) {
+    public <T> T runExclusively(Supplier<T> work) {
         lock.lock();
         try {
             return work.get();
@@ -117,12 +117,12 @@ public final class VolumeCarrier {
     }
 
     public boolean hasDocker() {
-        return root().isPresent();
+        return dockerVolumesRoot().isPresent();
     }
 
     /// Docker's directory may have become Panal's, or a link to it.
-    private Optional<Path> root() {
-        return docker.volumes().filter(root -> {
+    private Optional<Path> dockerVolumesRoot() {
+        return docker.volumesRoot().filter(root -> {
             try {
                 return !Files.isSameFile(root, volumes.root());
             } catch (IOException _) {
@@ -132,13 +132,13 @@ public final class VolumeCarrier {
     }
 
     /// The named volumes of which Docker has files and Panal has none, in order.
-    public List<String> uncarried() {
-        Optional<Path> root = root();
+    public List<String> listUncarried() {
+        Optional<Path> root = dockerVolumesRoot();
         if (root.isEmpty()) {
             return List.of();
         }
         return Stream.concat(names(root.get()), names(volumes.root()))
-                .filter(name -> !Volumes.isUnnamed(name))
+                .filter(name -> !Volumes.isAnonymous(name))
                 .distinct()
                 .sorted()
                 .filter(name -> isUncarried(root.get(), name))
@@ -146,17 +146,17 @@ public final class VolumeCarrier {
     }
 
     /// @throws IOException if a task would start without the files that Docker has
-    public void refuseUncarried(String name, Map<String, String> labels) throws IOException {
-        if (Volumes.isName(name)
+    public void requireCarried(String name, Map<String, String> labels) throws IOException {
+        if (Volumes.isValidName(name)
                 && !UncarriedVolumes.ignoresDocker(labels)
-                && root().filter(root -> isUncarried(root, name)).isPresent()) {
-            throw new IOException(UncarriedVolumes.onThisServer(name));
+                && dockerVolumesRoot().filter(root -> isUncarried(root, name)).isPresent()) {
+            throw new IOException(UncarriedVolumes.localRefusal(name));
         }
     }
 
     private boolean isUncarried(Path root, String name) {
         try {
-            if (DockerHost.state(source(root, name)) != State.FILLED) {
+            if (DockerHost.state(findDockerData(root, name)) != State.FILLED) {
                 return false;
             }
             State here = stateInPanal(name);
@@ -169,15 +169,15 @@ public final class VolumeCarrier {
     }
 
     /// Where Docker has the files for a name: a volume may have gone back under another one.
-    private Path source(Path root, String name) throws IOException {
+    private Path findDockerData(Path root, String name) throws IOException {
         Path same = data(root, name);
         return DockerHost.state(same) == State.CARRIED
-                ? volumes.placeInDocker(name).orElse(same)
+                ? volumes.pathInDocker(name).orElse(same)
                 : same;
     }
 
     private State stateInPanal(String name) throws IOException {
-        return volumes.find(name).filter(Volumes.Volume::isElsewhere).isPresent()
+        return volumes.find(name).filter(Volumes.Volume::hasOwnFileSystem).isPresent()
                 ? State.ELSEWHERE
                 : DockerHost.state(data(volumes.root(), name));
     }
@@ -190,7 +190,7 @@ public final class VolumeCarrier {
         try {
             return Directories.list(root).stream()
                     .map(folder -> String.valueOf(folder.getFileName()))
-                    .filter(Volumes::isName);
+                    .filter(Volumes::isValidName);
         } catch (IOException _) {
             return Stream.empty();
         }
@@ -203,7 +203,7 @@ public final class VolumeCarrier {
                     ? new Response(list(), false, hasDocker() && docker.engine().isPresent(), "", listContainers())
                     : new Response(List.of(), carry(request.get()), false, "", List.of());
         } catch (IOException failed) {
-            return Response.failed(String.valueOf(failed.getMessage()));
+            return Response.ofError(String.valueOf(failed.getMessage()));
         }
     }
 
@@ -214,13 +214,13 @@ public final class VolumeCarrier {
 
     /// Anonymous volumes without a container come last.
     private List<DockerVolume> list() throws IOException {
-        Optional<Path> root = root();
+        Optional<Path> root = dockerVolumesRoot();
         if (root.isEmpty()) {
             return List.of();
         }
         Optional<DockerEngine> engine = docker.engine();
         Map<String, List<DockerVolume.User>> containers =
-                engine.isEmpty() ? Map.of() : engine.get().users();
+                engine.isEmpty() ? Map.of() : engine.get().containersByVolume();
         Map<String, State> states = new TreeMap<>();
         for (String name : names(root.get()).toList()) {
             if (Files.isDirectory(root.get().resolve(name))) {
@@ -231,7 +231,7 @@ public final class VolumeCarrier {
                 ? List.<DockerEngine.VolumeInfo>of()
                 : engine.get().volumes()) {
             if (volume.isLocal()) {
-                requireIn(root.get(), volume);
+                requireLocalUnder(root.get(), volume);
             } else {
                 states.put(volume.name(), State.ELSEWHERE);
             }
@@ -247,7 +247,7 @@ public final class VolumeCarrier {
                     name, volume.getValue(), obstacle.orElse(""), containers.getOrDefault(name, List.of())));
         }
         found.sort(Comparator.comparing(
-                volume -> Volumes.isUnnamed(volume.name()) && volume.users().isEmpty()));
+                volume -> Volumes.isAnonymous(volume.name()) && volume.users().isEmpty()));
         return found.stream().limit(LISTED_MAX).toList();
     }
 
@@ -256,11 +256,11 @@ public final class VolumeCarrier {
     }
 
     private Optional<String> obstacleInPanal(Path from, String name, DirectoryRenamer renames) throws IOException {
-        Optional<String> taken = occupied("Panal", name, stateInPanal(name));
-        return taken.isPresent() ? taken : renames.obstacle(from, data(volumes.root(), name));
+        Optional<String> taken = describeNameConflict("Panal", name, stateInPanal(name));
+        return taken.isPresent() ? taken : renames.findObstacle(from, data(volumes.root(), name));
     }
 
-    private static Optional<String> occupied(String side, String name, State state) {
+    private static Optional<String> describeNameConflict(String side, String name, State state) {
         return state == State.FILLED || state == State.ELSEWHERE
                 ? Optional.of(
                         "%s has a volume %s with %s there, and nothing is overwritten: remove the one that you do not need, or give another name with --as"
@@ -268,7 +268,7 @@ public final class VolumeCarrier {
                 : Optional.empty();
     }
 
-    private static void requireIn(Path root, DockerEngine.VolumeInfo volume) throws IOException {
+    private static void requireLocalUnder(Path root, DockerEngine.VolumeInfo volume) throws IOException {
         if (!volume.isLocal()) {
             throw new IOException("Docker's volume belongs to the plugin %s: copy the files with a container"
                     .formatted(volume.driver()));
@@ -283,16 +283,16 @@ public final class VolumeCarrier {
     /// @return false if it was there already
     private boolean carry(Carry carry) throws IOException, InterruptedException {
         for (String name : List.of(carry.name(), carry.newName())) {
-            if (!Volumes.isName(name)) {
+            if (!Volumes.isValidName(name)) {
                 throw new IOException(
                         "\"%s\" is no name for a volume: use 2 or more of [a-zA-Z0-9_.-]".formatted(name));
             }
         }
-        Path root = root().orElseThrow(() -> new IOException(
+        Path root = dockerVolumesRoot().orElseThrow(() -> new IOException(
                 "Panal finds no Docker on that server: give another node with --node, or name Docker's data root in the daemon's variable "
                         + DockerHost.ROOT_VARIABLE));
         // Docker is asked before the lock is taken, because it may hang.
-        PreparedMove step = carry.isBack() ? prepareBack(root, carry) : prepareForward(root, carry);
+        PreparedMove step = carry.isBack() ? prepareMoveToDocker(root, carry) : prepareMoveToPanal(root, carry);
         boolean isChanged;
         lock.lockInterruptibly();
         try {
@@ -308,7 +308,7 @@ public final class VolumeCarrier {
         }
         Optional<Pins> swarm = pins;
         if (swarm.isPresent()) {
-            swarm.get().report();
+            swarm.get().awaitReport();
         }
         return isChanged;
     }
@@ -317,38 +317,38 @@ public final class VolumeCarrier {
         boolean run() throws IOException;
     }
 
-    private PreparedMove prepareForward(Path root, Carry carry) throws IOException {
-        Path from = source(root, carry.name());
+    private PreparedMove prepareMoveToPanal(Path root, Carry carry) throws IOException {
+        Path from = findDockerData(root, carry.name());
         String name = Volumes.nameOf(from);
         Optional<DockerEngine> engine = docker.engine();
         Optional<DockerEngine.VolumeInfo> known =
                 engine.isEmpty() ? Optional.empty() : engine.get().find(name);
         Map<String, String> labels = new TreeMap<>();
         if (known.isPresent()) {
-            requireIn(root, known.get());
+            requireLocalUnder(root, known.get());
             labels.putAll(labelsFor(carry.newName(), known.get().labels()));
             // A deployer's service mounts only volumes of its stack, and an anonymous one does not name that.
-            stoppedUsers(engine.orElseThrow(), name).stream()
+            requireStoppedContainers(engine.orElseThrow(), name).stream()
                     .map(DockerVolume.User::stack)
-                    .filter(stack -> Volumes.isUnnamed(name) && carry.newName().startsWith(stack + "_"))
+                    .filter(stack -> Volumes.isAnonymous(name) && carry.newName().startsWith(stack + "_"))
                     .forEach(stack -> labels.putIfAbsent(STACK, stack));
         }
-        return () -> forward(from, carry.newName(), labels);
+        return () -> moveToPanal(from, carry.newName(), labels);
     }
 
     /// `docker volume prune` deletes what has the label of an anonymous volume.
     private static Map<String, String> labelsFor(String name, Map<String, String> labels) {
         Map<String, String> kept = new TreeMap<>(labels);
-        if (!Volumes.isUnnamed(name)) {
+        if (!Volumes.isAnonymous(name)) {
             kept.remove(ANONYMOUS);
         }
         return kept;
     }
 
     /// @throws IOException if one of the volume's containers runs
-    private static List<DockerVolume.User> stoppedUsers(DockerEngine engine, String name) throws IOException {
-        List<DockerVolume.User> containers = engine.users().getOrDefault(name, List.of());
-        refuse(containers.stream()
+    private static List<DockerVolume.User> requireStoppedContainers(DockerEngine engine, String name) throws IOException {
+        List<DockerVolume.User> containers = engine.containersByVolume().getOrDefault(name, List.of());
+        throwIfPresent(containers.stream()
                 .filter(DockerVolume.User::isRunning)
                 .findFirst()
                 .map(user -> "Docker's container %s runs with it: stop %s first"
@@ -356,22 +356,22 @@ public final class VolumeCarrier {
         return containers;
     }
 
-    private boolean forward(Path from, String name, Map<String, String> labels) throws IOException {
+    private boolean moveToPanal(Path from, String name, Map<String, String> labels) throws IOException {
         State there = DockerHost.state(from);
         boolean isHere = isPresent(stateInPanal(name));
-        if (there != State.FILLED && isHere && volumes.placeInDocker(name).equals(Optional.of(from))) {
+        if (there != State.FILLED && isHere && volumes.pathInDocker(name).equals(Optional.of(from))) {
             return false;
         }
         requirePresent("Docker", there);
         DirectoryRenamer renames = DirectoryRenamer.read();
-        refuse(obstacleInPanal(from, name, renames));
-        refuseUsed(name, false);
-        renames.refuseMounted(from);
-        volumes.exchange(name, labels, from, to -> {
+        throwIfPresent(obstacleInPanal(from, name, renames));
+        requireUnused(name, false);
+        renames.requireNotMounted(from);
+        volumes.exchangeWithDocker(name, labels, from, to -> {
             renames.rename(from, to);
             try {
                 // Docker may have started a container since the last look. From now on it cannot.
-                renames.refuseMounted(to);
+                renames.requireNotMounted(to);
             } catch (IOException used) {
                 renames.rename(to, from);
                 if (isHere) {
@@ -383,46 +383,46 @@ public final class VolumeCarrier {
         return true;
     }
 
-    private PreparedMove prepareBack(Path root, Carry carry) throws IOException {
+    private PreparedMove prepareMoveToDocker(Path root, Carry carry) throws IOException {
         Path to = data(root, carry.newName());
         Optional<Volumes.Volume> volume = volumes.find(carry.name());
         if (volume.isPresent()) {
-            requirePresent("Panal", volume.get().isElsewhere() ? State.ELSEWHERE : State.FILLED);
-            refuse(DirectoryRenamer.read().obstacle(data(volumes.root(), carry.name()), to));
-            refuseUsed(carry.name(), true);
+            requirePresent("Panal", volume.get().hasOwnFileSystem() ? State.ELSEWHERE : State.FILLED);
+            throwIfPresent(DirectoryRenamer.read().findObstacle(data(volumes.root(), carry.name()), to));
+            requireUnused(carry.name(), true);
             DockerEngine engine = docker.engine()
                     .orElseThrow(() -> new IOException("Docker does not run on that server: start it first"));
-            var _ = stoppedUsers(engine, carry.newName());
-            requireIn(
+            var _ = requireStoppedContainers(engine, carry.newName());
+            requireLocalUnder(
                     root,
                     engine.create(
                             carry.newName(),
                             labelsFor(carry.newName(), volume.get().labels())));
         }
-        return () -> back(carry, to);
+        return () -> moveToDocker(carry, to);
     }
 
-    private boolean back(Carry carry, Path to) throws IOException {
+    private boolean moveToDocker(Carry carry, Path to) throws IOException {
         String name = carry.name();
         State here = stateInPanal(name);
         State there = DockerHost.state(to);
         if (here == State.CARRIED
                 && isPresent(there)
-                && volumes.placeInDocker(name).map(to::equals).orElse(name.equals(carry.newName()))) {
+                && volumes.pathInDocker(name).map(to::equals).orElse(name.equals(carry.newName()))) {
             return false;
         }
         requirePresent("Panal", here);
-        refuse(occupied("Docker", carry.newName(), there));
-        refuseUsed(name, true);
+        throwIfPresent(describeNameConflict("Docker", carry.newName(), there));
+        requireUnused(name, true);
         DirectoryRenamer renames = DirectoryRenamer.read();
         Optional<Pins> swarm = pins;
         Optional<DurableFile> note =
-                swarm.isEmpty() ? Optional.empty() : swarm.get().leaving(name);
+                swarm.isEmpty() ? Optional.empty() : swarm.get().recordDeparture(name);
         try {
-            volumes.exchange(name, Map.of(), to, from -> renames.rename(from, to));
+            volumes.exchangeWithDocker(name, Map.of(), to, from -> renames.rename(from, to));
             try {
                 // Panal may have started a container since the last look. From now on it cannot.
-                users.refuseRunning(name);
+                users.requireNoRunningContainer(name);
             } catch (IOException used) {
                 renames.rename(to, data(volumes.root(), name));
                 throw used;
@@ -436,11 +436,11 @@ public final class VolumeCarrier {
         return true;
     }
 
-    private void refuseUsed(String name, boolean isLeaving) throws IOException {
-        users.refuseRunning(name);
+    private void requireUnused(String name, boolean isLeaving) throws IOException {
+        users.requireNoRunningContainer(name);
         Optional<Pins> swarm = pins;
         if (swarm.isPresent()) {
-            swarm.get().refuseBusy(name, isLeaving);
+            swarm.get().requireIdle(name, isLeaving);
         }
     }
 
@@ -456,7 +456,7 @@ public final class VolumeCarrier {
         }
     }
 
-    private static void refuse(Optional<String> reason) throws IOException {
+    private static void throwIfPresent(Optional<String> reason) throws IOException {
         if (reason.isPresent()) {
             throw new IOException(reason.get());
         }

@@ -27,18 +27,18 @@ final class BackupJobs {
     private final Map<String, Run> runs = new ConcurrentHashMap<>();
     private volatile Set<String> awaitingBudget = Set.of();
 
-    /// @param saved the results, by the volumes' names; filled before the job ends
-    private record Run(VolumeJob job, List<VolumeOrder> orders, Map<String, VolumeReports.OrderStatus> saved) {
-        boolean concerns(List<VolumeOrder> others) {
+    /// @param results the results, by the volumes' names; filled before the job ends
+    private record Run(VolumeJob job, List<VolumeOrder> orders, Map<String, VolumeReports.OrderStatus> results) {
+        boolean sharesVolumeWith(List<VolumeOrder> others) {
             return orders.stream()
                     .anyMatch(order ->
                             others.stream().anyMatch(other -> other.volume().equals(order.volume())));
         }
 
         Optional<VolumeReports.Report> report(VolumeOrder order) {
-            return job.news()
+            return job.status()
                     .map(news -> new VolumeReports.Report(
-                            order.volume(), order.epoch(), saved.getOrDefault(order.name(), news)));
+                            order.volume(), order.epoch(), results.getOrDefault(order.name(), news)));
         }
     }
 
@@ -52,7 +52,7 @@ final class BackupJobs {
     /// Begins the runs whose volumes are all here, once the runs before them have ended. Cancels all others.
     ///
     /// @return the results so far
-    List<VolumeReports.Report> follow(List<VolumeOrder> orders, Predicate<VolumeOrder> isKept) {
+    List<VolumeReports.Report> reconcile(List<VolumeOrder> orders, Predicate<VolumeOrder> isKept) {
         Map<String, List<VolumeOrder>> desired = new TreeMap<>();
         for (VolumeOrder order : orders) {
             if (order.role() instanceof VolumeOrder.Own ownership) {
@@ -84,7 +84,7 @@ final class BackupJobs {
             Run run = runs.get(id);
             if (run != null) {
                 jobOrders.forEach(order -> run.report(order).ifPresent(reports::add));
-            } else if (runs.values().stream().noneMatch(other -> other.concerns(jobOrders))) {
+            } else if (runs.values().stream().noneMatch(other -> other.sharesVolumeWith(jobOrders))) {
                 Map<String, VolumeReports.OrderStatus> saved = new ConcurrentHashMap<>();
                 runs.put(
                         id,

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 record CarriedPins(VolumeCopies copies, Supplier<Optional<List<VolumeOrder>>> orders, VolumeKeeper keeper)
         implements VolumeCarrier.Pins {
     @Override
-    public void refuseBusy(String name, boolean isLeaving) throws IOException {
+    public void requireIdle(String name, boolean isLeaving) throws IOException {
         boolean isFrozen = isLeaving && Files.exists(Volumes.frozenMark(copies.data(name)));
         List<VolumeOrder> present = orders.get().orElse(List.of()).stream()
                 .filter(order -> order.name().equals(name))
@@ -29,7 +29,7 @@ record CarriedPins(VolumeCopies copies, Supplier<Optional<List<VolumeOrder>>> or
                             .formatted(name));
         }
         for (VolumeOrder order : present) {
-            if (!isLeaving && VolumeCustody.next(order, copies.held(order)) == VolumeCustody.Step.MISSING) {
+            if (!isLeaving && VolumeCustody.next(order, copies.inspectLocalCopy(order)) == VolumeCustody.Step.MISSING) {
                 throw new IOException(
                         "Panal misses its own files of this name: give them up first with `panal volume forget %s`"
                                 .formatted(name));
@@ -51,13 +51,13 @@ yield isBeingCopied || isArriving || owner.state() == Volume.State.REMOVING;
     }
 
     @Override
-    public Optional<DurableFile> leaving(String name) throws IOException {
-        keeper.removing(name);
-        return copies.claim(name).map(claim -> copies.removal(claim.volume(), claim.epoch()));
+    public Optional<DurableFile> recordDeparture(String name) throws IOException {
+        keeper.recordRemoval(name);
+        return copies.readClaim(name).map(claim -> copies.removalMarker(claim.volume(), claim.epoch()));
     }
 
     @Override
-    public void report() throws InterruptedException {
+    public void awaitReport() throws InterruptedException {
         if (orders.get().isPresent()) {
             keeper.awaitReport();
         }

@@ -52,7 +52,7 @@ final class IncomingTransfers {
         Path incoming = copies.incoming(order.volume(), receive.transfer());
         Progress progress = (done, total) -> news.accept(
                 new VolumeReports.Copied(receive.transfer(), receive.phase(), new Volume.Progress(done, total, false)));
-        if (!copies.isWhole(incoming)) {
+        if (!copies.isComplete(incoming)) {
             if (copies.content(order.name()) == Volume.Content.SHARED) {
                 throw new IOException(
                         "the target has a volume %s with a driver or its options: remove it there, or choose another node"
@@ -60,16 +60,16 @@ final class IncomingTransfers {
             }
             Files.createDirectories(incoming);
             if (receive.phase() == Volume.Phase.COPYING) {
-                first(order, receive, incoming, progress);
+                runFirstPhase(order, receive, incoming, progress);
             } else if (receive.source() instanceof VolumeOrder.FromNode source) {
                 fetch(order, new OutgoingTransfers.Request(order.volume(), receive.transfer(), Pass.LAST), source, progress);
-                copies.markWhole(incoming);
+                copies.markComplete(incoming);
             }
         }
         return new VolumeReports.Copied(receive.transfer(), receive.phase(), new Volume.Progress(0, 0, true));
     }
 
-    private void first(VolumeOrder order, VolumeOrder.Receive receive, Path incoming, Progress progress)
+    private void runFirstPhase(VolumeOrder order, VolumeOrder.Receive receive, Path incoming, Progress progress)
             throws IOException, InterruptedException {
         for (TaskImage image : receive.images()) {
             try {
@@ -88,11 +88,11 @@ final class IncomingTransfers {
                     fetch(order, new OutgoingTransfers.Request(order.volume(), receive.transfer(), Pass.FIRST), source, progress);
                 case VolumeOrder.FromBackup source -> {
                     restores.restore(source, receive.trial(), incoming, progress);
-                    copies.markWhole(incoming);
+                    copies.markComplete(incoming);
                 }
                 case VolumeOrder.FromCopy(String name) -> {
-                    duplicate(name, incoming);
-                    copies.markWhole(incoming);
+                    copyLocalVolume(name, incoming);
+                    copies.markComplete(incoming);
                 }
             }
         } finally {
@@ -103,9 +103,9 @@ final class IncomingTransfers {
     private void fetch(VolumeOrder order, OutgoingTransfers.Request request, VolumeOrder.FromNode source, Progress progress)
             throws IOException, InterruptedException {
         // Otherwise the copy could not take the volume's name after the service has stopped.
-        copies.refuseRunning(order.name(), _ -> true);
+        copies.requireNoRunningContainer(order.name(), _ -> true);
         for (int breaks = 1; ; breaks++) {
-            Socket socket = connect(source, request.text());
+            Socket socket = connect(source, request.serialize());
             try (socket) {
                 VolumeReceiver.receive(
                         request.pass(), socket, copies.incoming(request.volume(), request.transfer()), progress);
@@ -146,14 +146,14 @@ final class IncomingTransfers {
         }
     }
 
-    private void duplicate(String name, Path incoming) throws IOException, InterruptedException {
+    private void copyLocalVolume(String name, Path incoming) throws IOException, InterruptedException {
         if (copies.content(name) != Volume.Content.FILLED) {
             throw new IOException(
                     "the node has no files under the name %s: choose one of `panal volume copies`".formatted(name));
         }
         try (var sender = new VolumeSender(copies.data(name), incoming.resolve("scratch"))) {
             for (Pass pass : List.of(Pass.FIRST, Pass.LAST)) {
-                copies.refuseRunning(name, _ -> true);
+                copies.requireNoRunningContainer(name, _ -> true);
                 sender.copyTo(pass, incoming);
             }
         }

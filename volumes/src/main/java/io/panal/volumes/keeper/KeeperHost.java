@@ -21,11 +21,11 @@ public interface KeeperHost {
     Path execRoot();
 
     /// A container after its start, if that is under way.
-    Container settled(String id) throws IOException;
+    Container awaitPendingStart(String id) throws IOException;
 
     /// @throws IOException if a container runs with the volume, after waiting for those that are starting
-    default void refuseRunning(String name) throws IOException {
-        VolumeCopies.refuseRunning(this, name, _ -> true);
+    default void requireNoRunningContainer(String name) throws IOException {
+        VolumeCopies.requireNoRunningContainer(this, name, _ -> true);
     }
 
     /// Creates a volume unless it exists, with an event.
@@ -45,5 +45,5 @@ public interface KeeperHost {
     /// Lets a keeper answer other nodes, and decide which volumes users may remove.
     ///
     /// @param keeper empty ends that
-    void serve(Optional<VolumeKeeper> keeper);
+    void registerKeeper(Optional<VolumeKeeper> keeper);
 }

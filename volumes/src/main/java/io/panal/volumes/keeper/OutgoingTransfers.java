@@ -44,7 +44,7 @@ final class OutgoingTransfers {
             return new Request(new Id<>(parts.group(1)), parts.group(2), Pass.valueOf(parts.group(3)));
         }
 
-        String text() {
+        String serialize() {
             return "%s %s %s".formatted(volume, transfer, pass);
         }
     }
@@ -60,14 +60,14 @@ final class OutgoingTransfers {
         }
 
         void send(Pass pass, Socket to) throws IOException, InterruptedException {
-            latest.getAndSet(Optional.of(to)).ifPresent(Acceptor::drop);
+            latest.getAndSet(Optional.of(to)).ifPresent(Acceptor::closeQuietly);
             try (var _ = HeldLock.lockInterruptibly(turn)) {
                 sender.send(pass, to);
             }
         }
 
         void close() {
-            latest.get().ifPresent(Acceptor::drop);
+            latest.get().ifPresent(Acceptor::closeQuietly);
             turn.lock();
             try {
                 sender.close();
@@ -88,7 +88,7 @@ final class OutgoingTransfers {
     /// @throws IOException if a container runs with the volume that would not follow it
     VolumeKeeper.VolumeStream respond(VolumeOrder order, Request request) throws IOException {
         String name = order.name();
-        copies.refuseRunning(
+        copies.requireNoRunningContainer(
                 name,
                 container ->
                         request.pass() == Pass.LAST || container.plan().origin().owner() instanceof Owner.User);
@@ -109,7 +109,7 @@ final class OutgoingTransfers {
     /// Ends all other moves, without waiting.
     ///
     /// @param desired directories of [VolumeCopies#outgoing]
-    void keepOnly(Set<Path> desired) {
+    void cancelAllExcept(Set<Path> desired) {
         sendings.forEach((scratch, sending) -> {
             if (!desired.contains(scratch) && sendings.remove(scratch, sending)) {
                 Thread _ = Thread.ofVirtual().name("volume-sent").start(sending::close);

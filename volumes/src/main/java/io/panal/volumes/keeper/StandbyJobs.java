@@ -56,13 +56,13 @@ final class StandbyJobs {
     /// @param earlier the failure of the attempt before, which stands until this one has ended
     private record Run<T>(T goal, VolumeJob job, Stopwatch age, Optional<VolumeReports.Failed> earlier) {
         Optional<VolumeReports.Failed> failure() {
-            return job.news().isEmpty()
+            return job.status().isEmpty()
                     ? earlier
-                    : job.news().filter(VolumeReports.Failed.class::isInstance).map(VolumeReports.Failed.class::cast);
+                    : job.status().filter(VolumeReports.Failed.class::isInstance).map(VolumeReports.Failed.class::cast);
         }
 
         boolean isOver() {
-            return job.news().isPresent() || !job.isRunning();
+            return job.status().isPresent() || !job.isRunning();
         }
     }
 
@@ -74,12 +74,12 @@ final class StandbyJobs {
     }
 
     /// Why the standby that an order makes the volume is not ready for that; empty if it is, or if there is none.
-    Optional<String> delay(VolumeOrder order) {
+    Optional<String> findPromotionDelay(VolumeOrder order) {
         if (!(order.role() instanceof VolumeOrder.Own ownership)) {
             return Optional.empty();
         }
         Path place = copies.incoming(order.volume(), ownership.arrival());
-        if (!StandbyCopy.isAt(place) || copies.isWhole(place)) {
+        if (!StandbyCopy.isStandbyDirectory(place) || copies.isComplete(place)) {
             return Optional.empty();
         }
         return Optional.of(Optional.ofNullable(runs.get(ownership.arrival()))
@@ -90,52 +90,52 @@ final class StandbyJobs {
     }
 
     /// Begins what the orders ask for, and cancels all else.
-    List<VolumeReports.Report> follow(List<VolumeOrder> orders) {
+    List<VolumeReports.Report> reconcile(List<VolumeOrder> orders) {
         Map<String, List<VolumeOrder>> groups = new TreeMap<>();
         Stream.concat(runs.keySet().stream(), pulls.keySet().stream()).forEach(id -> groups.put(id, new ArrayList<>()));
         for (VolumeOrder order : orders) {
-            standby(order)
+            standbyIdOf(order)
                     .ifPresent(id ->
                             groups.computeIfAbsent(id, _ -> new ArrayList<>()).add(order));
         }
         List<VolumeReports.Report> reports = new ArrayList<>();
         groups.forEach((id, group) -> {
-            Optional<Goal> goal = goal(id, group);
-            Optional<Run<Goal>> run = pursue(
+            Optional<Goal> goal = chooseGoal(id, group);
+            Optional<Run<Goal>> run = ensureJob(
                     runs,
                     id,
                     goal,
                     desired ->
-                            _ -> MemoryOwner.ofVolume(group.getFirst().name()).call(() -> work(id, desired)));
+                            _ -> MemoryOwner.ofVolume(group.getFirst().name()).call(() -> executeGoal(id, desired)));
             Set<TaskImage> images =
-                    kept(group).flatMap(keep -> keep.images().stream()).collect(Collectors.toSet());
-            Optional<VolumeReports.Failed> pull = pursue(
+                    keepStandbyRoles(group).flatMap(keep -> keep.images().stream()).collect(Collectors.toSet());
+            Optional<VolumeReports.Failed> pull = ensureJob(
                             pulls,
                             id,
                             images.isEmpty() ? Optional.empty() : Optional.of(images),
                             desired -> _ -> pull(id, desired))
                     .flatMap(Run::failure);
             Optional<VolumeReports.OrderStatus> result = run.filter(latest -> latest.goal() instanceof Replicate)
-                    .flatMap(latest -> latest.job().news());
-            Set<String> whole = kept(group).findAny().isPresent() ? readWholeVolumes(id) : Set.of();
+                    .flatMap(latest -> latest.job().status());
+            Set<String> whole = keepStandbyRoles(group).findAny().isPresent() ? readCompleteVolumes(id) : Set.of();
             for (VolumeOrder order : group) {
-                news(order, whole.contains(order.volume().value()), result, pull)
+                buildStatuses(order, whole.contains(order.volume().value()), result, pull)
                         .forEach(news -> reports.add(new VolumeReports.Report(order.volume(), order.epoch(), news)));
             }
         });
         return reports;
     }
 
-    private Optional<String> standby(VolumeOrder order) {
+    private Optional<String> standbyIdOf(VolumeOrder order) {
         return switch (order.role()) {
             case VolumeOrder.KeepStandby keep -> Optional.of(keep.standby());
             case VolumeOrder.DeleteStandby(String id) -> Optional.of(id);
-            case VolumeOrder.Own ownership -> delay(order).map(_ -> ownership.arrival());
+            case VolumeOrder.Own ownership -> findPromotionDelay(order).map(_ -> ownership.arrival());
             case VolumeOrder.Hold _, VolumeOrder.Release _, VolumeOrder.Receive _ -> Optional.empty();
         };
     }
 
-    private static Stream<VolumeOrder.KeepStandby> kept(List<VolumeOrder> group) {
+    private static Stream<VolumeOrder.KeepStandby> keepStandbyRoles(List<VolumeOrder> group) {
         return group.stream()
                 .map(VolumeOrder::role)
                 .filter(VolumeOrder.KeepStandby.class::isInstance)
@@ -149,7 +149,7 @@ final class StandbyJobs {
                 .toList();
     }
 
-    private Optional<Goal> goal(String id, List<VolumeOrder> group) {
+    private Optional<Goal> chooseGoal(String id, List<VolumeOrder> group) {
         List<Id<Volume>> owned = volumes(group, VolumeOrder.Own.class);
         if (!owned.isEmpty()) {
             return Optional.of(new Promote(owned));
@@ -160,7 +160,7 @@ final class StandbyJobs {
         if (!deleted.isEmpty()) {
             return Optional.of(new Delete(deleted));
         }
-        return kept(group)
+        return keepStandbyRoles(group)
                 .filter(keep -> keep.round() > 0)
                 .findFirst()
                 .flatMap(keep -> keep.source()
@@ -169,7 +169,7 @@ final class StandbyJobs {
     }
 
     /// @return the run for this goal; empty while the one before it ends
-    private <T> Optional<Run<T>> pursue(
+    private <T> Optional<Run<T>> ensureJob(
             Map<String, Run<T>> all, String id, Optional<T> goal, Function<T, VolumeJob.Operation> work) {
         Optional<Run<T>> last = Optional.ofNullable(all.get(id));
         Optional<Run<T>> same = last.filter(run -> goal.equals(Optional.of(run.goal())));
@@ -181,7 +181,7 @@ final class StandbyJobs {
             return Optional.empty();
         }
         Optional<Run<T>> next = goal.map(desired -> new Run<>(
-                desired, new VolumeJob(id, work.apply(desired), ended), Stopwatch.started(), same.flatMap(Run::failure)));
+                desired, new VolumeJob(id, work.apply(desired), ended), Stopwatch.start(), same.flatMap(Run::failure)));
         next.ifPresentOrElse(run -> all.put(id, run), () -> all.remove(id));
         return next;
     }
@@ -190,13 +190,13 @@ final class StandbyJobs {
         return run.isOver()
                 && switch (run.goal()) {
                     // The leader orders the next round; one without news was cancelled.
-                    case Replicate _ -> run.job().news().isEmpty();
+                    case Replicate _ -> run.job().status().isEmpty();
                     case Goal _ -> run.age().hasReached(RETRY_DELAY);
                     default -> run.age().hasReached(run.failure().isPresent() ? PULL_RETRY_DELAY : PULL_INTERVAL);
                 };
     }
 
-    private List<VolumeReports.OrderStatus> news(
+    private List<VolumeReports.OrderStatus> buildStatuses(
             VolumeOrder order,
             boolean isWhole,
             Optional<VolumeReports.OrderStatus> result,
@@ -229,9 +229,9 @@ final class StandbyJobs {
     }
 
     /// Returns the ids of the volumes of which a standby has a whole copy.
-    private Set<String> readWholeVolumes(String id) {
+    private Set<String> readCompleteVolumes(String id) {
         try {
-            return copies.standby(id).whole();
+            return copies.standby(id).completeVolumes();
         } catch (IOException damaged) {
             LOG.log(System.Logger.Level.DEBUG, () -> "could not read a standby reason=" + damaged.getMessage());
             return Set.of();
@@ -239,19 +239,19 @@ final class StandbyJobs {
     }
 
     /// Only the news of a round reach the leader; the disk shows what the others have done.
-    private VolumeReports.OrderStatus work(String id, Goal goal) throws IOException, InterruptedException {
+    private VolumeReports.OrderStatus executeGoal(String id, Goal goal) throws IOException, InterruptedException {
         return switch (goal) {
-            case Replicate renew -> renew(id, renew);
+            case Replicate renew -> receiveRound(id, renew);
             case Promote(List<Id<Volume>> volumes) ->
                 SingleUseThread.run(() -> {
                     StandbyCopy standby = copies.standby(id);
-                    standby.complete();
-                    Set<String> whole = standby.whole();
+                    standby.prepareForFailover();
+                    Set<String> whole = standby.completeVolumes();
                     for (Id<Volume> volume : volumes) {
                         if (whole.contains(volume.value())) {
-                            copies.markWhole(copies.incoming(volume, id));
+                            copies.markComplete(copies.incoming(volume, id));
                         } else {
-                            StandbyCopy.giveUp(copies.incoming(volume, id));
+                            StandbyCopy.unmark(copies.incoming(volume, id));
                         }
                     }
                     return new VolumeReports.Released();
@@ -266,7 +266,7 @@ final class StandbyJobs {
         };
     }
 
-    private VolumeReports.OrderStatus renew(String id, Replicate goal) throws IOException, InterruptedException {
+    private VolumeReports.OrderStatus receiveRound(String id, Replicate goal) throws IOException, InterruptedException {
         StandbyCopy standby = copies.standby(id);
         Optional<String> diskFailure = copies.findWriteFailure();
         if (diskFailure.isPresent()) {
@@ -275,17 +275,17 @@ final class StandbyJobs {
                     id, goal.round(), "its disk takes no writes: " + diskFailure.get(), true);
         }
         List<String> volumes = goal.volumes().stream().map(Id::value).toList();
-        boolean hasRound = !Collections.disjoint(readWholeVolumes(id), volumes);
+        boolean hasRound = !Collections.disjoint(readCompleteVolumes(id), volumes);
         if (!hasRound || standby.lastRound().number() < goal.round()) {
             for (Id<Volume> volume : goal.volumes()) {
-                copies.unmarkWhole(copies.incoming(volume, id));
+                copies.unmarkComplete(copies.incoming(volume, id));
             }
             try (Socket socket = receptions.connect(
-                    goal.source(), new StandbySources.Request(id, goal.round(), goal.isLast()).text())) {
+                    goal.source(), new StandbySources.Request(id, goal.round(), goal.isLast()).serialize())) {
                 standby.receive(goal.round(), volumes, socket);
             } catch (CopyRefusedException refused) {
                 return new VolumeReports.RoundFailed(
-                        id, goal.round(), String.valueOf(refused.getMessage()), refused.isFull());
+                        id, goal.round(), String.valueOf(refused.getMessage()), refused.isDiskFull());
             }
         }
         StandbyCopy.Round last = standby.lastRound();

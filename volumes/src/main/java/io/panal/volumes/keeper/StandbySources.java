@@ -77,7 +77,7 @@ final class StandbySources {
                     : Optional.empty();
         }
 
-        String text() {
+        String serialize() {
             return standby + " " + round + (isLast ? " FINAL ROUND" : " ROUND");
         }
     }
@@ -90,7 +90,7 @@ final class StandbySources {
     /// Ends the rounds that these orders do not allow, without waiting.
     ///
     /// @param kept the orders of the volumes that are here
-    void follow(List<VolumeOrder> kept) {
+    void updateOrders(List<VolumeOrder> kept) {
         served = kept.stream()
                 .flatMap(order -> order.role() instanceof VolumeOrder.Own ownership
                         ? ownership.standby().map(serve -> new ServedVolume(order, serve)).stream()
@@ -108,7 +108,7 @@ final class StandbySources {
 
     /// Ends all rounds, and waits a while for their tasks to be thawed: the next daemon may be long in coming.
     void close() {
-        follow(List.of());
+        updateOrders(List.of());
         Deadline end = Deadline.after(THAW_TIMEOUT);
         Interrupts.runOrReturn(() -> {
             while (!end.isOver() && standbys.values().stream().anyMatch(standby -> standby.turn.isLocked())) {
@@ -130,7 +130,7 @@ final class StandbySources {
         Predicate<ServedVolume> isRequested = each -> each.serve().standby().equals(request.standby())
                 && each.serve().to().equals(target)
                 && (!request.isLast() || (each.serve().isLast() && each.serve().round() == request.round()));
-        ServedVolume first = await(isRequested);
+        ServedVolume first = awaitOrder(isRequested);
         boolean isRescue = isRescue(first, request);
         VolumeKeeper.VolumeStream response = socket -> {
             // A regular round may hang on the disk, with its lock.
@@ -151,7 +151,7 @@ final class StandbySources {
         return request.isLast() && volume.serve().handover().equals(Optional.of(VolumeOrder.HandoverRound.RESCUE));
     }
 
-    private ServedVolume await(Predicate<ServedVolume> test) throws IOException, InterruptedException {
+    private ServedVolume awaitOrder(Predicate<ServedVolume> test) throws IOException, InterruptedException {
         for (Deadline end = Deadline.after(ORDER_TIMEOUT); !end.isOver(); Thread.sleep(POLL_INTERVAL)) {
             Optional<ServedVolume> found = served.stream().filter(test).findFirst();
             if (found.isPresent()) {
@@ -209,10 +209,10 @@ final class StandbySources {
         }
 
         boolean isAllowed() {
-            return served.stream().anyMatch(isRequested) && isEachServed(_ -> true);
+            return served.stream().anyMatch(isRequested) && areAllVolumesServed(_ -> true);
         }
 
-        private boolean isEachServed(Predicate<ServedVolume> test) {
+        private boolean areAllVolumesServed(Predicate<ServedVolume> test) {
             return volumes.stream()
                     .allMatch(order -> served.stream()
                             .filter(isRequested.and(test))
@@ -222,18 +222,18 @@ final class StandbySources {
 
         /// Closing may wait for a writer.
         void cancel() {
-            Thread _ = Thread.ofVirtual().name("standby-cancel").start(() -> Acceptor.drop(socket));
+            Thread _ = Thread.ofVirtual().name("standby-cancel").start(() -> Acceptor.closeQuietly(socket));
         }
 
         @Override
         public RoundSender.VolumePaths find(String volume) throws IOException, InterruptedException {
             ServedVolume found =
-                    await(isRequested.and(each -> each.order().volume().value().equals(volume)));
+                    awaitOrder(isRequested.and(each -> each.order().volume().value().equals(volume)));
             String name = found.order().name();
             boolean isRescue = isRescue(found, request);
             if (request.isLast()) {
                 // A faulty node may not notice the end of a task that its fence has killed.
-                copies.refuseRunning(name, container -> !(isRescue && container.isOfTask()));
+                copies.requireNoRunningContainer(name, container -> !(isRescue && container.isOfTask()));
             } else if (found.serve().handover().isPresent()) {
                 backups.flush(copies.data(name), VolumeSettings.of(found.order().labels()));
             }
@@ -251,20 +251,20 @@ final class StandbySources {
         }
 
         @Override
-        public void awaitPermission() throws InterruptedException {
-            while (round == 0 || !isEachServed(each -> each.serve().round() == round)) {
+        public void awaitPausePermission() throws InterruptedException {
+            while (round == 0 || !areAllVolumesServed(each -> each.serve().round() == round)) {
                 Thread.sleep(POLL_INTERVAL);
             }
         }
 
         @Override
-        public Pause whileFrozen(List<Path> data, Pause.Action work) throws IOException, InterruptedException {
+        public Pause runWhileFrozen(List<Path> data, Pause.Action work) throws IOException, InterruptedException {
             standby.pauses = standby.pausedRound == round ? standby.pauses + 1 : 1;
             standby.pausedRound = round;
             if (standby.pauses > PAUSES_MAX) {
                 throw new CopyRefusedException("the tasks were paused %d times for this round".formatted(PAUSES_MAX));
             }
-            return backups.whileFrozen(data, work);
+            return backups.runWhileFrozen(data, work);
         }
     }
 }

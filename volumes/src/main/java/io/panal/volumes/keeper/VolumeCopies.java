@@ -96,7 +96,7 @@ public final class VolumeCopies {
         return new DurableFile(volumes.root().resolve(volume).resolve(name));
     }
 
-    DurableFile removal(Id<Volume> volume, long epoch) {
+    DurableFile removalMarker(Id<Volume> volume, long epoch) {
         return new DurableFile(volumes.root().resolve(".removed").resolve(volume + "-" + epoch));
     }
 
@@ -114,7 +114,7 @@ public final class VolumeCopies {
         // On a frozen disk, even the attempt to create an existing directory waits.
         FileStore disk = Files.getFileStore(
                 Files.isDirectory(volumes.root()) ? volumes.root() : Files.createDirectories(volumes.root()));
-        return Math.max(0, disk.getUsableSpace() - DiskSpacePolicy.OF_STANDBY.reserve(disk));
+        return Math.max(0, disk.getUsableSpace() - DiskSpacePolicy.OF_STANDBY.reserveBytes(disk));
     }
 
     /// For the files that sending a volume needs.
@@ -139,7 +139,7 @@ public final class VolumeCopies {
     boolean isUnwritten(VolumeOrder order, boolean isLast) throws IOException {
         String name = order.name();
         if (isLast) {
-            refuseRunning(name, _ -> true);
+            requireNoRunningContainer(name, _ -> true);
         }
         boolean isInstalled = Files.notExists(incoming(order.volume(), ((VolumeOrder.Own) order.role()).arrival()));
         if (!isInstalled || Files.notExists(volumes.root().resolve(name))) {
@@ -148,7 +148,7 @@ public final class VolumeCopies {
         return SingleUseThread.run(() -> StandbyCopy.isUnchanged(volumes.root().resolve(name)));
     }
 
-    Optional<Claim> claim(String name) throws IOException {
+    Optional<Claim> readClaim(String name) throws IOException {
         return new DurableFile(Volumes.claimMark(data(name)))
                 .load()
                 .map(bytes -> Codec.JSON.read(bytes, Claim.class))
@@ -156,10 +156,10 @@ public final class VolumeCopies {
                         claim.node().equals(node) && claim.name().equals(name) && Files.isDirectory(data(name)));
     }
 
-    VolumeCustody.LocalState held(VolumeOrder order) throws IOException {
+    VolumeCustody.LocalState inspectLocalCopy(VolumeOrder order) throws IOException {
         String arrival = order.role() instanceof VolumeOrder.Own ownership ? ownership.arrival() : "";
         Volume.Content content = content(order.name());
-        long epoch = claim(order.name())
+        long epoch = readClaim(order.name())
                 .filter(claim -> claim.volume().equals(order.volume()))
                 .map(Claim::epoch)
                 .orElse(0L);
@@ -167,8 +167,8 @@ public final class VolumeCopies {
                 content,
                 epoch,
                 Files.exists(Volumes.frozenMark(data(order.name()))),
-                !arrival.isEmpty() && isWhole(incoming(order.volume(), arrival)),
-                Files.exists(removal(order.volume(), order.epoch()).path()),
+                !arrival.isEmpty() && isComplete(incoming(order.volume(), arrival)),
+                Files.exists(removalMarker(order.volume(), order.epoch()).path()),
                 epoch > 0 && hasVanished(order.name(), content));
     }
 
@@ -190,7 +190,7 @@ public final class VolumeCopies {
             return false;
         }
         Instant emptied = Files.getLastModifiedTime(data(name)).toInstant();
-        if (isSame.get() && users(name).stream().anyMatch(user -> ranAt(user, emptied))) {
+        if (isSame.get() && containersMounting(name).stream().anyMatch(user -> wasRunningAt(user, emptied))) {
             mark.remove();
             return false;
         }
@@ -198,7 +198,7 @@ public final class VolumeCopies {
     }
 
     /// A start is noted a moment after the program has begun.
-    private static boolean ranAt(Container container, Instant time) {
+    private static boolean wasRunningAt(Container container, Instant time) {
         return switch (container.state()) {
             case ContainerState.Created _ -> false;
             case ContainerState.Running running ->
@@ -209,12 +209,12 @@ public final class VolumeCopies {
     }
 
     /// Looks at the pinned volumes of a container, as long as that exists.
-    void noteEmptied(Container container) {
+    void recordEmptiedVolumes(Container container) {
         for (String name : Volumes.sources(container)
                 .map(source -> Volumes.nameOf(Path.of(source)))
                 .toList()) {
             try {
-                boolean _ = claim(name).isPresent() && hasVanished(name, content(name));
+                boolean _ = readClaim(name).isPresent() && hasVanished(name, content(name));
             } catch (IOException failed) {
                 LOG.log(DEBUG, () -> "could not look at a volume reason=" + failed.getMessage());
             }
@@ -231,16 +231,16 @@ public final class VolumeCopies {
             return Volume.Content.NOTHING;
         }
         // Not by its labels: a volume keeps those of its first mount, also after the service has dropped them.
-        if (volume.get().isElsewhere()) {
+        if (volume.get().hasOwnFileSystem()) {
             return Volume.Content.SHARED;
         }
         return Directories.isEmpty(data(volumes, name)) ? Volume.Content.EMPTY : Volume.Content.FILLED;
     }
 
     /// The names of this node's volumes, without the anonymous ones.
-    List<String> named() throws IOException {
+    List<String> listNamedVolumes() throws IOException {
         return names(volumes.root()).stream()
-                .filter(name -> !Volumes.isUnnamed(name))
+                .filter(name -> !Volumes.isAnonymous(name))
                 .toList();
     }
 
@@ -248,38 +248,38 @@ public final class VolumeCopies {
         host.create(order.name(), order.labels());
         file(order.name(), EXPIRY).remove();
         file(order.name(), FILLED).remove();
-        new DurableFile(Volumes.claimMark(data(order.name()))).save(claimOf(order));
+        new DurableFile(Volumes.claimMark(data(order.name()))).save(serializeClaim(order));
     }
 
-    private byte[] claimOf(VolumeOrder order) {
+    private byte[] serializeClaim(VolumeOrder order) {
         return Codec.JSON.write(new Claim(node, order.volume(), order.name(), order.epoch()));
     }
 
     /// The copy of a transfer is verified and on the disk.
-    void markWhole(Path incoming) throws IOException {
+    void markComplete(Path incoming) throws IOException {
         new DurableFile(incoming.resolve(WHOLE)).write(new byte[0]);
     }
 
-    void unmarkWhole(Path incoming) throws IOException {
+    void unmarkComplete(Path incoming) throws IOException {
         new DurableFile(incoming.resolve(WHOLE)).remove();
     }
 
     /// What a crash leaves of it does not count as a copy.
     void discard(Path left) throws IOException {
         if (Files.isDirectory(left)) {
-            unmarkWhole(left);
-            StandbyCopy.giveUp(left);
+            unmarkComplete(left);
+            StandbyCopy.unmark(left);
         }
         Subvolumes.delete(left);
     }
 
-    boolean isWhole(Path incoming) {
+    boolean isComplete(Path incoming) {
         return Files.exists(incoming.resolve(WHOLE));
     }
 
     void install(VolumeOrder order, String transfer) throws IOException {
         Path incoming = incoming(order.volume(), transfer);
-        new DurableFile(Volumes.claimMark(incoming.resolve("_data"))).save(claimOf(order));
+        new DurableFile(Volumes.claimMark(incoming.resolve("_data"))).save(serializeClaim(order));
         volumes.install(incoming, order.name(), order.labels());
         LOG.log(INFO, () -> "volume arrived name=%s epoch=%d".formatted(order.name(), order.epoch()));
     }
@@ -295,12 +295,12 @@ public final class VolumeCopies {
     /// Waits for containers that are just starting.
     ///
     /// @throws IOException if a container that passes the test runs with the volume
-    void refuseRunning(String name, Predicate<Container> counts) throws IOException {
-        refuseRunning(host, name, counts);
+    void requireNoRunningContainer(String name, Predicate<Container> counts) throws IOException {
+        requireNoRunningContainer(host, name, counts);
     }
 
-    static void refuseRunning(KeeperHost host, String name, Predicate<Container> counts) throws IOException {
-        for (Container seen : users(host, name)) {
+    static void requireNoRunningContainer(KeeperHost host, String name, Predicate<Container> counts) throws IOException {
+        for (Container seen : containersMounting(host, name)) {
             if (counts.test(seen) && isRunning(host, seen)) {
                 throw new IOException("container %s runs with volume %s on its node: stop it"
                         .formatted(seen.plan().name(), name));
@@ -310,7 +310,7 @@ public final class VolumeCopies {
 
     private static boolean isRunning(KeeperHost host, Container seen) throws IOException {
         try {
-            return host.settled(seen.id()).state().isRunning();
+            return host.awaitPendingStart(seen.id()).state().isRunning();
         } catch (ContainersException failed) {
             if (host.containers().find(seen.id()).isEmpty()) {
                 return false;
@@ -319,14 +319,14 @@ public final class VolumeCopies {
         }
     }
 
-    private List<Container> users(String name) {
-        return users(host, name);
+    private List<Container> containersMounting(String name) {
+        return containersMounting(host, name);
     }
 
-    private static List<Container> users(KeeperHost host, String name) {
+    private static List<Container> containersMounting(KeeperHost host, String name) {
         String data = data(host.volumes(), name).toString();
         return host.containers().list().stream()
-                .filter(container -> Volumes.uses(container, data))
+                .filter(container -> Volumes.isUsedBy(container, data))
                 .toList();
     }
 
@@ -340,7 +340,7 @@ public final class VolumeCopies {
     /// @param isMoved whether to delete it after a day
     void setAside(String name, boolean isMoved) throws IOException {
         freeze(name);
-        refuseRunning(name, _ -> true);
+        requireNoRunningContainer(name, _ -> true);
         if (content(name) == Volume.Content.EMPTY) {
             host.remove(name);
             return;
@@ -365,9 +365,9 @@ public final class VolumeCopies {
     ///
     /// @throws IOException if a task runs with the volume, or a user's container has it, running or not
     void delete(String name) throws IOException {
-        refuseRunning(name, Container::isOfTask);
+        requireNoRunningContainer(name, Container::isOfTask);
         Optional<Container> user =
-                users(name).stream().filter(container -> !container.isOfTask()).findFirst();
+                containersMounting(name).stream().filter(container -> !container.isOfTask()).findFirst();
         if (user.isPresent()) {
             throw new IOException("container %s has volume %s on its node: remove the container"
                     .formatted(user.get().plan().name(), name));
@@ -376,16 +376,16 @@ public final class VolumeCopies {
     }
 
     /// A user removes the volume here, so its absence is no loss.
-    void noteRemoval(Claim claim) throws IOException {
-        removal(claim.volume(), claim.epoch()).write(new byte[0]);
+    void recordRemoval(Claim claim) throws IOException {
+        removalMarker(claim.volume(), claim.epoch()).write(new byte[0]);
     }
 
     /// Deletes a volume that was moved away more than a day ago, unless somebody has put it to use.
-    void expire(String name) throws IOException {
+    void deleteIfExpired(String name) throws IOException {
         Optional<Expiry> expiry = file(name, EXPIRY).load().map(bytes -> Codec.JSON.read(bytes, Expiry.class));
         if (expiry.filter(due -> due.name().equals(name) && due.at().isBefore(Instant.now()))
                         .isPresent()
-                && users(name).isEmpty()) {
+                && containersMounting(name).isEmpty()) {
             host.remove(name);
             LOG.log(INFO, () -> "previous copy of a volume deleted name=" + name);
         }
@@ -396,11 +396,11 @@ public final class VolumeCopies {
     /// that does not know yet that the copy has become the volume.
     ///
     /// @param isNeeded for a directory of [#incoming] or [#outgoing]
-    void tidy(Predicate<Path> isNeeded) throws IOException {
+    void deleteLeftovers(Predicate<Path> isNeeded) throws IOException {
         for (String kind : List.of(".incoming", ".outgoing", ".removed")) {
             for (String name : names(volumes.root().resolve(kind))) {
                 Path left = volumes.root().resolve(kind).resolve(name);
-                boolean isKept = (kind.equals(".removed") || isWhole(left) || StandbyCopy.isAt(left)) && isRecent(left);
+                boolean isKept = (kind.equals(".removed") || isComplete(left) || StandbyCopy.isStandbyDirectory(left)) && isRecent(left);
                 if (!isKept && !isNeeded.test(left)) {
                     discard(left);
                 }

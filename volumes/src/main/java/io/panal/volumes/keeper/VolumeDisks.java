@@ -30,7 +30,7 @@ final class VolumeDisks {
 
     /// Returns how writes go wrong on a directory's file system; empty if they work.
     Optional<Volume.DiskFault> findFault(Path directory) {
-        Object device = identify(directory);
+        Object device = fileSystemKey(directory);
         Probe probe = probes.get(device);
         if (probe == null || (!probe.thread().isAlive() && probe.age().hasReached(TEST_INTERVAL))) {
             probe = start(directory, probe == null ? new AtomicBoolean() : probe.hasFailed());
@@ -48,7 +48,7 @@ final class VolumeDisks {
         return probes.values().stream().anyMatch(probe -> probe.thread().isAlive());
     }
 
-    private static Object identify(Path directory) {
+    private static Object fileSystemKey(Path directory) {
         try {
             return Files.getAttribute(directory, "unix:dev");
         } catch (NoSuchFileException absent) {
@@ -64,6 +64,6 @@ final class VolumeDisks {
                 .daemon()
                 .start(() -> hasFailed.set(WriteProbe.findFailure(directory).isPresent()));
         Interrupts.runOrReturn(() -> thread.join(RESULT_TIMEOUT.toMillis()));
-        return new Probe(thread, Stopwatch.started(), hasFailed);
+        return new Probe(thread, Stopwatch.start(), hasFailed);
     }
 }

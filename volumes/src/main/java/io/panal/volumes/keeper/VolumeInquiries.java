@@ -36,7 +36,7 @@ public record VolumeInquiries(Volumes volumes, Restic.Setup setup, VolumeCarrier
     /// @param repository the volume's own repository, in base 64
     public record Snapshots(String volume, String secret, String repository) implements Question {
         public List<Backup> read(Restic.Setup setup) throws IOException, InterruptedException {
-            return new RepositorySeries(Repository.decoded("secret " + secret, repository), setup)
+            return new RepositorySeries(Repository.fromBase64("secret " + secret, repository), setup)
                     .list(VolumeBackups.tag(volume));
         }
     }

@@ -40,7 +40,7 @@ final class VolumeJob {
         });
     }
 
-    Optional<VolumeReports.OrderStatus> news() {
+    Optional<VolumeReports.OrderStatus> status() {
         return news;
     }
 

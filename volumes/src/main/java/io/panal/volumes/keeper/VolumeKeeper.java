@@ -115,54 +115,54 @@ public final class VolumeKeeper implements AutoCloseable {
         VolumeRestores restores = saving.restores(trials);
         this.receptions = new IncomingTransfers(host, copies, restores);
         this.senders = new OutgoingTransfers(copies, saving);
-        this.backups = new BackupJobs(copies, saving, restores, this::changed);
-        this.standbys = new StandbyJobs(host, copies, receptions, this::changed);
+        this.backups = new BackupJobs(copies, saving, restores, this::wakeUp);
+        this.standbys = new StandbyJobs(host, copies, receptions, this::wakeUp);
         this.sources = new StandbySources(copies, saving);
-        this.upkeep = new VolumeUpkeep(copies, this::isNeeded, this::changed);
+        this.upkeep = new VolumeUpkeep(copies, this::isNeeded, this::wakeUp);
     }
 
     /// @param leader must not block; drops the message if no session is open
     public void start(Consumer<VolumeReports> leader) {
-        host.serve(Optional.of(this));
-        carrier.pinnedBy(Optional.of(new CarriedPins(copies, () -> orders, this)));
+        host.registerKeeper(Optional.of(this));
+        carrier.attachSwarm(Optional.of(new CarriedPins(copies, () -> orders, this)));
         // A round reads the files of each volume, and would hold one of the few carriers of virtual threads meanwhile.
         thread = Optional.of(LastingThreads.platform("volumes").start(() -> run(leader)));
     }
 
     /// The leader of a new session needs all reports again.
-    public void sessionOpened() {
+    public void onSessionOpened() {
         isUntold.set(true);
-        changed();
+        wakeUp();
     }
 
     /// Call this before the agent gets the same orders. Does not block.
-    public void ordered(List<VolumeOrder> next) {
+    public void onOrders(List<VolumeOrder> next) {
         if (!orders.equals(Optional.of(next))) {
             orders = Optional.of(next);
-            changed();
+            wakeUp();
         }
     }
 
     /// A named volume was created or removed. Does not block.
-    public void changed() {
+    public void wakeUp() {
         wakeUps.release();
     }
 
     /// Call this before a task's container is removed: it may be the only sign that its own program has emptied a
     /// volume.
-    public void beforeRemoval(String container) {
-        host.containers().find(container).ifPresent(copies::noteEmptied);
+    public void beforeContainerRemoval(String container) {
+        host.containers().find(container).ifPresent(copies::recordEmptiedVolumes);
     }
 
     /// Waits until a task's volumes are here with their present data.
     ///
     /// @throws IOException if one is not, with the reason for the user
-    public void await(List<Assignment.Claim> claims) throws IOException, InterruptedException {
+    public void awaitVolumes(List<Assignment.Claim> claims) throws IOException, InterruptedException {
         Deadline end = Deadline.after(TASK_TIMEOUT);
         if (claims.isEmpty()) {
             return;
         }
-        CycleResult round = await(
+        CycleResult round = awaitCycle(
                 latest -> claims.stream()
                         .noneMatch(claim -> latest.owned().get(claim.name()) instanceof VolumeReports.Waiting),
                 end);
@@ -181,10 +181,10 @@ public final class VolumeKeeper implements AutoCloseable {
 
     /// @param mounts those of a task, with their placeholders filled in
     /// @throws IOException if Docker still has the files of one
-    public void refuseUncarried(List<ContainerSpec.Mount> mounts) throws IOException {
+    public void requireCarried(List<ContainerSpec.Mount> mounts) throws IOException {
         for (ContainerSpec.Mount mount : mounts) {
             if (VolumeUse.isNamedAndLocal(mount)) {
-                carrier.refuseUncarried(mount.source(), mount.volumeLabels());
+                carrier.requireCarried(mount.source(), mount.volumeLabels());
             }
         }
     }
@@ -192,21 +192,21 @@ public final class VolumeKeeper implements AutoCloseable {
     /// A round's report has left when the next round ends.
     void awaitReport() throws InterruptedException {
         Deadline end = Deadline.after(TARGET_TIMEOUT);
-        CycleResult _ = await(_ -> true, end);
-        CycleResult _ = await(_ -> true, end);
+        CycleResult _ = awaitCycle(_ -> true, end);
+        CycleResult _ = awaitCycle(_ -> true, end);
     }
 
     /// The first round that begins after this call and meets the condition; at the deadline, the last one.
-    private synchronized CycleResult await(Predicate<CycleResult> condition, Deadline end) throws InterruptedException {
+    private synchronized CycleResult awaitCycle(Predicate<CycleResult> condition, Deadline end) throws InterruptedException {
         long seen = begun.get();
-        changed();
+        wakeUp();
         while ((latest.number() <= seen || !condition.test(latest)) && !end.isOver()) {
-            wait(Math.max(1, end.left().toMillis()));
+            wait(Math.max(1, end.remaining().toMillis()));
         }
         return latest;
     }
 
-    private synchronized void finish(CycleResult round) {
+    private synchronized void publishCycle(CycleResult round) {
         latest = round;
         notifyAll();
     }
@@ -217,14 +217,14 @@ public final class VolumeKeeper implements AutoCloseable {
         Optional<StandbySources.Request> renewal = StandbySources.Request.parse(text);
         if (renewal.isPresent()) {
             // A volume that has vanished since the last look must not empty its standby.
-            CycleResult _ = await(_ -> true, Deadline.after(TARGET_TIMEOUT));
+            CycleResult _ = awaitCycle(_ -> true, Deadline.after(TARGET_TIMEOUT));
             return sources.respond(target, renewal.get());
         }
         OutgoingTransfers.Request request = OutgoingTransfers.Request.parse(text);
         Function<CycleResult, Optional<VolumeOrder>> allowed = round -> round.orders().stream()
                 .filter(order -> order.volume().equals(request.volume())
                         && round.owned().get(order.name()) instanceof VolumeReports.Kept)
-                .filter(order -> send(order)
+                .filter(order -> sendOrderOf(order)
                         .filter(send -> send.transfer().equals(request.transfer())
                                 && send.to().equals(target)
                                 && !send.isFailback())
@@ -232,7 +232,7 @@ public final class VolumeKeeper implements AutoCloseable {
                         .isPresent())
                 .findFirst();
         Optional<VolumeOrder> found =
-                allowed.apply(await(round -> allowed.apply(round).isPresent(), Deadline.after(TARGET_TIMEOUT)));
+                allowed.apply(awaitCycle(round -> allowed.apply(round).isPresent(), Deadline.after(TARGET_TIMEOUT)));
         if (found.isEmpty()) {
             throw new IOException(
                     "the source has no order to send this volume: check its connection to the managers, and try again");
@@ -243,7 +243,7 @@ public final class VolumeKeeper implements AutoCloseable {
                 .chargedTo(name);
     }
 
-    private static Optional<VolumeOrder.Send> send(VolumeOrder order) {
+    private static Optional<VolumeOrder.Send> sendOrderOf(VolumeOrder order) {
         return order.role() instanceof VolumeOrder.Own ownership ? ownership.send() : Optional.empty();
     }
 
@@ -253,23 +253,23 @@ public final class VolumeKeeper implements AutoCloseable {
         Duration pause = IDLE_PAUSE;
         try {
             while (true) {
-                rest(pause, told.map(VolumeReports::inDocker).orElse(List.of()));
+                awaitNextCycle(pause, told.map(VolumeReports::inDocker).orElse(List.of()));
                 int _ = wakeUps.drainPermits();
                 long number = begun.incrementAndGet();
                 if (orders.isEmpty()) {
                     continue;
                 }
                 List<VolumeOrder> present = orders.get();
-                VolumeReports reports = carrier.undisturbed(() -> round(number, present));
+                VolumeReports reports = carrier.runExclusively(() -> runCycle(number, present));
                 if (isUntold.getAndSet(false) || !told.equals(Optional.of(reports))) {
                     leader.accept(reports);
                     told = Optional.of(reports);
                 }
                 List<List<Object>> lasting =
-                        present.stream().map(VolumeKeeper::withoutRound).toList();
+                        present.stream().map(VolumeKeeper::upkeepKey).toList();
                 if (!lasting.equals(followed)) {
                     followed = lasting;
-                    upkeep.follow(present.stream()
+                    upkeep.updateVolumes(present.stream()
                             .filter(order -> order.role() instanceof VolumeOrder.Own)
                             .map(VolumeOrder::name)
                             .toList());
@@ -290,7 +290,7 @@ public final class VolumeKeeper implements AutoCloseable {
     }
 
     /// Docker does not say when its volumes change, so a server that has it is looked at more often.
-    private void rest(Duration pause, List<String> inDocker) throws InterruptedException {
+    private void awaitNextCycle(Duration pause, List<String> inDocker) throws InterruptedException {
         Deadline end = Deadline.after(pause);
         Duration step = carrier.hasDocker() ? BUSY_PAUSE : pause;
         boolean isDue = false;
@@ -298,16 +298,16 @@ public final class VolumeKeeper implements AutoCloseable {
             isDue = wakeUps.tryAcquire(step.toMillis(), TimeUnit.MILLISECONDS)
                     || step.equals(pause)
                     || end.isOver()
-                    || !inDocker().equals(inDocker);
+                    || !volumesStillInDocker().equals(inDocker);
         }
     }
 
-    private List<String> inDocker() {
-        return carrier.uncarried().stream().limit(VolumeReports.UNCLAIMED_MAX).toList();
+    private List<String> volumesStillInDocker() {
+        return carrier.listUncarried().stream().limit(VolumeReports.UNCLAIMED_MAX).toList();
     }
 
     /// The start and the end of a standby's round are no reason to measure all volumes.
-    private static List<Object> withoutRound(VolumeOrder order) {
+    private static List<Object> upkeepKey(VolumeOrder order) {
         Object role = switch (order.role()) {
             case VolumeOrder.KeepStandby keep -> keep.standby();
             case VolumeOrder.Own owner ->
@@ -324,34 +324,34 @@ public final class VolumeKeeper implements AutoCloseable {
         return List.of(order.volume(), order.epoch(), order.labels(), role);
     }
 
-    private VolumeReports round(long number, List<VolumeOrder> present) {
+    private VolumeReports runCycle(long number, List<VolumeOrder> present) {
         Map<JobKey, VolumeJob.Operation> works = new LinkedHashMap<>();
         Map<String, VolumeReports.OrderStatus> owned = new TreeMap<>();
         List<VolumeReports.Report> reports = new ArrayList<>();
         for (VolumeOrder order : present) {
             Optional<Volume.DiskFault> diskFault = findDiskFault(order);
-            Optional<VolumeReports.OrderStatus> news = follow(order, diskFault);
+            Optional<VolumeReports.OrderStatus> news = applyOrder(order, diskFault);
             if (order.role() instanceof VolumeOrder.Own) {
                 news.ifPresent(latest -> owned.put(order.name(), latest));
             }
-            Optional<JobKey> work = work(order, works);
-            Stream.concat(work.map(jobs::get).flatMap(VolumeJob::news).stream(), news.stream())
+            Optional<JobKey> work = planJob(order, works);
+            Stream.concat(work.map(jobs::get).flatMap(VolumeJob::status).stream(), news.stream())
                     .forEach(each ->
                             reports.add(new VolumeReports.Report(order.volume(), order.epoch(), each, diskFault)));
         }
-        sources.follow(present.stream()
+        sources.updateOrders(present.stream()
                 .filter(order -> owned.get(order.name()) instanceof VolumeReports.Kept)
                 .toList());
-        finish(new CycleResult(number, present, owned));
-        runOnly(works);
-        reports.addAll(standbys.follow(present));
-        reports.addAll(backups.follow(present, order -> owned.get(order.name()) instanceof VolumeReports.Kept));
-        senders.keepOnly(present.stream()
-                .flatMap(order -> send(order).map(send -> copies.outgoing(order.volume(), send.transfer())).stream())
+        publishCycle(new CycleResult(number, present, owned));
+        reconcileJobs(works);
+        reports.addAll(standbys.reconcile(present));
+        reports.addAll(backups.reconcile(present, order -> owned.get(order.name()) instanceof VolumeReports.Kept));
+        senders.cancelAllExcept(present.stream()
+                .flatMap(order -> sendOrderOf(order).map(send -> copies.outgoing(order.volume(), send.transfer())).stream())
                 .collect(Collectors.toSet()));
-        Map<String, Volume.Content> unclaimed = unclaimed(present, reports::add);
+        Map<String, Volume.Content> unclaimed = findUnclaimed(present, reports::add);
         return new VolumeReports(
-                reports.stream().limit(VolumeReports.REPORTS_MAX).toList(), unclaimed, freeBytes(), inDocker());
+                reports.stream().limit(VolumeReports.REPORTS_MAX).toList(), unclaimed, freeBytes(), volumesStillInDocker());
     }
 
     /// Follows the disk only in steps of an eighth, because each change is a report.
@@ -376,18 +376,18 @@ public final class VolumeKeeper implements AutoCloseable {
     }
 
     /// @return empty if there is nothing to report
-    private Optional<VolumeReports.OrderStatus> follow(VolumeOrder order, Optional<Volume.DiskFault> diskFault) {
-        Optional<String> delay = standbys.delay(order);
+    private Optional<VolumeReports.OrderStatus> applyOrder(VolumeOrder order, Optional<Volume.DiskFault> diskFault) {
+        Optional<String> delay = standbys.findPromotionDelay(order);
         if (delay.isPresent()) {
             return delay.map(VolumeReports.Waiting::new);
         }
         try {
             for (int steps = 0; steps < STEPS_MAX; steps++) {
-                VolumeCustody.LocalState held = copies.held(order);
+                VolumeCustody.LocalState held = copies.inspectLocalCopy(order);
                 VolumeCustody.Step step = VolumeCustody.next(order, held);
                 switch (skipsMark(step, diskFault) ? VolumeCustody.Step.KEPT : step) {
                     case CLAIM -> {
-                        carrier.refuseUncarried(order.name(), order.labels());
+                        carrier.requireCarried(order.name(), order.labels());
                         copies.claim(order);
                     }
                     case INSTALL -> copies.install(order, ((VolumeOrder.Own) order.role()).arrival());
@@ -426,7 +426,7 @@ public final class VolumeKeeper implements AutoCloseable {
     }
 
     /// Adds the long work that an order asks for to `works`.
-    private Optional<JobKey> work(VolumeOrder order, Map<JobKey, VolumeJob.Operation> works) {
+    private Optional<JobKey> planJob(VolumeOrder order, Map<JobKey, VolumeJob.Operation> works) {
         if (order.role() instanceof VolumeOrder.Receive receive && receive.phase() != Volume.Phase.STOPPING) {
             var work = new JobKey(order.volume(), receive.transfer(), receive.phase());
             works.put(
@@ -434,7 +434,7 @@ public final class VolumeKeeper implements AutoCloseable {
                     news -> MemoryOwner.ofVolume(order.name()).call(() -> receptions.receive(order, receive, news)));
             return Optional.of(work);
         }
-        return send(order).filter(VolumeOrder.Send::isFailback).map(send -> {
+        return sendOrderOf(order).filter(VolumeOrder.Send::isFailback).map(send -> {
             var work = new JobKey(
                     order.volume(), send.transfer(), send.isLast() ? Volume.Phase.FINISHING : Volume.Phase.COPYING);
             works.put(
@@ -447,7 +447,7 @@ public final class VolumeKeeper implements AutoCloseable {
     }
 
     /// Work on a volume begins only after the work before it has ended.
-    private void runOnly(Map<JobKey, VolumeJob.Operation> works) {
+    private void reconcileJobs(Map<JobKey, VolumeJob.Operation> works) {
         jobs.forEach((work, job) -> {
             if (!works.containsKey(work)) {
                 job.cancel();
@@ -462,14 +462,14 @@ public final class VolumeKeeper implements AutoCloseable {
             if (!jobs.containsKey(work)
                     && running.getOrDefault(work.id(), 0) < JOBS_OF_TRANSFER_MAX
                     && jobs.keySet().stream().noneMatch(other -> other.volume().equals(work.volume()))) {
-                jobs.put(work, new VolumeJob(work.id(), body, this::changed));
+                jobs.put(work, new VolumeJob(work.id(), body, this::wakeUp));
                 running.merge(work.id(), 1, Integer::sum);
             }
         });
     }
 
     /// @param unordered gets a report for each of them that is a copy of a pinned volume
-    private Map<String, Volume.Content> unclaimed(List<VolumeOrder> present, Consumer<VolumeReports.Report> unordered) {
+    private Map<String, Volume.Content> findUnclaimed(List<VolumeOrder> present, Consumer<VolumeReports.Report> unordered) {
         // A restored swarm may take this node for the standby of a volume that it has taken over since.
         Set<Id<Volume>> ordered = present.stream()
                 .filter(order -> !(order.role() instanceof VolumeOrder.KeepStandby
@@ -478,11 +478,11 @@ public final class VolumeKeeper implements AutoCloseable {
                 .collect(Collectors.toSet());
         Map<String, Volume.Content> found = new TreeMap<>();
         try {
-            for (String name : copies.named()) {
+            for (String name : copies.listNamedVolumes()) {
                 if (found.size() == VolumeReports.UNCLAIMED_MAX) {
                     break;
                 }
-                unclaimed(name, ordered, unordered).ifPresent(content -> found.put(name, content));
+                inspectIfUnclaimed(name, ordered, unordered).ifPresent(content -> found.put(name, content));
             }
         } catch (IOException failed) {
             LOG.log(WARNING, () -> "could not list the volumes reason=" + failed.getMessage());
@@ -490,10 +490,10 @@ public final class VolumeKeeper implements AutoCloseable {
         return found;
     }
 
-    private Optional<Volume.Content> unclaimed(
+    private Optional<Volume.Content> inspectIfUnclaimed(
             String name, Set<Id<Volume>> ordered, Consumer<VolumeReports.Report> unordered) {
         try {
-            Optional<VolumeCopies.Claim> claim = copies.claim(name);
+            Optional<VolumeCopies.Claim> claim = copies.readClaim(name);
             if (claim.filter(held -> ordered.contains(held.volume())).isPresent()) {
                 return Optional.empty();
             }
@@ -524,9 +524,9 @@ return isUsedByTransfer || isUsedByJob || orders.get().stream().anyMatch(order -
     }
 
     /// Why a user may not remove a volume; empty if they may.
-    public Optional<String> refusal(String name) throws IOException {
+    public Optional<String> findRemovalObstacle(String name) throws IOException {
         if (orders.isEmpty()) {
-            return copies.claim(name)
+            return copies.readClaim(name)
                     .map(
                             _ ->
                                     "the volume is pinned to this node, and no manager has said yet whether services use it: try again later");
@@ -550,24 +550,24 @@ return isUsedByTransfer || isUsedByJob || orders.get().stream().anyMatch(order -
     }
 
     /// A user removes a volume on purpose.
-    public void removing(String name) throws IOException {
-        Optional<VolumeCopies.Claim> claim = copies.claim(name);
+    public void recordRemoval(String name) throws IOException {
+        Optional<VolumeCopies.Claim> claim = copies.readClaim(name);
         if (claim.isPresent()) {
-            copies.noteRemoval(claim.get());
+            copies.recordRemoval(claim.get());
         }
     }
 
     /// Ends all work. The next daemon continues it.
     @Override
     public void close() {
-        host.serve(Optional.empty());
-        carrier.pinnedBy(Optional.empty());
+        host.registerKeeper(Optional.empty());
+        carrier.attachSwarm(Optional.empty());
         thread.ifPresent(Thread::interrupt);
         upkeep.close();
         jobs.values().forEach(VolumeJob::cancel);
         backups.cancel();
         standbys.cancel();
         sources.close();
-        senders.keepOnly(Set.of());
+        senders.cancelAllExcept(Set.of());
     }
 }

@@ -33,7 +33,7 @@ final class VolumeUpkeep {
     private final Thread thread;
     private volatile List<String> pinned = List.of();
 
-    /// @param isNeeded see [VolumeCopies#tidy]
+    /// @param isNeeded see [VolumeCopies#deleteLeftovers]
     /// @param measured called when a size has changed
     VolumeUpkeep(VolumeCopies copies, Predicate<Path> isNeeded, Runnable measured) {
         this.copies = copies;
@@ -46,7 +46,7 @@ final class VolumeUpkeep {
     }
 
     /// Something has changed, so the next rounds follow quickly.
-    void follow(List<String> names) {
+    void updateVolumes(List<String> names) {
         pinned = names;
         wakeUps.release();
     }
@@ -61,7 +61,7 @@ final class VolumeUpkeep {
                     Thread.sleep(SHORTEST_PAUSE);
                     int _ = wakeUps.drainPermits();
                 }
-                Duration took = round(isNeeded, measured);
+                Duration took = measureAndCleanUp(isNeeded, measured);
                 Duration next =
                         isRequested ? SHORTEST_PAUSE : Collections.min(List.of(pause.multipliedBy(2), LONGEST_PAUSE));
                 pause = Collections.max(List.of(next, took.multipliedBy(SHARE)));
@@ -72,12 +72,12 @@ final class VolumeUpkeep {
     }
 
     /// @return how long measuring took
-    private Duration round(Predicate<Path> isNeeded, Runnable measured) {
-        Stopwatch begin = Stopwatch.started();
+    private Duration measureAndCleanUp(Predicate<Path> isNeeded, Runnable measured) {
+        Stopwatch begin = Stopwatch.start();
         List<String> names = pinned;
         sizes.keySet().retainAll(names);
         for (String name : names) {
-            attempt(() -> {
+            runLoggingFailure(() -> {
                 long bytes = FileTrees.sizeBytes(copies.data(name));
                 // Each change is an entry of the log.
                 if (Math.abs(bytes - sizeBytes(name)) > sizeBytes(name) / 100) {
@@ -87,8 +87,8 @@ final class VolumeUpkeep {
             });
         }
         Duration took = begin.elapsed();
-        attempt(() -> copies.tidy(isNeeded));
-        attempt(() -> copies.named().forEach(name -> attempt(() -> copies.expire(name))));
+        runLoggingFailure(() -> copies.deleteLeftovers(isNeeded));
+        runLoggingFailure(() -> copies.listNamedVolumes().forEach(name -> runLoggingFailure(() -> copies.deleteIfExpired(name))));
         return took;
     }
 
@@ -96,7 +96,7 @@ final class VolumeUpkeep {
         void run() throws IOException;
     }
 
-    private static void attempt(Chore chore) {
+    private static void runLoggingFailure(Chore chore) {
         try {
             SingleUseThread.run(() -> {
                 chore.run();

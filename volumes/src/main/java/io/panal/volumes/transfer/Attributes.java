@@ -37,11 +37,11 @@ record Attributes(
                 facts.isRegular() ? facts.sizeBytes() : 0,
                 file.inode().modifiedNanos(),
                 new Device(facts.major(), facts.minor()),
-                FileEntry.kindOf(file) == FileEntry.LINK ? new String(file.link(), ISO_8859_1) : "",
-                copied(ExtendedAttributes.of(file)));
+                FileEntry.kindOf(file) == FileEntry.LINK ? new String(file.readLink(), ISO_8859_1) : "",
+                retainCopyable(ExtendedAttributes.of(file)));
     }
 
-    private static Map<String, byte[]> copied(Map<String, byte[]> all) {
+    private static Map<String, byte[]> retainCopyable(Map<String, byte[]> all) {
         all.keySet().removeIf(name -> !FileEntry.Metadata.isPrivileged(name) && !FileEntry.Metadata.isCopiedByRsync(name));
         return all;
     }
@@ -56,14 +56,14 @@ record Attributes(
                 .sum();
     }
 
-    Checksum sum() throws IOException {
-        return sum(new byte[0]);
+    Checksum checksum() throws IOException {
+        return checksum(new byte[0]);
     }
 
-    Checksum sum(byte[] path) throws IOException {
+    Checksum checksum(byte[] path) throws IOException {
         var bytes = new ByteArrayOutputStream(128);
         var out = new DataOutputStream(bytes);
-        TransferConnection.write(out, path);
+        TransferConnection.writeBytes(out, path);
         write(out);
         return Checksum.of(bytes.toByteArray());
     }
@@ -71,7 +71,7 @@ record Attributes(
     /// The owner comes first, because a new one clears capabilities and the setuid bit.
     void applyTo(FileHandle file) throws IOException {
         file.setOwner(user, group);
-        for (String name : copied(ExtendedAttributes.of(file)).keySet()) {
+        for (String name : retainCopyable(ExtendedAttributes.of(file)).keySet()) {
             ExtendedAttributes.remove(file, name);
         }
         for (var each : extended.entrySet()) {
@@ -91,7 +91,7 @@ record Attributes(
         out.writeLong(modifiedNanos);
         out.writeInt(device.major());
         out.writeInt(device.minor());
-        TransferConnection.write(out, link.getBytes(ISO_8859_1));
+        TransferConnection.writeBytes(out, link.getBytes(ISO_8859_1));
         writeExtended(out, extended);
     }
 
@@ -103,26 +103,26 @@ record Attributes(
                 in.readLong(),
                 in.readLong(),
                 new Device(in.readInt(), in.readInt()),
-                new String(TransferConnection.bytes(in, LONGEST_LINK), ISO_8859_1),
+                new String(TransferConnection.readBytes(in, LONGEST_LINK), ISO_8859_1),
                 readExtended(in));
     }
 
     static void writeExtended(DataOutputStream out, Map<String, byte[]> extended) throws IOException {
         out.writeInt(extended.size());
         for (var each : extended.entrySet()) {
-            TransferConnection.write(out, each.getKey().getBytes(ISO_8859_1));
-            TransferConnection.write(out, each.getValue());
+            TransferConnection.writeBytes(out, each.getKey().getBytes(ISO_8859_1));
+            TransferConnection.writeBytes(out, each.getValue());
         }
     }
 
     static Map<String, byte[]> readExtended(DataInputStream in) throws IOException {
         Map<String, byte[]> extended = new TreeMap<>();
-        for (int left = TransferConnection.length(in, 256); left > 0; left--) {
-            String name = new String(TransferConnection.bytes(in, 255), ISO_8859_1);
-            extended.put(name, TransferConnection.bytes(in, ExtendedAttributes.LONGEST_BYTES));
+        for (int left = TransferConnection.readLength(in, 256); left > 0; left--) {
+            String name = new String(TransferConnection.readBytes(in, 255), ISO_8859_1);
+            extended.put(name, TransferConnection.readBytes(in, ExtendedAttributes.LONGEST_BYTES));
         }
         // The kernel would read only the beginning of such a name.
         extended.keySet().removeIf(name -> name.contains("\0"));
-        return copied(extended);
+        return retainCopyable(extended);
     }
 }

@@ -29,15 +29,15 @@ final class BlockReader implements AutoCloseable {
     /// Carries a chunk to or from a stream. All volumes of a round share it, because a round may have hundreds.
     final byte[] piece = new byte[CHUNK_BYTES];
     /// The sums of its blocks.
-    final MemorySegment sums = arena.allocate(sumBytes(CHUNK_BYTES), XxHash.BYTES);
+    final MemorySegment sums = arena.allocate(checksumBytes(CHUNK_BYTES), XxHash.BYTES);
 
     /// The number of blocks that hold so many bytes.
-    static long count(long bytes) {
+    static long blockCount(long bytes) {
         return Math.ceilDiv(bytes, BLOCK_BYTES);
     }
 
-    static long sumBytes(long bytes) {
-        return count(bytes) * XxHash.BYTES;
+    static long checksumBytes(long bytes) {
+        return blockCount(bytes) * XxHash.BYTES;
     }
 
     /// Fills [#chunk] and [#sums].
@@ -47,7 +47,7 @@ final class BlockReader implements AutoCloseable {
     /// @return the sum of these blocks
     Checksum read(OpenFile file, long position, int bytes) throws IOException {
         checkInterrupt();
-        int count = (int) count(bytes);
+        int count = (int) blockCount(bytes);
         int found = file.read(chunk.asSlice(0, bytes), position);
         chunk.asSlice(found, (long) count * BLOCK_BYTES - found).fill((byte) 0);
         Checksum total = Checksum.ZERO;
@@ -72,17 +72,17 @@ final class BlockReader implements AutoCloseable {
     /// The sum of a file's content. Chunks that are holes are left out.
     Checksum readAll(OpenFile file, long sizeBytes, ChunkListener chunks) throws IOException {
         Checksum total = Checksum.ZERO;
-        for (long position = nextChunk(file, 0); position < sizeBytes; ) {
+        for (long position = nextDataChunk(file, 0); position < sizeBytes; ) {
             int bytes = (int) Math.min(CHUNK_BYTES, sizeBytes - position);
             total = total.plus(read(file, position, bytes));
             chunks.accept(position, bytes);
-            position = position + bytes == sizeBytes ? sizeBytes : nextChunk(file, position + bytes);
+            position = position + bytes == sizeBytes ? sizeBytes : nextDataChunk(file, position + bytes);
         }
         return total;
     }
 
     /// The start of the first chunk from `position` on that has data.
-    static long nextChunk(OpenFile file, long position) throws IOException {
+    static long nextDataChunk(OpenFile file, long position) throws IOException {
         return file.nextData(position) / CHUNK_BYTES * CHUNK_BYTES;
     }
 

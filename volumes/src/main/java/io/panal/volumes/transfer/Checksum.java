@@ -38,7 +38,7 @@ record Checksum(long low, long high) {
     }
 
     /// The sum of the two together, which changes if they are paired with others.
-    Checksum with(Checksum other) {
+    Checksum hashWith(Checksum other) {
         return of(ByteBuffer.allocate(2 * XxHash.BYTES)
                 .putLong(low)
                 .putLong(high)

@@ -25,7 +25,7 @@ final class ChecksumCache {
     private final Map<Long, CachedChecksum> byInode = new HashMap<>();
     private int paidEntries;
 
-    private record CachedChecksum(long sizeBytes, long modifiedNanos, long changedNanos, Checksum sum) {
+    private record CachedChecksum(long sizeBytes, long modifiedNanos, long changedNanos, Checksum checksum) {
         static CachedChecksum of(FileHandle file, Checksum sum) {
             FileHandle.Inode inode = file.inode();
             return new CachedChecksum(file.facts().sizeBytes(), inode.modifiedNanos(), inode.changedNanos(), sum);
@@ -34,7 +34,7 @@ final class ChecksumCache {
 
     Optional<Checksum> find(FileHandle file) {
         CachedChecksum known = byInode.get(file.inode().number());
-        return known != null && known.equals(CachedChecksum.of(file, known.sum())) ? Optional.of(known.sum()) : Optional.empty();
+        return known != null && known.equals(CachedChecksum.of(file, known.checksum())) ? Optional.of(known.checksum()) : Optional.empty();
     }
 
     void remember(FileHandle file, Checksum sum) {
@@ -79,7 +79,7 @@ final class ChecksumCache {
             out.writeLong(each.getValue().sizeBytes());
             out.writeLong(each.getValue().modifiedNanos());
             out.writeLong(each.getValue().changedNanos());
-            each.getValue().sum().write(out);
+            each.getValue().checksum().write(out);
         }
     }
 

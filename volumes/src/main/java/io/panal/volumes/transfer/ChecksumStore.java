@@ -36,7 +36,7 @@ final class ChecksumStore implements AutoCloseable {
         this.blocks = blocks;
     }
 
-    static ChecksumStore take(Path directory, BlockReader blocks) throws IOException {
+    static ChecksumStore open(Path directory, BlockReader blocks) throws IOException {
         var sums = new ChecksumStore(directory, blocks);
         if (Files.exists(sums.index.path())) {
             try (var in = new DataInputStream(new BufferedInputStream(Files.newInputStream(sums.index.path())))) {
@@ -77,18 +77,18 @@ final class ChecksumStore implements AutoCloseable {
     }
 
     /// The sum of a regular file, which is read unless the sum is known.
-    Checksum of(FileHandle file) throws IOException {
+    Checksum checksumOf(FileHandle file) throws IOException {
         Optional<Checksum> found = known.find(file);
         if (found.isPresent()) {
             return found.get();
         }
         long size = file.facts().sizeBytes();
         Checksum sum;
-        try (OpenFile content = OpenFile.reading(file)) {
+        try (OpenFile content = OpenFile.openForReading(file)) {
             if (size <= BlockReader.CHUNK_BYTES) {
                 sum = blocks.readAll(content, size, (_, _) -> {});
             } else {
-                try (OpenFile row = row(file)) {
+                try (OpenFile row = openChecksumFile(file)) {
                     row.resize(0);
                     sum = blocks.readAll(content, size, (position, bytes) -> store(row, position, bytes));
                 }
@@ -98,15 +98,15 @@ final class ChecksumStore implements AutoCloseable {
         return sum;
     }
 
-    /// Opens the sums of a file's blocks; those beyond its end are zero. They are valid after [#of] for a large
-    /// file.
-    OpenFile row(FileHandle file) throws IOException {
+    /// Opens the sums of a file's blocks; those beyond its end are zero. They are valid after [#checksumOf] for a
+    /// large file.
+    OpenFile openChecksumFile(FileHandle file) throws IOException {
         String name = Long.toUnsignedString(file.inode().number());
         if (!Files.exists(directory.resolve(name))) {
             Files.createFile(directory.resolve(name));
         }
-        try (FileHandle row = FileHandle.inside(directory, name)) {
-            return OpenFile.writing(row);
+        try (FileHandle row = FileHandle.resolveInRoot(directory, name)) {
+            return OpenFile.openForWriting(row);
         }
     }
 
@@ -118,18 +118,18 @@ final class ChecksumStore implements AutoCloseable {
 
     /// Stores the sums of the chunk that was read last.
     void store(OpenFile row, long position, int bytes) throws IOException {
-        row.write(blocks.sums.asSlice(0, BlockReader.sumBytes(bytes)), BlockReader.sumBytes(position));
+        row.write(blocks.sums.asSlice(0, BlockReader.checksumBytes(bytes)), BlockReader.checksumBytes(position));
     }
 
     /// The sums for the window at `position` of a file with this size; none if it has only zeros there.
-    Checksum[] window(OpenFile row, long position, long size) throws IOException {
+    Checksum[] readWindow(OpenFile row, long position, long size) throws IOException {
         long bytes = Math.min(BlockReader.WINDOW_BYTES, size - position);
-        if (row.nextData(BlockReader.sumBytes(position)) >= BlockReader.sumBytes(position + bytes)) {
+        if (row.nextData(BlockReader.checksumBytes(position)) >= BlockReader.checksumBytes(position + bytes)) {
             return new Checksum[0];
         }
-        MemorySegment found = blocks.chunk.asSlice(0, BlockReader.sumBytes(bytes)).fill((byte) 0);
-        row.read(found, BlockReader.sumBytes(position));
-        Checksum[] sums = new Checksum[(int) BlockReader.count(bytes)];
+        MemorySegment found = blocks.chunk.asSlice(0, BlockReader.checksumBytes(bytes)).fill((byte) 0);
+        row.read(found, BlockReader.checksumBytes(position));
+        Checksum[] sums = new Checksum[(int) BlockReader.blockCount(bytes)];
         Arrays.setAll(sums, index -> Checksum.at(found, index));
         return sums;
     }
@@ -138,12 +138,12 @@ final class ChecksumStore implements AutoCloseable {
         for (int index = 0; index < window.length; index++) {
             window[index].put(blocks.chunk, index);
         }
-        row.write(blocks.chunk.asSlice(0, window.length * BlockReader.sumBytes(1)), BlockReader.sumBytes(position));
+        row.write(blocks.chunk.asSlice(0, window.length * BlockReader.checksumBytes(1)), BlockReader.checksumBytes(position));
     }
 
-    /// Sends a [#window].
-    void send(OpenFile row, long position, long size, DataOutputStream out) throws IOException {
-        Checksum[] window = window(row, position, size);
+    /// Sends a [#readWindow].
+    void sendWindow(OpenFile row, long position, long size, DataOutputStream out) throws IOException {
+        Checksum[] window = readWindow(row, position, size);
         out.writeBoolean(window.length > 0);
         for (Checksum sum : window) {
             sum.write(out);
@@ -151,9 +151,9 @@ final class ChecksumStore implements AutoCloseable {
         out.flush();
     }
 
-    /// Reads what [#send] wrote.
-    static Checksum[] receive(long position, long size, DataInputStream in) throws IOException {
-        long count = in.readBoolean() ? BlockReader.count(Math.min(BlockReader.WINDOW_BYTES, size - position)) : 0;
+    /// Reads what [#sendWindow] wrote.
+    static Checksum[] receiveWindow(long position, long size, DataInputStream in) throws IOException {
+        long count = in.readBoolean() ? BlockReader.blockCount(Math.min(BlockReader.WINDOW_BYTES, size - position)) : 0;
         Checksum[] sums = new Checksum[(int) count];
         for (int index = 0; index < count; index++) {
             sums[index] = Checksum.read(in);
@@ -164,21 +164,21 @@ final class ChecksumStore implements AutoCloseable {
     /// The sum of the content that a row describes.
     Checksum total(OpenFile row, long size) throws IOException {
         Checksum total = Checksum.ZERO;
-        for (long position = BlockReader.nextChunk(row, 0); position < BlockReader.sumBytes(size); ) {
-            int count = row.read(blocks.chunk, position) / (int) BlockReader.sumBytes(1);
+        for (long position = BlockReader.nextDataChunk(row, 0); position < BlockReader.checksumBytes(size); ) {
+            int count = row.read(blocks.chunk, position) / (int) BlockReader.checksumBytes(1);
             for (int each = 0; each < count; each++) {
                 total = total.plus(Checksum.at(blocks.chunk, each));
             }
-            position = BlockReader.nextChunk(row, position + BlockReader.CHUNK_BYTES);
+            position = BlockReader.nextDataChunk(row, position + BlockReader.CHUNK_BYTES);
         }
         return total;
     }
 
     /// Keeps a file's sum, although the caller has changed its names or attributes since it took the handle.
-    void renew(FileHandle file) throws IOException {
+    void refreshTimestamps(FileHandle file) throws IOException {
         Optional<Checksum> sum = known.find(file);
         if (sum.isPresent()) {
-            try (FileHandle changed = file.again()) {
+            try (FileHandle changed = file.duplicate()) {
                 known.remember(changed, sum.get());
             }
         }

@@ -18,7 +18,7 @@ public final class CopyRefusedException extends IOException {
     }
 
     /// Whether a disk of this node lacks room.
-    public boolean isFull() {
+    public boolean isDiskFull() {
         return isFull;
     }
 }

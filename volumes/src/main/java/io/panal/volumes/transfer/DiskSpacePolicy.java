@@ -29,26 +29,26 @@ public enum DiskSpacePolicy {
     }
 
     /// The bytes that a temporary copy leaves free for the services that run: a tenth of the disk, and at most 4 GiB.
-    public static long reserveBeside(FileStore disk) throws IOException {
+    public static long reserveForServices(FileStore disk) throws IOException {
         return Math.min(disk.getTotalSpace() / 10, 4L << 30);
     }
 
     /// The bytes that a copy leaves free.
-    public long reserve(FileStore store) throws IOException {
+    public long reserveBytes(FileStore store) throws IOException {
         return switch (this) {
             case OF_TARGET -> TARGETS_RESERVE_BYTES;
-            case OF_SOURCE -> reserveBeside(store);
-            case OF_STANDBY, OF_PAUSE -> Math.max(TARGETS_RESERVE_BYTES, reserveBeside(store) / 4);
+            case OF_SOURCE -> reserveForServices(store);
+            case OF_STANDBY, OF_PAUSE -> Math.max(TARGETS_RESERVE_BYTES, reserveForServices(store) / 4);
         };
     }
 
-    boolean isFree(Path staging, long bytes) throws IOException {
+    boolean hasRoom(Path staging, long bytes) throws IOException {
         FileStore store = Files.getFileStore(staging);
-        return bytes <= store.getUsableSpace() - reserve(store);
+        return bytes <= store.getUsableSpace() - reserveBytes(store);
     }
 
-    void require(Path staging, long bytes) throws IOException {
-        if (bytes > 0 && !isFree(staging, bytes)) {
+    void requireRoom(Path staging, long bytes) throws IOException {
+        if (bytes > 0 && !hasRoom(staging, bytes)) {
             FileStore store = Files.getFileStore(staging);
             throw new CopyRefusedException(
                     "%s has %s free, and the copy needs %s and leaves %s free: %s"
@@ -56,21 +56,21 @@ public enum DiskSpacePolicy {
                                     disk,
                                     Sizes.decimal(store.getUsableSpace()),
                                     Sizes.decimal(bytes),
-                                    Sizes.decimal(reserve(store)),
+                                    Sizes.decimal(reserveBytes(store)),
                                     advice),
                     true);
         }
     }
 
     /// Whether the words of a program, of Java or of the kernel say that a disk is full.
-    static boolean isNamedIn(String complaint) {
+    static boolean isDiskFullMessage(String complaint) {
         String words = complaint.toLowerCase(Locale.ROOT);
         return words.contains("no space left on device") || words.contains("disk quota exceeded");
     }
 
     /// A refusal if the failure says that the disk is full; otherwise the failure.
-    IOException explained(IOException failure) {
-        return isNamedIn(String.valueOf(failure.getMessage()))
+    IOException translateDiskFull(IOException failure) {
+        return isDiskFullMessage(String.valueOf(failure.getMessage()))
                 ? new CopyRefusedException("%s became full during the copy: %s".formatted(disk, advice), true)
                 : failure;
     }

@@ -34,12 +34,12 @@ record FileEntry(
     /// The sum of a file's name and [Attributes].
     ///
     /// @param privileged the extended attributes that rsync cannot set with the capabilities that it gets
-    record Metadata(Checksum sum, Map<String, byte[]> privileged) {
+    record Metadata(Checksum checksum, Map<String, byte[]> privileged) {
         static Metadata of(byte[] path, FileHandle file) throws IOException {
             Attributes attributes = Attributes.of(file);
             Map<String, byte[]> privileged = new TreeMap<>(attributes.extended());
             privileged.keySet().removeIf(name -> !isPrivileged(name));
-            return new Metadata(attributes.sum(path), privileged);
+            return new Metadata(attributes.checksum(path), privileged);
         }
 
         static boolean isCopiedByRsync(String name) {
@@ -79,7 +79,7 @@ record FileEntry(
         out.writeInt(kind);
         out.writeLong(inode);
         out.writeLong(sizeBytes);
-        metadata.sum().write(out);
+        metadata.checksum().write(out);
         Attributes.writeExtended(out, metadata.privileged());
         out.writeBoolean(content.isPresent());
         if (content.isPresent()) {
@@ -100,24 +100,24 @@ record FileEntry(
     }
 
     static void writePath(DataOutputStream out, String path) throws IOException {
-        TransferConnection.write(out, path.getBytes(ISO_8859_1));
+        TransferConnection.writeBytes(out, path.getBytes(ISO_8859_1));
     }
 
     /// Reads a path that stays in the volume as long as no link is followed.
     static String readPath(DataInputStream in) throws IOException {
-        String path = new String(TransferConnection.bytes(in, LONGEST_PATH), ISO_8859_1);
+        String path = new String(TransferConnection.readBytes(in, LONGEST_PATH), ISO_8859_1);
         String framed = "/" + path + "/";
         if (!path.isEmpty()
                 && (framed.contains("//")
                         || framed.contains("/../")
                         || framed.contains("/./")
                         || path.contains("\0"))) {
-            throw new IOException("the other node named a path outside the volume: " + shown(path));
+            throw new IOException("the other node named a path outside the volume: " + formatPath(path));
         }
         return path;
     }
 
-    static String shown(String path) {
+    static String formatPath(String path) {
         return path.isEmpty() ? "." : TransferConnection.printable(path.getBytes(ISO_8859_1));
     }
 }

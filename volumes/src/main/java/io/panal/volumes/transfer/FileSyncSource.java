@@ -48,16 +48,16 @@ final class FileSyncSource implements AutoCloseable {
     /// @param isRepair whether both sides read all again, and the target deletes each file whose metadata differs
     /// @param root the directory for the [Sandbox]
     /// @return whether the target lacked anything
-    boolean round(boolean isRepair, Path root) throws IOException, InterruptedException {
+    boolean syncOnce(boolean isRepair, Path root) throws IOException, InterruptedException {
         if (isRepair) {
             settled.clear();
             whileStopped.clear();
         }
-        offer(isRepair);
+        sendListing(isRepair);
         boolean isMissing = wire.in.readBoolean();
         List<String> requested = new ArrayList<>();
         budget.close();
-        for (int left = TransferConnection.length(wire.in, (int) Math.min(entries, Integer.MAX_VALUE)); left > 0; left--) {
+        for (int left = TransferConnection.readLength(wire.in, (int) Math.min(entries, Integer.MAX_VALUE)); left > 0; left--) {
             requested.add(FileEntry.readPath(wire.in));
             budget.spend(requested.getLast());
         }
@@ -70,7 +70,7 @@ final class FileSyncSource implements AutoCloseable {
             }
         }
         Request.RSYNC.write(wire);
-        String localFailure = Rsync.sending(pass, root, tree).attempt(wire, _ -> {});
+        String localFailure = Rsync.senderProgram(pass, root, tree).tryRun(wire, _ -> {});
         String failure = (localFailure + " " + TransferConnection.printable(wire.in.readUTF().getBytes(UTF_8))).strip();
         // rsync can break off when files change under it; the next round goes on from there.
         failures = failure.isEmpty() ? 0 : failures + 1;
@@ -81,38 +81,38 @@ final class FileSyncSource implements AutoCloseable {
     }
 
     /// Has both sides note the directories that hold still, if the volume has many files.
-    StableDirectories settle() throws IOException {
+    StableDirectories recordStableDirectories() throws IOException {
         if (entries < StableDirectories.ENTRIES_MIN || fileSystem == OpenFile.FileSystem.OTHER) {
             return StableDirectories.NONE;
         }
         Request.SETTLE.write(wire);
         wire.out.flush();
-        StableDirectories found = StableDirectories.of(tree, (path, file) -> {
+        StableDirectories found = StableDirectories.scan(tree, (path, file) -> {
             boolean isUnread = file.facts().isRegular()
                     && file.facts().sizeBytes() > BlockReader.CHUNK_BYTES
-                    && known(file).isEmpty();
-            return isUnread || isYoung(file) ? Optional.empty() : Optional.of(VolumeTree.sumOf(path, file, this::sum));
+                    && findCachedChecksum(file).isEmpty();
+            return isUnread || isRecentlyChanged(file) ? Optional.empty() : Optional.of(VolumeTree.entryChecksum(path, file, this::checksumOf));
         });
         wire.in.readBoolean();
         return found;
     }
 
     /// Agrees with the target on the directories that the next rounds leave out.
-    void skip(StableDirectories earlier) throws IOException {
+    void negotiateSkippedDirectories(StableDirectories earlier) throws IOException {
         Request.SKIP.write(wire);
         wire.out.writeBoolean(!earlier.byPath().isEmpty());
         wire.out.flush();
-        StableDirectories unchanged = earlier.unchanged(new VolumeTree(tree.top()));
-        tree = new VolumeTree(tree.top(), unchanged.equalIn(StableDirectories.read(wire.in)));
-        unchanged.only(tree.skipped()).write(wire.out);
+        StableDirectories unchanged = earlier.filterUnchanged(new VolumeTree(tree.top()));
+        tree = new VolumeTree(tree.top(), unchanged.findEqualDirectories(StableDirectories.read(wire.in)));
+        unchanged.withOnly(tree.skipped()).write(wire.out);
     }
 
     /// The sum of what is not left out.
-    Checksum treeSum() throws IOException {
-        return tree.sum(this::sum);
+    Checksum treeChecksum() throws IOException {
+        return tree.checksum(this::checksumOf);
     }
 
-    private static boolean isYoung(FileHandle file) {
+    private static boolean isRecentlyChanged(FileHandle file) {
         return Instant.EPOCH
                 .plusNanos(file.inode().changedNanos())
                 .plus(SETTLING_TIME)
@@ -120,11 +120,11 @@ final class FileSyncSource implements AutoCloseable {
     }
 
     /// Whether rsync broke off in the newest round.
-    boolean isBrokenOff() {
+    boolean hasRsyncFailed() {
         return failures > 0;
     }
 
-    private void offer(boolean isRepair) throws IOException {
+    private void sendListing(boolean isRepair) throws IOException {
         Request.OFFER.write(wire);
         wire.out.writeBoolean(isRepair);
         entries = 0;
@@ -133,7 +133,7 @@ final class FileSyncSource implements AutoCloseable {
             // A large file is read only once, while it is patched.
             Optional<Checksum> content = !file.facts().isRegular()
                     ? Optional.empty()
-                    : size <= BlockReader.CHUNK_BYTES ? Optional.of(sum(file)) : known(file);
+                    : size <= BlockReader.CHUNK_BYTES ? Optional.of(checksumOf(file)) : findCachedChecksum(file);
             var entry = new FileEntry(
                     new String(path, ISO_8859_1),
                     FileEntry.kindOf(file),
@@ -141,7 +141,7 @@ final class FileSyncSource implements AutoCloseable {
                     size,
                     FileEntry.Metadata.of(path, file),
                     content,
-                    fileSystem == OpenFile.FileSystem.BTRFS && VolumeTree.isInPlace(file));
+                    fileSystem == OpenFile.FileSystem.BTRFS && VolumeTree.isNoCow(file));
             wire.out.writeBoolean(true);
             entry.write(wire.out);
             entries++;
@@ -151,18 +151,18 @@ final class FileSyncSource implements AutoCloseable {
         wire.out.flush();
     }
 
-    private Optional<Checksum> known(FileHandle file) {
+    private Optional<Checksum> findCachedChecksum(FileHandle file) {
         return settled.find(file).or(() -> whileStopped.find(file));
     }
 
     /// The sum of a regular file, which is read unless the sum is known.
-    private Checksum sum(FileHandle file) throws IOException {
-        Optional<Checksum> known = known(file);
+    private Checksum checksumOf(FileHandle file) throws IOException {
+        Optional<Checksum> known = findCachedChecksum(file);
         if (known.isPresent()) {
             return known.get();
         }
-        try (OpenFile content = OpenFile.reading(file)) {
-            Optional<ChecksumCache> memory = memory(file);
+        try (OpenFile content = OpenFile.openForReading(file)) {
+            Optional<ChecksumCache> memory = cacheFor(file);
             Checksum sum = blocks.readAll(content, file.facts().sizeBytes(), (_, _) -> {});
             memory.ifPresent(sums -> sums.remember(file, sum));
             return sum;
@@ -170,23 +170,23 @@ final class FileSyncSource implements AutoCloseable {
     }
 
     /// Where the sum may be kept of a file that is read next; empty if the file could change and keep its times.
-    private Optional<ChecksumCache> memory(FileHandle file) throws IOException {
+    private Optional<ChecksumCache> cacheFor(FileHandle file) throws IOException {
         if (pass == Pass.LAST) {
             return Optional.of(whileStopped);
         }
-        return watch(file, fileSystem) ? Optional.of(settled) : Optional.empty();
+        return armChangeDetection(file, fileSystem) ? Optional.of(settled) : Optional.empty();
     }
 
     /// A write through `mmap` changes the times only if the page was clean, so this writes the pages back. File
     /// systems without a disk never clean a page.
     ///
     /// @return whether each change from now on gives the file another ctime
-    static boolean watch(FileHandle file, OpenFile.FileSystem fileSystem) throws IOException {
-        if (fileSystem == OpenFile.FileSystem.OTHER || isYoung(file)) {
+    static boolean armChangeDetection(FileHandle file, OpenFile.FileSystem fileSystem) throws IOException {
+        if (fileSystem == OpenFile.FileSystem.OTHER || isRecentlyChanged(file)) {
             return false;
         }
         if (file.facts().isRegular()) {
-            try (OpenFile content = OpenFile.reading(file)) {
+            try (OpenFile content = OpenFile.openForReading(file)) {
                 content.writeBack();
             } catch (KernelException failedDisk) {
                 // The file is then read each time, which shows whether it still can be.
@@ -202,22 +202,22 @@ final class FileSyncSource implements AutoCloseable {
     private boolean patch(String path, FileHandle file) throws IOException {
         Request.PATCH.write(wire);
         FileEntry.writePath(wire.out, path);
-        Optional<ChecksumCache> memory = memory(file);
+        Optional<ChecksumCache> memory = cacheFor(file);
         boolean[] isSent = {false};
         Checksum total = patches.send(
-                file, position -> sums(position, file.facts().sizeBytes()), (_, _) -> isSent[0] = true, wire.out);
+                file, position -> receiveTargetChecksums(position, file.facts().sizeBytes()), (_, _) -> isSent[0] = true, wire.out);
         memory.ifPresent(sums -> sums.remember(file, total));
         return isSent[0];
     }
 
     /// The target's sums for the window at `position`. It sends the first unasked.
-    private Checksum[] sums(long position, long size) throws IOException {
+    private Checksum[] receiveTargetChecksums(long position, long size) throws IOException {
         if (position + BlockReader.WINDOW_BYTES < size) {
             // The next window's sums travel while this one is read.
             wire.out.writeByte(PatchReceiver.MORE_SUMS);
         }
         wire.out.flush();
-        return ChecksumStore.receive(position, size, wire.in);
+        return ChecksumStore.receiveWindow(position, size, wire.in);
     }
 
     @Override

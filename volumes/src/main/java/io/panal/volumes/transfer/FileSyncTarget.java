@@ -53,9 +53,9 @@ final class FileSyncTarget {
             comparison.add(FileEntry.read(wire.in));
         }
         long totalBytes = wire.in.readLong();
-        if (!space.isFree(tree.top(), totalBytes - comparison.presentBytes)) {
+        if (!space.hasRoom(tree.top(), totalBytes - comparison.presentBytes)) {
             // Files that rsync is about to delete count too.
-            space.require(tree.top(), totalBytes - tree.walk((_, _) -> {}));
+            space.requireRoom(tree.top(), totalBytes - tree.walk((_, _) -> {}));
         }
         arrival.expect(totalBytes, Math.max(0, totalBytes - comparison.presentBytes));
         wire.out.writeBoolean(comparison.isMissing);
@@ -119,17 +119,17 @@ final class FileSyncTarget {
         private void create(FileEntry entry) throws IOException {
             tree.create(entry.path(), entry.isDirectory());
             if (isBtrfs) {
-                try (FileHandle file = tree.take(entry.path());
-                        OpenFile open = OpenFile.reading(file)) {
+                try (FileHandle file = tree.require(entry.path());
+                        OpenFile open = OpenFile.openForReading(file)) {
                     Btrfs.setInPlace(open, entry.isInPlace());
                 }
             }
             if (entry.isRegular()) {
-                want(entry);
+                requestPatch(entry);
             }
         }
 
-        private void want(FileEntry entry) throws IOException {
+        private void requestPatch(FileEntry entry) throws IOException {
             if (!isLarge(entry)) {
                 budget.spend(entry.path());
             }
@@ -149,16 +149,16 @@ final class FileSyncTarget {
             }
             // Two names that no longer share a file must not share a patch.
             return linked.getOrDefault(file.inode().number(), entry.inode()) == entry.inode()
-                    && !(isBtrfs && entry.isInPlace() && !VolumeTree.isInPlace(file))
+                    && !(isBtrfs && entry.isInPlace() && !VolumeTree.isNoCow(file))
                     && (!isRepair
                             || metadata(entry, file)
-                                    .sum()
-                                    .equals(entry.metadata().sum()));
+                                    .checksum()
+                                    .equals(entry.metadata().checksum()));
         }
 
         private void keep(FileEntry entry, FileHandle file) throws IOException {
             if (entry.isDirectory() && isBtrfs) {
-                try (OpenFile open = OpenFile.reading(file)) {
+                try (OpenFile open = OpenFile.openForReading(file)) {
                     if (Btrfs.isInPlace(open) != entry.isInPlace()) {
                         Btrfs.setInPlace(open, entry.isInPlace());
                     }
@@ -181,8 +181,8 @@ final class FileSyncTarget {
             if (entry.isRegular()
                     && (entry.content().isEmpty()
                             || file.facts().sizeBytes() != entry.sizeBytes()
-                            || !entry.content().get().equals(sums.of(file)))) {
-                want(entry);
+                            || !entry.content().get().equals(sums.checksumOf(file)))) {
+                requestPatch(entry);
             }
         }
 
@@ -192,29 +192,29 @@ final class FileSyncTarget {
     }
 
     void patch() throws IOException {
-        try (FileHandle file = tree.take(FileEntry.readPath(wire.in))) {
+        try (FileHandle file = tree.require(FileEntry.readPath(wire.in))) {
             patches.patch(file, wire.in, Optional.of(wire.out));
         }
     }
 
     /// @param root the directory for the [Sandbox]
     void rsync(Pass pass, Path root) throws IOException, InterruptedException {
-        List<SavedChecksum> summed = summed();
-        String failure = Rsync.receiving(pass, root, tree.top()).attempt(wire, arrival::add);
+        List<SavedChecksum> summed = collectLargeFileChecksums();
+        String failure = Rsync.receiverProgram(pass, root, tree.top()).tryRun(wire, arrival::add);
         wire.out.writeUTF(failure);
         for (FileEntry entry : pass == Pass.LAST && failure.isEmpty() ? privileged : List.<FileEntry>of()) {
-            try (FileHandle file = tree.take(entry.path())) {
+            try (FileHandle file = tree.require(entry.path())) {
                 for (var each : entry.metadata().privileged().entrySet()) {
                     ExtendedAttributes.set(file, each.getKey(), each.getValue());
                 }
             }
         }
-        keepSums(summed);
+        restoreChecksums(summed);
     }
 
-    private record SavedChecksum(String path, long inode, Checksum sum) {}
+    private record SavedChecksum(String path, long inode, Checksum checksum) {}
 
-    private List<SavedChecksum> summed() throws IOException {
+    private List<SavedChecksum> collectLargeFileChecksums() throws IOException {
         List<SavedChecksum> summed = new ArrayList<>();
         for (String path : large) {
             Optional<FileHandle> found = tree.find(path);
@@ -231,13 +231,13 @@ final class FileSyncTarget {
 
     /// rsync changes a file's ctime with its owner, but gives new content a new inode. So a large file that
     /// is still at its path need not be read again.
-    private void keepSums(List<SavedChecksum> summed) throws IOException {
+    private void restoreChecksums(List<SavedChecksum> summed) throws IOException {
         for (SavedChecksum each : summed) {
             Optional<FileHandle> found = tree.find(each.path());
             if (found.isPresent()) {
                 try (FileHandle file = found.get()) {
                     if (file.inode().number() == each.inode()) {
-                        sums.remember(file, each.sum());
+                        sums.remember(file, each.checksum());
                     }
                 }
             }

@@ -51,7 +51,7 @@ final class Journal {
         file = place.resolve("journal");
         meter = new SpaceMeter(DiskSpacePolicy.OF_STANDBY, place);
         isBtrfs = tree.fileSystem() == OpenFile.FileSystem.BTRFS;
-        sums = ChecksumStore.take(place.resolve("incoming/sums"), blocks);
+        sums = ChecksumStore.open(place.resolve("incoming/sums"), blocks);
         // A committed round may use the reserve.
         patches = new PatchReceiver(blocks, sums, bytes -> meter.add(waiting.isPresent() ? bytes : 0));
     }
@@ -76,8 +76,8 @@ final class Journal {
                             FileEntry.kindOf(found),
                             found.inode().number(),
                             found.facts().sizeBytes(),
-                            new FileEntry.Metadata(Attributes.of(found).sum(), Map.of()),
-                            found.facts().isRegular() ? Optional.of(sums.of(found)) : Optional.empty(),
+                            new FileEntry.Metadata(Attributes.of(found).checksum(), Map.of()),
+                            found.facts().isRegular() ? Optional.of(sums.checksumOf(found)) : Optional.empty(),
                             false)
                     .write(source);
         });
@@ -94,9 +94,9 @@ final class Journal {
                 return;
             }
             if (change == Change.SUMS) {
-                sendSums(path, wire);
+                sendChecksums(path, wire);
             } else if (touchesCopy(path)) {
-                postpone(change, path, wire.in, waiting.orElseThrow());
+                appendToJournal(change, path, wire.in, waiting.orElseThrow());
             } else {
                 meter.add(FILE_BYTES);
                 apply(change, path, wire.in);
@@ -118,18 +118,18 @@ final class Journal {
         }
     }
 
-    private void sendSums(String path, TransferConnection wire) throws IOException {
+    private void sendChecksums(String path, TransferConnection wire) throws IOException {
         long size = wire.in.readLong();
-        try (FileHandle found = tree.take(path);
-                OpenFile row = sums.row(found)) {
-            sums.of(found);
+        try (FileHandle found = tree.require(path);
+                OpenFile row = sums.openChecksumFile(found)) {
+            sums.checksumOf(found);
             for (long position = 0; position < size; position += BlockReader.WINDOW_BYTES) {
-                sums.send(row, position, size, wire.out);
+                sums.sendWindow(row, position, size, wire.out);
             }
         }
     }
 
-    private void postpone(Change change, String path, DataInputStream in, DataOutputStream out) throws IOException {
+    private void appendToJournal(Change change, String path, DataInputStream in, DataOutputStream out) throws IOException {
         if (path.equals(STAGE) || (path.isEmpty() && change != Change.FINISH)) {
             throw new IOException("the source tried to replace the copy's directory");
         }
@@ -145,13 +145,13 @@ final class Journal {
                 growthBytes += NAME_BYTES;
             }
             case PATCH -> {
-                try (FileHandle found = tree.take(path)) {
-                    growthBytes += patches.postpone(found, in, out);
+                try (FileHandle found = tree.require(path)) {
+                    growthBytes += patches.copyToJournal(found, in, out);
                 }
             }
             case FINISH -> {
                 Attributes attributes = Attributes.read(in);
-                rehearse(attributes);
+                testAttributes(attributes);
                 attributes.write(out);
                 Checksum.read(in).write(out);
             }
@@ -160,13 +160,13 @@ final class Journal {
     }
 
     /// What this file system cannot keep must fail before the commit.
-    private void rehearse(Attributes attributes) throws IOException {
+    private void testAttributes(Attributes attributes) throws IOException {
         String path = STAGE + "/trial";
         tree.create(path, attributes);
-        try (FileHandle trial = tree.take(path)) {
+        try (FileHandle trial = tree.require(path)) {
             attributes.applyTo(trial);
             if (trial.facts().isRegular()) {
-                try (OpenFile content = OpenFile.writing(trial)) {
+                try (OpenFile content = OpenFile.openForWriting(trial)) {
                     content.resize(attributes.sizeBytes());
                 }
             }
@@ -198,17 +198,17 @@ final class Journal {
             case CREATE -> create(path, Attributes.read(in), in.readBoolean());
             case LINK -> {
                 delete(path);
-                try (FileHandle linked = tree.take(FileEntry.readPath(in))) {
+                try (FileHandle linked = tree.require(FileEntry.readPath(in))) {
                     tree.link(path, linked);
-                    sums.renew(linked);
+                    sums.refreshTimestamps(linked);
                 }
             }
             case PATCH -> {
-                try (FileHandle found = tree.take(path)) {
+                try (FileHandle found = tree.require(path)) {
                     patches.patch(found, in, Optional.empty());
                 }
             }
-            case FINISH -> finish(path, Attributes.read(in), Checksum.read(in));
+            case FINISH -> verifyAndSetAttributes(path, Attributes.read(in), Checksum.read(in));
             case DELETE -> delete(path);
             case SUMS, END -> throw new IOException("the standby's journal is damaged");
         }
@@ -217,23 +217,23 @@ final class Journal {
     private void create(String path, Attributes like, boolean isInPlace) throws IOException {
         delete(path);
         tree.create(path, like);
-        try (FileHandle made = tree.take(path)) {
+        try (FileHandle made = tree.require(path)) {
             sums.forget(made);
-            if (isBtrfs && VolumeTree.isInPlace(made) != isInPlace) {
-                try (OpenFile open = OpenFile.reading(made)) {
+            if (isBtrfs && VolumeTree.isNoCow(made) != isInPlace) {
+                try (OpenFile open = OpenFile.openForReading(made)) {
                     Btrfs.setInPlace(open, isInPlace);
                 }
             }
         }
     }
 
-    private void finish(String path, Attributes attributes, Checksum content) throws IOException {
-        try (FileHandle found = tree.take(path)) {
-            if (found.facts().isRegular() && !sums.of(found).equals(content)) {
+    private void verifyAndSetAttributes(String path, Attributes attributes, Checksum content) throws IOException {
+        try (FileHandle found = tree.require(path)) {
+            if (found.facts().isRegular() && !sums.checksumOf(found).equals(content)) {
                 throw new IOException("a file of the standby differs from what the source has sent: check its disk");
             }
             attributes.applyTo(found);
-            sums.renew(found);
+            sums.refreshTimestamps(found);
         }
     }
 
@@ -242,7 +242,7 @@ final class Journal {
         if (found.isPresent()) {
             try (FileHandle deleted = found.get()) {
                 tree.delete(path);
-                sums.renew(deleted);
+                sums.refreshTimestamps(deleted);
             }
         }
     }
@@ -264,12 +264,12 @@ final class Journal {
                     Optional.empty());
             tree.delete(STAGE);
         }
-        try (FileHandle top = tree.take("")) {
+        try (FileHandle top = tree.require("")) {
             top.setModified(modifiedNanos);
         }
     }
 
-    ChecksumStore sums() {
+    ChecksumStore checksums() {
         return sums;
     }
 

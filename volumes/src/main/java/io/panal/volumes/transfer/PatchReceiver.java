@@ -39,7 +39,7 @@ final class PatchReceiver {
     void patch(FileHandle file, DataInputStream in, Optional<DataOutputStream> source) throws IOException {
         long size = in.readLong();
         long modifiedNanos = in.readLong();
-        try (OpenFile content = OpenFile.writing(file)) {
+        try (OpenFile content = OpenFile.openForWriting(file)) {
             if (size <= BlockReader.CHUNK_BYTES) {
                 sums.forget(file);
                 if (file.facts().sizeBytes() > 0) {
@@ -50,21 +50,21 @@ final class PatchReceiver {
                 file.setModified(modifiedNanos);
                 return;
             }
-            sums.of(file);
+            sums.checksumOf(file);
             sums.forget(file);
-            try (OpenFile row = sums.row(file)) {
+            try (OpenFile row = sums.openChecksumFile(file)) {
                 resize(file, content, row, size);
                 long window = 0;
                 do {
                     if (source.isPresent() && window < size) {
-                        sums.send(row, window, size, source.get());
+                        sums.sendWindow(row, window, size, source.get());
                     }
                     window += BlockReader.WINDOW_BYTES;
                 } while (applyParts(in, content, Optional.of(row)));
                 // The disk works while the source reads the next file.
                 content.beginWriteBack();
                 file.setModified(modifiedNanos);
-                try (FileHandle patched = file.again()) {
+                try (FileHandle patched = file.duplicate()) {
                     sums.remember(patched, sums.total(row, size));
                 }
             }
@@ -80,8 +80,8 @@ final class PatchReceiver {
             row.resize(0);
             sums.update(content, row, 0, BlockReader.CHUNK_BYTES);
         } else if (size < before) {
-            row.resize(BlockReader.sumBytes(size));
-            sums.update(content, row, (BlockReader.count(size) - 1) * BlockReader.BLOCK_BYTES, BlockReader.BLOCK_BYTES);
+            row.resize(BlockReader.checksumBytes(size));
+            sums.update(content, row, (BlockReader.blockCount(size) - 1) * BlockReader.BLOCK_BYTES, BlockReader.BLOCK_BYTES);
         }
     }
 
@@ -90,7 +90,7 @@ final class PatchReceiver {
         int part = in.readUnsignedByte();
         for (; part != END && part != MORE_SUMS; part = in.readUnsignedByte()) {
             long position = in.readLong();
-            int length = TransferConnection.length(in, BlockReader.CHUNK_BYTES);
+            int length = TransferConnection.readLength(in, BlockReader.CHUNK_BYTES);
             if (part == HOLE) {
                 content.punchHole(position, length);
             } else {
@@ -109,14 +109,14 @@ final class PatchReceiver {
     /// Passes a patch on, and leaves its file as it is.
     ///
     /// @return about how much more of the disk the patched file will take
-    long postpone(FileHandle file, DataInputStream in, DataOutputStream out) throws IOException {
+    long copyToJournal(FileHandle file, DataInputStream in, DataOutputStream out) throws IOException {
         long size = in.readLong();
         out.writeLong(size);
         out.writeLong(in.readLong());
         long dataBytes = 0;
         for (int part = in.readUnsignedByte(); part != END; part = in.readUnsignedByte()) {
             long position = in.readLong();
-            int length = TransferConnection.length(in, BlockReader.CHUNK_BYTES);
+            int length = TransferConnection.readLength(in, BlockReader.CHUNK_BYTES);
             if (part > HOLE || position < 0 || position > size - length) {
                 throw new IOException("the source sent a block outside its file");
             }
@@ -130,7 +130,7 @@ final class PatchReceiver {
             }
         }
         out.writeByte(END);
-        try (OpenFile content = OpenFile.reading(file)) {
+        try (OpenFile content = OpenFile.openForReading(file)) {
             return switch (content.fileSystem()) {
                 case EXT4, XFS -> Math.clamp(size - file.inode().allocatedBytes(), 0, dataBytes);
                 case BTRFS, OTHER -> dataBytes;

@@ -16,7 +16,7 @@ final class PatchSender {
     /// The target's sums of a large file.
     interface TargetChecksums {
         /// @return none if it has only zeros in the window
-        Checksum[] at(long position) throws IOException;
+        Checksum[] windowAt(long position) throws IOException;
     }
 
     PatchSender(BlockReader blocks) {
@@ -30,17 +30,17 @@ final class PatchSender {
         out.writeLong(size);
         out.writeLong(file.inode().modifiedNanos());
         Checksum total = Checksum.ZERO;
-        try (OpenFile content = OpenFile.reading(file)) {
-            long data = BlockReader.nextChunk(content, 0);
+        try (OpenFile content = OpenFile.openForReading(file)) {
+            long data = BlockReader.nextDataChunk(content, 0);
             Checksum[] theirs = new Checksum[0];
             for (long position = 0; position < size; position += BlockReader.CHUNK_BYTES) {
                 // The target empties a small file.
                 if (position % BlockReader.WINDOW_BYTES == 0 && size > BlockReader.CHUNK_BYTES) {
                     BlockReader.checkInterrupt();
-                    theirs = windows.at(position);
+                    theirs = windows.windowAt(position);
                 }
                 int bytes = (int) Math.min(BlockReader.CHUNK_BYTES, size - position);
-                data = data < position ? BlockReader.nextChunk(content, position) : data;
+                data = data < position ? BlockReader.nextDataChunk(content, position) : data;
                 if (data > position && theirs.length == 0) {
                     continue;
                 }
@@ -49,7 +49,7 @@ final class PatchSender {
                 } else {
                     total = total.plus(blocks.read(content, position, bytes));
                 }
-                if (sendDifferent(position, bytes, theirs, out)) {
+                if (sendChangedBlocks(position, bytes, theirs, out)) {
                     sent.accept(position, bytes);
                 }
             }
@@ -58,14 +58,14 @@ final class PatchSender {
         return total;
     }
 
-    private boolean sendDifferent(long position, int bytes, Checksum[] theirs, DataOutputStream out) throws IOException {
+    private boolean sendChangedBlocks(long position, int bytes, Checksum[] theirs, DataOutputStream out) throws IOException {
         int first = (int) (position % BlockReader.WINDOW_BYTES / BlockReader.BLOCK_BYTES);
-        int count = (int) BlockReader.count(bytes);
+        int count = (int) BlockReader.blockCount(bytes);
         boolean isSent = false;
         for (int start = 0; start < count; ) {
-            int change = change(start, theirs, first);
+            int change = classifyBlock(start, theirs, first);
             int end = start + 1;
-            while (end < count && change(end, theirs, first) == change) {
+            while (end < count && classifyBlock(end, theirs, first) == change) {
                 end++;
             }
             if (change != PatchReceiver.END) {
@@ -86,7 +86,7 @@ final class PatchSender {
     }
 
     /// What a block of the chunk needs: `DATA`, `HOLE`, or `END` for nothing.
-    private int change(int index, Checksum[] window, int first) {
+    private int classifyBlock(int index, Checksum[] window, int first) {
         Checksum theirs = window.length == 0 ? Checksum.ZERO : window[first + index];
         Checksum sum = Checksum.at(blocks.sums, index);
         return sum.equals(theirs)

@@ -55,7 +55,7 @@ record PipedProgram(String name, List<String> command, Set<Integer> harmless) {
     /// is full.
     ///
     /// @return why the program failed; empty if it did not
-    String attempt(TransferConnection wire, LongConsumer arrived) throws IOException, InterruptedException {
+    String tryRun(TransferConnection wire, LongConsumer arrived) throws IOException, InterruptedException {
         return run(wire, arrived, true);
     }
 
@@ -69,19 +69,19 @@ record PipedProgram(String name, List<String> command, Set<Integer> harmless) {
         Process process = builder.start();
         List<Thread> threads = new ArrayList<>();
         try {
-            var complaint = new FutureTask<>(() -> complaint(process.getErrorStream()));
-            var output = new FutureTask<>(() -> send(process.getInputStream(), wire));
-            var input = new FutureTask<>(() -> feed(wire, process, arrived));
-            threads.add(start(complaint));
+            var complaint = new FutureTask<>(() -> readStderr(process.getErrorStream()));
+            var output = new FutureTask<>(() -> forwardStdout(process.getInputStream(), wire));
+            var input = new FutureTask<>(() -> forwardToStdin(wire, process, arrived));
+            threads.add(startPipeThread(complaint));
             boolean hasStarted = process.getInputStream().read() >= 0;
             if (hasStarted) {
-                threads.add(start(output));
-                threads.add(start(input));
+                threads.add(startPipeThread(output));
+                threads.add(startPipeThread(input));
             }
             int status = process.waitFor();
             String said = complaint.get();
             String failure = "%s failed with status %d: %s".formatted(name, status, said);
-            if (!hasStarted || (status != 0 && DiskSpacePolicy.isNamedIn(said)) || (!mayFail && !harmless.contains(status))) {
+            if (!hasStarted || (status != 0 && DiskSpacePolicy.isDiskFullMessage(said)) || (!mayFail && !harmless.contains(status))) {
                 throw new IOException(failure);
             }
             output.get();
@@ -98,7 +98,7 @@ record PipedProgram(String name, List<String> command, Set<Integer> harmless) {
     }
 
     /// Java's pipes to a process block the thread that carries a virtual one.
-    private static Thread start(Runnable work) {
+    private static Thread startPipeThread(Runnable work) {
         return Thread.ofPlatform().name("volume-copy-pipe").daemon().start(work);
     }
 
@@ -115,7 +115,7 @@ record PipedProgram(String name, List<String> command, Set<Integer> harmless) {
         });
     }
 
-    private static String complaint(InputStream errors) throws IOException {
+    private static String readStderr(InputStream errors) throws IOException {
         try (errors) {
             byte[] first = errors.readNBytes(LONGEST_COMPLAINT);
             errors.transferTo(OutputStream.nullOutputStream());
@@ -123,7 +123,7 @@ record PipedProgram(String name, List<String> command, Set<Integer> harmless) {
         }
     }
 
-    private static boolean send(InputStream output, TransferConnection wire) throws IOException {
+    private static boolean forwardStdout(InputStream output, TransferConnection wire) throws IOException {
         byte[] piece = new byte[TransferConnection.FRAME_BYTES - 16];
         try (output) {
             for (int length = output.read(piece); length > 0; length = output.read(piece)) {
@@ -135,22 +135,22 @@ record PipedProgram(String name, List<String> command, Set<Integer> harmless) {
         return true;
     }
 
-    private static boolean feed(TransferConnection wire, Process process, LongConsumer arrived) throws IOException {
+    private static boolean forwardToStdin(TransferConnection wire, Process process, LongConsumer arrived) throws IOException {
         byte[] piece = new byte[TransferConnection.FRAME_BYTES];
         OutputStream input = process.getOutputStream();
         try {
-            for (int length = TransferConnection.length(wire.in, piece.length); length > 0; ) {
+            for (int length = TransferConnection.readLength(wire.in, piece.length); length > 0; ) {
                 wire.in.readFully(piece, 0, length);
                 arrived.accept(length);
                 int count = length;
-                ignoringEnd(() -> {
+                ignoreBrokenPipe(() -> {
                     input.write(piece, 0, count);
                     input.flush();
                 });
-                length = TransferConnection.length(wire.in, piece.length);
+                length = TransferConnection.readLength(wire.in, piece.length);
             }
         } finally {
-            ignoringEnd(input::close);
+            ignoreBrokenPipe(input::close);
         }
         return true;
     }
@@ -160,7 +160,7 @@ record PipedProgram(String name, List<String> command, Set<Integer> harmless) {
     }
 
     /// A program that has stopped reading tells the reason with its status.
-    private static void ignoringEnd(StdinOperation writing) {
+    private static void ignoreBrokenPipe(StdinOperation writing) {
         try {
             writing.run();
         } catch (IOException ended) {

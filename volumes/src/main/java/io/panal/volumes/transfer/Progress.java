@@ -3,5 +3,5 @@ package io.panal.volumes.transfer;
 /// Hears how much of a volume has arrived. It is called often, from any thread, and must not block.
 @FunctionalInterface
 public interface Progress {
-    void at(long doneBytes, long totalBytes);
+    void onProgress(long doneBytes, long totalBytes);
 }

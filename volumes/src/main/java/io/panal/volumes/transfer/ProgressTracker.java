@@ -19,7 +19,7 @@ final class ProgressTracker {
 
     synchronized void add(long bytes) {
         doneBytes = Math.min(totalBytes, doneBytes + bytes);
-        progress.at(doneBytes, totalBytes);
+        progress.onProgress(doneBytes, totalBytes);
     }
 
     synchronized void complete() {

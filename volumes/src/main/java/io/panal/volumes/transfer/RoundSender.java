@@ -29,7 +29,7 @@ public final class RoundSender {
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-    private final Stopwatch age = Stopwatch.started();
+    private final Stopwatch age = Stopwatch.start();
     private final List<RoundVolume> parts = new ArrayList<>();
     private final List<StandbyRoundScanner.Scan> scans = new ArrayList<>();
     private final TransferConnection wire;
@@ -49,10 +49,10 @@ public final class RoundSender {
         boolean isStopped();
 
         /// Waits until the tasks may be paused.
-        void awaitPermission() throws IOException, InterruptedException;
+        void awaitPausePermission() throws IOException, InterruptedException;
 
         /// Runs work while nothing writes to the volumes.
-        Pause whileFrozen(List<Path> data, Pause.Action work) throws IOException, InterruptedException;
+        Pause runWhileFrozen(List<Path> data, Pause.Action work) throws IOException, InterruptedException;
     }
 
     /// @param scratch a directory on the volume's file system that keeps sums between rounds; they do not
@@ -63,7 +63,7 @@ public final class RoundSender {
         }
     }
 
-    private record RoundVolume(VolumePaths place, ChecksumStore sums, StandbyRoundScanner capture) {}
+    private record RoundVolume(VolumePaths place, ChecksumStore checksums, StandbyRoundScanner scanner) {}
 
     private RoundSender(TransferConnection wire, Source source) {
         this.wire = wire;
@@ -76,10 +76,10 @@ public final class RoundSender {
             try (var blocks = new BlockReader()) {
                 sender.run(blocks);
             } catch (IOException failure) {
-                throw DiskSpacePolicy.OF_PAUSE.explained(failure);
+                throw DiskSpacePolicy.OF_PAUSE.translateDiskFull(failure);
             } finally {
-                sender.parts.forEach(part -> part.sums().saveIfPossible());
-                sender.parts.forEach(part -> part.sums().close());
+                sender.parts.forEach(part -> part.checksums().saveIfPossible());
+                sender.parts.forEach(part -> part.checksums().close());
             }
         });
         LOG.log(
@@ -90,12 +90,12 @@ public final class RoundSender {
 
     private void run(BlockReader blocks) throws IOException, InterruptedException {
         boolean isWhole = begin(blocks);
-        scanRunning();
+        scanLiveVolumes();
         if (source.isStopped()) {
             for (StandbyRoundScanner.Scan scan : scans) {
                 scan.requireUnchanged();
             }
-        } else if (!(isWhole && scans.stream().allMatch(StandbyRoundScanner.Scan::isUnchanged)) && !holdsStill()) {
+        } else if (!(isWhole && scans.stream().allMatch(StandbyRoundScanner.Scan::isUnchanged)) && !isUnchangedOnRescan()) {
             boolean hasSnapshots = true;
             for (RoundVolume part : parts) {
                 hasSnapshots &= Subvolumes.isSubvolume(part.place().data());
@@ -123,10 +123,10 @@ public final class RoundSender {
         if (wire.in.readInt() != VERSION) {
             throw new CopyRefusedException("the two nodes keep standbys in different ways: upgrade Panal on the older");
         }
-        Rsync.require("source");
+        Rsync.requireInstalled("source");
         MemoryAccount.Claim memory = source.reserveMemory();
         boolean isWhole = true;
-        for (int left = TransferConnection.length(wire.in, VOLUMES_MAX); left > 0; left--) {
+        for (int left = TransferConnection.readLength(wire.in, VOLUMES_MAX); left > 0; left--) {
             VolumePaths place = source.find(wire.in.readUTF());
             if (parts.stream().anyMatch(part -> part.place().equals(place))) {
                 throw new IOException("the standby's node asked for a volume twice");
@@ -137,9 +137,9 @@ public final class RoundSender {
             }
             Path stored = place.scratch().resolve("sums");
             OpenFile.FileSystem fileSystem = new VolumeTree(place.data()).fileSystem();
-            ChecksumStore sums = ChecksumStore.take(stored, blocks);
+            ChecksumStore sums = ChecksumStore.open(stored, blocks);
             parts.add(new RoundVolume(place, sums, new StandbyRoundScanner(fileSystem, sums, blocks, memory)));
-            parts.getLast().capture().begin(wire.in);
+            parts.getLast().scanner().readStandbyListing(wire.in);
         }
         return isWhole;
     }
@@ -149,22 +149,22 @@ public final class RoundSender {
         scans.clear();
         out.writeBoolean(true);
         for (RoundVolume part : parts) {
-            scans.add(part.capture().scan(new VolumeTree(top.apply(part.place())), out, responses));
+            scans.add(part.scanner().scan(new VolumeTree(top.apply(part.place())), out, responses));
         }
     }
 
-    private void scanRunning() throws IOException {
+    private void scanLiveVolumes() throws IOException {
         capturedAfter = age.elapsed();
         scan(VolumePaths::data, wire.out, Optional.of(wire.in));
     }
 
     /// Whether a second scan finds that nothing has changed since the first, which then needs no pause.
-    private boolean holdsStill() throws IOException {
+    private boolean isUnchangedOnRescan() throws IOException {
         List<Optional<Checksum>> before = scans.stream().map(StandbyRoundScanner.Scan::version).toList();
         if (before.contains(Optional.<Checksum>empty())) {
             return false;
         }
-        scanRunning();
+        scanLiveVolumes();
         return before.equals(scans.stream().map(StandbyRoundScanner.Scan::version).toList());
     }
 
@@ -180,7 +180,7 @@ public final class RoundSender {
             if (parts.size() == 1) {
                 snapshots.run();
             } else {
-                pause(snapshots);
+                runPaused(snapshots);
             }
             scan(VolumePaths::snapshot, wire.out, Optional.empty());
         } finally {
@@ -195,16 +195,16 @@ public final class RoundSender {
     }
 
     private void scanPaused() throws IOException, InterruptedException {
-        source.awaitPermission();
+        source.awaitPausePermission();
         for (int left = ATTEMPTS; left > 0 && age.hasReached(capturedAfter.plus(LONG_SCAN)); left--) {
-            scanRunning();
+            scanLiveVolumes();
         }
         Path scratch = parts.getFirst().place().scratch();
         Path changes = scratch.resolve("changes");
         try {
             try (DataOutputStream out =
                     new SpaceMeter(DiskSpacePolicy.OF_PAUSE, scratch).create(changes, SpaceMeter.BUFFER_BYTES)) {
-                pause(() -> {
+                runPaused(() -> {
                     capturedAfter = age.elapsed();
                     scan(VolumePaths::data, out, Optional.empty());
                 });
@@ -216,10 +216,10 @@ public final class RoundSender {
     }
 
     /// Tries again if an update or a restart comes between.
-    private void pause(Pause.Action work) throws IOException, InterruptedException {
+    private void runPaused(Pause.Action work) throws IOException, InterruptedException {
         for (int left = ATTEMPTS; left > 0; left--) {
-            source.awaitPermission();
-            Pause pause = source.whileFrozen(
+            source.awaitPausePermission();
+            Pause pause = source.runWhileFrozen(
                     parts.stream().map(part -> part.place().data()).toList(), work);
             paused = paused.plus(pause.length());
             if (!pause.isDisturbed()) {

@@ -22,7 +22,7 @@ final class Rsync {
     private Rsync() {}
 
     /// @param side `source` or `target`
-    static void require(String side) throws CopyRefusedException {
+    static void requireInstalled(String side) throws CopyRefusedException {
         if (!PipedProgram.isInstalled("rsync") || !XxHash.isInstalled()) {
             throw new CopyRefusedException(
                     "the %s node lacks rsync or libxxhash: install them there (Debian: apt-get install rsync) and restart its daemon if libxxhash was missing"
@@ -30,7 +30,7 @@ final class Rsync {
         }
     }
 
-    static PipedProgram sending(Pass pass, Path root, VolumeTree tree) throws IOException {
+    static PipedProgram senderProgram(Pass pass, Path root, VolumeTree tree) throws IOException {
         List<String> command = new ArrayList<>(List.of("sh", "-c", CLIENT, "sh", "-aHAXXSW"));
         command.addAll(List.of("--filter=+x user.*", "--filter=+x security.capability", "--filter=-x *"));
         // The target deletes nothing that is excluded.
@@ -38,16 +38,16 @@ final class Rsync {
         command.addAll(options(pass));
         command.addAll(List.of("/data/", "target:/data/"));
         return new PipedProgram(
-                "rsync on the source", Sandbox.reading(root, tree.top()).around(command), harmless(pass));
+                "rsync on the source", Sandbox.forReading(root, tree.top()).wrapCommand(command), acceptedExitStatuses(pass));
     }
 
     /// The target takes no options from the source. These are what the client of rsync 3.2 would pass through ssh.
-    static PipedProgram receiving(Pass pass, Path root, Path data) throws IOException {
+    static PipedProgram receiverProgram(Pass pass, Path root, Path data) throws IOException {
         String letters = "-lWHogDtpAXXrSe.%sLsfxCIvu".formatted(pass == Pass.FIRST ? "i" : "");
         List<String> command = new ArrayList<>(List.of("rsync", "--server", letters));
         command.addAll(options(pass));
         command.addAll(List.of(".", "/data/"));
-        return new PipedProgram("rsync on the target", Sandbox.writing(root, data).around(command), harmless(pass));
+        return new PipedProgram("rsync on the target", Sandbox.forWriting(root, data).wrapCommand(command), acceptedExitStatuses(pass));
     }
 
     /// With the whole list ahead, rsync finds the file that a new name links to. But 3.2.7 then ends with a
@@ -63,7 +63,7 @@ final class Rsync {
         return options;
     }
 
-    private static Set<Integer> harmless(Pass pass) {
+    private static Set<Integer> acceptedExitStatuses(Pass pass) {
         return pass == Pass.FIRST ? HARMLESS_WHILE_RUNNING : Set.of(0);
     }
 }

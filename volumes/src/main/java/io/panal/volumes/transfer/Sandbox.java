@@ -27,17 +27,17 @@ record Sandbox(Path root, Path data, String mountOptions, String capabilities) {
             """.formatted(String.join(" ", PROGRAMS));
 
     /// For reading a volume whose container may swap links in.
-    static Sandbox reading(Path root, Path data) {
+    static Sandbox forReading(Path root, Path data) {
         return new Sandbox(root, data, "ro,nosymfollow", "+dac_override");
     }
 
     /// For writing files with any owner, mode and kind.
-    static Sandbox writing(Path root, Path data) {
+    static Sandbox forWriting(Path root, Path data) {
         return new Sandbox(root, data, "rw", "+chown,+dac_override,+fowner,+fsetid,+mknod,+setfcap");
     }
 
     /// The command line that runs `command` inside.
-    List<String> around(List<String> command) throws IOException {
+    List<String> wrapCommand(List<String> command) throws IOException {
         Files.createDirectories(root.resolve("data"));
         Path nothing = Files.createDirectories(root.resolve("dev")).resolve("null");
         if (!Files.exists(nothing)) {

@@ -30,8 +30,8 @@ final class SpaceMeter {
         uncheckedBytes += bytes;
         if (uncheckedBytes >= STEP_BYTES) {
             uncheckedBytes = 0;
-            if (disk.getUsableSpace() - STEP_BYTES < space.reserve(disk)) {
-                space.require(directory, STEP_BYTES);
+            if (disk.getUsableSpace() - STEP_BYTES < space.reserveBytes(disk)) {
+                space.requireRoom(directory, STEP_BYTES);
             }
         }
     }

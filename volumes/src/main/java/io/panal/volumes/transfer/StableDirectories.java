@@ -36,13 +36,13 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
     /// rsync gets these paths as patterns on its command line.
     private static final Pattern PLAIN = Pattern.compile("[\\w./ @+=-]{0,200}");
 
-    /// @param content the sum of all that is below a directory, as in [VolumeTree#sum]
+    /// @param content the sum of all that is below a directory, as in [VolumeTree#checksum]
     /// @param version changes with any change in or to the directory
     record DirectoryChecksums(Checksum content, Checksum version) {}
 
     /// The sum of a file's metadata and content; empty if the file may still change without a new ctime.
     interface EntryHasher {
-        Optional<Checksum> of(byte[] path, FileHandle file) throws IOException;
+        Optional<Checksum> checksumOf(byte[] path, FileHandle file) throws IOException;
     }
 
     /// A directory that the walk has not left yet.
@@ -73,11 +73,11 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
         }
     }
 
-    static StableDirectories of(VolumeTree tree, EntryHasher reading) throws IOException {
-        return of(tree, reading, false);
+    static StableDirectories scan(VolumeTree tree, EntryHasher reading) throws IOException {
+        return scan(tree, reading, false);
     }
 
-    private static StableDirectories of(VolumeTree tree, EntryHasher reading, boolean isOnlyForVersions) throws IOException {
+    private static StableDirectories scan(VolumeTree tree, EntryHasher reading, boolean isOnlyForVersions) throws IOException {
         Map<String, DirectoryChecksums> found = new HashMap<>();
         Deque<OpenDirectory> open = new ArrayDeque<>();
         BiConsumer<byte[], FileHandle.Inode> files = (path, inode) ->
@@ -88,7 +88,7 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
                     Optional<Checksum> sum =
                             !file.facts().isDirectory() && file.inode().links() > 1
                                     ? Optional.empty()
-                                    : reading.of(path, file);
+                                    : reading.checksumOf(path, file);
                     add(path, file.inode(), sum, open, found);
                     if (file.facts().isDirectory()) {
                         open.push(new OpenDirectory(path, version(file.inode()), sum.isPresent()));
@@ -96,7 +96,7 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
                 },
                 isOnlyForVersions ? Optional.of(files) : Optional.empty());
         while (!open.isEmpty()) {
-            leave(open, found);
+            finishDirectory(open, found);
         }
         return new StableDirectories(found);
     }
@@ -104,7 +104,7 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
     private static void add(
             byte[] path, FileHandle.Inode inode, Optional<Checksum> content, Deque<OpenDirectory> open, Map<String, DirectoryChecksums> found) {
         while (!open.isEmpty() && !open.getFirst().contains(path)) {
-            leave(open, found);
+            finishDirectory(open, found);
         }
         if (!open.isEmpty()) {
             open.getFirst().isSettled &= content.isPresent();
@@ -112,7 +112,7 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
         }
     }
 
-    private static void leave(Deque<OpenDirectory> open, Map<String, DirectoryChecksums> found) {
+    private static void finishDirectory(Deque<OpenDirectory> open, Map<String, DirectoryChecksums> found) {
         OpenDirectory left = open.pop();
         String path = new String(left.path, ISO_8859_1);
         // The last places are kept for large directories, which come after all that they contain.
@@ -136,11 +136,11 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
     }
 
     /// The trees in which nothing has changed since.
-    StableDirectories unchanged(VolumeTree tree) throws IOException {
+    StableDirectories filterUnchanged(VolumeTree tree) throws IOException {
         if (byPath.isEmpty()) {
             return this;
         }
-        Map<String, DirectoryChecksums> now = of(tree, (_, _) -> Optional.of(Checksum.ZERO), true).byPath();
+        Map<String, DirectoryChecksums> now = scan(tree, (_, _) -> Optional.of(Checksum.ZERO), true).byPath();
         Map<String, DirectoryChecksums> still = new HashMap<>(byPath);
         still.entrySet()
                 .removeIf(each -> Optional.ofNullable(now.get(each.getKey()))
@@ -150,7 +150,7 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
     }
 
     /// The outermost of those that have the same content on the other side.
-    Set<String> equalIn(StableDirectories other) {
+    Set<String> findEqualDirectories(StableDirectories other) {
         Set<String> equal = new TreeSet<>(byPath.keySet());
         equal.removeIf(path -> !contentOf(path).equals(other.contentOf(path)));
         return equal.stream()
@@ -169,7 +169,7 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
     }
 
     /// Only these paths.
-    StableDirectories only(Set<String> paths) {
+    StableDirectories withOnly(Set<String> paths) {
         Map<String, DirectoryChecksums> kept = new HashMap<>(byPath);
         kept.keySet().retainAll(paths);
         return new StableDirectories(kept);
@@ -186,7 +186,7 @@ record StableDirectories(Map<String, DirectoryChecksums> byPath) {
 
     static StableDirectories read(DataInputStream in) throws IOException {
         Map<String, DirectoryChecksums> found = new HashMap<>();
-        for (int left = TransferConnection.length(in, MOST); left > 0; left--) {
+        for (int left = TransferConnection.readLength(in, MOST); left > 0; left--) {
             String path = FileEntry.readPath(in);
             var sums = new DirectoryChecksums(Checksum.read(in), Checksum.read(in));
             if (PLAIN.matcher(path).matches()) {

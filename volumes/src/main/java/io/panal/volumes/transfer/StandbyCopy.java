@@ -49,7 +49,7 @@ public final class StandbyCopy {
     /// @param volumes also those that have left the group, whose copies stay as they are
     /// @param isApplied false while the journals of the round's volumes count
     record State(Round round, Map<String, RootDirectory> volumes, boolean isApplied) {
-        State applied(Collection<String> whole) {
+        State withJournalsApplied(Collection<String> whole) {
             Map<String, RootDirectory> kept = new TreeMap<>(volumes);
             kept.keySet().retainAll(whole);
             return new State(round, kept, true);
@@ -69,7 +69,7 @@ public final class StandbyCopy {
     }
 
     /// Whether a directory belongs to a standby, whole or not.
-    public static boolean isAt(Path place) {
+    public static boolean isStandbyDirectory(Path place) {
         return Files.exists(place.resolve(MARK));
     }
 
@@ -79,11 +79,11 @@ public final class StandbyCopy {
     }
 
     /// Makes a directory no standby any more, as before it is deleted.
-    public static void giveUp(Path place) throws IOException {
+    public static void unmark(Path place) throws IOException {
         new DurableFile(place.resolve(MARK)).remove();
     }
 
-    private State state() throws IOException {
+    private State readState() throws IOException {
         return file.load()
                 .map(bytes -> Codec.JSON.read(bytes, State.class))
                 .orElseGet(() -> new State(new Round(0, List.of(), Duration.ZERO, Duration.ZERO), Map.of(), true));
@@ -95,25 +95,25 @@ public final class StandbyCopy {
     }
 
     public Round lastRound() throws IOException {
-        return state().round();
+        return readState().round();
     }
 
     /// Returns whether the last round has found no file in any of its volumes.
     public boolean isEmpty() throws IOException {
-        State state = state();
+        State state = readState();
         return state.volumes().entrySet().stream()
                 .noneMatch(volume -> state.round().volumes().contains(volume.getKey())
                         && volume.getValue().isFilled());
     }
 
     /// The volumes that have had a round, and whose copies nobody has deleted or emptied.
-    public Set<String> whole() throws IOException {
-        State state = state();
+    public Set<String> completeVolumes() throws IOException {
+        State state = readState();
         Set<String> whole = new TreeSet<>();
         for (var volume : state.volumes().entrySet()) {
             Path place = places.apply(volume.getKey());
             Path data = place.resolve("_data");
-            if (isAt(place)
+            if (isStandbyDirectory(place)
                     && Files.isDirectory(data)
                     && !(volume.getValue().isFilled() && Directories.isEmpty(data))) {
                 whole.add(volume.getKey());
@@ -135,33 +135,33 @@ public final class StandbyCopy {
             try {
                 wire.run(() -> {
                     buffers.take((long) volumes.size() * 2 * Journal.BUFFER_BYTES);
-                    Stopwatch age = Stopwatch.started();
+                    Stopwatch age = Stopwatch.start();
                     begin(volumes, wire, blocks, journals);
-                    received.set(Optional.of(receive(round, wire, journals, age)));
+                    received.set(Optional.of(receiveChanges(round, wire, journals, age)));
                 });
-                uninterrupted(() -> {
+                runUninterruptibly(() -> {
                     sync();
                     save(received.get().orElseThrow());
                 });
             } finally {
-                uninterrupted(() -> end(journals));
+                runUninterruptibly(() -> finishJournals(journals));
             }
         } catch (IOException failure) {
-            throw DiskSpacePolicy.OF_STANDBY.explained(failure);
+            throw DiskSpacePolicy.OF_STANDBY.translateDiskFull(failure);
         } finally {
-            journals.values().forEach(journal -> journal.sums().close());
+            journals.values().forEach(journal -> journal.checksums().close());
         }
     }
 
     private void begin(List<String> volumes, TransferConnection wire, BlockReader blocks, Map<String, Journal> journals)
             throws IOException, InterruptedException {
-        Rsync.require("standby's");
-        recoverOrGiveUp();
-        Set<String> whole = whole();
+        Rsync.requireInstalled("standby's");
+        recoverOrReset();
+        Set<String> whole = completeVolumes();
         if (!whole.containsAll(volumes)) {
-            save(state().applied(whole));
+            save(readState().withJournalsApplied(whole));
         }
-        State state = state();
+        State state = readState();
         wire.out.writeInt(RoundSender.VERSION);
         wire.out.writeInt(volumes.size());
         for (String volume : volumes) {
@@ -181,39 +181,39 @@ public final class StandbyCopy {
         }
     }
 
-    private State receive(long round, TransferConnection wire, Map<String, Journal> journals, Stopwatch age) throws IOException {
+    private State receiveChanges(long round, TransferConnection wire, Map<String, Journal> journals, Stopwatch age) throws IOException {
         while (wire.in.readBoolean()) {
             for (Journal journal : journals.values()) {
                 journal.receive(wire, stepped);
             }
         }
-        Map<String, RootDirectory> tops = new TreeMap<>(state().volumes());
+        Map<String, RootDirectory> tops = new TreeMap<>(readState().volumes());
         long growthBytes = 0;
         for (var journal : journals.entrySet()) {
             journal.getValue().receive(wire, stepped);
             tops.put(journal.getKey(), new RootDirectory(wire.in.readLong(), wire.in.readBoolean()));
             growthBytes += journal.getValue().seal();
         }
-        DiskSpacePolicy.OF_STANDBY.require(file.path(), growthBytes);
+        DiskSpacePolicy.OF_STANDBY.requireRoom(file.path(), growthBytes);
         var made = new Round(
                 round,
                 List.copyOf(journals.keySet()),
-                within(wire.in.readLong(), age),
-                within(wire.in.readLong(), age));
+                clampToElapsed(wire.in.readLong(), age),
+                clampToElapsed(wire.in.readLong(), age));
         wire.out.writeBoolean(true);
         return new State(made, tops, false);
     }
 
-    private static Duration within(long millis, Stopwatch age) {
+    private static Duration clampToElapsed(long millis, Stopwatch age) {
         return Duration.ofMillis(Math.clamp(millis, 0, age.elapsed().toMillis()));
     }
 
     /// Applies the journals if the disk says that they are committed, and deletes them.
-    private void end(Map<String, Journal> journals) throws IOException {
+    private void finishJournals(Map<String, Journal> journals) throws IOException {
         if (journals.isEmpty()) {
             return;
         }
-        State state = state();
+        State state = readState();
         for (var journal : journals.entrySet()) {
             if (!state.isApplied() && state.round().volumes().contains(journal.getKey())) {
                 journal.getValue().replay(stepped);
@@ -224,12 +224,12 @@ public final class StandbyCopy {
         }
         sync();
         if (!state.isApplied()) {
-            save(state.applied(whole()));
+            save(state.withJournalsApplied(completeVolumes()));
         }
-        State applied = state();
+        State applied = readState();
         for (var journal : journals.entrySet()) {
             clear(journal.getKey(), journal.getValue(), applied);
-            journal.getValue().sums().saveIfPossible();
+            journal.getValue().checksums().saveIfPossible();
         }
     }
 
@@ -240,29 +240,29 @@ public final class StandbyCopy {
 
     /// Ends the round that a crash has left.
     private void recover() throws IOException {
-        uninterrupted(() -> {
+        runUninterruptibly(() -> {
             Map<String, Journal> journals = new LinkedHashMap<>();
             try (var blocks = new BlockReader()) {
                 // A killed daemon's commit may not be on the disk yet.
                 sync();
-                for (String volume : whole()) {
+                for (String volume : completeVolumes()) {
                     journals.put(volume, new Journal(places.apply(volume), blocks));
                 }
-                end(journals);
+                finishJournals(journals);
             } finally {
-                journals.values().forEach(journal -> journal.sums().close());
+                journals.values().forEach(journal -> journal.checksums().close());
             }
         });
     }
 
     /// A journal that cannot be applied would fail every round. The source is there, so the copy begins again.
-    private void recoverOrGiveUp() throws IOException {
+    private void recoverOrReset() throws IOException {
         try {
-            if (!state().isApplied()) {
+            if (!readState().isApplied()) {
                 recover();
             }
         } catch (IOException failure) {
-            if (DiskSpacePolicy.isNamedIn(String.valueOf(failure.getMessage()))) {
+            if (DiskSpacePolicy.isDiskFullMessage(String.valueOf(failure.getMessage()))) {
                 throw failure;
             }
             LOG.log(Level.WARNING, () -> "standby is damaged, and is copied again reason=" + failure.getMessage());
@@ -271,21 +271,21 @@ public final class StandbyCopy {
     }
 
     /// Leaves the whole copies as the last round has found their volumes, and on the disk, for a take-over.
-    public void complete() throws IOException {
-        if (whole().isEmpty()) {
+    public void prepareForFailover() throws IOException {
+        if (completeVolumes().isEmpty()) {
             return;
         }
         try {
             recover();
-            uninterrupted(() -> {
-                for (String volume : whole()) {
+            runUninterruptibly(() -> {
+                for (String volume : completeVolumes()) {
                     new StandbyFingerprint(places.apply(volume)).verify();
                     Subvolumes.delete(places.apply(volume).resolve("incoming"));
                 }
                 sync();
             });
         } catch (IOException failure) {
-            throw DiskSpacePolicy.OF_STANDBY.explained(failure);
+            throw DiskSpacePolicy.OF_STANDBY.translateDiskFull(failure);
         }
     }
 
@@ -300,7 +300,7 @@ public final class StandbyCopy {
         void run() throws IOException;
     }
 
-    private static void uninterrupted(DiskOperation work) throws IOException {
+    private static void runUninterruptibly(DiskOperation work) throws IOException {
         boolean _ = SingleUseThread.run(() -> {
             work.run();
             return true;

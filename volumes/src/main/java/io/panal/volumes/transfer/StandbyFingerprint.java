@@ -15,13 +15,13 @@ import java.util.Set;
 /// @param place has the copy as `_data`
 record StandbyFingerprint(Path place) {
     void save() throws IOException {
-        file().write(sum());
+        file().write(computeChecksum());
     }
 
     /// @throws IOException if a file was added, deleted or written to since [#save]
     void verify() throws IOException {
         Optional<byte[]> saved = file().read();
-        if (saved.isPresent() && !Arrays.equals(saved.get(), sum())) {
+        if (saved.isPresent() && !Arrays.equals(saved.get(), computeChecksum())) {
             throw new IOException(
                     "something else has changed or deleted its files: restore a backup, or delete %s on its node to use it as it is"
                             .formatted(file().path()));
@@ -31,14 +31,14 @@ record StandbyFingerprint(Path place) {
     /// Returns whether a sum was saved, and no file was added, deleted or written to since.
     boolean isUnchanged() throws IOException {
         Optional<byte[]> saved = file().read();
-        return saved.isPresent() && Arrays.equals(saved.get(), sum());
+        return saved.isPresent() && Arrays.equals(saved.get(), computeChecksum());
     }
 
     private DurableFile file() {
         return new DurableFile(place.resolve("inventory"));
     }
 
-    private byte[] sum() throws IOException {
+    private byte[] computeChecksum() throws IOException {
         Checksum[] total = {Checksum.ZERO};
         new VolumeTree(place.resolve("_data"), Set.of(Journal.STAGE))
                 .walk(
@@ -48,7 +48,7 @@ record StandbyFingerprint(Path place) {
                             }
                         },
                         Optional.of((path, inode) ->
-                                total[0] = total[0].plus(Checksum.of(path).with(new Checksum(inode.modifiedNanos(), 0)))));
+                                total[0] = total[0].plus(Checksum.of(path).hashWith(new Checksum(inode.modifiedNanos(), 0)))));
         return ByteBuffer.allocate(Long.BYTES).putLong(total[0].low()).array();
     }
 }

@@ -95,14 +95,14 @@ final class StandbyRoundScanner {
     }
 
     /// Reads what [Journal#begin] wrote.
-    void begin(DataInputStream in) throws IOException {
+    void readStandbyListing(DataInputStream in) throws IOException {
         Map<Long, StandbyFile> theirs = new HashMap<>();
         while (in.readBoolean()) {
             FileEntry entry = FileEntry.read(in);
             memory.take(NAME_BYTES + entry.path().length());
             StandbyFile copy = theirs.computeIfAbsent(entry.inode(), _ -> new StandbyFile(entry.kind(), entry.path()));
             copy.sizeBytes = entry.sizeBytes();
-            copy.attributes = entry.metadata().sum();
+            copy.attributes = entry.metadata().checksum();
             copy.content = entry.content().orElse(Checksum.ZERO);
             names.put(entry.path(), new StandbyPath(entry.path(), copy));
             if (copy.isLarge()) {
@@ -118,12 +118,12 @@ final class StandbyRoundScanner {
         scanBytes = 0;
         var scan = new Scan(tree, out, responses);
         try {
-            tree.walk(scan::visit, scans == 1 ? Optional.empty() : Optional.of(scan::glance));
+            tree.walk(scan::visit, scans == 1 ? Optional.empty() : Optional.of(scan::visitIfChanged));
         } catch (UncheckedIOException failed) {
             throw Objects.requireNonNull(failed.getCause());
         }
         // The files of a volume that was set aside meanwhile would look deleted.
-        tree.take("").close();
+        tree.require("").close();
         Change.END.write(out, "");
         return scan;
     }
@@ -170,12 +170,12 @@ final class StandbyRoundScanner {
         }
 
         /// A file that has not changed since the scan before takes one system call.
-        private void glance(byte[] bytes, FileHandle.Inode inode) {
+        private void visitIfChanged(byte[] bytes, FileHandle.Inode inode) {
             try {
                 String path = internPath(bytes);
                 StandbyFile copy = byInode.get(inode.number());
                 if (copy != null && copy.watchedNanos == inode.changedNanos()) {
-                    link(path, copy, meet(path, inode));
+                    planLink(path, copy, recordPath(path, inode));
                     return;
                 }
                 isWatched = false;
@@ -197,14 +197,14 @@ final class StandbyRoundScanner {
             return name == null ? path : name.path;
         }
 
-        private void charge(String path, long entryBytes) throws IOException {
+        private void chargeMemory(String path, long entryBytes) throws IOException {
             long bytes = entryBytes + (names.containsKey(path) ? 0 : path.length());
             memory.take(bytes);
             scanBytes += bytes;
         }
 
         /// @return what the standby has under this name
-        private Optional<StandbyFile> meet(String path, FileHandle.Inode inode) throws IOException {
+        private Optional<StandbyFile> recordPath(String path, FileHandle.Inode inode) throws IOException {
             if (path.equals(Journal.STAGE)) {
                 throw new CopyRefusedException(
                         "a standby needs the name %s for itself: rename that in the volume".formatted(path));
@@ -221,36 +221,36 @@ final class StandbyRoundScanner {
 
         private void visit(byte[] bytes, FileHandle file) throws IOException {
             String path = internPath(bytes);
-            Optional<StandbyFile> present = meet(path, file.inode());
+            Optional<StandbyFile> present = recordPath(path, file.inode());
             if (!file.facts().isDirectory()) {
                 StandbyFile earlier = byInode.get(file.inode().number());
-                link(path, earlier != null && earlier.scan == scans ? earlier : update(file, present), present);
+                planLink(path, earlier != null && earlier.scan == scans ? earlier : syncFile(file, present), present);
                 return;
             }
-            isWatched &= FileSyncSource.watch(file, fileSystem);
+            isWatched &= FileSyncSource.armChangeDetection(file, fileSystem);
             Attributes attributes = Attributes.of(file);
-            charge(path, DIRECTORY_BYTES + attributes.extendedBytes());
+            chargeMemory(path, DIRECTORY_BYTES + attributes.extendedBytes());
             boolean isNew = present.isEmpty() || present.get().kind != FileEntry.DIRECTORY;
-            directories.put(path, new Directory(path, attributes, isNew, isNew && isInPlace(file)));
-            if (isNew || !present.orElseThrow().attributes.equals(attributes.sum())) {
+            directories.put(path, new Directory(path, attributes, isNew, isNew && isNoCow(file)));
+            if (isNew || !present.orElseThrow().attributes.equals(attributes.checksum())) {
                 changedDirectories.add(path);
             }
         }
 
-        private void link(String path, StandbyFile copy, Optional<StandbyFile> present) throws IOException {
+        private void planLink(String path, StandbyFile copy, Optional<StandbyFile> present) throws IOException {
             copy.scan = scans;
             if (!present.equals(Optional.of(copy))) {
-                charge(path, LINK_BYTES);
+                chargeMemory(path, LINK_BYTES);
                 links.put(path, copy);
             }
         }
 
         /// Makes a file of the standby equal to this one. Sums decide, so a wrong guess only costs time.
-        private StandbyFile update(FileHandle file, Optional<StandbyFile> present) throws IOException {
+        private StandbyFile syncFile(FileHandle file, Optional<StandbyFile> present) throws IOException {
             boolean isFileWatched =
-                    sums.find(file).isPresent() || (responses.isPresent() && FileSyncSource.watch(file, fileSystem));
+                    sums.find(file).isPresent() || (responses.isPresent() && FileSyncSource.armChangeDetection(file, fileSystem));
             Attributes attributes = Attributes.of(file);
-            Checksum described = attributes.sum();
+            Checksum described = attributes.checksum();
             Optional<StandbyFile> guess = Optional.ofNullable(byInode.get(file.inode().number()))
                     .or(() -> present.filter(copy -> copy.scan == 0))
                     .or(() -> Optional.ofNullable(large.get(described)).filter(copy -> copy.scan == 0));
@@ -267,7 +267,7 @@ final class StandbyRoundScanner {
                     Change.PATCH.write(out, copy.path);
                     copy.content = patches.send(file, _ -> new Checksum[0], (_, _) -> {}, out);
                 }
-                finish(copy.path, attributes, copy.content, out);
+                writeFinish(copy.path, attributes, copy.content, out);
             }
             isPatched |= !copy.attributes.equals(described);
             copy.attributes = described;
@@ -287,17 +287,17 @@ final class StandbyRoundScanner {
             if (known.isPresent() || size > BlockReader.CHUNK_BYTES) {
                 return known.equals(Optional.of(expected));
             }
-            try (OpenFile content = OpenFile.reading(file)) {
+            try (OpenFile content = OpenFile.openForReading(file)) {
                 return blocks.readAll(content, size, (_, _) -> {}).equals(expected);
             }
         }
 
         private StandbyFile create(FileHandle file, Attributes attributes) throws IOException {
             memory.take(NAME_BYTES);
-            var copy = new StandbyFile(attributes.kind(), nextPath());
+            var copy = new StandbyFile(attributes.kind(), nextStagingPath());
             Change.CREATE.write(out, copy.path);
             attributes.write(out);
-            out.writeBoolean(isInPlace(file));
+            out.writeBoolean(isNoCow(file));
             return copy;
         }
 
@@ -305,20 +305,20 @@ final class StandbyRoundScanner {
         private StandbyFile patch(FileHandle file, Attributes attributes, Optional<StandbyFile> guess) throws IOException {
             long size = attributes.sizeBytes();
             sums.forget(file);
-            try (OpenFile row = sums.row(file)) {
+            try (OpenFile row = sums.openChecksumFile(file)) {
                 boolean isKnown =
                         guess.isPresent() && sums.total(row, Long.MAX_VALUE).equals(guess.get().content);
                 boolean isAsked = guess.isPresent() && !isKnown && responses.isPresent();
                 StandbyFile copy = isKnown || isAsked ? guess.orElseThrow() : create(file, attributes);
                 stage(copy, out);
-                row.resize(isKnown ? BlockReader.sumBytes(size) : 0);
+                row.resize(isKnown ? BlockReader.checksumBytes(size) : 0);
                 if (isAsked) {
-                    askForSums(copy, row, size);
+                    fetchStandbyChecksums(copy, row, size);
                 }
                 Change.PATCH.write(out, copy.path);
                 Checksum content = patches.send(
                         file,
-                        position -> sums.window(row, position, size),
+                        position -> sums.readWindow(row, position, size),
                         (position, bytes) -> sums.store(row, position, bytes),
                         out);
                 isPatched |= !content.equals(copy.content);
@@ -330,12 +330,12 @@ final class StandbyRoundScanner {
             }
         }
 
-        private void askForSums(StandbyFile copy, OpenFile row, long size) throws IOException {
+        private void fetchStandbyChecksums(StandbyFile copy, OpenFile row, long size) throws IOException {
             Change.SUMS.write(out, copy.path);
             out.writeLong(size);
             out.flush();
             for (long position = 0; position < size; position += BlockReader.WINDOW_BYTES) {
-                sums.storeWindow(row, position, ChecksumStore.receive(position, size, responses.orElseThrow()));
+                sums.storeWindow(row, position, ChecksumStore.receiveWindow(position, size, responses.orElseThrow()));
             }
         }
 
@@ -343,7 +343,7 @@ final class StandbyRoundScanner {
         StandbyCopy.RootDirectory conclude(DataOutputStream to) throws IOException {
             for (StandbyFile copy : byInode.values()) {
                 if (copy.unfinished.isPresent()) {
-                    finish(copy.path, copy.unfinished.get(), copy.content, to);
+                    writeFinish(copy.path, copy.unfinished.get(), copy.content, to);
                 }
             }
             for (var name : names.entrySet()) {
@@ -365,7 +365,7 @@ final class StandbyRoundScanner {
             }
             for (var directory : directories.entrySet()) {
                 if (changedDirectories.contains(directory.getKey())) {
-                    finish(directory.getKey(), directory.getValue().attributes(), Checksum.ZERO, to);
+                    writeFinish(directory.getKey(), directory.getValue().attributes(), Checksum.ZERO, to);
                 }
             }
             Change.END.write(to, "");
@@ -383,25 +383,25 @@ final class StandbyRoundScanner {
         }
     }
 
-    private boolean isInPlace(FileHandle file) throws IOException {
-        return fileSystem == OpenFile.FileSystem.BTRFS && VolumeTree.isInPlace(file);
+    private boolean isNoCow(FileHandle file) throws IOException {
+        return fileSystem == OpenFile.FileSystem.BTRFS && VolumeTree.isNoCow(file);
     }
 
-    private String nextPath() {
+    private String nextStagingPath() {
         staged++;
         return Journal.STAGE + "/" + staged;
     }
 
     private void stage(StandbyFile copy, DataOutputStream out) throws IOException {
         if (!VolumeTree.parent(copy.path).equals(Journal.STAGE)) {
-            String path = nextPath();
+            String path = nextStagingPath();
             Change.LINK.write(out, path);
             FileEntry.writePath(out, copy.path);
             copy.path = path;
         }
     }
 
-    private static void finish(String path, Attributes attributes, Checksum content, DataOutputStream out)
+    private static void writeFinish(String path, Attributes attributes, Checksum content, DataOutputStream out)
             throws IOException {
         Change.FINISH.write(out, path);
         attributes.write(out);

@@ -122,9 +122,9 @@ final class TransferConnection {
         Thread worker = Thread.ofPlatform()
                 .name("volume-copy")
                 .daemon()
-                .start(() -> owner.bind().run(() -> attempt(work, failure)));
-        Thread reader = Thread.ofVirtual().name("volume-copy-reader").start(() -> read(worker));
-        Thread.ofVirtual().name("volume-copy-heartbeat").start(() -> beat(failure));
+                .start(() -> owner.bind().run(() -> runCapturingFailure(work, failure)));
+        Thread reader = Thread.ofVirtual().name("volume-copy-reader").start(() -> readFrames(worker));
+        Thread.ofVirtual().name("volume-copy-heartbeat").start(() -> sendHeartbeats(failure));
         boolean isClean = false;
         try {
             worker.join();
@@ -147,7 +147,7 @@ final class TransferConnection {
         }
     }
 
-    private void attempt(ProtocolHandler work, CompletableFuture<Throwable> failure) {
+    private void runCapturingFailure(ProtocolHandler work, CompletableFuture<Throwable> failure) {
         try {
             work.run();
             out.flush();
@@ -163,27 +163,27 @@ final class TransferConnection {
     }
 
     /// Sends heartbeats while the work runs, and then its result.
-    private void beat(CompletableFuture<Throwable> failure) {
+    private void sendHeartbeats(CompletableFuture<Throwable> failure) {
         try {
             while (!workEnded.await(timeout.toMillis() / 10, TimeUnit.MILLISECONDS)) {
-                send(HEARTBEAT, new byte[0], 0, 0);
+                sendFrame(HEARTBEAT, new byte[0], 0, 0);
             }
             Throwable thrown = failure.getNow(null);
             String text = thrown == null ? "" : String.valueOf(thrown.getMessage());
             byte[] message = text.getBytes(UTF_8);
             int kind = thrown == null ? DONE : thrown instanceof CopyRefusedException ? REFUSED : FAILED;
-            send(kind, message, 0, Math.min(message.length, LONGEST_MESSAGE));
+            sendFrame(kind, message, 0, Math.min(message.length, LONGEST_MESSAGE));
         } catch (IOException | InterruptedException over) {
             hasHeartbeatFailed = true;
             LOG.log(Level.DEBUG, () -> "heartbeats of a copy ended reason=" + over.getMessage());
         }
     }
 
-    private void read(Thread worker) {
+    private void readFrames(Thread worker) {
         try {
             for (int kind = DATA; kind != DONE; ) {
                 kind = source.readUnsignedByte();
-                byte[] bytes = bytes(source, FRAME_BYTES);
+                byte[] bytes = readBytes(source, FRAME_BYTES);
                 switch (kind) {
                     case DATA -> deliver(bytes);
                     case DONE -> deliver(new byte[0]);
@@ -194,7 +194,7 @@ final class TransferConnection {
                 }
             }
         } catch (IOException | InterruptedException thrown) {
-            broken.complete(explained(thrown));
+            broken.complete(toConnectionError(thrown));
             disconnect();
             worker.interrupt();
         }
@@ -211,7 +211,7 @@ final class TransferConnection {
         }
     }
 
-    private IOException explained(Exception thrown) {
+    private IOException toConnectionError(Exception thrown) {
         return switch (thrown) {
             case CopyRefusedException refused -> refused;
             case PeerFailure failure -> failure;
@@ -238,7 +238,7 @@ final class TransferConnection {
         }
     }
 
-    private void send(int kind, byte[] bytes, int start, int length) throws IOException {
+    private void sendFrame(int kind, byte[] bytes, int start, int length) throws IOException {
         ByteBuffer frame = ByteBuffer.allocate(5 + length);
         frame.put((byte) kind).putInt(length).put(bytes, start, length);
         try (var _ = HeldLock.lock(writing)) {
@@ -252,14 +252,14 @@ final class TransferConnection {
         return sentBytes.get();
     }
 
-    /// Reads what [#write] wrote.
-    static byte[] bytes(DataInputStream in, int limit) throws IOException {
-        byte[] bytes = new byte[length(in, limit)];
+    /// Reads what [#writeBytes] wrote.
+    static byte[] readBytes(DataInputStream in, int limit) throws IOException {
+        byte[] bytes = new byte[readLength(in, limit)];
         in.readFully(bytes);
         return bytes;
     }
 
-    static int length(DataInputStream in, int limit) throws IOException {
+    static int readLength(DataInputStream in, int limit) throws IOException {
         int length = in.readInt();
         if (length < 0 || length > limit) {
             throw new IOException("the other node announced %d bytes where %d are allowed".formatted(length, limit));
@@ -267,7 +267,7 @@ final class TransferConnection {
         return length;
     }
 
-    static void write(DataOutputStream out, byte[] bytes) throws IOException {
+    static void writeBytes(DataOutputStream out, byte[] bytes) throws IOException {
         out.writeInt(bytes.length);
         out.write(bytes);
     }
@@ -283,12 +283,12 @@ final class TransferConnection {
         public void write(byte[] bytes, int start, int length) throws IOException {
             try {
                 for (int done = 0; done < length; done += FRAME_BYTES) {
-                    send(DATA, bytes, start + done, Math.min(FRAME_BYTES, length - done));
+                    sendFrame(DATA, bytes, start + done, Math.min(FRAME_BYTES, length - done));
                 }
             } catch (IOException closed) {
                 // The reader learns the reason, which the other side may have sent before it closed.
                 throw broken.copy()
-                        .completeOnTimeout(explained(closed), 1, TimeUnit.SECONDS)
+                        .completeOnTimeout(toConnectionError(closed), 1, TimeUnit.SECONDS)
                         .join();
             }
         }
@@ -299,17 +299,17 @@ final class TransferConnection {
 
         @Override
         public int read() throws IOException {
-            return filled().get() & 0xff;
+            return awaitData().get() & 0xff;
         }
 
         @Override
         public int read(byte[] bytes, int start, int length) throws IOException {
-            int count = length == 0 ? 0 : Math.min(length, filled().remaining());
+            int count = length == 0 ? 0 : Math.min(length, awaitData().remaining());
             rest.get(bytes, start, count);
             return count;
         }
 
-        private ByteBuffer filled() throws IOException {
+        private ByteBuffer awaitData() throws IOException {
             try {
                 rest = rest.hasRemaining() ? rest : ByteBuffer.wrap(received.take());
             } catch (InterruptedException _) {

@@ -58,7 +58,7 @@ public final class VolumeReceiver {
     }
 
     /// For a copy beside its volume, whose users need room too.
-    static void receiveHere(Pass pass, TransferConnection wire, Path staging) throws IOException, InterruptedException {
+    static void receiveLocally(Pass pass, TransferConnection wire, Path staging) throws IOException, InterruptedException {
         receive(pass, wire, staging, (_, _) -> {}, DiskSpacePolicy.OF_SOURCE);
     }
 
@@ -72,7 +72,7 @@ public final class VolumeReceiver {
             try (var blocks = new BlockReader()) {
                 new VolumeReceiver(pass, wire, place, progress, space).serve(blocks);
             } catch (IOException failure) {
-                throw space.explained(failure);
+                throw space.translateDiskFull(failure);
             } finally {
                 IN_USE.remove(place);
             }
@@ -85,8 +85,8 @@ public final class VolumeReceiver {
     }
 
     private void serve(BlockReader blocks) throws IOException, InterruptedException {
-        greet();
-        try (ChecksumStore sums = ChecksumStore.take(notes.resolve("sums"), blocks);
+        handshake();
+        try (ChecksumStore sums = ChecksumStore.open(notes.resolve("sums"), blocks);
                 var budget = new ListBudget()) {
             serve(blocks, sums, budget);
         }
@@ -101,13 +101,13 @@ public final class VolumeReceiver {
                 case OFFER -> files.compare(space);
                 case PATCH -> files.patch();
                 case RSYNC -> files.rsync(pass, notes.resolve("root"));
-                case SETTLE -> settle(sums);
+                case SETTLE -> recordStableDirectories(sums);
                 case SKIP -> {
-                    skip();
+                    negotiateSkippedDirectories();
                     files = fresh.get();
                 }
                 case VERIFY ->
-                    tree.sum(wire.in.readBoolean() ? sums::of : _ -> Checksum.ZERO).write(wire.out);
+                    tree.checksum(wire.in.readBoolean() ? sums::checksumOf : _ -> Checksum.ZERO).write(wire.out);
                 case FLUSH -> flush();
                 case FINISH -> finish(sums);
             }
@@ -115,40 +115,40 @@ public final class VolumeReceiver {
         }
     }
 
-    private void greet() throws IOException {
+    private void handshake() throws IOException {
         if (wire.in.readInt() != Request.VERSION) {
             throw new CopyRefusedException("the two nodes copy volumes in different ways: upgrade Panal on the older");
         }
         if (!wire.in.readUTF().equals(pass.name())) {
             throw new IOException("the two nodes are at different steps of the move");
         }
-        Rsync.require("target");
+        Rsync.requireInstalled("target");
         Files.createDirectories(notes);
         // The source waits for this byte, and ignores its value.
         wire.out.writeBoolean(false);
         wire.out.flush();
     }
 
-    private void settle(ChecksumStore sums) throws IOException {
+    private void recordStableDirectories(ChecksumStore sums) throws IOException {
         var bytes = new ByteArrayOutputStream();
-        StableDirectories.of(new VolumeTree(tree.top()), (path, file) -> Optional.of(VolumeTree.sumOf(path, file, sums::of)))
+        StableDirectories.scan(new VolumeTree(tree.top()), (path, file) -> Optional.of(VolumeTree.entryChecksum(path, file, sums::checksumOf)))
                 .write(new DataOutputStream(bytes));
-        settled().save(bytes.toByteArray());
+        stableDirectoriesFile().save(bytes.toByteArray());
         wire.out.writeBoolean(true);
     }
 
-    private void skip() throws IOException {
-        Optional<byte[]> noted = wire.in.readBoolean() ? settled().load() : Optional.empty();
+    private void negotiateSkippedDirectories() throws IOException {
+        Optional<byte[]> noted = wire.in.readBoolean() ? stableDirectoriesFile().load() : Optional.empty();
         StableDirectories settled = noted.isEmpty()
                 ? StableDirectories.NONE
                 : StableDirectories.read(new DataInputStream(new ByteArrayInputStream(noted.get())))
-                        .unchanged(new VolumeTree(tree.top()));
+                        .filterUnchanged(new VolumeTree(tree.top()));
         settled.write(wire.out);
         wire.out.flush();
-        tree = new VolumeTree(tree.top(), settled.equalIn(StableDirectories.read(wire.in)));
+        tree = new VolumeTree(tree.top(), settled.findEqualDirectories(StableDirectories.read(wire.in)));
     }
 
-    private DurableFile settled() {
+    private DurableFile stableDirectoriesFile() {
         return new DurableFile(notes.resolve("settled"));
     }
 

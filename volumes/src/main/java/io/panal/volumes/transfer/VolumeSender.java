@@ -56,13 +56,13 @@ public final class VolumeSender implements Closeable {
         send(pass, TransferConnection.over(to, TransferConnection.TIMEOUT));
     }
 
-    /// The same on this host: makes `_data` in `staging`, and leaves [DiskSpacePolicy#reserveBeside] free.
+    /// The same on this host: makes `_data` in `staging`, and leaves [DiskSpacePolicy#reserveForServices] free.
     public void copyTo(Pass pass, Path staging) throws IOException, InterruptedException {
         Pipe there = Pipe.open();
         Pipe back = Pipe.open();
         TransferConnection target = TransferConnection.over(there.source(), back.sink());
         var receiving = new FutureTask<>(() -> {
-            VolumeReceiver.receiveHere(pass, target, staging);
+            VolumeReceiver.receiveLocally(pass, target, staging);
             return staging;
         });
         // The receiver's failure arrives through the wire.
@@ -81,8 +81,8 @@ public final class VolumeSender implements Closeable {
 
     void send(Pass pass, TransferConnection wire) throws IOException, InterruptedException {
         try (var _ = HeldLock.lockInterruptibly(running)) {
-            Stopwatch watch = Stopwatch.started();
-            wire.run(() -> lead(pass, wire));
+            Stopwatch watch = Stopwatch.start();
+            wire.run(() -> runPass(pass, wire));
             LOG.log(
                     Level.INFO,
                     () -> "volume copied path=%s pass=%s bytes=%d took=%s"
@@ -94,15 +94,15 @@ public final class VolumeSender implements Closeable {
     static void seed(TransferConnection wire, Path data, Path scratch) throws IOException, InterruptedException {
         var sender = new VolumeSender(data, scratch);
         try {
-            sender.lead(Pass.FIRST, wire);
+            sender.runPass(Pass.FIRST, wire);
         } finally {
             sender.settled.clear();
         }
     }
 
     /// One pass, on a wire that runs.
-    void lead(Pass pass, TransferConnection wire) throws IOException, InterruptedException {
-        Rsync.require("source");
+    void runPass(Pass pass, TransferConnection wire) throws IOException, InterruptedException {
+        Rsync.requireInstalled("source");
         if (!Files.isDirectory(tree.top())) {
             throw new CopyRefusedException("the volume's directory %s does not exist".formatted(tree.top()));
         }
@@ -112,64 +112,64 @@ public final class VolumeSender implements Closeable {
         wire.in.readBoolean();
         try (var files = new FileSyncSource(wire, pass, tree, settled)) {
             switch (pass) {
-                case FIRST -> first(wire, files);
-                case LAST -> last(wire, files);
+                case FIRST -> runFirstPass(wire, files);
+                case LAST -> runLastPass(wire, files);
             }
         }
-        ask(Request.FINISH, wire);
+        sendAndAwaitAck(Request.FINISH, wire);
     }
 
     /// Each round sends what has changed during the one before, as long as rounds get shorter.
-    private void first(TransferConnection wire, FileSyncSource files) throws IOException, InterruptedException {
+    private void runFirstPass(TransferConnection wire, FileSyncSource files) throws IOException, InterruptedException {
         Duration before = Duration.ZERO;
         boolean isOver = false;
-        for (int round = 1; !isOver || files.isBrokenOff(); round++) {
-            Stopwatch watch = Stopwatch.started();
-            boolean hasSent = files.round(false, scratch.resolve("root"));
-            ask(Request.FLUSH, wire);
+        for (int round = 1; !isOver || files.hasRsyncFailed(); round++) {
+            Stopwatch watch = Stopwatch.start();
+            boolean hasSent = files.syncOnce(false, scratch.resolve("root"));
+            sendAndAwaitAck(Request.FLUSH, wire);
             Duration took = watch.elapsed();
             // The second round reads all that the first has sent, so its time says nothing.
             boolean isAsLong = round > 2 && took.multipliedBy(4).compareTo(before.multipliedBy(3)) > 0;
             isOver |= !hasSent || isAsLong || round == MOST_ROUNDS;
             before = took;
         }
-        still = files.settle();
+        still = files.recordStableDirectories();
         if (flush.isPresent()) {
             flush.get().run();
         }
         if (flush.isPresent() || !still.byPath().isEmpty()) {
-            files.skip(still);
+            files.negotiateSkippedDirectories(still);
             do {
-                files.round(false, scratch.resolve("root"));
-            } while (files.isBrokenOff());
-            ask(Request.FLUSH, wire);
+                files.syncOnce(false, scratch.resolve("root"));
+            } while (files.hasRsyncFailed());
+            sendAndAwaitAck(Request.FLUSH, wire);
         }
     }
 
-    private void last(TransferConnection wire, FileSyncSource files) throws IOException, InterruptedException {
-        files.skip(still);
-        files.round(false, scratch.resolve("root"));
-        if (isEqual(wire, files)) {
+    private void runLastPass(TransferConnection wire, FileSyncSource files) throws IOException, InterruptedException {
+        files.negotiateSkippedDirectories(still);
+        files.syncOnce(false, scratch.resolve("root"));
+        if (verifyCopy(wire, files)) {
             return;
         }
-        files.skip(StableDirectories.NONE);
+        files.negotiateSkippedDirectories(StableDirectories.NONE);
         LOG.log(Level.WARNING, () -> "copy of a volume differs, comparing all files again path=" + tree.top());
-        files.round(true, scratch.resolve("root"));
-        if (!isEqual(wire, files)) {
+        files.syncOnce(true, scratch.resolve("root"));
+        if (!verifyCopy(wire, files)) {
             throw new IOException(
                     "the copy differs from the volume after two attempts: check that nothing writes to %s, and that the target's file system keeps all attributes and times"
                             .formatted(tree.top()));
         }
     }
 
-    private static boolean isEqual(TransferConnection wire, FileSyncSource files) throws IOException {
+    private static boolean verifyCopy(TransferConnection wire, FileSyncSource files) throws IOException {
         Request.VERIFY.write(wire);
         wire.out.writeBoolean(true);
         wire.out.flush();
-        return files.treeSum().equals(Checksum.read(wire.in));
+        return files.treeChecksum().equals(Checksum.read(wire.in));
     }
 
-    private static void ask(Request request, TransferConnection wire) throws IOException {
+    private static void sendAndAwaitAck(Request request, TransferConnection wire) throws IOException {
         request.write(wire);
         wire.out.flush();
         wire.in.readBoolean();

@@ -36,7 +36,7 @@ record VolumeTree(Path top, Set<String> skipped) {
 
     /// Finds the sum of a regular file's content.
     interface ContentHasher {
-        Checksum of(FileHandle file) throws IOException;
+        Checksum checksumOf(FileHandle file) throws IOException;
     }
 
     /// @return the bytes that the files take on the disk
@@ -82,59 +82,59 @@ record VolumeTree(Path top, Set<String> skipped) {
     }
 
     /// The sum of all names with their metadata and contents, and of which names share a file.
-    Checksum sum(ContentHasher contents) throws IOException {
+    Checksum checksum(ContentHasher contents) throws IOException {
         try (var budget = new ListBudget()) {
-            return sum(contents, budget);
+            return checksum(contents, budget);
         }
     }
 
-    private Checksum sum(ContentHasher contents, ListBudget budget) throws IOException {
-        record HardLinks(int count, Checksum sum) {}
+    private Checksum checksum(ContentHasher contents, ListBudget budget) throws IOException {
+        record HardLinks(int count, Checksum checksum) {}
         Map<Long, HardLinks> linked = new HashMap<>();
         Checksum[] total = {Checksum.ZERO};
         walk((path, file) -> {
-            Checksum sum = sumOf(path, file, contents);
+            Checksum sum = entryChecksum(path, file, contents);
             total[0] = total[0].plus(sum);
             if (!file.facts().isDirectory() && file.inode().links() > 1) {
                 budget.spendBytes(linked.containsKey(file.inode().number()) ? 0 : LINKED_BYTES);
                 linked.merge(
                         file.inode().number(),
-                        new HardLinks(1, FileEntry.Metadata.of(path, file).sum()),
-                        (one, other) -> new HardLinks(one.count() + 1, one.sum().plus(other.sum())));
+                        new HardLinks(1, FileEntry.Metadata.of(path, file).checksum()),
+                        (one, other) -> new HardLinks(one.count() + 1, one.checksum().plus(other.checksum())));
             }
         });
         // A file's other names may be outside the volume.
         return linked.values().stream()
                 .filter(names -> names.count() > 1)
-                .map(names -> names.sum().with(Checksum.ZERO))
+                .map(names -> names.checksum().hashWith(Checksum.ZERO))
                 .reduce(total[0], Checksum::plus);
     }
 
     /// The sum of one name with its metadata and content.
-    static Checksum sumOf(byte[] path, FileHandle file, ContentHasher contents) throws IOException {
-        Checksum metadata = FileEntry.Metadata.of(path, file).sum();
-        return file.facts().isRegular() ? metadata.with(contents.of(file)) : metadata;
+    static Checksum entryChecksum(byte[] path, FileHandle file, ContentHasher contents) throws IOException {
+        Checksum metadata = FileEntry.Metadata.of(path, file).checksum();
+        return file.facts().isRegular() ? metadata.hashWith(contents.checksumOf(file)) : metadata;
     }
 
     /// @return empty also if a directory of the path is a link, or no directory
     Optional<FileHandle> find(String path) throws IOException {
         try (FileHandle start = FileHandle.of(top.toString().getBytes(UTF_8))) {
-            return Optional.of(start.below((path.isEmpty() ? "." : path).getBytes(ISO_8859_1)));
+            return Optional.of(start.resolveNoFollow((path.isEmpty() ? "." : path).getBytes(ISO_8859_1)));
         } catch (KernelException refused) {
             if (refused.error() != KernelException.ENOTDIR && refused.error() != KernelException.ELOOP) {
-                refused.unless(KernelException.ENOENT);
+                refused.rethrowUnless(KernelException.ENOENT);
             }
             return Optional.empty();
         }
     }
 
-    FileHandle take(String path) throws IOException {
-        return find(path).orElseThrow(() -> new IOException("the copy has no " + FileEntry.shown(path)));
+    FileHandle require(String path) throws IOException {
+        return find(path).orElseThrow(() -> new IOException("the copy has no " + FileEntry.formatPath(path)));
     }
 
     void create(String path, boolean isDirectory) throws IOException {
-        try (FileHandle parent = take(parent(path));
-                OpenFile open = OpenFile.reading(parent)) {
+        try (FileHandle parent = require(parent(path));
+                OpenFile open = OpenFile.openForReading(parent)) {
             open.create(name(path).getBytes(ISO_8859_1), isDirectory);
         }
     }
@@ -142,7 +142,7 @@ record VolumeTree(Path top, Set<String> skipped) {
     /// Creates an empty file of any kind, for its owner only.
     void create(String path, Attributes like) throws IOException {
         byte[] name = name(path).getBytes(ISO_8859_1);
-        try (FileHandle parent = take(parent(path))) {
+        try (FileHandle parent = require(parent(path))) {
             switch (like.kind()) {
                 case FileEntry.DIRECTORY -> create(path, true);
                 case FileEntry.LINK -> parent.createSymbolicLink(name, like.link().getBytes(ISO_8859_1));
@@ -157,13 +157,13 @@ record VolumeTree(Path top, Set<String> skipped) {
     }
 
     void link(String path, FileHandle file) throws IOException {
-        try (FileHandle parent = take(parent(path))) {
+        try (FileHandle parent = require(parent(path))) {
             parent.createHardLink(name(path).getBytes(ISO_8859_1), file);
         }
     }
 
     void delete(String path) throws IOException {
-        try (FileHandle parent = take(parent(path))) {
+        try (FileHandle parent = require(parent(path))) {
             FileTrees.delete((parent.path() + "/" + name(path)).getBytes(ISO_8859_1));
         }
     }
@@ -183,11 +183,11 @@ record VolumeTree(Path top, Set<String> skipped) {
     }
 
     /// Whether a file on btrfs has the `C` attribute.
-    static boolean isInPlace(FileHandle file) throws IOException {
+    static boolean isNoCow(FileHandle file) throws IOException {
         if (!file.facts().isRegular() && !file.facts().isDirectory()) {
             return false;
         }
-        try (OpenFile open = OpenFile.reading(file)) {
+        try (OpenFile open = OpenFile.openForReading(file)) {
             return Btrfs.isInPlace(open);
         }
     }

@@ -58,7 +58,7 @@ class ResticLocksTest {
 
     private void prune() throws Exception {
         try (Restic restic = restic()) {
-            restic.retain("rows", Map.of("last", 1));
+            restic.applyRetention("rows", Map.of("last", 1));
         }
     }
 
@@ -74,7 +74,7 @@ class ResticLocksTest {
             a node that is cut off                  | panal-00000000-0000-0000-0000-000000000000-1 | 4  | stays
             a dead node                             | panal-00000000-0000-0000-0000-000000000000-1 | 31 | goes
             """)
-    void onlyTheLockOfAnEndedRunGoes(String holder, String host, int minutes, String fate) throws Exception {
+    void onlyTheLockOfAFinishedRunIsRemoved(String holder, String host, int minutes, String fate) throws Exception {
         shell("set -- '%s' %d\n%s".formatted(host, minutes, WRITE_LOCK));
         if (fate.equals("stays")) {
             assertThatThrownBy(this::prune).as(holder).hasMessageContaining("is locked by another restic");

@@ -36,12 +36,12 @@ class VolumeCarrierTest {
 
     private void assertCarried() throws Exception {
         VolumeCarrier carrier = carrier(volumes);
-        assertThat(carrier.uncarried()).containsExactly("db");
+        assertThat(carrier.listUncarried()).containsExactly("db");
         assertThat(carrier.respond(Optional.of(new VolumeCarrier.Carry("db", "db", false)))
                         .error())
                 .isEmpty();
         assertThat(volumes.root().resolve("db/_data/rows")).hasContent("row");
-        assertThat(carrier.uncarried()).isEmpty();
+        assertThat(carrier.listUncarried()).isEmpty();
     }
 
     @Test
@@ -53,7 +53,7 @@ class VolumeCarrierTest {
 
     @Test
     void aHandOverThatEndsBeforeItsRenameLeavesNoEmptyVolume() throws Exception {
-        volumes.exchange("db", Map.of(), data, _ -> {});
+        volumes.exchangeWithDocker("db", Map.of(), data, _ -> {});
 
         assertThatThrownBy(() -> volumes.ensure(Volumes.RequestedVolume.of("db"), Map.of()))
                 .hasMessageContaining("panal volume carry db");
@@ -61,7 +61,7 @@ class VolumeCarrierTest {
     }
 
     @Test
-    void panalsOwnDirectoryIsNoDocker() {
+    void panalsDataRootIsNotMistakenForDockers() {
         assertThat(carrier(new Volumes(docker.resolve("volumes"))).hasDocker()).isFalse();
     }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class VolumeCopiesTest {
     @Test
-    void aFormerCacheCanBePinned(@TempDir Path directory) throws IOException {
+    void aPreviouslyUnpinnedVolumeCanBePinned(@TempDir Path directory) throws IOException {
         var volumes = new Volumes(directory.resolve("volumes"));
         Volumes.Volume cache = volumes.ensure(Volumes.RequestedVolume.of("rows"), Map.of(Label.VOLUME_PIN.key(), "false"));
         Files.writeString(cache.data().resolve("row"), "honey");

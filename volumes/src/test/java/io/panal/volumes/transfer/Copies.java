@@ -106,7 +106,7 @@ final class Copies {
                 .start();
     }
 
-    static List<String> described(Path data) throws IOException, InterruptedException {
+    static List<String> describeTree(Path data) throws IOException, InterruptedException {
         return python(data, DESCRIBE).lines().toList();
     }
 
@@ -150,10 +150,10 @@ final class Copies {
     /// Runs a pass over TCP.
     ///
     /// @return how many bytes the target has read from the connection
-    static long pass(Pass pass, VolumeSender sender, Path staging) throws Exception {
+    static long runPass(Pass pass, VolumeSender sender, Path staging) throws Exception {
         var bytes = new AtomicLong();
         try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                Socket target = counting(server, bytes);
+                Socket target = connectCountingSocket(server, bytes);
                 Socket source = server.accept()) {
             TransferThread receiving = TransferThread.start(() -> VolumeReceiver.receive(pass, target, staging, (_, _) -> {}));
             sender.send(pass, source);
@@ -162,7 +162,7 @@ final class Copies {
         return bytes.get();
     }
 
-    static Socket counting(ServerSocket server, AtomicLong bytes) throws IOException {
+    static Socket connectCountingSocket(ServerSocket server, AtomicLong bytes) throws IOException {
         return new Socket(server.getInetAddress(), server.getLocalPort()) {
             @Override
             public InputStream getInputStream() throws IOException {
@@ -179,7 +179,7 @@ final class Copies {
     }
 
     /// The processes that run in a sandbox below this directory.
-    static List<ProcessHandle> programsIn(Path directory) {
+    static List<ProcessHandle> sandboxedProcesses(Path directory) {
         return ProcessHandle.allProcesses()
                 .filter(process -> {
                     try {

@@ -37,7 +37,7 @@ class HostilePeerTest {
     Path place;
 
     /// Each attempt that succeeds prints its name.
-    private String attempts(Sandbox sandbox) throws Exception {
+    private String probeSandbox(Sandbox sandbox) throws Exception {
         python(place, """
                 put('marker', b'untouched'); os.mkdir('data'); put('data/own', b'own')
                 os.symlink(os.path.abspath('marker'), 'data/out'); os.symlink('own', 'data/inner')
@@ -63,7 +63,7 @@ class HostilePeerTest {
                     """.formatted(server.getLocalPort());
             List<String> command =
                     List.of("bash", "-c", script, place.resolve("marker").toString());
-            String said = Copies.run(place, sandbox.around(command).toArray(String[]::new));
+            String said = Copies.run(place, sandbox.wrapCommand(command).toArray(String[]::new));
             assertThat(place.resolve("marker")).hasContent("untouched");
             return said;
         }
@@ -71,19 +71,19 @@ class HostilePeerTest {
 
     @Test
     void theReceiverReachesOnlyItsDirectory() throws Exception {
-        assertThat(attempts(Sandbox.writing(place.resolve("root"), place.resolve("data"))))
+        assertThat(probeSandbox(Sandbox.forWriting(place.resolve("root"), place.resolve("data"))))
                 .isEqualTo("read\nwrite\nfollow\n");
     }
 
     @Test
     void theSenderOnlyReadsItsVolumeAndFollowsNoLink() throws Exception {
-        assertThat(attempts(Sandbox.reading(place.resolve("root"), place.resolve("data"))))
+        assertThat(probeSandbox(Sandbox.forReading(place.resolve("root"), place.resolve("data"))))
                 .isEqualTo("read\n");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"../../marker", "/MARKER", "link", "directory/marker"})
-    void aSourcePatchesNothingOutside(String path) throws Exception {
+    void aSourceCannotWriteOutsideTheStagingDirectory(String path) throws Exception {
         python(place, """
                 put('marker', b'untouched'); os.makedirs('staging/_data')
                 os.symlink('../../marker', 'staging/_data/link'); os.symlink('../..', 'staging/_data/directory')
@@ -107,7 +107,7 @@ class HostilePeerTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"../marker", "link", "directory/marker"})
-    void aTargetGetsNothingFromOutside(String path) throws Exception {
+    void aTargetCannotReadOutsideTheVolume(String path) throws Exception {
         python(place, """
                 put('marker', b'secret'); os.mkdir('data'); os.symlink('../marker', 'data/link'); os.symlink('..', 'data/directory')
                 """);
@@ -140,7 +140,7 @@ class HostilePeerTest {
     }
 
     @Test
-    void anEndlessOfferEndsTheCopyAndNotTheDaemon() throws Exception {
+    void anEndlessFileListAbortsTheCopyWithoutCrashingTheDaemon() throws Exception {
         var metadata = new FileEntry.Metadata(Checksum.ZERO, Map.of("trusted.a", new byte[65_536]));
         var entry = new FileEntry("file", 0, 1, 0, metadata, Optional.empty(), false);
         try (var connection = Connection.open()) {
@@ -177,7 +177,7 @@ class HostilePeerTest {
     }
 
     @Test
-    void aSilentPeerIsGivenUpEvenWhileWeWriteButOneThatWorksIsNot() throws Exception {
+    void anUnresponsivePeerTimesOutEvenDuringAWriteButABusyPeerDoesNot() throws Exception {
         try (var connection = Connection.open()) {
             TransferConnection writer = TransferConnection.over(connection.source(), TIMEOUT);
             TransferThread writing = TransferThread.start(() -> writer.run(() -> writer.out.write(new byte[64 << 20])));
@@ -196,7 +196,7 @@ class HostilePeerTest {
     }
 
     @Test
-    void programsDieWithTheirDaemon() throws Exception {
+    void sandboxedProcessesDieWithTheDaemon() throws Exception {
         Files.createDirectory(place.resolve("data"));
         try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Process daemon = new ProcessBuilder(
@@ -212,13 +212,13 @@ class HostilePeerTest {
                 while (!Files.exists(place.resolve("data/started"))) {
                     Thread.sleep(10);
                 }
-                assertThat(Copies.programsIn(place)).isNotEmpty();
+                assertThat(Copies.sandboxedProcesses(place)).isNotEmpty();
                 // Before the connection closes, which would make the daemon end them itself.
                 daemon.destroyForcibly().waitFor();
             } finally {
                 daemon.destroyForcibly();
             }
-            while (!Copies.programsIn(place).isEmpty()) {
+            while (!Copies.sandboxedProcesses(place).isEmpty()) {
                 Thread.sleep(10);
             }
         }
@@ -233,8 +233,8 @@ class HostilePeerTest {
             TransferConnection wire = TransferConnection.over(
                     new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(arguments[1])), TransferConnection.TIMEOUT);
             List<String> command = List.of("sh", "-c", "setsid sleep 100 & : > /data/started; sleep 100");
-            List<String> line = Sandbox.writing(place.resolve("root"), place.resolve("data"))
-                    .around(command);
+            List<String> line = Sandbox.forWriting(place.resolve("root"), place.resolve("data"))
+                    .wrapCommand(command);
             wire.run(() -> new PipedProgram("test", line, Set.of(0)).run(wire, _ -> {}));
         }
     }

@@ -57,7 +57,7 @@ class StandbyCopyTest {
     private int pauses;
     private long rounds;
 
-    private void disks(String from, String to) throws Exception {
+    private void mountDisks(String from, String to) throws Exception {
         for (var disk : Map.of("from", from, "to", to).entrySet()) {
             String script = "truncate -s 200M $0.img; mkfs.$1 -q $2 $0.img; mkdir $0; mount -o loop $0.img $0";
             run(
@@ -88,10 +88,10 @@ class StandbyCopyTest {
         return disks.resolve("from/" + volume + "/_data");
     }
 
-    private List<String> described(String disk) throws IOException, InterruptedException {
+    private List<String> describeVolumes(String disk) throws IOException, InterruptedException {
         List<String> lines = new ArrayList<>();
         for (String volume : volumes) {
-            lines.addAll(Copies.described(disks.resolve(disk + "/" + volume + "/_data")));
+            lines.addAll(Copies.describeTree(disks.resolve(disk + "/" + volume + "/_data")));
         }
         return lines;
     }
@@ -132,10 +132,10 @@ class StandbyCopyTest {
         }
 
         @Override
-        public void awaitPermission() {}
+        public void awaitPausePermission() {}
 
         @Override
-        public Pause whileFrozen(List<Path> data, Pause.Action work) throws IOException, InterruptedException {
+        public Pause runWhileFrozen(List<Path> data, Pause.Action work) throws IOException, InterruptedException {
             pauses++;
             beforePause.run();
             work.run();
@@ -145,10 +145,10 @@ class StandbyCopyTest {
     }
 
     /// @return the bytes that the standby's node has read
-    private long round() throws Exception {
+    private long runRound() throws Exception {
         var bytes = new AtomicLong();
         try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                Socket target = Copies.counting(server, bytes);
+                Socket target = Copies.connectCountingSocket(server, bytes);
                 Socket source = server.accept()) {
             TransferThread sending = TransferThread.start(() -> RoundSender.send(source, new Source()));
             try {
@@ -162,7 +162,7 @@ class StandbyCopyTest {
     }
 
     /// A round whose pause comes after these changes, however slow the host is.
-    private long roundWithPause(String changes) throws Exception {
+    private long runRoundWithPause(String changes) throws Exception {
         Process busy = Copies.startPython(
                 data("a"), "import time\nos.utime('.'); print()\nwhile True: os.utime('.'); time.sleep(0.02)");
         try {
@@ -171,7 +171,7 @@ class StandbyCopyTest {
                 busy.destroyForcibly().waitFor();
                 python(data("a"), changes);
             };
-            return round();
+            return runRound();
         } finally {
             busy.destroyForcibly().waitFor();
             beforePause = () -> {};
@@ -179,41 +179,41 @@ class StandbyCopyTest {
     }
 
     private void assertEqual() throws Exception {
-        assertThat(described("to")).containsExactlyElementsOf(described("from"));
+        assertThat(describeVolumes("to")).containsExactlyElementsOf(describeVolumes("from"));
     }
 
     @ParameterizedTest
     @CsvSource({"ext4, ext4", "btrfs, btrfs"})
-    void allIsKeptAndOnlyChangesAreSent(String from, String to) throws Exception {
-        disks(from, to);
-        round();
+    void allFilesAndAttributesArePreservedAndOnlyChangesAreSent(String from, String to) throws Exception {
+        mountDisks(from, to);
+        runRound();
         python(data("a"), Copies.EVERYTHING + "os.mkdir('old'); put('old/still', noise(8 * M))");
-        round();
+        runRound();
         assertEqual();
         assertThat(from.equals("btrfs") ? pauses : 0)
                 .as("pauses for one snapshot")
                 .isZero();
         volumes = List.of("a", "b");
         python(data("b"), Copies.EVERYTHING);
-        roundWithPause(Copies.CHANGES);
+        runRoundWithPause(Copies.CHANGES);
         assertEqual();
         python(data("a"), "os.rename('old', 'new')");
-        assertThat(roundWithPause("put('new/still', b'x', M)")).isLessThan(50_000);
+        assertThat(runRoundWithPause("put('new/still', b'x', M)")).isLessThan(50_000);
         assertEqual();
         assertThat(python(disks, "print(os.stat('to/a/_data/holes').st_blocks < 100)"))
                 .contains("True");
         volumes = List.of("b");
         python(data("b"), Copies.CHANGES);
-        round();
-        standby("to", afterStep).complete();
-        volumes = List.copyOf(standby("to", afterStep).whole());
+        runRound();
+        standby("to", afterStep).prepareForFailover();
+        volumes = List.copyOf(standby("to", afterStep).completeVolumes());
         assertThat(volumes).as("with the one that has left").containsExactly("a", "b");
         assertEqual();
     }
 
     @Test
     void randomChangesBeforeAndDuringRoundsArrive() throws Exception {
-        disks("ext4", "ext4");
+        mountDisks("ext4", "ext4");
         String changes = """
                 random.seed(%d)
                 def name(): return '/'.join(random.choices('pqrs', k=random.choice([1, 1, 2])))
@@ -229,14 +229,14 @@ class StandbyCopyTest {
                 """;
         for (int seed = 0; seed < 60; seed += 2) {
             python(data("a"), changes.formatted(seed));
-            roundWithPause(changes.formatted(seed + 1));
+            runRoundWithPause(changes.formatted(seed + 1));
             assertEqual();
         }
     }
 
     @Test
-    void aQuietVolumeIsNotPausedButWritesThroughAnOldMappingArrive() throws Exception {
-        disks("ext4", "ext4");
+    void anIdleVolumeIsNotPausedButWritesThroughAnExistingMmapAreReplicated() throws Exception {
+        mountDisks("ext4", "ext4");
         Process service = Copies.startPython(
                 data("a"),
                 "put('db', noise(M)); mapped = mmap.mmap(os.open('db', os.O_RDWR), 0)\n"
@@ -244,9 +244,9 @@ class StandbyCopyTest {
         try {
             for (int turn = 0; turn < 3; turn++) {
                 assertThat(service.inputReader().readLine()).isEmpty();
-                round();
+                runRound();
                 assertEqual();
-                assertThat(round()).isLessThan(200);
+                assertThat(runRound()).isLessThan(200);
                 service.outputWriter().append('\n').flush();
             }
         } finally {
@@ -256,8 +256,8 @@ class StandbyCopyTest {
     }
 
     @Test
-    void sqliteWithALogAndMappingsIsWholeAfterEachRound() throws Exception {
-        disks("ext4", "ext4");
+    void sqliteWithWalAndMmapIsConsistentAfterEachRound() throws Exception {
+        mountDisks("ext4", "ext4");
         Process service = Copies.startPython(data("a"), """
                 import sqlite3, time
                 db = sqlite3.connect('db')
@@ -276,7 +276,7 @@ class StandbyCopyTest {
                     run(disks, "sh", "-c", "kill -STOP $0; until grep -q stopped /proc/$0/status; do :; done", pid);
             afterPause = () -> run(disks, "sh", "-c", "kill -CONT $0", pid);
             for (int turn = 0; turn < 5; turn++) {
-                round();
+                runRound();
                 assertThat(python(disks, """
                         import sqlite3
                         db = sqlite3.connect(shutil.copytree('to/a/_data', 'tried%d') + '/db')
@@ -289,15 +289,15 @@ class StandbyCopyTest {
     }
 
     @Test
-    void aCrashAfterAnyStepLeavesAllVolumesOfOneRound() throws Exception {
-        disks("ext4", "ext4");
+    void aCrashAfterAnyStepLeavesAllVolumesAtTheSameRound() throws Exception {
+        mountDisks("ext4", "ext4");
         volumes = List.of("a", "b");
         python(
                 data("a"),
                 "os.mkdir('d'); put('d/moved', noise(M)); put('x', noise(M)); put('y', noise(M)); put('small', b'1')");
         python(data("b"), "put('log', noise(M))");
-        round();
-        List<String> before = described("from");
+        runRound();
+        List<String> before = describeVolumes("from");
         python(
                 data("a"),
                 "os.renames('d/moved', 'e/moved'); put('d', b'file'); os.truncate('x', M // 2); put('y', b'1', 5)");
@@ -314,10 +314,10 @@ class StandbyCopyTest {
             try {
                 for (String disk : List.of("crashed", "killed")) {
                     StandbyCopy left = standby(disk, () -> {});
-                    left.complete();
-                    assertThat(left.whole()).containsExactly("a", "b");
+                    left.prepareForFailover();
+                    assertThat(left.completeVolumes()).containsExactly("a", "b");
                     found.computeIfAbsent(left.lastRound().number(), _ -> new HashSet<>())
-                            .add(described(disk));
+                            .add(describeVolumes(disk));
                 }
             } finally {
                 HostMounts.unmount(crashed);
@@ -326,36 +326,36 @@ class StandbyCopyTest {
                 Files.delete(disks.resolve("crashed.img"));
             }
         };
-        roundWithPause(
+        runRoundWithPause(
                 "put('x', b'2', M); os.rename('x', 't'); os.rename('y', 'x'); os.rename('t', 'y'); put('small', b'2')");
-        assertThat(found).isEqualTo(Map.of(1L, Set.of(before), 2L, Set.of(described("from"))));
+        assertThat(found).isEqualTo(Map.of(1L, Set.of(before), 2L, Set.of(describeVolumes("from"))));
     }
 
     @Test
     void aSourceThatFailsOrAFullDiskLeavesTheStandbyAsItWas() throws Exception {
-        disks("ext4", "ext4");
+        mountDisks("ext4", "ext4");
         python(data("a"), "put('db', noise(20 * M))");
-        round();
-        List<String> before = described("to");
+        runRound();
+        List<String> before = describeVolumes("to");
         for (String disk : List.of("from", "to")) {
             python(
                     disks.resolve(disk),
                     "os.posix_fallocate(os.open('ballast', os.O_CREAT | os.O_RDWR), 0, shutil.disk_usage('.').free - 25 * M)");
-            assertThatThrownBy(() -> roundWithPause("put('db', noise(20 * M), 0)"))
+            assertThatThrownBy(() -> runRoundWithPause("put('db', noise(20 * M), 0)"))
                     .isInstanceOfSatisfying(
                             CopyRefusedException.class,
-                            refused -> assertThat(refused.isFull()).isEqualTo(disk.equals("to")));
-            assertThat(described("to")).isEqualTo(before);
+                            refused -> assertThat(refused.isDiskFull()).isEqualTo(disk.equals("to")));
+            assertThat(describeVolumes("to")).isEqualTo(before);
             assertThat(Files.getFileStore(disks.resolve(disk)).getUsableSpace()).isGreaterThan(24 << 20);
             Files.delete(disks.resolve(disk + "/ballast"));
         }
         afterPause = () -> {
             throw new IOException("the source ends");
         };
-        assertThatThrownBy(() -> roundWithPause("put('new', b'')")).hasMessage("the source ends");
-        assertThat(described("to")).isEqualTo(before);
+        assertThatThrownBy(() -> runRoundWithPause("put('new', b'')")).hasMessage("the source ends");
+        assertThat(describeVolumes("to")).isEqualTo(before);
         afterPause = () -> {};
-        round();
+        runRound();
         assertEqual();
     }
 
@@ -366,42 +366,42 @@ class StandbyCopyTest {
         "rm state, false",
         "echo x >> a/_data/db; rm a/_data/small, true"
     })
-    void theNextRoundRepairsWhatSomebodyDidToTheStandby(String damage, boolean seemsWhole) throws Exception {
-        disks("ext4", "ext4");
+    void theNextRoundRepairsAnExternallyModifiedStandby(String damage, boolean seemsWhole) throws Exception {
+        mountDisks("ext4", "ext4");
         python(data("a"), "put('db', noise(M)); put('small', b'1')");
-        round();
+        runRound();
         run(disks.resolve("to"), "sh", "-ec", damage);
-        assertThat(standby("to", afterStep).whole().contains("a")).isEqualTo(seemsWhole);
-        round();
+        assertThat(standby("to", afterStep).completeVolumes().contains("a")).isEqualTo(seemsWhole);
+        runRound();
         assertEqual();
     }
 
     @Test
-    void aStandbyThatSomebodyHasChangedDoesNotTakeOver() throws Exception {
-        disks("ext4", "ext4");
+    void anExternallyModifiedStandbyIsRejectedForFailover() throws Exception {
+        mountDisks("ext4", "ext4");
         python(data("a"), "os.mkdir('empty'); put('db', noise(M)); put('small', b'1')");
-        round();
+        runRound();
         StandbyCopy standby = standby("to", afterStep);
         for (String damage : List.of("rm small", "rmdir empty", "echo x >> db")) {
             run(disks.resolve("to/a/_data"), "sh", "-ec", damage);
 
-            assertThatThrownBy(standby::complete).hasMessageContaining("changed or deleted its files");
+            assertThatThrownBy(standby::prepareForFailover).hasMessageContaining("changed or deleted its files");
 
-            round();
-            standby.complete();
+            runRound();
+            standby.prepareForFailover();
         }
     }
 
     @Test
     void aHostileSourceReachesNothingOutside() throws Exception {
-        disks("ext4", "ext4");
+        mountDisks("ext4", "ext4");
         Path outside = Files.createDirectory(disks.resolve("to/outside"));
         Files.writeString(outside.resolve("marker"), "untouched");
         python(data("a"), "os.symlink('../../outside', 'directory'); os.symlink('../../outside/marker', 'link')");
-        List<String> before = Copies.described(outside);
+        List<String> before = Copies.describeTree(outside);
         for (String path : List.of("../../outside/marker", "directory/marker", "link")) {
             for (Change change : List.of(Change.CREATE, Change.LINK, Change.PATCH, Change.FINISH, Change.DELETE)) {
-                round();
+                runRound();
                 assertEqual();
                 try (var connection = Connection.open()) {
                     TransferConnection wire = TransferConnection.over(connection.source(), TransferConnection.TIMEOUT);
@@ -410,7 +410,7 @@ class StandbyCopyTest {
                             .thread()
                             .join();
                 }
-                assertThat(Copies.described(outside)).as(change + " " + path).isEqualTo(before);
+                assertThat(Copies.describeTree(outside)).as(change + " " + path).isEqualTo(before);
                 assertThat(Files.getAttribute(outside.resolve("marker"), "unix:nlink"))
                         .isEqualTo(1);
             }
@@ -435,10 +435,10 @@ class StandbyCopyTest {
     }
 
     @Test
-    void aLastRoundReadsADiskThatTakesNoWrites() throws Exception {
-        disks("ext4", "ext4");
+    void aFinalRoundWorksFromAReadOnlyDisk() throws Exception {
+        mountDisks("ext4", "ext4");
         python(data("a"), Copies.EVERYTHING);
-        round();
+        runRound();
         python(data("a"), Copies.CHANGES);
         assertThat(WriteProbe.findFailure(data("a"))).isEmpty();
         run(disks, "sh", "-ec", "sync -f from; mount -o remount,abort,errors=remount-ro from");
@@ -448,7 +448,7 @@ class StandbyCopyTest {
         isStopped = true;
         pauses = 0;
 
-        round();
+        runRound();
 
         assertEqual();
         assertThat(pauses).isZero();

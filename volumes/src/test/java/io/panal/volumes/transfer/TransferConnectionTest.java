@@ -14,14 +14,14 @@ import org.junit.jupiter.api.Timeout;
 class TransferConnectionTest {
     @Test
     @Timeout(60)
-    void workThatWaitsEndsWithItsPeerAlthoughFramesAreUnread() throws Exception {
+    void blockedWorkIsAbortedWhenThePeerDisconnectsEvenWithUnreadFrames() throws Exception {
         try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 var socket = new Socket(server.getInetAddress(), server.getLocalPort())) {
             try (Socket peer = server.accept()) {
                 var out = new DataOutputStream(peer.getOutputStream());
                 for (int frame = 0; frame < 100; frame++) {
                     out.writeByte(0);
-                    TransferConnection.write(out, new byte[1]);
+                    TransferConnection.writeBytes(out, new byte[1]);
                 }
             }
             TransferConnection wire = TransferConnection.over(socket, Duration.ofSeconds(2));

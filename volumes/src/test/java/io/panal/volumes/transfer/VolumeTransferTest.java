@@ -1,7 +1,7 @@
 package io.panal.volumes.transfer;
 
 import static io.panal.volumes.transfer.Copies.assertCopied;
-import static io.panal.volumes.transfer.Copies.pass;
+import static io.panal.volumes.transfer.Copies.runPass;
 import static io.panal.volumes.transfer.Copies.python;
 import static io.panal.volumes.transfer.Copies.run;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -84,7 +84,7 @@ class VolumeTransferTest {
     }
 
     @BeforeEach
-    void listen() {
+    void recordRepairs() {
         SENDER_LOG.addHandler(noting);
     }
 
@@ -94,13 +94,13 @@ class VolumeTransferTest {
         assertThat(repairs).isEmpty();
     }
 
-    private static Path place(String disk) throws IOException {
+    private static Path createTempDirectory(String disk) throws IOException {
         return Files.createTempDirectory(disks.resolve(disk), "a place ");
     }
 
-    private static Path volume(String disk, String script) throws Exception {
+    private static Path createVolume(String disk, String script) throws Exception {
         Path data =
-                new Volumes(place(disk)).ensure(Volumes.RequestedVolume.of("db"), Map.of()).data();
+                new Volumes(createTempDirectory(disk)).ensure(Volumes.RequestedVolume.of("db"), Map.of()).data();
         python(data, script);
         return data;
     }
@@ -111,14 +111,14 @@ class VolumeTransferTest {
 
     @ParameterizedTest
     @CsvSource({"ext4, ext4", "btrfs, btrfs2", "ext4, btrfs", "btrfs, ext4"})
-    void allIsKeptAndTheLastPassSendsOnlyChanges(String from, String to) throws Exception {
-        Path data = volume(from, Copies.EVERYTHING + "put('still', noise(8 * M))");
-        Path staging = place(to);
+    void allFilesAndAttributesArePreservedAndTheLastPassSendsOnlyChanges(String from, String to) throws Exception {
+        Path data = createVolume(from, Copies.EVERYTHING + "put('still', noise(8 * M))");
+        Path staging = createTempDirectory(to);
 
         try (var sender = sender(data)) {
-            pass(Pass.FIRST, sender, staging);
+            runPass(Pass.FIRST, sender, staging);
             python(data, Copies.CHANGES);
-            assertThat(pass(Pass.LAST, sender, staging)).isLessThan(3 << 20);
+            assertThat(runPass(Pass.LAST, sender, staging)).isLessThan(3 << 20);
         }
 
         assertCopied(data, staging);
@@ -132,8 +132,8 @@ class VolumeTransferTest {
     @ParameterizedTest
     @ValueSource(strings = {"ext4", "btrfs"})
     void anEmptyVolumeIsCopiedOnThisHostWithoutAFirstPass(String disk) throws Exception {
-        Path data = volume(disk, "os.chown('.', 70, 71); os.chmod('.', 0o700)");
-        Path staging = place(disk).resolve("new");
+        Path data = createVolume(disk, "os.chown('.', 70, 71); os.chmod('.', 0o700)");
+        Path staging = createTempDirectory(disk).resolve("new");
 
         try (var sender = sender(data)) {
             sender.copyTo(Pass.LAST, staging);
@@ -144,9 +144,9 @@ class VolumeTransferTest {
 
     @ParameterizedTest
     @CsvSource({"ext4, ext4", "btrfs, btrfs"})
-    void aNewSenderFinishesWhatACancelledOneHasLeft(String from, String to) throws Exception {
-        Path data = volume(from, Copies.EVERYTHING + "put('big', noise(20 * M))");
-        Path staging = place(to);
+    void aNewSenderResumesACancelledTransfer(String from, String to) throws Exception {
+        Path data = createVolume(from, Copies.EVERYTHING + "put('big', noise(20 * M))");
+        Path staging = createTempDirectory(to);
         try (var connection = Connection.open()) {
             TransferThread sending = TransferThread.start(() -> sender(data).send(Pass.FIRST, connection.source()));
             Progress cancelling = (done, total) -> {
@@ -159,29 +159,29 @@ class VolumeTransferTest {
             assertThat(sending.failure()).isInstanceOf(InterruptedException.class);
             assertThat(receiving.failure()).isExactlyInstanceOf(IOException.class);
         }
-        assertThat(Copies.programsIn(disks)).isEmpty();
+        assertThat(Copies.sandboxedProcesses(disks)).isEmpty();
 
-        pass(Pass.FIRST, sender(data), staging);
+        runPass(Pass.FIRST, sender(data), staging);
         python(data, Copies.CHANGES);
-        assertThat(pass(Pass.LAST, sender(data), staging)).isLessThan(3 << 20);
+        assertThat(runPass(Pass.LAST, sender(data), staging)).isLessThan(3 << 20);
         assertCopied(data, staging);
 
         // The target's answer was lost, and the service has run again.
         python(data, "put('big', b'again', 9 * M)");
-        pass(Pass.LAST, sender(data), staging);
+        runPass(Pass.LAST, sender(data), staging);
         assertCopied(data, staging);
     }
 
     /// Each directory has one kind of change between the passes; `still` has none, and is left out.
     @Test
-    void noChangeHidesInADirectoryThatHadSettled() throws Exception {
-        Path data = volume("ext4", """
+    void theLastPassDetectsEveryChangeInAPreviouslyIdleDirectory() throws Exception {
+        Path data = createVolume("ext4", """
             import time
             for top in ['still', 'written', 'mapped', 'renamed', 'swapped', 'linked', 'deleted', 'owned', 'spoilt', 'o[d]d*']:
                 os.makedirs(top + '/inner')
                 for number in range(2000 if top == 'still' else 40): put('%s/inner/%d' % (top, number), noise(50))
             """);
-        Path staging = place("ext4");
+        Path staging = createTempDirectory("ext4");
         Process service = Copies.startPython(data, """
             import time
             mapped = mmap.mmap(os.open('mapped/inner/1', os.O_RDWR), 0); mapped[:1] = b'a'
@@ -196,13 +196,13 @@ class VolumeTransferTest {
         var flushes = new AtomicLong();
         try (var sender =
                 new VolumeSender(data, data.resolveSibling("scratch"), Optional.of(flushes::incrementAndGet))) {
-            pass(Pass.FIRST, sender, staging);
+            runPass(Pass.FIRST, sender, staging);
             service.getOutputStream().write('\n');
             service.getOutputStream().close();
             assertThat(service.waitFor()).isZero();
             python(staging, "put('_data/spoilt/inner/1', b'x', 0)");
 
-            assertThat(pass(Pass.LAST, sender, staging))
+            assertThat(runPass(Pass.LAST, sender, staging))
                     .as("less than the entries of `still`")
                     .isLessThan(100_000);
         }
@@ -212,9 +212,9 @@ class VolumeTransferTest {
     }
 
     @Test
-    void aWriteThroughAnOldMappingArrives() throws Exception {
-        Path data = volume("ext4", "put('large', noise(M)); put('small', noise(4096))");
-        Path staging = place("btrfs");
+    void aWriteThroughAnExistingMmapIsCopied() throws Exception {
+        Path data = createVolume("ext4", "put('large', noise(M)); put('small', noise(4096))");
+        Path staging = createTempDirectory("btrfs");
         Process service = Copies.startPython(data, """
                 import time
                 maps = [mmap.mmap(os.open(name, os.O_RDWR), 0) for name in ['large', 'small']]
@@ -226,30 +226,30 @@ class VolumeTransferTest {
         service.getInputStream().read();
 
         try (var sender = sender(data)) {
-            pass(Pass.FIRST, sender, staging);
+            runPass(Pass.FIRST, sender, staging);
             service.getOutputStream().write('\n');
             service.getOutputStream().close();
             assertThat(service.waitFor()).isZero();
-            pass(Pass.LAST, sender, staging);
+            runPass(Pass.LAST, sender, staging);
         }
 
         assertCopied(data, staging);
     }
 
     @Test
-    void aCopyThatChangedBetweenThePassesIsMended() throws Exception {
-        Path data = volume("ext4", "put('large', noise(M)); put('small', b'abc'); os.mkdir('d')");
-        Path staging = place("ext4");
+    void aCopyThatChangedBetweenThePassesIsRepaired() throws Exception {
+        Path data = createVolume("ext4", "put('large', noise(M)); put('small', b'abc'); os.mkdir('d')");
+        Path staging = createTempDirectory("ext4");
 
         try (var sender = sender(data)) {
-            pass(Pass.FIRST, sender, staging);
+            runPass(Pass.FIRST, sender, staging);
             python(staging.resolve("_data"), """
                     for name in ['large', 'small']:
                         before = os.stat(name); put(name, b'X', 1); os.utime(name, ns=(0, before.st_mtime_ns))
                     # rsync does not see these, so only the verification finds them.
                     for name in ['d', 'small']: os.setxattr(name, 'trusted.stale', b'1')
                     """);
-            pass(Pass.LAST, sender, staging);
+            runPass(Pass.LAST, sender, staging);
         }
 
         assertCopied(data, staging);
@@ -258,9 +258,9 @@ class VolumeTransferTest {
     }
 
     @Test
-    void filesMayComeAndGoDuringTheFirstPass() throws Exception {
-        Path data = volume("tmpfs", "put('large', noise(M)); put('linked', b'x')");
-        Path staging = place("tmpfs");
+    void filesMayBeCreatedAndDeletedDuringTheFirstPass() throws Exception {
+        Path data = createVolume("tmpfs", "put('large', noise(M)); put('linked', b'x')");
+        Path staging = createTempDirectory("tmpfs");
         Process service = Copies.startPython(data, """
                 import time
                 print()
@@ -277,12 +277,12 @@ class VolumeTransferTest {
 
         try (var sender = sender(data)) {
             try {
-                pass(Pass.FIRST, sender, staging);
+                runPass(Pass.FIRST, sender, staging);
                 assertThat(service.isAlive()).isTrue();
             } finally {
                 service.destroyForcibly().waitFor();
             }
-            pass(Pass.LAST, sender, staging);
+            runPass(Pass.LAST, sender, staging);
         }
 
         assertCopied(data, staging);
@@ -290,8 +290,8 @@ class VolumeTransferTest {
 
     @Test
     void aWriterDuringTheLastPassFailsItOnBothSides() throws Exception {
-        Path data = volume("tmpfs", "put('counter', b'0' * 9)");
-        Path staging = place("tmpfs");
+        Path data = createVolume("tmpfs", "put('counter', b'0' * 9)");
+        Path staging = createTempDirectory("tmpfs");
         var reports = new AtomicLong();
         Progress writing = (_, _) -> {
             try {
@@ -315,16 +315,16 @@ class VolumeTransferTest {
     }
 
     @Test
-    void theAttributeForWritingInPlaceIsKept() throws Exception {
-        Path data = volume("btrfs", """
+    void theNoCowAttributeIsPreserved() throws Exception {
+        Path data = createVolume("btrfs", """
                 os.mkdir('d'); put('alone', b''); os.system('chattr +C d alone')
                 put('d/table', noise(M)); put('alone', b'content', 0); put('plain', b'content')
                 """);
-        Path staging = place("btrfs2");
+        Path staging = createTempDirectory("btrfs2");
 
         try (var sender = sender(data)) {
-            pass(Pass.FIRST, sender, staging);
-            pass(Pass.LAST, sender, staging);
+            runPass(Pass.FIRST, sender, staging);
+            runPass(Pass.LAST, sender, staging);
         }
 
         assertCopied(data, staging);
@@ -334,14 +334,14 @@ class VolumeTransferTest {
 
     @Test
     void aNestedSubvolumeIsRefusedAndDeletedWithItsVolume() throws Exception {
-        Path data = volume("btrfs", "os.mkdir('d')");
+        Path data = createVolume("btrfs", "os.mkdir('d')");
         Subvolumes.snapshot(data, data.resolve("d/inner"));
 
-        assertThatThrownBy(() -> pass(Pass.FIRST, sender(data), place("btrfs2")))
+        assertThatThrownBy(() -> runPass(Pass.FIRST, sender(data), createTempDirectory("btrfs2")))
                 .isInstanceOf(CopyRefusedException.class)
                 .hasMessageContaining("d/inner in the volume is a nested subvolume");
 
-        assertThat(Subvolumes.nested(data)).contains("d/inner");
+        assertThat(Subvolumes.findNested(data)).contains("d/inner");
         new Volumes(data.getParent().getParent()).remove("db");
         assertThat(data.getParent()).doesNotExist();
     }
@@ -349,8 +349,8 @@ class VolumeTransferTest {
     @ParameterizedTest
     @CsvSource({"20m, 1, the target's disk has", "60m, 1, became full during", "60m, 100, became full during"})
     void aFullTargetRefusesOnBothSides(String size, int files, String words) throws Exception {
-        Path data = volume("ext4", "for i in range(%d): put(str(i), noise(10 * M // %<d))".formatted(files));
-        Path staging = place("ext4");
+        Path data = createVolume("ext4", "for i in range(%d): put(str(i), noise(10 * M // %<d))".formatted(files));
+        Path staging = createTempDirectory("ext4");
         HostMounts.mount("tmpfs", "small", staging, List.of("size=" + size));
         var reports = new AtomicLong();
         Progress shrinking = (_, _) -> {

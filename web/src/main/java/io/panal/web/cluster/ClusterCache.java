@@ -35,7 +35,7 @@ final class ClusterCache {
     boolean isCrashing(String service) {
         RenderedService drawing = drawn.get(service);
         return drawing != null
-                && drawing.service().path("condition").asString().equals(ServiceCondition.CRASHING.word());
+                && drawing.service().path("condition").asString().equals(ServiceCondition.CRASHING.apiName());
     }
 
     /// @return the services that were not known before
@@ -68,7 +68,7 @@ final class ClusterCache {
     private void acceptTasks(ListQuery question, List<JsonObject> response) {
         Map<String, List<ListedTask>> listed =
                 response.stream().map(ListedTask::of).collect(Collectors.groupingBy(ListedTask::service));
-        Set<String> covered = covered(question, tasks.keySet());
+        Set<String> covered = servicesCoveredBy(question, tasks.keySet());
         covered.addAll(listed.keySet());
         for (String service : covered) {
             List<ListedTask> serviceTasks = withForgottenCrashes(service, listed.getOrDefault(service, List.of()));
@@ -90,14 +90,14 @@ final class ClusterCache {
             return listed;
         }
         Stream<ListedTask> kept = TaskSlot.of(services.getOrDefault(service, JsonObject.empty()), known).stream()
-                .filter(slot -> slot.head().isDesired() && !slot.isCounted())
-                .flatMap(slot -> slot.crashed().stream().limit(MOST_CRASHES))
+                .filter(slot -> slot.head().isDesired() && !slot.hasLeaderCrashCount())
+                .flatMap(slot -> slot.crashedTasks().stream().limit(MOST_CRASHES))
                 .filter(task -> !ids.contains(task.id()));
         return Stream.concat(listed.stream(), kept).toList();
     }
 
     private Set<String> acceptServices(ListQuery question, List<JsonObject> response) {
-        Set<String> gone = covered(question, services.keySet());
+        Set<String> gone = servicesCoveredBy(question, services.keySet());
         Set<String> added = new HashSet<>();
         for (JsonObject service : response) {
             String id = service.text("ID");
@@ -114,18 +114,18 @@ final class ClusterCache {
     }
 
     /// The services about which the answer tells everything.
-    private static Set<String> covered(ListQuery question, Set<String> all) {
+    private static Set<String> servicesCoveredBy(ListQuery question, Set<String> all) {
         return new HashSet<>(question instanceof ListQuery.OfServices some ? some.services() : all);
     }
 
-    ClusterObservation sighting(Instant now) {
+    ClusterObservation buildSnapshot(Instant now) {
         // A crash loop ends, and a failure is forgotten, without an event.
         drawn.values().removeIf(each -> each.service().hasNonNull("failures"));
         Map<String, ObjectNode> allServices = new LinkedHashMap<>();
         Map<String, ObjectNode> allTasks = new LinkedHashMap<>();
         Map<String, ObjectNode> failures = new LinkedHashMap<>();
         services.forEach((id, service) -> {
-            RenderedService drawing = drawn.computeIfAbsent(id, _ -> draw(service, tasks.getOrDefault(id, List.of()), now));
+            RenderedService drawing = drawn.computeIfAbsent(id, _ -> render(service, tasks.getOrDefault(id, List.of()), now));
             allServices.put(id, drawing.service());
             allTasks.putAll(drawing.tasks());
             failures.putAll(drawing.failures());
@@ -138,7 +138,7 @@ final class ClusterCache {
         return new ClusterObservation(new Picture(parts, Optional.empty()), failures);
     }
 
-    private RenderedService draw(JsonObject service, List<ListedTask> serviceTasks, Instant now) {
+    private RenderedService render(JsonObject service, List<ListedTask> serviceTasks, Instant now) {
         Map<String, ObjectNode> failures = new LinkedHashMap<>();
         serviceTasks.stream()
                 .filter(ListedTask::hasFailed)

@@ -9,7 +9,7 @@ import tools.jackson.databind.node.ObjectNode;
 record ClusterObservation(Picture picture, Map<String, ObjectNode> failures) {
     static final ClusterObservation NONE = new ClusterObservation(Picture.NONE, Map.of());
 
-    ClusterObservation unreachable(String reason) {
-        return new ClusterObservation(picture.unreachable(reason), failures);
+    ClusterObservation asUnreachable(String reason) {
+        return new ClusterObservation(picture.withReadError(reason), failures);
     }
 }

@@ -40,7 +40,7 @@ final class ClusterReader {
 
     /// What other threads tell the reader.
     sealed interface Report {
-        record FromConnection(ManagerConnection lookout, Notification news) implements Report {}
+        record FromConnection(ManagerConnection connection, Notification notification) implements Report {}
 
         record Found(DaemonAddress manager, Duration began) implements Report {}
 
@@ -78,7 +78,7 @@ final class ClusterReader {
                 .filter(each -> !isLate && each.plan.isComplete())
                 .map(each -> each.lookout.manager()));
         if ((current == null || isLate) && nextSearch.compareTo(now) <= 0) {
-            search(now);
+            startManagerSearch(now);
         }
         if (trouble.isEmpty() && hasWaited(SILENCE_LIMIT, now)) {
             trouble = Optional.of("no response within %d seconds".formatted(SILENCE_LIMIT.toSeconds()));
@@ -88,16 +88,16 @@ final class ClusterReader {
         }
         // A list that stays without an answer for so long has lost its connection.
         boolean isRenewed = now.minus(current.listenedAt).compareTo(RENEWAL_INTERVAL) > 0;
-        if (isRenewed && !current.plan.hasRead(current.listenedAt)) {
-            leave(now);
+        if (isRenewed && !current.plan.hasReadSince(current.listenedAt)) {
+            disconnect(now);
             return Optional.of(now);
         }
         if (isRenewed) {
             current.listenedAt = now;
-            current.lookout.listen();
+            current.lookout.openEventStream();
         }
-        current.plan.ask(now, isWatched, current.copy::hasService).forEach(current.lookout::ask);
-        return current.plan.next(now, isWatched);
+        current.plan.takeDueRequests(now, isWatched, current.copy::hasService).forEach(current.lookout::submit);
+        return current.plan.nextRequestTime(now, isWatched);
     }
 
     private Optional<Duration> waitingSince() {
@@ -114,13 +114,13 @@ final class ClusterReader {
                 .isPresent();
     }
 
-    private void search(Duration now) {
+    private void startManagerSearch(Duration now) {
         boolean isInDoubt = visit != null || trouble.isPresent();
         searchingSince = Optional.of(searchingSince.orElse(now));
         nextSearch = now.plus(Collections.max(List.of(SEARCH_INTERVAL, took)));
         Thread _ = Thread.ofVirtual().name("manager search").start(() -> {
             try {
-                reports.accept(new Report.Found(isInDoubt ? managers.probed() : managers.answering(), now));
+                reports.accept(new Report.Found(isInDoubt ? managers.probeAll() : managers.select(), now));
             } catch (IOException failure) {
                 reports.accept(new Report.NotFound(failure, now));
             }
@@ -136,16 +136,16 @@ final class ClusterReader {
                 }
             }
             case Report.Found(DaemonAddress manager, Duration began) -> {
-                if (isAwaited(began)) {
-                    leave(now);
+                if (isSearchStillNeeded(began)) {
+                    disconnect(now);
                     took = now.minus(began);
                     var lookout = new ManagerConnection(manager, (from, news) -> reports.accept(new Report.FromConnection(from, news)));
                     visit = new ManagerSession(lookout, now);
-                    lookout.listen();
+                    lookout.openEventStream();
                 }
             }
             case Report.NotFound(IOException failure, Duration began) -> {
-                if (isAwaited(began)) {
+                if (isSearchStillNeeded(began)) {
                     fail(failure);
                     // After a long wait, other searches are under way.
                     nextSearch = now.minus(began).compareTo(SEARCH_INTERVAL) < 0 ? now.plus(REFUSAL_PAUSE) : nextSearch;
@@ -155,7 +155,7 @@ final class ClusterReader {
     }
 
     /// Whether nothing has answered since a search began.
-    private boolean isAwaited(Duration began) {
+    private boolean isSearchStillNeeded(Duration began) {
         return waitingSince().filter(since -> since.compareTo(began) <= 0).isPresent();
     }
 
@@ -164,22 +164,22 @@ final class ClusterReader {
             case Notification.Listening(boolean isPanal) -> {
                 took = now.minus(current.listenedAt);
                 current.isListening = true;
-                current.plan.begin(isPanal, now);
+                current.plan.onEventStreamOpened(isPanal, now);
             }
             case Notification.Changed(PicturePart part, String service)
-            when part == PicturePart.TASKS && current.copy.isCrashing(service) -> current.plan.hearOfLoop(service, now);
-            case Notification.Changed(PicturePart part, String service) -> current.plan.hear(part, service, now);
+            when part == PicturePart.TASKS && current.copy.isCrashing(service) -> current.plan.onCrashLoopEvent(service, now);
+            case Notification.Changed(PicturePart part, String service) -> current.plan.onEvent(part, service, now);
             case Notification.ListReceived(ListQuery question, List<JsonObject> response) ->
                 accept(current, question, response, now);
             case Notification.ServiceNotFound(ListQuery.OfServices question) -> {
-                current.plan.answered(question, now);
+                current.plan.onResponse(question, now);
                 for (String service : question.services()) {
-                    current.plan.add(PicturePart.SERVICES, service, now);
-                    current.plan.add(PicturePart.TASKS, service, now);
+                    current.plan.markStale(PicturePart.SERVICES, service, now);
+                    current.plan.markStale(PicturePart.TASKS, service, now);
                 }
             }
             case Notification.Lost(IOException failure) -> {
-                leave(now);
+                disconnect(now);
                 // If a manager that served well has ended, another one may take over unnoticed.
                 if (!current.plan.isComplete() || now.minus(current.listenedAt).compareTo(REFUSAL_PAUSE) < 0) {
                     nextSearch = now.plus(REFUSAL_PAUSE);
@@ -193,14 +193,14 @@ final class ClusterReader {
 
     private void accept(ManagerSession current, ListQuery question, List<JsonObject> response, Duration now) {
         boolean isFirst = !current.plan.isComplete();
-        current.plan.answered(question, now);
+        current.plan.onResponse(question, now);
         Set<String> added = current.copy.accept(question, response);
         if (!isFirst) {
-            added.forEach(service -> current.plan.add(PicturePart.TASKS, service, now));
+            added.forEach(service -> current.plan.markStale(PicturePart.TASKS, service, now));
         }
         if (current.plan.isComplete()) {
-            trueAt = Optional.of(current.plan.trueAt());
-            took = current.plan.took();
+            trueAt = Optional.of(current.plan.upToDateAsOf());
+            took = current.plan.pollLatency();
             if (isFirst || question.part() == PicturePart.NODES) {
                 trouble = Optional.empty();
             }
@@ -212,7 +212,7 @@ final class ClusterReader {
     }
 
     /// Closes the connections. The next step opens others.
-    void leave(Duration now) {
+    void disconnect(Duration now) {
         ManagerSession previous = visit;
         visit = null;
         searchingSince = Optional.empty();
@@ -226,21 +226,21 @@ final class ClusterReader {
     /// The cluster as far as it is known.
     ///
     /// @param last stays while there is nothing better
-    ClusterObservation sighting(ClusterObservation last, Instant now) {
+    ClusterObservation snapshot(ClusterObservation last, Instant now) {
         ManagerSession current = visit;
         if (trouble.isPresent()) {
-            return last.unreachable(trouble.get());
+            return last.asUnreachable(trouble.get());
         }
-        return current != null && current.plan.isComplete() ? current.copy.sighting(now) : last;
+        return current != null && current.plan.isComplete() ? current.copy.buildSnapshot(now) : last;
     }
 
     /// The sighting contains all that happened before this time; empty before the first one.
-    Optional<Duration> trueAt() {
+    Optional<Duration> upToDateAt() {
         return trueAt;
     }
 
     /// How long an answer takes.
-    Duration took() {
+    Duration latency() {
         return took;
     }
 }

@@ -70,7 +70,7 @@ public final class ClusterWatch implements AutoCloseable {
     }
 
     /// Adds an event to the time line that the cluster does not report, such as a fault caused by a user.
-    public void tell(Event event) {
+    public void addEvent(Event event) {
         mailbox.add(new Message.ExternalEvent(event));
     }
 
@@ -86,17 +86,17 @@ public final class ClusterWatch implements AutoCloseable {
     private void run() {
         try {
             while (!isClosed) {
-                if (isAwake()) {
+                if (shouldPoll()) {
                     step();
                 } else {
-                    reader.leave(now());
+                    reader.disconnect(now());
                     accept(mailbox.take());
                 }
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
-            reader.leave(now());
+            reader.disconnect(now());
             managers.close();
         }
     }
@@ -105,7 +105,7 @@ public final class ClusterWatch implements AutoCloseable {
         return !viewers.isEmpty();
     }
 
-    private boolean isAwake() {
+    private boolean shouldPoll() {
         return isWatched() || now().minus(leftAt).compareTo(History.LENGTH) < 0;
     }
 
@@ -117,21 +117,21 @@ public final class ClusterWatch implements AutoCloseable {
         Optional.ofNullable(mailbox.poll(until.minus(now()).toNanos(), TimeUnit.NANOSECONDS))
                 .ifPresent(letters::add);
         mailbox.drainTo(letters);
-        Optional<Duration> trueAt = reader.trueAt();
+        Optional<Duration> trueAt = reader.upToDateAt();
         letters.forEach(this::accept);
         boolean isAnswered = letters.stream().anyMatch(ClusterWatch::isResponse);
         if (isAnswered || nextTick.compareTo(now()) <= 0) {
-            publish(reader.sighting(last, Instant.now()));
+            publish(reader.snapshot(last, Instant.now()));
         }
-        if (!trueAt.equals(reader.trueAt()) || nextTick.compareTo(now()) <= 0) {
-            tellAll(freshness());
+        if (!trueAt.equals(reader.upToDateAt()) || nextTick.compareTo(now()) <= 0) {
+            broadcast(freshnessMessage());
             nextTick = now().plus(TICK);
         }
     }
 
     private static boolean isResponse(Message letter) {
         return letter instanceof Message.Reported(ClusterReader.Report report)
-                && !(report instanceof ClusterReader.Report.FromConnection from && from.news() instanceof ManagerConnection.Notification.Changed);
+                && !(report instanceof ClusterReader.Report.FromConnection from && from.notification() instanceof ManagerConnection.Notification.Changed);
     }
 
     private void accept(Message letter) {
@@ -139,7 +139,7 @@ public final class ClusterWatch implements AutoCloseable {
             case Message.Joined(Object key, Consumer<ObjectNode> viewer) -> {
                 viewers.put(key, viewer);
                 if (!last.equals(ClusterObservation.NONE)) {
-                    greet(viewer);
+                    sendInitialState(viewer);
                 }
             }
             case Message.Left(Object key) -> {
@@ -152,11 +152,11 @@ public final class ClusterWatch implements AutoCloseable {
         }
     }
 
-    private ObjectNode freshness() {
+    private ObjectNode freshnessMessage() {
         Duration now = now();
         ObjectNode fresh = JsonNodeFactory.instance.objectNode().putNull("age");
-        reader.trueAt().ifPresent(at -> fresh.put("age", now.minus(at).toMillis()));
-        return message("fresh", fresh.put("took", reader.took().toMillis()).put("clock", now.toMillis()));
+        reader.upToDateAt().ifPresent(at -> fresh.put("age", now.minus(at).toMillis()));
+        return message("fresh", fresh.put("took", reader.latency().toMillis()).put("clock", now.toMillis()));
     }
 
     private void publish(ClusterObservation seen) {
@@ -167,13 +167,13 @@ public final class ClusterWatch implements AutoCloseable {
         ClusterObservation before = last;
         last = seen;
         if (before.equals(ClusterObservation.NONE)) {
-            history.begin(seen.picture(), at);
-            viewers.values().forEach(this::greet);
+            history.reset(seen.picture(), at);
+            viewers.values().forEach(this::sendInitialState);
             return;
         }
-        seen.picture().since(before.picture(), at).ifPresent(changes -> {
+        seen.picture().changesSince(before.picture(), at).ifPresent(changes -> {
             history.add(changes, at);
-            tellAll(message("changes", changes));
+            broadcast(message("changes", changes));
         });
         if (before.picture().parts().isEmpty()) {
             return;
@@ -183,16 +183,16 @@ public final class ClusterWatch implements AutoCloseable {
 
     private void publish(Event event) {
         history.add(event);
-        tellAll(message("event", event.json()));
+        broadcast(message("event", event.json()));
     }
 
-    private void tellAll(ObjectNode message) {
+    private void broadcast(ObjectNode message) {
         viewers.values().forEach(viewer -> viewer.accept(message));
     }
 
-    private void greet(Consumer<ObjectNode> viewer) {
-        viewer.accept(freshness());
-        viewer.accept(message("picture", last.picture().whole(Instant.now())));
+    private void sendInitialState(Consumer<ObjectNode> viewer) {
+        viewer.accept(freshnessMessage());
+        viewer.accept(message("picture", last.picture().toJson(Instant.now())));
         viewer.accept(message("history", history.json()));
     }
 

@@ -59,7 +59,7 @@ public final class Deployment {
         try (var session = new ServerSession(manager, new PrintStream(output, true, StandardCharsets.UTF_8))) {
             var stacks = new StackEditing(session);
             Set<String> changed = stacks.apply(accepted);
-            waits();
+            markWaiting();
             stacks.await(accepted, changed);
             reason = "";
         } catch (CommandFailure | IOException failed) {
@@ -67,15 +67,15 @@ public final class Deployment {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
-            ends(reason);
+            markEnded(reason);
         }
     }
 
-    private synchronized void waits() {
+    private synchronized void markWaiting() {
         state = "waiting";
     }
 
-    private synchronized void ends(String reason) {
+    private synchronized void markEnded(String reason) {
         state = reason.isEmpty() ? "deployed" : "failed";
         failure = reason;
         endedAt = Instant.now().toString();

@@ -15,11 +15,11 @@ public record DockerClient(String path) {
     /// A docker command for this engine.
     ///
     /// @throws HttpRefusal 409 if this host has no docker client
-    public List<String> line(DaemonAddress engine, List<String> words) throws HttpRefusal {
+    public List<String> commandLine(DaemonAddress engine, List<String> words) throws HttpRefusal {
         List<String> line = new ArrayList<>(List.of(program().toString(), "--host", engine.name()));
         engine.tls().ifPresent(tls -> {
             line.add(tls.verify() ? "--tlsverify" : "--tls");
-            addFile(line, "--tlscacert", tls.authority());
+            addFile(line, "--tlscacert", tls.ca());
             addFile(line, "--tlscert", tls.certificate());
             addFile(line, "--tlskey", tls.key());
         });

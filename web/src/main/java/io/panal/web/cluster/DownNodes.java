@@ -8,8 +8,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// The nodes that do not answer, by id. Their tasks keep the state that they reported last.
 ///
-/// @param missed the nodes that are not drained, so that a global service should run on them
-record DownNodes(Set<String> all, Set<String> missed) {
+/// @param undrained the nodes that are not drained, so that a global service should run on them
+record DownNodes(Set<String> all, Set<String> undrained) {
     static final DownNodes NONE = new DownNodes(Set.of(), Set.of());
 
     /// @param nodes the nodes from [PictureJson#nodes]

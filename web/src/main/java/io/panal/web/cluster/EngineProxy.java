@@ -36,7 +36,7 @@ public final class EngineProxy {
     private EngineProxy() {}
 
     /// The rest of a target after this number of segments: `/a/b/info?x` after two is `/info?x`.
-    public static String after(String target, int segments) {
+    public static String stripSegments(String target, int segments) {
         int at = 0;
         for (int i = 0; i < segments; i++) {
             at = target.indexOf('/', at + 1);
@@ -45,7 +45,7 @@ public final class EngineProxy {
     }
 
     /// @param target the engine's path and parameters, still escaped, such as `/services/web/logs?stdout=1`
-    public static void pass(Exchange exchange, String target, DaemonAddress to) throws IOException {
+    public static void forward(Exchange exchange, String target, DaemonAddress to) throws IOException {
         try (var engine = new HttpConnection(to)) {
             Response response = send(engine, exchange, target);
             for (String name : RESPONSE_HEADERS) {

@@ -26,33 +26,33 @@ final class History {
     private record Delta(Instant at, ObjectNode changes, long characters) {}
 
     /// Starts again with a picture.
-    void begin(Picture picture, Instant at) {
+    void reset(Picture picture, Instant at) {
         steps.clear();
         characters = 0;
         first = picture;
         begin = at;
     }
 
-    /// @param changes the changes, from [Picture#since]
+    /// @param changes the changes, from [Picture#changesSince]
     void add(ObjectNode changes, Instant at) {
         var step = new Delta(at, changes, changes.toString().length());
         steps.add(step);
         characters += step.characters();
-        forget(at);
+        evictOldEntries(at);
     }
 
     void add(Event event) {
         events.add(event);
-        forget(event.at());
+        evictOldEntries(event.at());
     }
 
-    private void forget(Instant now) {
+    private void evictOldEntries(Instant now) {
         Instant oldest = now.minus(LENGTH);
         while (!steps.isEmpty()
                 && (characters > MOST_CHARACTERS || steps.getFirst().at().isBefore(oldest))) {
             Delta step = steps.remove();
             characters -= step.characters();
-            first = first.after(step.changes());
+            first = first.withChanges(step.changes());
             begin = step.at();
         }
         while (!events.isEmpty()
@@ -64,7 +64,7 @@ final class History {
     /// The JSON for `history` in docs/reference/play-api.md.
     ObjectNode json() {
         ObjectNode told = JsonNodeFactory.instance.objectNode();
-        ArrayNode pictures = told.putArray("pictures").add(first.whole(begin));
+        ArrayNode pictures = told.putArray("pictures").add(first.toJson(begin));
         steps.forEach(step -> pictures.add(step.changes()));
         ArrayNode marks = told.putArray("events");
         events.forEach(event -> marks.add(event.json()));

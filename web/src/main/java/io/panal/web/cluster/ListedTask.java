@@ -41,7 +41,7 @@ record ListedTask(JsonObject json, Instant createdAt, Instant since) {
         return json.text("Status.Err");
     }
 
-    boolean is(String state) {
+    boolean hasState(String state) {
         return json.text("Status.State").equals(state);
     }
 
@@ -50,12 +50,12 @@ record ListedTask(JsonObject json, Instant createdAt, Instant since) {
     }
 
     boolean hasFailed() {
-        return is("failed") || is("rejected");
+        return hasState("failed") || hasState("rejected");
     }
 
     /// Whether nobody stopped it.
     boolean hasEndedByItself() {
-        return hasFailed() || is("complete");
+        return hasFailed() || hasState("complete");
     }
 
     /// Whether it holds its slot: the leader has neither replaced it nor given it up.
@@ -64,12 +64,12 @@ record ListedTask(JsonObject json, Instant createdAt, Instant since) {
     }
 
     /// Whether no node accepts it, or it waits for another service.
-    boolean isHeldUp() {
-        return isDesired() && is("pending") && !error().isEmpty();
+    boolean isBlocked() {
+        return isDesired() && hasState("pending") && !error().isEmpty();
     }
 
     /// The exit status, if its container has ended by itself.
-    OptionalLong exit() {
+    OptionalLong exitCode() {
         return hasEndedByItself()
                         && !json.text("Status.ContainerStatus.ContainerID").isEmpty()
                 ? OptionalLong.of(json.number("Status.ContainerStatus.ExitCode"))

@@ -61,13 +61,13 @@ final class ManagerConnection implements AutoCloseable {
     ManagerConnection(DaemonAddress manager, BiConsumer<ManagerConnection, Notification> told) {
         this.manager = manager;
         this.told = told;
-        questions.values().forEach(waiting -> threads.execute(() -> respond(waiting)));
+        questions.values().forEach(waiting -> threads.execute(() -> processQueries(waiting)));
     }
 
     /// Checks that a manager answers for its cluster.
     ///
     /// @throws IOException if it does not, with a message for the user
-    static DaemonAddress probed(DaemonAddress manager) throws IOException {
+    static DaemonAddress probe(DaemonAddress manager) throws IOException {
         try (var connection = new HttpConnection(manager)) {
             get(connection, new ListQuery.ManagerNodes().path()).body().readAllBytes();
         }
@@ -75,24 +75,24 @@ final class ManagerConnection implements AutoCloseable {
     }
 
     private static Response get(HttpConnection connection, RequestPath path) throws IOException {
-        return EngineClient.checked(connection.send("GET", path.toString(), "", new byte[0]));
+        return EngineClient.requireSuccess(connection.send("GET", path.toString(), "", new byte[0]));
     }
 
     DaemonAddress manager() {
         return manager;
     }
 
-    void ask(ListQuery question) {
+    void submit(ListQuery question) {
         Optional.ofNullable(questions.get(question.part())).orElseThrow().add(question);
     }
 
     /// Opens the stream of events. A former one ends when this one is open.
-    void listen() {
+    void openEventStream() {
         Optional<Future<?>> previous = listening;
-        listening = Optional.of(threads.submit(() -> listen(previous)));
+        listening = Optional.of(threads.submit(() -> readEvents(previous)));
     }
 
-    private void listen(Optional<Future<?>> previous) {
+    private void readEvents(Optional<Future<?>> previous) {
         try (var connection = new HttpConnection(manager)) {
             Response stream = get(connection, EVENTS);
             told.accept(
@@ -102,15 +102,15 @@ final class ManagerConnection implements AutoCloseable {
             previous.ifPresent(other -> other.cancel(true));
             Json.Sequence events = Json.sequence(stream.body());
             for (Object event = events.next(); event != null; event = events.next()) {
-                change(JsonObject.of(event)).ifPresent(change -> told.accept(this, change));
+                toNotification(JsonObject.of(event)).ifPresent(change -> told.accept(this, change));
             }
-            lose(new IOException("the manager has ended its events"));
+            reportFailure(new IOException("the manager has ended its events"));
         } catch (IOException lost) {
-            lose(lost);
+            reportFailure(lost);
         }
     }
 
-    private static Optional<Notification> change(JsonObject event) {
+    private static Optional<Notification> toNotification(JsonObject event) {
         boolean isAttachment = List.of("connect", "disconnect").contains(event.text("Action"));
         return switch (event.text("Type")) {
             case "node" -> Optional.of(new Notification.Changed(PicturePart.NODES, ""));
@@ -121,19 +121,19 @@ final class ManagerConnection implements AutoCloseable {
         };
     }
 
-    private void respond(BlockingQueue<ListQuery> waiting) {
+    private void processQueries(BlockingQueue<ListQuery> waiting) {
         try (var connection = new HttpConnection(manager)) {
             while (true) {
-                told.accept(this, respond(connection, waiting.take()));
+                told.accept(this, executeQuery(connection, waiting.take()));
             }
         } catch (IOException lost) {
-            lose(lost);
+            reportFailure(lost);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private static Notification respond(HttpConnection connection, ListQuery question) throws IOException {
+    private static Notification executeQuery(HttpConnection connection, ListQuery question) throws IOException {
         try {
             return new Notification.ListReceived(
                     question,
@@ -147,7 +147,7 @@ final class ManagerConnection implements AutoCloseable {
         }
     }
 
-    private void lose(IOException failure) {
+    private void reportFailure(IOException failure) {
         LOG.log(Level.DEBUG, () -> "connection to manager ended reason=%s".formatted(failure.getMessage()));
         if (!Thread.currentThread().isInterrupted()) {
             told.accept(this, new Notification.Lost(failure));

@@ -26,7 +26,7 @@ public final class ManagerSelector implements AutoCloseable {
     /// The current addresses of a cluster's managers. There may be other nodes among them, which refuse.
     @FunctionalInterface
     public interface AddressSource {
-        List<DaemonAddress> now() throws IOException;
+        List<DaemonAddress> currentAddresses() throws IOException;
     }
 
     /// @param places current addresses; called by several threads
@@ -43,45 +43,45 @@ public final class ManagerSelector implements AutoCloseable {
     ///
     /// @throws IOException if none answers, with an error of one of them; its message is empty if there are no
     /// managers
-    public DaemonAddress answering() throws IOException {
+    public DaemonAddress select() throws IOException {
         Optional<DaemonAddress> good = preferred;
         if (good.isPresent()) {
             return good.get();
         }
-        List<DaemonAddress> known = places.now();
-        return known.size() == 1 ? known.getFirst() : probed();
+        List<DaemonAddress> known = places.currentAddresses();
+        return known.size() == 1 ? known.getFirst() : probeAll();
     }
 
     /// Asks all, and returns the first that answers.
-    DaemonAddress probed() throws IOException {
-        List<DaemonAddress> known = places.now();
+    DaemonAddress probeAll() throws IOException {
+        List<DaemonAddress> known = places.currentAddresses();
         if (known.isEmpty()) {
             throw new IOException("");
         }
         List<Callable<DaemonAddress>> probes = known.stream()
-                .<Callable<DaemonAddress>>map(manager -> () -> ManagerConnection.probed(manager))
+                .<Callable<DaemonAddress>>map(manager -> () -> ManagerConnection.probe(manager))
                 .toList();
         try {
             return asking.invokeAny(probes, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException refused) {
-            throw failure(refused);
+            throw unwrapFailure(refused);
         } catch (TimeoutException _) {
             throw new IOException("no response within %d seconds".formatted(TIMEOUT.toSeconds()));
         } catch (RejectedExecutionException closed) {
             throw new IOException("the cluster is no longer watched", closed);
         } catch (InterruptedException _) {
-            throw interrupted();
+            throw restoreInterrupt();
         }
     }
 
-    private static IOException failure(ExecutionException refused) {
+    private static IOException unwrapFailure(ExecutionException refused) {
         if (refused.getCause() instanceof IOException cause) {
             return cause;
         }
         throw new IllegalStateException(refused.getCause());
     }
 
-    private static InterruptedIOException interrupted() {
+    private static InterruptedIOException restoreInterrupt() {
         Thread.currentThread().interrupt();
         return new InterruptedIOException("interrupted while asking a manager");
     }

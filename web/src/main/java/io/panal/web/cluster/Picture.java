@@ -13,8 +13,8 @@ import tools.jackson.databind.node.ObjectNode;
 /// A cluster's state at one time. Its objects must not be changed.
 ///
 /// @param parts the objects of each part by their ids
-/// @param trouble why the cluster cannot be read; the parts are then from the last successful read
-record Picture(Map<PicturePart, Map<String, ObjectNode>> parts, Optional<String> trouble) {
+/// @param readError why the cluster cannot be read; the parts are then from the last successful read
+record Picture(Map<PicturePart, Map<String, ObjectNode>> parts, Optional<String> readError) {
     /// Nothing was read yet.
     static final Picture NONE = new Picture(Map.of(), Optional.empty());
 
@@ -23,14 +23,14 @@ record Picture(Map<PicturePart, Map<String, ObjectNode>> parts, Optional<String>
     }
 
     /// The same objects after a failed read.
-    Picture unreachable(String reason) {
+    Picture withReadError(String reason) {
         return new Picture(parts, Optional.of(reason));
     }
 
     /// The JSON for `picture` in docs/reference/play-api.md.
-    ObjectNode whole(Instant at) {
-        ObjectNode whole = stamped(at);
-        tellReach(whole);
+    ObjectNode toJson(Instant at) {
+        ObjectNode whole = newTimestampedObject(at);
+        putReachability(whole);
         for (PicturePart part : PicturePart.values()) {
             whole.putArray(part.key()).addAll(part(part).values());
         }
@@ -38,8 +38,8 @@ record Picture(Map<PicturePart, Map<String, ObjectNode>> parts, Optional<String>
     }
 
     /// The JSON for `changes` in docs/reference/play-api.md; empty if nothing differs.
-    Optional<ObjectNode> since(Picture before, Instant at) {
-        ObjectNode changes = stamped(at);
+    Optional<ObjectNode> changesSince(Picture before, Instant at) {
+        ObjectNode changes = newTimestampedObject(at);
         ObjectNode gone = JsonNodeFactory.instance.objectNode();
         for (PicturePart part : PicturePart.values()) {
             ArrayNode changed = JsonNodeFactory.instance.arrayNode();
@@ -61,14 +61,14 @@ record Picture(Map<PicturePart, Map<String, ObjectNode>> parts, Optional<String>
         if (!gone.isEmpty()) {
             changes.set("gone", gone);
         }
-        if (!trouble.equals(before.trouble)) {
-            tellReach(changes);
+        if (!readError.equals(before.readError)) {
+            putReachability(changes);
         }
         return changes.size() > 1 ? Optional.of(changes) : Optional.empty();
     }
 
-    /// This picture after the changes from [#since].
-    Picture after(ObjectNode changes) {
+    /// This picture after the changes from [#changesSince].
+    Picture withChanges(ObjectNode changes) {
         Map<PicturePart, Map<String, ObjectNode>> next = new EnumMap<>(PicturePart.class);
         for (PicturePart part : PicturePart.values()) {
             Map<String, ObjectNode> objects = new LinkedHashMap<>(part(part));
@@ -81,17 +81,17 @@ record Picture(Map<PicturePart, Map<String, ObjectNode>> parts, Optional<String>
         return new Picture(
                 next,
                 reachable.isMissingNode()
-                        ? trouble
+                        ? readError
                         : reachable.asBoolean()
                                 ? Optional.empty()
                                 : Optional.of(changes.path("message").asString()));
     }
 
-    private static ObjectNode stamped(Instant at) {
+    private static ObjectNode newTimestampedObject(Instant at) {
         return JsonNodeFactory.instance.objectNode().put("at", at.toString());
     }
 
-    private void tellReach(ObjectNode told) {
-        told.put("reachable", trouble.isEmpty()).put("message", trouble.orElse(""));
+    private void putReachability(ObjectNode told) {
+        told.put("reachable", readError.isEmpty()).put("message", readError.orElse(""));
     }
 }

@@ -26,17 +26,17 @@ final class PictureChanges {
     /// @param before the previous picture; the first picture gives no events
     static List<Event> of(ClusterObservation before, ClusterObservation after, Instant at) {
         var comparison = new PictureChanges(before, after, at);
-        comparison.reach();
-        comparison.nodes();
-        comparison.leader();
-        comparison.services();
-        comparison.failures();
+        comparison.compareReachability();
+        comparison.compareNodes();
+        comparison.compareLeader();
+        comparison.compareServices();
+        comparison.reportNewFailures();
         return comparison.events;
     }
 
-    private void reach() {
-        Optional<String> was = before.picture().trouble();
-        Optional<String> is = after.picture().trouble();
+    private void compareReachability() {
+        Optional<String> was = before.picture().readError();
+        Optional<String> is = after.picture().readError();
         if (was.isEmpty() && is.isPresent()) {
             add("leader", "", "No manager responds: " + is.get(), "Ningún manager responde: " + is.get());
         } else if (was.isPresent() && is.isEmpty()) {
@@ -44,8 +44,8 @@ final class PictureChanges {
         }
     }
 
-    private void nodes() {
-        each(PicturePart.NODES, this::node);
+    private void compareNodes() {
+        compareExisting(PicturePart.NODES, this::compareNode);
         after.picture().part(PicturePart.NODES).forEach((id, node) -> {
             if (!before.picture().part(PicturePart.NODES).containsKey(id)) {
                 String name = text(node, "name");
@@ -54,7 +54,7 @@ final class PictureChanges {
         });
     }
 
-    private void node(ObjectNode old, ObjectNode node) {
+    private void compareNode(ObjectNode old, ObjectNode node) {
         String name = text(node, "name");
         if (differ(old, node, "state")) {
             switch (text(node, "state")) {
@@ -81,15 +81,15 @@ final class PictureChanges {
         }
     }
 
-    private void leader() {
-        String old = leader(before);
-        String now = leader(after);
+    private void compareLeader() {
+        String old = leaderName(before);
+        String now = leaderName(after);
         if (!now.isEmpty() && !now.equals(old)) {
             add("leader", now, now + " is the new leader", now + " es ahora el líder");
         }
     }
 
-    private static String leader(ClusterObservation sighting) {
+    private static String leaderName(ClusterObservation sighting) {
         return sighting.picture().part(PicturePart.NODES).values().stream()
                 .filter(node -> node.path("leader").asBoolean())
                 .map(node -> text(node, "name"))
@@ -97,8 +97,8 @@ final class PictureChanges {
                 .orElse("");
     }
 
-    private void services() {
-        each(PicturePart.SERVICES, this::service);
+    private void compareServices() {
+        compareExisting(PicturePart.SERVICES, this::compareService);
         after.picture().part(PicturePart.SERVICES).forEach((id, service) -> {
             if (!before.picture().part(PicturePart.SERVICES).containsKey(id)) {
                 String name = text(service, "name");
@@ -107,7 +107,7 @@ final class PictureChanges {
         });
     }
 
-    private void service(ObjectNode old, ObjectNode service) {
+    private void compareService(ObjectNode old, ObjectNode service) {
         String name = text(service, "name");
         if (differ(old, service, "wanted") && text(service, "mode").equals("replicated")) {
             String change = "%s: %s → %s".formatted(name, text(old, "wanted"), text(service, "wanted"));
@@ -142,7 +142,7 @@ final class PictureChanges {
     }
 
     /// If several tasks of a service fail on one node for the same reason, this is one event.
-    private void failures() {
+    private void reportNewFailures() {
         Map<List<String>, List<ObjectNode>> alike = new LinkedHashMap<>();
         after.failures().forEach((id, task) -> {
             if (!before.failures().containsKey(id)) {
@@ -152,10 +152,10 @@ final class PictureChanges {
                         .add(task);
             }
         });
-        alike.forEach((key, tasks) -> failure(key, tasks));
+        alike.forEach((key, tasks) -> addFailureEvent(key, tasks));
     }
 
-    private void failure(List<String> key, List<ObjectNode> tasks) {
+    private void addFailureEvent(List<String> key, List<ObjectNode> tasks) {
         String service = name(PicturePart.SERVICES, key.get(0));
         String node = name(PicturePart.NODES, key.get(1));
         String slot = text(tasks.getFirst(), "slot");
@@ -180,7 +180,7 @@ final class PictureChanges {
     }
 
     /// Pairs of old and new objects; reports removed ones.
-    private void each(PicturePart part, BiConsumer<ObjectNode, ObjectNode> pair) {
+    private void compareExisting(PicturePart part, BiConsumer<ObjectNode, ObjectNode> pair) {
         before.picture().part(part).forEach((id, old) -> {
             ObjectNode now = after.picture().part(part).get(id);
             if (now != null) {

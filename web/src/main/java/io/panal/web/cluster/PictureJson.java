@@ -47,12 +47,12 @@ final class PictureJson {
         Optional<String> name =
                 service.tree("Spec.Mode").map().keySet().stream().findFirst();
         drawn.put("mode", name.map(PictureJson::mode).orElse("replicated"));
-        drawn.put("wanted", health.desired());
-        drawn.put("running", health.running());
-        drawn.put("completed", health.completed());
-        drawn.put("condition", health.condition().word());
+        drawn.put("wanted", health.desiredCount());
+        drawn.put("running", health.runningCount());
+        drawn.put("completed", health.completedCount());
+        drawn.put("condition", health.condition().apiName());
         drawn.set("failures", health.failures().map(PictureJson::failures).orElse(null));
-        drawn.put("image", image(service.text("Spec.TaskTemplate.ContainerSpec.Image")));
+        drawn.put("image", withoutDigest(service.text("Spec.TaskTemplate.ContainerSpec.Image")));
         ArrayNode ports = drawn.putArray("ports");
         for (JsonObject port : service.trees("Endpoint.Ports")) {
             ports.addObject()
@@ -62,7 +62,7 @@ final class PictureJson {
         }
         ArrayNode joined = drawn.putArray("networks");
         for (JsonObject network : service.trees("Spec.TaskTemplate.Networks")) {
-            joined.add(idOf(network.text("Target"), networks));
+            joined.add(resolveNetworkId(network.text("Target"), networks));
         }
         drawn.put("update", service.text("UpdateStatus.State"));
         drawn.put("updateMessage", service.text("UpdateStatus.Message"));
@@ -101,7 +101,7 @@ final class PictureJson {
         drawn.put("at", failures.at().toString());
         drawn.put("task", failures.last().map(ListedTask::id).orElse(""));
         drawn.putNull("exit");
-        failures.last().ifPresent(task -> task.exit().ifPresent(status -> drawn.put("exit", status)));
+        failures.last().ifPresent(task -> task.exitCode().ifPresent(status -> drawn.put("exit", status)));
         drawn.put("error", failures.last().map(ListedTask::error).orElse(""));
         return drawn;
     }
@@ -116,7 +116,7 @@ final class PictureJson {
         };
     }
 
-    private static String idOf(String target, Map<String, ObjectNode> networks) {
+    private static String resolveNetworkId(String target, Map<String, ObjectNode> networks) {
         return networks.containsKey(target)
                 ? target
                 : networks.values().stream()
@@ -149,13 +149,13 @@ final class PictureJson {
         drawn.put("node", task.text("NodeID"));
         drawn.put("state", task.text("Status.State"));
         drawn.put("wanted", task.text("DesiredState"));
-        drawn.put("image", image(task.text("Spec.ContainerSpec.Image")));
+        drawn.put("image", withoutDigest(task.text("Spec.ContainerSpec.Image")));
         drawn.put("health", health(task));
         drawn.put("since", task.text("Status.Timestamp"));
         drawn.put("message", task.text("Status.Message"));
         drawn.put("error", listed.error());
         drawn.putNull("exit");
-        listed.exit().ifPresent(status -> drawn.put("exit", status));
+        listed.exitCode().ifPresent(status -> drawn.put("exit", status));
         drawn.put("createdAt", task.text("CreatedAt"));
         drawn.put("stranded", down.isStranded(listed));
         return drawn;
@@ -176,7 +176,7 @@ final class PictureJson {
     }
 
     /// Without the digest that the client adds, because people know an image by its tag.
-    private static String image(String reference) {
+    private static String withoutDigest(String reference) {
         int digest = reference.indexOf('@');
         return digest > 0 ? reference.substring(0, digest) : reference;
     }

@@ -81,12 +81,12 @@ public record PinnedVolumes(boolean pins, List<VolumeSummary> volumes) {
             return new PinnedVolumes(
                     all.isPresent(),
                     all.orElse(List.of()).stream()
-                            .map(volume -> shown(volume, isReader))
+                            .map(volume -> summarize(volume, isReader))
                             .toList());
         }
     }
 
-    static VolumeSummary shown(JsonObject volume, boolean isReader) {
+    static VolumeSummary summarize(JsonObject volume, boolean isReader) {
         Map<String, String> labels = volume.strings("Labels");
         String notice = volume.text("Notice");
         return new VolumeSummary(

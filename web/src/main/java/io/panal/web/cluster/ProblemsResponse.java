@@ -36,12 +36,12 @@ public record ProblemsResponse(boolean lists, List<Entry> problems) {
             return new ProblemsResponse(
                     list.isPresent(),
                     list.map(ProblemList::problems).orElse(List.of()).stream()
-                            .map(problem -> shown(problem, list.orElseThrow(), isReader))
+                            .map(problem -> toEntry(problem, list.orElseThrow(), isReader))
                             .toList());
         }
     }
 
-    private static Entry shown(JsonObject problem, ProblemList list, boolean isReader) {
+    private static Entry toEntry(JsonObject problem, ProblemList list, boolean isReader) {
         boolean isHidden = isReader && NOT_FOR_READERS.contains(problem.text("Kind"));
         return new Entry(
                 problem.text("ID"),

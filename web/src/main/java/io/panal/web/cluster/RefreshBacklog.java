@@ -26,18 +26,18 @@ final class RefreshBacklog {
         this.part = part;
     }
 
-    void addAll(Duration now) {
+    void markAllStale(Duration now) {
         isAll = true;
         isUrgent = true;
         dueSince = Optional.of(dueSince.orElse(now));
     }
 
-    void add(String service, Duration now) {
+    void markUrgent(String service, Duration now) {
         isUrgent = true;
-        addLater(service, now);
+        markStale(service, now);
     }
 
-    void addLater(String service, Duration now) {
+    void markStale(String service, Duration now) {
         services.add(service);
         dueSince = Optional.of(dueSince.orElse(now));
     }
@@ -56,7 +56,7 @@ final class RefreshBacklog {
     }
 
     /// What is due; of nodes at least the managers. Whatever is added from now on needs another question.
-    ListQuery ask(Duration now) {
+    ListQuery startRequest(Duration now) {
         ListQuery question;
         if (isAll || services.size() > MOST_NAMED) {
             question = new ListQuery.All(part);
@@ -72,7 +72,7 @@ final class RefreshBacklog {
         return question;
     }
 
-    void answered(Duration now) {
+    void onResponse(Duration now) {
         Duration began = open.orElseThrow().at();
         readAt = Optional.of(began);
         took = now.minus(began);
@@ -80,7 +80,7 @@ final class RefreshBacklog {
     }
 
     /// When the question that is under way was asked.
-    Optional<Duration> askedAt() {
+    Optional<Duration> inFlightSince() {
         return open.map(InFlightRequest::at);
     }
 
@@ -90,7 +90,7 @@ final class RefreshBacklog {
     }
 
     /// How long the last answer took.
-    Duration took() {
+    Duration lastLatency() {
         return took;
     }
 

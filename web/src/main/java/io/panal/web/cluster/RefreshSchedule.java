@@ -25,10 +25,10 @@ final class RefreshSchedule {
     private boolean hasTaskEvents;
 
     /// The events flow from now on. Anything may have changed before.
-    void begin(boolean isPanal, Duration now) {
+    void onEventStreamOpened(boolean isPanal, Duration now) {
         hasTaskEvents |= isPanal;
         for (PicturePart part : PicturePart.values()) {
-            backlog(part).addAll(now);
+            backlog(part).markAllStale(now);
         }
     }
 
@@ -37,23 +37,23 @@ final class RefreshSchedule {
     }
 
     /// @param service the service that has changed, or whose task has
-    void hear(PicturePart part, String service, Duration now) {
+    void onEvent(PicturePart part, String service, Duration now) {
         // A proxy may hide the engine's name.
         hasTaskEvents |= part == PicturePart.TASKS;
-        add(part, service, now);
+        markStale(part, service, now);
     }
 
     /// A task of a service in a crash loop has changed. These never rest, so they are read every two seconds.
-    void hearOfLoop(String service, Duration now) {
-        backlog(PicturePart.TASKS).addLater(service, now);
+    void onCrashLoopEvent(String service, Duration now) {
+        backlog(PicturePart.TASKS).markStale(service, now);
     }
 
     /// @param service empty for the whole list
-    void add(PicturePart part, String service, Duration now) {
+    void markStale(PicturePart part, String service, Duration now) {
         if (service.isEmpty()) {
-            backlog(part).addAll(now);
+            backlog(part).markAllStale(now);
         } else {
-            backlog(part).add(service, now);
+            backlog(part).markUrgent(service, now);
         }
     }
 
@@ -64,7 +64,7 @@ final class RefreshSchedule {
     }
 
     /// Whether each list has answered a question from after this time.
-    boolean hasRead(Duration time) {
+    boolean hasReadSince(Duration time) {
         return isComplete()
                 && backlogs.values().stream()
                         .allMatch(backlog -> backlog.readAt().orElseThrow().compareTo(time) >= 0);
@@ -74,36 +74,36 @@ final class RefreshSchedule {
     ///
     /// @param isKnown whether a service with this id is known; the engine refuses to list the tasks of a removed
     ///     service
-    List<ListQuery> ask(Duration now, boolean isWatched, Predicate<String> isKnown) {
+    List<ListQuery> takeDueRequests(Duration now, boolean isWatched, Predicate<String> isKnown) {
         if (isComplete()) {
             backlog(PicturePart.TASKS).forget(isKnown.negate());
         }
         List<ListQuery> questions = new ArrayList<>();
         for (PicturePart part : PicturePart.values()) {
-            if (next(part, now, isWatched).filter(at -> at.compareTo(now) <= 0).isPresent()) {
+            if (nextRequestTime(part, now, isWatched).filter(at -> at.compareTo(now) <= 0).isPresent()) {
                 if (isPolled(part)) {
-                    backlog(part).addAll(now);
+                    backlog(part).markAllStale(now);
                 }
-                questions.add(backlog(part).ask(now));
+                questions.add(backlog(part).startRequest(now));
             }
         }
         return questions;
     }
 
-    void answered(ListQuery question, Duration now) {
-        backlog(question.part()).answered(now);
+    void onResponse(ListQuery question, Duration now) {
+        backlog(question.part()).onResponse(now);
     }
 
     /// When to ask next, unless an event or an answer comes first.
-    Optional<Duration> next(Duration now, boolean isWatched) {
+    Optional<Duration> nextRequestTime(Duration now, boolean isWatched) {
         return backlogs.keySet().stream()
-                .flatMap(part -> next(part, now, isWatched).stream())
+                .flatMap(part -> nextRequestTime(part, now, isWatched).stream())
                 .min(Comparator.naturalOrder());
     }
 
-    private Optional<Duration> next(PicturePart part, Duration now, boolean isWatched) {
+    private Optional<Duration> nextRequestTime(PicturePart part, Duration now, boolean isWatched) {
         RefreshBacklog backlog = backlog(part);
-        if (backlog.askedAt().isPresent()) {
+        if (backlog.inFlightSince().isPresent()) {
             return Optional.empty();
         }
         if (backlog.readAt().isEmpty()) {
@@ -112,22 +112,22 @@ final class RefreshSchedule {
         if (part != PicturePart.NODES && !isComplete()) {
             return Optional.empty();
         }
-        return pause(part).map(pause -> backlog.readAt().orElseThrow().plus(isWatched ? pause : LONGEST_PAUSE));
+        return refreshInterval(part).map(pause -> backlog.readAt().orElseThrow().plus(isWatched ? pause : LONGEST_PAUSE));
     }
 
     /// From one question to the next: longer if answers keep the engine busy, but not if they only travel for long.
-    private Optional<Duration> pause(PicturePart part) {
-        Duration work = backlog(part).took().minus(backlog(PicturePart.NODES).took());
+    private Optional<Duration> refreshInterval(PicturePart part) {
+        Duration work = backlog(part).lastLatency().minus(backlog(PicturePart.NODES).lastLatency());
         if (isPolled(part)) {
-            return Optional.of(within(work.multipliedBy(10), POLL_INTERVAL));
+            return Optional.of(clampInterval(work.multipliedBy(10), POLL_INTERVAL));
         }
         if (backlog(part).isUrgent()) {
-            return Optional.of(within(work.multipliedBy(4), EVENT_DELAY));
+            return Optional.of(clampInterval(work.multipliedBy(4), EVENT_DELAY));
         }
         return part == PicturePart.NODES || backlog(part).isDue() ? Optional.of(LONGEST_PAUSE) : Optional.empty();
     }
 
-    private static Duration within(Duration pause, Duration least) {
+    private static Duration clampInterval(Duration pause, Duration least) {
         return Collections.min(List.of(Collections.max(List.of(pause, least)), LONGEST_PAUSE));
     }
 
@@ -136,7 +136,7 @@ final class RefreshSchedule {
     }
 
     /// The answers contain all that happened before this time. Call it only if the plan is complete.
-    Duration trueAt() {
+    Duration upToDateAsOf() {
         return backlogs.keySet().stream()
                 .flatMap(part -> (part == PicturePart.NODES || isPolled(part)
                                 ? backlog(part).readAt()
@@ -147,14 +147,14 @@ final class RefreshSchedule {
     }
 
     /// How long the answers take that are asked for again and again.
-    Duration took() {
+    Duration pollLatency() {
         PicturePart other = hasTaskEvents ? PicturePart.NODES : PicturePart.TASKS;
         return Collections.max(
-                List.of(backlog(PicturePart.NODES).took(), backlog(other).took()));
+                List.of(backlog(PicturePart.NODES).lastLatency(), backlog(other).lastLatency()));
     }
 
     /// Since when the question for the nodes has had no answer.
     Optional<Duration> waitingSince() {
-        return backlog(PicturePart.NODES).askedAt();
+        return backlog(PicturePart.NODES).inFlightSince();
     }
 }

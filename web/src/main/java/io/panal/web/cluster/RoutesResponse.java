@@ -32,7 +32,7 @@ public record RoutesResponse(List<RouteEntry> routes, List<FailingNode> nodes) {
 
     public static RoutesResponse read(DaemonAddress manager, Instant now) throws IOException {
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
-            SwarmRoutes.StatusReport survey = SwarmRoutes.survey(engine);
+            SwarmRoutes.StatusReport survey = SwarmRoutes.fetchStatus(engine);
             List<RouteEntry> routes = survey.routes().stream()
                     .map(route -> new RouteEntry(
                             route.text("Name"),
@@ -41,7 +41,7 @@ public record RoutesResponse(List<RouteEntry> routes, List<FailingNode> nodes) {
                             route.number("Ready"),
                             route.text("Issuer"),
                             route.text("End"),
-                            SwarmRoutes.trouble(route, now).orElse(""),
+                            SwarmRoutes.routeProblem(route, now).orElse(""),
                             route.isTrue("Asleep"),
                             route.number("Traffic.Recent.Requests"),
                             route.number("Traffic.Recent.Errors") + route.number("Traffic.Recent.Timeouts")))

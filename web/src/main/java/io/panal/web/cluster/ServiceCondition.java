@@ -18,7 +18,7 @@ enum ServiceCondition {
     FAILED,
     SCHEDULED;
 
-    String word() {
+    String apiName() {
         return name().toLowerCase(Locale.ROOT);
     }
 }

@@ -25,7 +25,7 @@ public final class ServiceDetails {
     public static List<ObjectNode> tasks(DaemonAddress manager, String service) throws IOException {
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
             List<JsonObject> tasks =
-                    found(engine, RequestPath.of(Operation.TASK_LIST).filters(Map.of("service", List.of(service))));
+                    listOrEmptyIfNotFound(engine, RequestPath.of(Operation.TASK_LIST).filters(Map.of("service", List.of(service))));
             DownNodes down =
                     DownNodes.of(PictureJson.nodes(engine.list(Operation.NODE_LIST)).values());
             return tasks.stream()
@@ -39,14 +39,14 @@ public final class ServiceDetails {
     /// What each node says to another task; Docker does not tell.
     public static List<NodeReason> reasons(DaemonAddress manager, String service) throws IOException {
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
-            return found(engine, RequestPath.of(Operation.SERVICE_NODES, service)).stream()
+            return listOrEmptyIfNotFound(engine, RequestPath.of(Operation.SERVICE_NODES, service)).stream()
                     .map(node -> new NodeReason(node.text("ID"), node.text("Hostname"), node.text("Reason")))
                     .sorted(Comparator.comparing(NodeReason::name, Text.NATURAL))
                     .toList();
         }
     }
 
-    private static List<JsonObject> found(EngineClient engine, RequestPath path) throws IOException {
+    private static List<JsonObject> listOrEmptyIfNotFound(EngineClient engine, RequestPath path) throws IOException {
         try {
             return engine.list(path);
         } catch (RefusedException refused) {

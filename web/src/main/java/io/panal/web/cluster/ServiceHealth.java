@@ -29,7 +29,7 @@ final class ServiceHealth {
     /// @param isAtLeast whether the swarm may have forgotten earlier ones
     /// @param last empty if the swarm keeps no ended tasks
     record Failures(long count, boolean isAtLeast, Instant at, Optional<ListedTask> last) {
-        Failures and(Failures other) {
+        Failures merge(Failures other) {
             Failures later = at.isAfter(other.at) ? this : other;
             return new Failures(count + other.count, isAtLeast || other.isAtLeast, later.at, later.last);
         }
@@ -55,7 +55,7 @@ final class ServiceHealth {
 
     /// Replicas, or a job's completions. Unlike in `service ls`, a global service still wants its task on a node
     /// that is down, and one that was given up: otherwise the loss would read as `2/2`.
-    long desired() {
+    long desiredCount() {
         JsonObject mode = service.tree("Spec.Mode");
         if (mode.has("Replicated")) {
             return mode.number("Replicated.Replicas");
@@ -67,20 +67,20 @@ final class ServiceHealth {
         }
         return count(slot -> slot.head().isDesired()
                 || slot.isGivenUp()
-                || (!isJob() && down.missed().contains(slot.head().node())));
+                || (!isJob() && down.undrained().contains(slot.head().node())));
     }
 
     /// The slots with a task that runs on a node that answers.
-    long running() {
-        return count(this::runs);
+    long runningCount() {
+        return count(this::hasRunningTask);
     }
 
-    long completed() {
-        return isJob() ? count(slot -> slot.head().is("complete")) : 0;
+    long completedCount() {
+        return isJob() ? count(slot -> slot.head().hasState("complete")) : 0;
     }
 
-    private boolean runs(TaskSlot slot) {
-        return slot.tasks().stream().anyMatch(task -> task.isDesired() && task.is("running") && !down.isStranded(task));
+    private boolean hasRunningTask(TaskSlot slot) {
+        return slot.tasks().stream().anyMatch(task -> task.isDesired() && task.hasState("running") && !down.isStranded(task));
     }
 
     private long count(Predicate<TaskSlot> filter) {
@@ -92,13 +92,13 @@ final class ServiceHealth {
     }
 
     ServiceCondition condition() {
-        if (any(slot -> slot.isLooping(now))) {
+        if (any(slot -> slot.isCrashLooping(now))) {
             return ServiceCondition.CRASHING;
         }
         if (isJob()) {
-            return ofJob();
+            return jobCondition();
         }
-        if (service.has("Spec.Mode.Replicated") && desired() == 0) {
+        if (service.has("Spec.Mode.Replicated") && desiredCount() == 0) {
             return Settings.ofService(service.strings("Spec.Labels"))
                                     .scalePolicy()
                                     .isPresent()
@@ -109,60 +109,60 @@ final class ServiceHealth {
         return switch (service.text("UpdateStatus.State")) {
             case "paused", "rollback_paused" -> ServiceCondition.PAUSED;
             case "updating", "rollback_started" ->
-                any(slot -> slot.head().isHeldUp()) ? ServiceCondition.WAITING : ServiceCondition.UPDATING;
-            default -> desired() > 0 && running() >= desired() ? ServiceCondition.HEALTHY : ofLacking();
+                any(slot -> slot.head().isBlocked()) ? ServiceCondition.WAITING : ServiceCondition.UPDATING;
+            default -> desiredCount() > 0 && runningCount() >= desiredCount() ? ServiceCondition.HEALTHY : conditionWithMissingTasks();
         };
     }
 
-    private ServiceCondition ofLacking() {
-        if (desired() == 0 || any(slot -> slot.head().isHeldUp())) {
+    private ServiceCondition conditionWithMissingTasks() {
+        if (desiredCount() == 0 || any(slot -> slot.head().isBlocked())) {
             return ServiceCondition.WAITING;
         }
         // Before there were jobs, people ran a command once with a restart policy of `none` or `on-failure`.
-        if (count(TaskSlot::isGivenUp) >= desired() && !any(slot -> slot.head().isDesired())) {
+        if (count(TaskSlot::isGivenUp) >= desiredCount() && !any(slot -> slot.head().isDesired())) {
             return any(slot -> slot.head().hasFailed()) ? ServiceCondition.FAILED : ServiceCondition.COMPLETED;
         }
-        return any(slot -> !runs(slot) && hasLost(slot)) ? ServiceCondition.DEGRADED : ServiceCondition.STARTING;
+        return any(slot -> !hasRunningTask(slot) && hasLostTask(slot)) ? ServiceCondition.DEGRADED : ServiceCondition.STARTING;
     }
 
     /// Whether the newest task, or the one that it replaces, has ended by itself or lost its node.
-    private boolean hasLost(TaskSlot slot) {
+    private boolean hasLostTask(TaskSlot slot) {
         return slot.tasks().stream()
                 .limit(2)
                 .anyMatch(task -> task.hasEndedByItself() || down.all().contains(task.node()));
     }
 
-    private ServiceCondition ofJob() {
+    private ServiceCondition jobCondition() {
         boolean isScheduled = service.strings("Spec.Labels").containsKey(Label.SCHEDULE.key());
         if (any(slot -> slot.isGivenUp() && slot.head().hasFailed())) {
             return ServiceCondition.FAILED;
         }
-        if (any(slot -> slot.head().isHeldUp())) {
+        if (any(slot -> slot.head().isBlocked())) {
             return ServiceCondition.WAITING;
         }
         if (any(slot -> slot.head().isDesired() && down.isStranded(slot.head()))) {
             return ServiceCondition.DEGRADED;
         }
-        if (isScheduled && !any(slot -> slot.head().isDesired() && !slot.head().is("complete"))) {
+        if (isScheduled && !any(slot -> slot.head().isDesired() && !slot.head().hasState("complete"))) {
             return ServiceCondition.SCHEDULED;
         }
-        if (desired() == 0 && service.has("Spec.Mode.GlobalJob")) {
+        if (desiredCount() == 0 && service.has("Spec.Mode.GlobalJob")) {
             return ServiceCondition.WAITING;
         }
-        return completed() >= desired() ? ServiceCondition.COMPLETED : ServiceCondition.RUNNING;
+        return completedCount() >= desiredCount() ? ServiceCondition.COMPLETED : ServiceCondition.RUNNING;
     }
 
     /// The failures of the last minutes, and older ones from which the service has not recovered.
     Optional<Failures> failures() {
-        boolean isLacking = (isJob() ? completed() : running()) < desired();
+        boolean isLacking = (isJob() ? completedCount() : runningCount()) < desiredCount();
         return slots.stream()
                 .flatMap(slot -> failures(slot, isLacking).stream())
-                .reduce(Failures::and);
+                .reduce(Failures::merge);
     }
 
     private Optional<Failures> failures(TaskSlot slot, boolean isLacking) {
-        boolean isLooping = slot.isLooping(now);
-        List<ListedTask> failed = new ArrayList<>(isLooping ? slot.crashed() : List.of());
+        boolean isLooping = slot.isCrashLooping(now);
+        List<ListedTask> failed = new ArrayList<>(isLooping ? slot.crashedTasks() : List.of());
         if (!isLooping) {
             boolean isOpen = isLacking && slot.isGivenUp();
             slot.tasks().stream()
@@ -178,8 +178,8 @@ final class ServiceHealth {
         boolean isCut = failed.contains(oldest) && oldest.createdAt().isAfter(begin.plus(FIRST_TASK_WINDOW));
         Optional<ListedTask> last = failed.stream().max(Comparator.comparing(ListedTask::since));
         return Optional.of(new Failures(
-                Math.max(failed.size(), slot.isCounted() ? slot.crashes() : 0),
-                isCut && !slot.isCounted(),
+                Math.max(failed.size(), slot.hasLeaderCrashCount() ? slot.crashCount() : 0),
+                isCut && !slot.hasLeaderCrashCount(),
                 last.map(ListedTask::since).orElse(slot.head().createdAt()),
                 last));
     }

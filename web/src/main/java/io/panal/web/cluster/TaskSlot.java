@@ -46,42 +46,42 @@ record TaskSlot(List<ListedTask> tasks) {
 
     /// The same rule as in `panal service why`: two tasks in a row ended early, and none has run for a minute
     /// since.
-    boolean isLooping(Instant now) {
+    boolean isCrashLooping(Instant now) {
         ListedTask head = head();
         boolean isStable =
-                head.is("running") && head.since().plus(Task.Timing.STABLE_RUN).isBefore(now);
-        boolean isDone = head.is("complete") && head.json().text("DesiredState").equals("complete");
-        return head.isDesired() && !isStable && !isDone && crashes() > 1;
+                head.hasState("running") && head.since().plus(Task.Timing.STABLE_RUN).isBefore(now);
+        boolean isDone = head.hasState("complete") && head.json().text("DesiredState").equals("complete");
+        return head.isDesired() && !isStable && !isDone && crashCount() > 1;
     }
 
     /// Whether the leader counts the crashes. Docker's does not, so only the tasks that it keeps can be counted.
-    boolean isCounted() {
+    boolean hasLeaderCrashCount() {
         return head().json().has("CrashLoop");
     }
 
     /// How many tasks in a row ended early before the head.
-    long crashes() {
-        return isCounted() ? head().json().number("CrashLoop.Count") : crashed().size();
+    long crashCount() {
+        return hasLeaderCrashCount() ? head().json().number("CrashLoop.Count") : crashedTasks().size();
     }
 
     /// The tasks before the head that ended early, back to the last stable run or update; newest first.
-    List<ListedTask> crashed() {
+    List<ListedTask> crashedTasks() {
         ListedTask head = head();
         return tasks.stream()
                 .dropWhile(task -> !task.id().equals(head.id()))
                 .skip(1)
                 .takeWhile(task -> task.hasEndedByItself()
-                        && (isCounted() || wasShort(task))
+                        && (hasLeaderCrashCount() || wasShortLived(task))
                         && task.json().tree("Spec").equals(head.json().tree("Spec")))
-                .limit(isCounted() ? crashes() : Long.MAX_VALUE)
+                .limit(hasLeaderCrashCount() ? crashCount() : Long.MAX_VALUE)
                 .toList();
     }
 
     /// The API does not say when an ended task began to run, but it waited for the restart delay at least.
-    private static boolean wasShort(ListedTask task) {
+    private static boolean wasShortLived(ListedTask task) {
         String path = "Spec.RestartPolicy.Delay";
         Duration delay = task.json().has(path) ? Duration.ofNanos(task.json().number(path)) : DEFAULT_DELAY;
-        return task.is("rejected")
+        return task.hasState("rejected")
                 || task.since().isBefore(task.createdAt().plus(delay).plus(Task.Timing.STABLE_RUN));
     }
 }

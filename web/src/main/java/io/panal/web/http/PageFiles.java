@@ -73,13 +73,13 @@ public final class PageFiles {
         String type = TYPES.getOrDefault(name.substring(name.lastIndexOf('.') + 1), "application/octet-stream");
         if (exchange.header("Accept-Encoding").orElse("").contains("gzip")) {
             exchange.responseHeader("Content-Encoding", "gzip");
-            exchange.respond(200, type, compressed(file));
+            exchange.respond(200, type, cachedGzipOf(file));
         } else {
             exchange.respond(200, type, Files.readAllBytes(file));
         }
     }
 
-    private byte[] compressed(Path file) throws IOException {
+    private byte[] cachedGzipOf(Path file) throws IOException {
         byte[] there = compressed.get(file);
         if (there != null) {
             return there;

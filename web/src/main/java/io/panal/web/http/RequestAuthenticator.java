@@ -26,14 +26,14 @@ public record RequestAuthenticator(Tokens tokens, boolean isTls) {
     public record Tokens(String teacher, String student) {}
 
     /// @throws HttpRefusal 403 if another site's page causes the request
-    public void check(Exchange exchange) throws HttpRefusal {
+    public void checkOrigin(Exchange exchange) throws HttpRefusal {
         Optional<String> origin = exchange.header("Origin");
         String ownOrigin =
                 (isTls ? "https://" : "http://") + exchange.header("Host").orElse("");
         if (origin.isPresent() && !origin.orElseThrow().equals(ownOrigin)) {
             throw new HttpRefusal(403, "pages of %s may not use this server".formatted(origin.orElseThrow()));
         }
-        if (!isTls && !isLocalName(exchange)) {
+        if (!isTls && !hasLoopbackHostHeader(exchange)) {
             throw new HttpRefusal(403, "open this server as 127.0.0.1 or localhost");
         }
     }
@@ -43,10 +43,10 @@ public record RequestAuthenticator(Tokens tokens, boolean isTls) {
         String shown = exchange.header("Authorization")
                 .map(value -> value.replaceFirst("^Bearer ", ""))
                 .orElseGet(() -> exchange.query().text("token"));
-        if (isSame(shown, tokens.teacher())) {
+        if (equalsInConstantTime(shown, tokens.teacher())) {
             return VisitorRole.TEACHER;
         }
-        return isSame(shown, tokens.student()) ? VisitorRole.STUDENT : VisitorRole.NONE;
+        return equalsInConstantTime(shown, tokens.student()) ? VisitorRole.STUDENT : VisitorRole.NONE;
     }
 
     /// Whether the browser runs on this host.
@@ -57,12 +57,12 @@ public record RequestAuthenticator(Tokens tokens, boolean isTls) {
                 .orElse(false);
     }
 
-    private static boolean isLocalName(Exchange exchange) {
+    private static boolean hasLoopbackHostHeader(Exchange exchange) {
         String host = exchange.header("Host").orElse("").replaceFirst(":\\d+$", "");
         return host.equals("localhost") || host.equals("127.0.0.1") || host.equals("[::1]");
     }
 
-    private static boolean isSame(String shown, String known) {
+    private static boolean equalsInConstantTime(String shown, String known) {
         return MessageDigest.isEqual(shown.getBytes(StandardCharsets.UTF_8), known.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -13,7 +13,7 @@ public enum VisitorRole {
     @JsonProperty("none")
     NONE;
 
-    public boolean mayMakeSessions() {
+    public boolean canCreateSessions() {
         return this != NONE;
     }
 }

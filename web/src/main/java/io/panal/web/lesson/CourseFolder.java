@@ -39,7 +39,7 @@ record CourseFolder(Path root, Path folder) {
         }
     }
 
-    String text(String name) throws IOException {
+    String readText(String name) throws IOException {
         Path file = file(name);
         if (Files.size(file) > LONGEST_BYTES) {
             throw new InvalidCourseException("%s is longer than %d bytes".formatted(name, LONGEST_BYTES));
@@ -52,9 +52,9 @@ record CourseFolder(Path root, Path folder) {
     }
 
     /// A text with its translations, which are beside it: `text.es.md` for `text.md`.
-    LocalizedText words(String name) throws IOException {
+    LocalizedText readLocalized(String name) throws IOException {
         Map<String, String> texts = new TreeMap<>();
-        texts.put(LocalizedText.COMMON, text(name));
+        texts.put(LocalizedText.COMMON, readText(name));
         Path file = file(name);
         String fileName = file.getFileName().toString();
         int dot = fileName.lastIndexOf('.') < 0 ? fileName.length() : fileName.lastIndexOf('.');
@@ -66,7 +66,7 @@ record CourseFolder(Path root, Path folder) {
             if (other.startsWith(before) && other.endsWith(after) && other.length() > fileName.length()) {
                 String language = other.substring(before.length(), other.length() - after.length());
                 if (LANGUAGE.matcher(language).matches()) {
-                    texts.put(language, text(folderOfName + other));
+                    texts.put(language, readText(folderOfName + other));
                 }
             }
         }
@@ -74,7 +74,7 @@ record CourseFolder(Path root, Path folder) {
     }
 
     /// A file's directory, relative to the directory of all courses; empty for that directory itself.
-    String place(String name) throws IOException {
+    String directoryOf(String name) throws IOException {
         return root.relativize(file(name).toRealPath().resolveSibling("").normalize())
                 .toString();
     }

@@ -38,26 +38,26 @@ final class CourseReader {
     }
 
     private LessonCourse read() throws IOException {
-        JsonNode index = index();
+        JsonNode index = parseIndex();
         LocalizedText title =
-                titled(index, "title").orElseThrow(() -> new InvalidCourseException("%s has no title".formatted(INDEX)));
-        LocalizedText description = titled(index, "description").orElse(LocalizedText.common(""));
+                localizedField(index, "title").orElseThrow(() -> new InvalidCourseException("%s has no title".formatted(INDEX)));
+        LocalizedText description = localizedField(index, "description").orElse(LocalizedText.ofDefaultLanguage(""));
         JsonNode details = index.path("details");
         List<Step> steps = new ArrayList<>();
         if (details.has("intro")) {
-            steps.add(step(details.path("intro"), "details.intro", title));
+            steps.add(parseStep(details.path("intro"), "details.intro", title));
         }
         int number = 0;
         for (JsonNode step : details.path("steps")) {
             number++;
-            steps.add(step(step, "details.steps[%d]".formatted(number - 1), numbered(number)));
+            steps.add(parseStep(step, "details.steps[%d]".formatted(number - 1), defaultStepTitle(number)));
         }
         if (details.has("finish")) {
-            steps.add(step(details.path("finish"), "details.finish", title));
+            steps.add(parseStep(details.path("finish"), "details.finish", title));
         }
         if (steps.isEmpty()) {
             Scripts none = new Scripts(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
-            steps.add(new Step(title, description, Optional.empty(), files.place(INDEX), none));
+            steps.add(new Step(title, description, Optional.empty(), files.directoryOf(INDEX), none));
         }
         return new LessonCourse(
                 name,
@@ -68,9 +68,9 @@ final class CourseReader {
                 assets(details.path("assets")));
     }
 
-    private JsonNode index() throws IOException {
+    private JsonNode parseIndex() throws IOException {
         try {
-            JsonNode index = JSON.readTree(files.text(INDEX));
+            JsonNode index = JSON.readTree(files.readText(INDEX));
             if (!index.isObject()) {
                 throw new InvalidCourseException(INDEX + " is not an object");
             }
@@ -82,40 +82,40 @@ final class CourseReader {
         }
     }
 
-    private static LocalizedText numbered(int step) {
+    private static LocalizedText defaultStepTitle(int step) {
         return new LocalizedText(Map.of("en", "Step " + step, "es", "Paso " + step));
     }
 
-    private Step step(JsonNode step, String where, LocalizedText untitled) throws IOException {
-        String text = string(step, "text", where).orElseThrow(() -> new InvalidCourseException(where + " has no text"));
-        Optional<String> hint = string(step, "hint", where)
+    private Step parseStep(JsonNode step, String where, LocalizedText untitled) throws IOException {
+        String text = stringField(step, "text", where).orElseThrow(() -> new InvalidCourseException(where + " has no text"));
+        Optional<String> hint = stringField(step, "hint", where)
                 .or(() -> Optional.ofNullable(step.get("answer"))
                         .filter(JsonNode::isString)
                         .map(JsonNode::stringValue));
         Scripts scripts = new Scripts(
-                script(step, "foreground", "code", where),
-                script(step, "background", "courseData", where),
-                script(step, "verify", "verify", where),
-                script(step, "solution", "solution", where));
+                readScript(step, "foreground", "code", where),
+                readScript(step, "background", "courseData", where),
+                readScript(step, "verify", "verify", where),
+                readScript(step, "solution", "solution", where));
         return new Step(
-                titled(step, "title").orElse(untitled),
-                files.words(text),
-                hint.isPresent() ? Optional.of(files.words(hint.orElseThrow())) : Optional.empty(),
-                files.place(text),
+                localizedField(step, "title").orElse(untitled),
+                files.readLocalized(text),
+                hint.isPresent() ? Optional.of(files.readLocalized(hint.orElseThrow())) : Optional.empty(),
+                files.directoryOf(text),
                 scripts);
     }
 
-    private Optional<Script> script(JsonNode step, String key, String previous, String where) throws IOException {
-        Optional<String> file = string(step, key, where);
+    private Optional<Script> readScript(JsonNode step, String key, String previous, String where) throws IOException {
+        Optional<String> file = stringField(step, key, where);
         if (file.isEmpty()) {
-            file = string(step, previous, where);
+            file = stringField(step, previous, where);
         }
         if (file.isEmpty()) {
             return Optional.empty();
         }
         String name = file.orElseThrow();
         try {
-            return Optional.of(Script.parse(files.text(name)));
+            return Optional.of(Script.parse(files.readText(name)));
         } catch (InvalidCourseException problem) {
             String told = String.valueOf(problem.getMessage());
             throw told.contains(name) ? problem : new InvalidCourseException("%s: %s".formatted(name, told));
@@ -124,9 +124,9 @@ final class CourseReader {
 
     /// A text from the index with its translations, which are beside it: `"titles": {"es": "..."}` beside
     /// `"title"`.
-    private static Optional<LocalizedText> titled(JsonNode node, String key) throws InvalidCourseException {
+    private static Optional<LocalizedText> localizedField(JsonNode node, String key) throws InvalidCourseException {
         Map<String, String> texts = new TreeMap<>();
-        Optional<String> common = string(node, key, INDEX);
+        Optional<String> common = stringField(node, key, INDEX);
         common.ifPresent(text -> texts.put(LocalizedText.COMMON, text));
         for (Map.Entry<String, JsonNode> each : node.path(key + "s").properties()) {
             texts.put(each.getKey(), each.getValue().asString(""));
@@ -135,7 +135,7 @@ final class CourseReader {
     }
 
     /// @return empty if it is missing or blank
-    private static Optional<String> string(JsonNode node, String key, String where) throws InvalidCourseException {
+    private static Optional<String> stringField(JsonNode node, String key, String where) throws InvalidCourseException {
         JsonNode value = node.get(key);
         if (value == null || value.isNull()) {
             return Optional.empty();
@@ -155,22 +155,22 @@ final class CourseReader {
                         "details.assets: there is no \"%s\", hosts are host01, host02 ...".formatted(host.getKey()));
             }
             for (JsonNode asset : host.getValue()) {
-                assets.addAll(assets(asset, Integer.parseInt(number.group(1)) - 1));
+                assets.addAll(expandAsset(asset, Integer.parseInt(number.group(1)) - 1));
             }
         }
         return assets;
     }
 
-    private List<Asset> assets(JsonNode asset, int host) throws IOException {
+    private List<Asset> expandAsset(JsonNode asset, int host) throws IOException {
         String where = "details.assets";
-        String pattern = string(asset, "file", where)
+        String pattern = stringField(asset, "file", where)
                 .orElseThrow(() -> new InvalidCourseException(where + ": the file's name is missing"));
-        String target = string(asset, "target", where).orElse("/root");
+        String target = stringField(asset, "target", where).orElse("/root");
         Map<String, Path> found = files.assets(pattern);
         if (found.isEmpty()) {
             throw new InvalidCourseException("%s: there is no assets/%s".formatted(where, pattern));
         }
-        String mode = string(asset, "chmod", where).orElse("");
+        String mode = stringField(asset, "chmod", where).orElse("");
         return found.entrySet().stream()
                 .map(each -> new Asset(host, each.getValue(), target + "/" + each.getKey(), mode))
                 .toList();

@@ -36,20 +36,20 @@ public final class CourseRunner {
     public record Verdict(boolean passed, String message) {}
 
     /// Copies the course's files to the machines.
-    public void equip() throws IOException {
+    public void copyAssets() throws IOException {
         for (Asset asset : course.assets()) {
-            String machine = scripts.machine("", asset.host());
-            String target = quoted(asset.target());
-            must(machine, "mkdir -p \"$(dirname %1$s)\" && : >%1$s".formatted(target));
+            String machine = scripts.resolveMachine("", asset.host());
+            String target = shellQuote(asset.target());
+            runOrThrow(machine, "mkdir -p \"$(dirname %1$s)\" && : >%1$s".formatted(target));
             byte[] content = Files.readAllBytes(asset.file());
             for (int start = 0; start < content.length; start += PIECE_BYTES) {
                 byte[] piece = Arrays.copyOfRange(content, start, Math.min(content.length, start + PIECE_BYTES));
-                must(
+                runOrThrow(
                         machine,
                         "echo %s | base64 -d >>%s".formatted(Base64.getEncoder().encodeToString(piece), target));
             }
             if (!asset.mode().isEmpty()) {
-                must(machine, "chmod %s %s".formatted(quoted(asset.mode()), target));
+                runOrThrow(machine, "chmod %s %s".formatted(shellQuote(asset.mode()), target));
             }
         }
     }
@@ -57,15 +57,15 @@ public final class CourseRunner {
     /// Begins a step for the first time. Its background script starts, and this does not wait for it.
     ///
     /// @return a command for the first machine's terminal, if the step has a foreground script
-    public Optional<String> begin(int number) throws IOException {
+    public Optional<String> beginStep(int number) throws IOException {
         Step step = course.steps().get(number);
         if (step.scripts().background().isPresent()) {
             for (Part part : step.scripts().background().orElseThrow().parts()) {
                 if (part instanceof Part.Commands(String machine, String text)) {
                     String file = "%s/background%d.sh".formatted(FOLDER, number);
-                    write(scripts.machine(machine), file, text);
-                    must(
-                            scripts.machine(machine),
+                    writeFile(scripts.resolveMachine(machine), file, text);
+                    runOrThrow(
+                            scripts.resolveMachine(machine),
                             "cd /root; setsid bash %1$s >%1$s.log 2>&1 </dev/null &".formatted(file));
                 }
             }
@@ -81,7 +81,7 @@ public final class CourseRunner {
                 text.append(commands.text());
             }
         }
-        write(scripts.machine(""), file, text.toString());
+        writeFile(scripts.resolveMachine(""), file, text.toString());
         return Optional.of(". " + file);
     }
 
@@ -95,12 +95,12 @@ public final class CourseRunner {
             return new Verdict(true, "");
         }
         ScriptResult ran = scripts.run(script.orElseThrow());
-        String message = message(ran.output(), language);
+        String message = localizeOutput(ran.output(), language);
         // Some of Killercoda's courses print this word for Killercoda's own check.
         return new Verdict(ran.status() == 0, message.equals("done") ? "" : message);
     }
 
-    private static String message(String output, String language) {
+    private static String localizeOutput(String output, String language) {
         StringBuilder message = new StringBuilder();
         for (String line : output.lines().toList()) {
             Matcher translated = TRANSLATED.matcher(line);
@@ -115,7 +115,7 @@ public final class CourseRunner {
     }
 
     /// Whether scripts can do all steps before this one.
-    public boolean canBringTo(int number) {
+    public boolean canSkipTo(int number) {
         return course.steps().subList(0, number).stream()
                 .map(Step::scripts)
                 .allMatch(each -> each.verify().isEmpty() || each.solution().isPresent());
@@ -137,20 +137,20 @@ public final class CourseRunner {
         }
     }
 
-    private void write(String machine, String file, String text) throws IOException {
-        must(
+    private void writeFile(String machine, String file, String text) throws IOException {
+        runOrThrow(
                 machine,
                 "mkdir -p %s && cat >%s <<'END OF THE LESSON'\n%s\nEND OF THE LESSON".formatted(FOLDER, file, text));
     }
 
-    private void must(String machine, String script) throws IOException {
+    private void runOrThrow(String machine, String script) throws IOException {
         ScriptResult ran = shell.run(machine, script);
         if (ran.status() != 0) {
             throw new InvalidCourseException("%s: %s".formatted(machine, ran.output().strip()));
         }
     }
 
-    private static String quoted(String word) {
+    private static String shellQuote(String word) {
         return "'" + word.replace("'", "'\\''") + "'";
     }
 }

@@ -88,24 +88,24 @@ public final class Courses {
     private Map<String, CourseFolder> folders() throws IOException {
         Map<String, CourseFolder> folders = new LinkedHashMap<>();
         for (Path root : roots) {
-            search(root, root, folders);
+            findCourses(root, root, folders);
         }
         return folders;
     }
 
-    private static void search(Path root, Path here, Map<String, CourseFolder> folders) throws IOException {
+    private static void findCourses(Path root, Path here, Map<String, CourseFolder> folders) throws IOException {
         if (Files.isRegularFile(here.resolve(CourseReader.INDEX))) {
             Path named = here.equals(root) ? root.getFileName() : root.relativize(here);
             folders.put(String.valueOf(named).replace('/', '.'), new CourseFolder(root, here));
         } else if (root.relativize(here).getNameCount() <= DEEPEST) {
-            for (Path below : inOrder(here)) {
-                search(root, below, folders);
+            for (Path below : orderedSubdirectories(here)) {
+                findCourses(root, below, folders);
             }
         }
     }
 
     /// Subdirectories: first those in `structure.json`, then the others by name.
-    private static List<Path> inOrder(Path here) throws IOException {
+    private static List<Path> orderedSubdirectories(Path here) throws IOException {
         List<Path> ordered = new ArrayList<>();
         Path structure = here.resolve(ORDER);
         List<Path> below = Directories.list(here).stream()
@@ -114,7 +114,7 @@ public final class Courses {
                 .sorted()
                 .toList();
         if (Files.isRegularFile(structure)) {
-            for (String item : items(structure)) {
+            for (String item : readOrderFile(structure)) {
                 below.stream()
                         .filter(entry -> entry.getFileName().toString().equals(item))
                         .forEach(ordered::add);
@@ -125,7 +125,7 @@ public final class Courses {
     }
 
     /// An invalid file is ignored.
-    private static List<String> items(Path structure) throws IOException {
+    private static List<String> readOrderFile(Path structure) throws IOException {
         try {
             List<String> items = new ArrayList<>();
             for (JsonNode item :

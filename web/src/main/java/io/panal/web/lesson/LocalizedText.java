@@ -15,12 +15,12 @@ public record LocalizedText(Map<String, String> byLanguage) {
         }
     }
 
-    static LocalizedText common(String text) {
+    static LocalizedText ofDefaultLanguage(String text) {
         return new LocalizedText(Map.of(COMMON, text));
     }
 
     /// The text in this language or, if missing, in another.
-    public String in(String language) {
+    public String inLanguage(String language) {
         String first = new TreeMap<>(byLanguage).firstEntry().getValue();
         return byLanguage.getOrDefault(language, byLanguage.getOrDefault(COMMON, first));
     }

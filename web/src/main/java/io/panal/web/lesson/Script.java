@@ -26,8 +26,8 @@ public record Script(List<Part> parts) {
         /// @param machine empty for the session's first
         record Commands(String machine, String text) implements Part {}
 
-        /// @param isMended whether the fault is taken back
-        record Fault(String machine, String kind, boolean isMended) implements Part {}
+        /// @param isRepair whether the fault is taken back
+        record Fault(String machine, String kind, boolean isRepair) implements Part {}
     }
 
     static Script parse(String text) throws InvalidCourseException {
@@ -37,7 +37,7 @@ public record Script(List<Part> parts) {
         for (String line : text.lines().toList()) {
             Matcher order = ORDER.matcher(line);
             if (order.matches()) {
-                finish(parts, machine, commands);
+                flushCommands(parts, machine, commands);
                 if (order.group(1) == null) {
                     parts.add(new Part.Fault(
                             order.group(4), order.group(3), order.group(2).equals("mend")));
@@ -52,11 +52,11 @@ public record Script(List<Part> parts) {
                 commands.append(line).append('\n');
             }
         }
-        finish(parts, machine, commands);
+        flushCommands(parts, machine, commands);
         return new Script(parts);
     }
 
-    private static void finish(List<Part> parts, String machine, StringBuilder commands) {
+    private static void flushCommands(List<Part> parts, String machine, StringBuilder commands) {
         boolean isSilent = commands.toString().lines().allMatch(line -> line.isBlank() || line.startsWith("#"));
         if (!isSilent) {
             parts.add(new Part.Commands(machine, commands.toString()));

@@ -24,9 +24,9 @@ final class ScriptRunner {
         StringBuilder output = new StringBuilder();
         for (Part part : script.parts()) {
             switch (part) {
-                case Part.Fault fault -> shell.fault(fault.machine(), fault.kind(), fault.isMended());
+                case Part.Fault fault -> shell.injectOrRepairFault(fault.machine(), fault.kind(), fault.isRepair());
                 case Part.Commands commands -> {
-                    ScriptResult ran = shell.run(machine(commands.machine()), answered(commands.text()));
+                    ScriptResult ran = shell.run(resolveMachine(commands.machine()), expandPlaceholders(commands.text()));
                     output.append(ran.output());
                     if (ran.status() != 0) {
                         return new ScriptResult(ran.status(), output.toString());
@@ -37,12 +37,12 @@ final class ScriptRunner {
         return new ScriptResult(0, output.toString());
     }
 
-    String machine(String named) throws IOException {
-        return machine(named, 0);
+    String resolveMachine(String named) throws IOException {
+        return resolveMachine(named, 0);
     }
 
     /// @param named empty to use the number
-    String machine(String named, int number) throws IOException {
+    String resolveMachine(String named, int number) throws IOException {
         if (!named.isEmpty()) {
             return named;
         }
@@ -53,7 +53,7 @@ final class ScriptRunner {
         return machines.get(number);
     }
 
-    private String answered(String text) throws IOException {
+    private String expandPlaceholders(String text) throws IOException {
         Matcher placeholder = ANSWER.matcher(text);
         StringBuilder answered = new StringBuilder();
         while (placeholder.find()) {

@@ -29,7 +29,7 @@ final class LogStreamParser {
     private Optional<LogMessage.Piece> unended = Optional.empty();
 
     interface Receiver {
-        void take(LogMessage message) throws InterruptedException;
+        void accept(LogMessage message) throws InterruptedException;
     }
 
     private LogStreamParser(Receiver receiver) {
@@ -59,12 +59,12 @@ final class LogStreamParser {
             String text = new String(bytes, UTF_8);
             Matcher head = HEAD.matcher(text);
             if (stream == LAST_STREAM || !head.lookingAt()) {
-                receiver.take(new LogMessage.Missing(text.strip()));
+                receiver.accept(new LogMessage.Missing(text.strip()));
             } else if (length > bytes.length) {
-                pass(piece(head, stream == STDERR, text.substring(head.end()) + "\n"));
-                receiver.take(new LogMessage.Missing("a line of %d bytes was cut".formatted(length)));
+                emit(piece(head, stream == STDERR, text.substring(head.end()) + "\n"));
+                receiver.accept(new LogMessage.Missing("a line of %d bytes was cut".formatted(length)));
             } else {
-                pass(piece(head, stream == STDERR, text.substring(head.end())));
+                emit(piece(head, stream == STDERR, text.substring(head.end())));
             }
         }
     }
@@ -76,53 +76,53 @@ final class LogStreamParser {
             for (int at = 0; at < count; at++) {
                 line.append(part[at]);
                 if (part[at] == '\n' || line.length() >= LONGEST) {
-                    split(line, part[at] == '\n');
+                    emitFragments(line, part[at] == '\n');
                 }
             }
         }
-        split(line, true);
+        emitFragments(line, true);
     }
 
     /// Nothing but the next head marks the end of a long line's part.
     ///
     /// @param line loses what is passed on
     /// @param isWhole otherwise its last part may go on, and stays unless it is the only one
-    private void split(StringBuilder line, boolean isWhole) throws InterruptedException {
+    private void emitFragments(StringBuilder line, boolean isWhole) throws InterruptedException {
         Matcher head = HEAD.matcher(line);
         int start = 0;
         int lastHead = 0;
         while (head.find()) {
-            text(line.substring(start, head.start()));
+            emitText(line.substring(start, head.start()));
             unended = Optional.of(piece(head, false, ""));
             lastHead = head.start();
             start = head.end();
         }
         if (isWhole || lastHead == 0) {
-            text(line.substring(start));
+            emitText(line.substring(start));
             line.setLength(0);
         } else {
             line.delete(0, lastHead);
         }
     }
 
-    private void text(String text) throws InterruptedException {
+    private void emitText(String text) throws InterruptedException {
         if (text.isEmpty()) {
             return;
         }
         if (unended.isEmpty()) {
-            receiver.take(new LogMessage.Missing(text.strip()));
+            receiver.accept(new LogMessage.Missing(text.strip()));
             return;
         }
-        pass(new LogMessage.Piece(unended.get().from(), unended.get().time(), false, text));
+        emit(new LogMessage.Piece(unended.get().from(), unended.get().time(), false, text));
         if (text.endsWith("\n")) {
             unended = Optional.empty();
         }
     }
 
     /// While a client follows a log, Panal reports a node that it cannot reach as a line of one of its tasks.
-    private void pass(LogMessage.Piece piece) throws InterruptedException {
+    private void emit(LogMessage.Piece piece) throws InterruptedException {
         boolean isReport = piece.text().equals("node " + piece.from().node() + " is not available\n");
-        receiver.take(isReport ? new LogMessage.Missing(piece.text().strip()) : piece);
+        receiver.accept(isReport ? new LogMessage.Missing(piece.text().strip()) : piece);
     }
 
     private static LogMessage.Piece piece(Matcher head, boolean isError, String text) {

@@ -45,13 +45,13 @@ public final class MergedLogs {
     /// `follow`.
     public static void respond(Exchange exchange, DaemonAddress manager) throws IOException {
         var logs = new MergedLogs(manager, exchange.query().isSet("follow"));
-        List<RequestPath> paths = logs.paths(exchange);
+        List<RequestPath> paths = logs.logRequestPaths(exchange);
         ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor();
         try {
             for (RequestPath path : paths) {
-                readers.execute(() -> logs.read(path));
+                readers.execute(() -> logs.readIntoQueue(path));
             }
-            logs.write(new BufferedOutputStream(exchange.stream(200, "application/x-ndjson")), paths.size());
+            logs.streamQueue(new BufferedOutputStream(exchange.stream(200, "application/x-ndjson")), paths.size());
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             if (!exchange.isClientGone()) {
@@ -67,7 +67,7 @@ public final class MergedLogs {
         }
     }
 
-    private List<RequestPath> paths(Exchange exchange) throws HttpRefusal {
+    private List<RequestPath> logRequestPaths(Exchange exchange) throws HttpRefusal {
         List<RequestPath> paths = new ArrayList<>();
         for (String kind : List.of("service", "task")) {
             for (String id : exchange.query().all(kind)) {
@@ -90,7 +90,7 @@ public final class MergedLogs {
         return paths;
     }
 
-    private void read(RequestPath path) {
+    private void readIntoQueue(RequestPath path) {
         try {
             try (var engine = new EngineClient(() -> new HttpConnection(manager), "");
                     InputStream log = engine.stream(path)) {
@@ -111,7 +111,7 @@ public final class MergedLogs {
         }
     }
 
-    private void write(OutputStream out, int sources) throws IOException, InterruptedException {
+    private void streamQueue(OutputStream out, int sources) throws IOException, InterruptedException {
         long beatAt = System.nanoTime();
         int open = sources;
         while (open > 0) {

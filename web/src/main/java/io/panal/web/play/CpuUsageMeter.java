@@ -8,7 +8,7 @@ final class CpuUsageMeter {
     private long cpuNanos = -1;
     private long readAt;
 
-    synchronized Load read(MachineUsage usage) {
+    synchronized Load sample(MachineUsage usage) {
         long now = System.nanoTime();
         boolean isFirst = cpuNanos < 0 || usage.cpuNanos() < cpuNanos;
         double cores = isFirst || now == readAt ? 0 : (usage.cpuNanos() - cpuNanos) / (double) (now - readAt);

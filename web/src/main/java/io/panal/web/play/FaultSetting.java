@@ -13,11 +13,11 @@ public record FaultSetting(String kind, int value) {
     private static final int USUAL_PERCENT = 20;
 
     /// @throws HttpRefusal 400 if this fault does not exist
-    public FaultSetting checked() throws HttpRefusal {
+    public FaultSetting validate() throws HttpRefusal {
         return switch (kind) {
             case "kill", "stop", "pause", "unplug", "full" -> new FaultSetting(kind, 0);
-            case "slow" -> within(8, 10_000_000, USUAL_KILOBITS, "kilobits per second");
-            case "lossy" -> within(1, 100, USUAL_PERCENT, "percent");
+            case "slow" -> validateRange(8, 10_000_000, USUAL_KILOBITS, "kilobits per second");
+            case "lossy" -> validateRange(1, 100, USUAL_PERCENT, "percent");
             default ->
                 throw new HttpRefusal(
                         400,
@@ -25,7 +25,7 @@ public record FaultSetting(String kind, int value) {
         };
     }
 
-    private FaultSetting within(int least, int most, int usual, String unit) throws HttpRefusal {
+    private FaultSetting validateRange(int least, int most, int usual, String unit) throws HttpRefusal {
         int requested = value == 0 ? usual : value;
         if (requested < least || requested > most) {
             throw new HttpRefusal(400, "\"%s\" takes %d to %d %s".formatted(kind, least, most, unit));
@@ -34,7 +34,7 @@ public record FaultSetting(String kind, int value) {
     }
 
     /// Empty for faults that stop the machine, because they are not faults of a running machine.
-    Optional<Fault> ofRunning() {
+    Optional<Fault> toRunningFault() {
         return switch (kind) {
             case "pause" -> Optional.of(new Fault.Paused());
             case "unplug" -> Optional.of(new Fault.Unplugged());

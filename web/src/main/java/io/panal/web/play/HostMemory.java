@@ -19,14 +19,14 @@ final class HostMemory {
     private HostMemory() {}
 
     static synchronized boolean hasRoomFor(int machines) throws IOException {
-        return available(Files.readAllLines(Path.of("/proc/meminfo")))
+        return parseAvailableBytes(Files.readAllLines(Path.of("/proc/meminfo")))
                 >= RESERVE_BYTES + (coming + machines) * MACHINE_BYTES;
     }
 
     /// Reserves memory for machines until they are created.
     ///
     /// @throws HttpRefusal 507 if there is not enough
-    static synchronized void claim(int machines) throws IOException {
+    static synchronized void reserve(int machines) throws IOException {
         if (!hasRoomFor(machines)) {
             throw new HttpRefusal(507, "this host is full: it has no memory for %d more machines".formatted(machines));
         }
@@ -38,7 +38,7 @@ final class HostMemory {
         coming -= machines;
     }
 
-    private static long available(List<String> lines) {
+    private static long parseAvailableBytes(List<String> lines) {
         return lines.stream()
                 .filter(line -> line.startsWith("MemAvailable:"))
                 .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10)

@@ -25,21 +25,21 @@ public record LessonProgress(String name, int step, List<Integer> passed, List<I
     public record Check(int step, boolean passed, String message, Instant at) {}
 
     /// The progress with new machines, in which all earlier steps are done.
-    public static LessonProgress at(String name, int step) {
+    public static LessonProgress startingAt(String name, int step) {
         List<Integer> before = IntStream.range(0, step).boxed().toList();
         return new LessonProgress(name, step, before, before, Optional.empty());
     }
 
-    LessonProgress turnedTo(int shown, boolean isBegun) {
-        return new LessonProgress(name, shown, passed, isBegun ? with(begun, shown) : begun, check);
+    LessonProgress withCurrentStep(int shown, boolean isBegun) {
+        return new LessonProgress(name, shown, passed, isBegun ? addSorted(begun, shown) : begun, check);
     }
 
-    public LessonProgress after(Check last) {
+    public LessonProgress withCheck(Check last) {
         return new LessonProgress(
-                name, step, last.passed() ? with(passed, last.step()) : passed, begun, Optional.of(last));
+                name, step, last.passed() ? addSorted(passed, last.step()) : passed, begun, Optional.of(last));
     }
 
-    private static List<Integer> with(List<Integer> some, int another) {
+    private static List<Integer> addSorted(List<Integer> some, int another) {
         return Stream.concat(some.stream(), Stream.of(another))
                 .distinct()
                 .sorted()

@@ -29,7 +29,7 @@ public record MachineEngines(Machines machines) {
 
     /// A request to an engine.
     interface EngineCall<T> {
-        T ask(EngineClient engine) throws IOException;
+        T call(EngineClient engine) throws IOException;
     }
 
     /// The engine's socket for this host's root.
@@ -46,7 +46,7 @@ public record MachineEngines(Machines machines) {
 
         @Override
         public SocketChannel connect() throws IOException {
-            try (FileHandle socket = FileHandle.inside(root, PATH)) {
+            try (FileHandle socket = FileHandle.resolveInRoot(root, PATH)) {
                 return SocketChannel.open(UnixDomainSocketAddress.of(socket.path()));
             } catch (KernelException missing) {
                 throw new ConnectException(missing.getMessage());
@@ -54,11 +54,11 @@ public record MachineEngines(Machines machines) {
         }
     }
 
-    <T> T ask(MachineName name, Duration timeout, EngineCall<T> question) throws IOException {
+    <T> T call(MachineName name, Duration timeout, EngineCall<T> question) throws IOException {
         DaemonAddress endpoint = endpoint(name);
         try (var engine = new EngineClient(() -> new HttpConnection(endpoint), ApiVersion.NEWEST.toString());
                 var scope = Executors.newVirtualThreadPerTaskExecutor()) {
-            Future<T> response = scope.submit(() -> question.ask(engine));
+            Future<T> response = scope.submit(() -> question.call(engine));
             try {
                 return response.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             } catch (TimeoutException silent) {

@@ -42,7 +42,7 @@ public record MachineFiles(MachineShell shell, MachineName machine) {
 
     /// @throws HttpRefusal 404 if there is neither a directory nor a file; reading a device or pipe might never end
     public boolean isDirectory(String path) throws IOException {
-        CommandResult ran = run("[ -d \"$1\" ] && exit 0; [ -f \"$1\" ] && exit 1; exit 2", nothing(), path);
+        CommandResult ran = run("[ -d \"$1\" ] && exit 0; [ -f \"$1\" ] && exit 1; exit 2", emptyInput(), path);
         if (ran.status() > 1) {
             throw new HttpRefusal(404, "there is no %s on %s".formatted(path, machine));
         }
@@ -52,7 +52,7 @@ public record MachineFiles(MachineShell shell, MachineName machine) {
     public Directory list(String path) throws IOException {
         CommandResult ran = run(
                 "find \"$1\" -mindepth 1 -maxdepth 1 -printf '%Y/%s/%T@/%f\\0' | head -z -n " + MOST_ENTRIES,
-                nothing(),
+                emptyInput(),
                 path.endsWith("/") ? path : path + "/");
         var entries = new ArrayList<Entry>();
         for (String line : ran.output().split("\0", -1)) {
@@ -83,22 +83,22 @@ public record MachineFiles(MachineShell shell, MachineName machine) {
         String draft = "%s.%s.part".formatted(path, UUID.randomUUID());
         boolean isWritten = false;
         try {
-            require(path, run(BEGIN, new SizeLimitedInput(content), path, draft));
+            requireWriteSuccess(path, run(BEGIN, new SizeLimitedInput(content), path, draft));
             // Only now, because the machine cannot distinguish an interrupted upload from a complete one.
-            require(path, run("mv -T -- \"$2\" \"$1\"", nothing(), path, draft));
+            requireWriteSuccess(path, run("mv -T -- \"$2\" \"$1\"", emptyInput(), path, draft));
             isWritten = true;
         } finally {
             if (!isWritten) {
-                drop(draft);
+                deleteTemporaryFile(draft);
             }
         }
     }
 
     /// Do this even if the client has disconnected, which interrupts this thread.
-    private void drop(String draft) throws IOException {
+    private void deleteTemporaryFile(String draft) throws IOException {
         boolean wasInterrupted = Thread.interrupted();
         try {
-            CommandResult _ = run("rm -f -- \"$1\"", nothing(), draft);
+            CommandResult _ = run("rm -f -- \"$1\"", emptyInput(), draft);
         } finally {
             if (wasInterrupted) {
                 Thread.currentThread().interrupt();
@@ -106,7 +106,7 @@ public record MachineFiles(MachineShell shell, MachineName machine) {
         }
     }
 
-    private static void require(String path, CommandResult ran) throws HttpRefusal {
+    private static void requireWriteSuccess(String path, CommandResult ran) throws HttpRefusal {
         if (ran.status() != 0) {
             int status = ran.errors().contains("No space left") ? 507 : 409;
             throw new HttpRefusal(
@@ -116,13 +116,13 @@ public record MachineFiles(MachineShell shell, MachineName machine) {
     }
 
     public void delete(String path) throws IOException {
-        CommandResult ran = run("rm -r -- \"$1\"", nothing(), path);
+        CommandResult ran = run("rm -r -- \"$1\"", emptyInput(), path);
         if (ran.status() != 0) {
             throw new HttpRefusal(409, ran.errors().strip());
         }
     }
 
-    private static InputStream nothing() {
+    private static InputStream emptyInput() {
         return InputStream.nullInputStream();
     }
 

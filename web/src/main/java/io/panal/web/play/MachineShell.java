@@ -20,7 +20,7 @@ public record MachineShell(EntryCommands commands) {
     private static final int MOST_BYTES = 1 << 20;
     private static final List<String> ENVIRONMENT = List.of("HOME=/root", "TERM=dumb");
 
-    /// How to enter a machine, see `Machines.entry`.
+    /// How to enter a machine, see `Machines.execPrefix`.
     @FunctionalInterface
     public interface EntryCommands {
         List<String> entry(MachineName name, boolean terminal, List<String> environment) throws IOException;
@@ -38,10 +38,10 @@ public record MachineShell(EntryCommands commands) {
         Process process = start(name, command);
         try (var scope = Executors.newVirtualThreadPerTaskExecutor();
                 // Close this first, because the readers of its output wait for its end.
-                Closeable _ = () -> end(process)) {
-            var output = scope.submit(() -> text(process.getInputStream()));
-            var errors = scope.submit(() -> text(process.getErrorStream()));
-            feed(process, input);
+                Closeable _ = () -> killProcessTree(process)) {
+            var output = scope.submit(() -> readTruncated(process.getInputStream()));
+            var errors = scope.submit(() -> readTruncated(process.getErrorStream()));
+            copyToStdin(process, input);
             return new CommandResult(process.waitFor(), output.get(), errors.get());
         } catch (InterruptedException _) {
             throw Interrupts.failure("interrupted while a program ran in " + name);
@@ -53,7 +53,7 @@ public record MachineShell(EntryCommands commands) {
 
     /// Kills a program and everything that it started, when nobody waits for it any more. The command that enters
     /// the machine cannot pass on SIGKILL.
-    private static void end(Process process) {
+    private static void killProcessTree(Process process) {
         if (process.isAlive()) {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();
@@ -70,7 +70,7 @@ public record MachineShell(EntryCommands commands) {
         return new ProcessBuilder(line).start();
     }
 
-    private static void feed(Process process, InputStream input) throws IOException {
+    private static void copyToStdin(Process process, InputStream input) throws IOException {
         byte[] piece = new byte[PIECE_BYTES];
         boolean isReading = false;
         try (OutputStream target = process.getOutputStream()) {
@@ -87,7 +87,7 @@ public record MachineShell(EntryCommands commands) {
         }
     }
 
-    private static String text(InputStream stream) throws IOException {
+    private static String readTruncated(InputStream stream) throws IOException {
         String kept = new String(stream.readNBytes(MOST_BYTES), StandardCharsets.UTF_8);
         stream.transferTo(OutputStream.nullOutputStream());
         return kept;

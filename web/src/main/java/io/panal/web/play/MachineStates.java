@@ -45,7 +45,7 @@ final class MachineStates {
 
     /// The state as a [MachineView] field.
     private String state(MachineName name) throws IOException {
-        if (isStruckBy(name, "pause")) {
+        if (hasFault(name, "pause")) {
             return "paused";
         }
         try {
@@ -60,7 +60,7 @@ final class MachineStates {
         }
     }
 
-    boolean isStruckBy(MachineName name, String kind) {
+    boolean hasFault(MachineName name, String kind) {
         return record.get().faultsOf(name.text()).stream()
                 .anyMatch(fault -> fault.kind().equals(kind));
     }
@@ -88,7 +88,7 @@ final class MachineStates {
     /// Empty if the machine has none.
     private String address(MachineName name) {
         try {
-            return machines.existing(name).address().toString();
+            return machines.require(name).address().toString();
         } catch (IOException notYet) {
             LOG.log(Level.DEBUG, () -> "no record machine=%s reason=%s".formatted(name, notYet.getMessage()));
             return "";
@@ -102,7 +102,7 @@ final class MachineStates {
             try {
                 loads.put(
                         name.text(),
-                        meters.computeIfAbsent(name.text(), _ -> new CpuUsageMeter()).read(machines.usage(name)));
+                        meters.computeIfAbsent(name.text(), _ -> new CpuUsageMeter()).sample(machines.usage(name)));
             } catch (IOException stopped) {
                 meters.remove(name.text());
             }

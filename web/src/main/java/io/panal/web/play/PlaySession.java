@@ -80,7 +80,7 @@ public final class PlaySession {
     }
 
     public MachineShell shell() {
-        return new MachineShell(machines::entry);
+        return new MachineShell(machines::execPrefix);
     }
 
     /// @throws HttpRefusal 404 if there is no such machine
@@ -94,13 +94,13 @@ public final class PlaySession {
     /// The command of this host that enters a machine. Append the program and its arguments.
     ///
     /// @param terminal whether the program gets a terminal, connected to the caller's own
-    public List<String> command(MachineName name, boolean terminal) throws IOException {
-        return machines.entry(name, terminal, List.of("HOME=/root", "TERM=xterm-256color", "LANG=C.UTF-8"));
+    public List<String> enterCommand(MachineName name, boolean terminal) throws IOException {
+        return machines.execPrefix(name, terminal, List.of("HOME=/root", "TERM=xterm-256color", "LANG=C.UTF-8"));
     }
 
     /// The command of this host that runs a program in a terminal in a machine.
-    public List<String> entry(MachineName name, List<String> program) throws IOException {
-        var command = new ArrayList<>(command(name, true));
+    public List<String> terminalCommand(MachineName name, List<String> program) throws IOException {
+        var command = new ArrayList<>(enterCommand(name, true));
         command.addAll(program);
         return command;
     }
@@ -109,62 +109,62 @@ public final class PlaySession {
     public record TaskLocation(MachineName machine, String container) {}
 
     /// @throws HttpRefusal 409 if the task has no running container
-    public TaskLocation task(String id) throws IOException {
+    public TaskLocation locateTask(String id) throws IOException {
         if (!id.matches("[a-z0-9]{1,25}")) {
             throw new HttpRefusal(400, "\"%s\" is not a task's id".formatted(id));
         }
         JsonObject task =
-                engines.ask(manager(), MachineEngines.SHORT_TIMEOUT, engine -> engine.get(Operation.TASK_INSPECT, id));
+                engines.call(manager(), MachineEngines.SHORT_TIMEOUT, engine -> engine.get(Operation.TASK_INSPECT, id));
         String container = task.text("Status.ContainerStatus.ContainerID");
         if (container.isEmpty() || !task.text("Status.State").equals("running")) {
             throw new HttpRefusal(409, "the task is not running: it is " + task.text("Status.State"));
         }
-        JsonObject node = engines.ask(
+        JsonObject node = engines.call(
                 manager(), MachineEngines.SHORT_TIMEOUT, engine -> engine.get(Operation.NODE_INSPECT, task.text("NodeID")));
         return new TaskLocation(machine(node.text("Description.Hostname")), container);
     }
 
     public String address(MachineName name) throws IOException {
-        return machines.existing(name).address().toString();
+        return machines.require(name).address().toString();
     }
 
     /// A running manager of the session's swarm.
     ///
     /// @throws HttpRefusal 409 if none answers
     public MachineName manager() throws IOException {
-        return manager(states.running())
+        return findManager(states.running())
                 .orElseThrow(() -> new HttpRefusal(409, "no manager of this session's swarm responds"));
     }
 
     /// Engines that may know the session's swarm: those of running machines, except unplugged ones, whose
     /// information may be old.
-    public List<DaemonAddress> managers() throws IOException {
+    public List<DaemonAddress> managerCandidates() throws IOException {
         var there = new ArrayList<DaemonAddress>();
         for (MachineName name : states.running()) {
-            if (!states.isStruckBy(name, "unplug")) {
+            if (!states.hasFault(name, "unplug")) {
                 there.add(engines.endpoint(name));
             }
         }
         return there;
     }
 
-    private Optional<MachineName> manager(List<MachineName> running) {
+    private Optional<MachineName> findManager(List<MachineName> running) {
         Optional<MachineName> known = observer.manager().filter(running::contains);
         if (known.isEmpty()) {
-            observer.look(running);
+            observer.poll(running);
         }
         return known.or(observer::manager);
     }
 
     /// Asks the engines for the information in [#view].
-    public void look() throws IOException {
-        observer.look(states.running());
+    public void refresh() throws IOException {
+        observer.poll(states.running());
     }
 
-    /// Calls [#look], unless it was done a moment ago.
-    public void lookIfNeeded() throws IOException {
+    /// Calls [#refresh], unless it was done a moment ago.
+    public void refreshIfStale() throws IOException {
         if (observer.age().compareTo(CACHE_VALIDITY) > 0) {
-            look();
+            refresh();
         }
     }
 
@@ -177,7 +177,7 @@ public final class PlaySession {
                 now.createdAt(),
                 now.endsAt(),
                 allowance.machines(),
-                work.note(),
+                work.statusMessage(),
                 work.canRetry(),
                 work.step(),
                 states.views(observer.last()),
@@ -195,29 +195,29 @@ public final class PlaySession {
     ///
     /// @throws HttpRefusal 409 if the session has machines, or is being changed
     public void setUp(SessionTemplate template) throws IOException {
-        SessionTemplate requested = template.checked(allowance.machines());
+        SessionTemplate requested = template.validate(allowance.machines());
         if (!machines.names().isEmpty()) {
             throw new HttpRefusal(409, "this session already has machines: delete them, or create a new session");
         }
-        make(requested.machines().size(), () -> form(requested), () -> startOver(requested));
+        startCreatingMachines(requested.machines().size(), () -> provision(requested), () -> startOver(requested));
     }
 
-    private void form(SessionTemplate requested) throws IOException {
-        sessions.begin(record, requested);
-        formation().make(requested);
-        sessions.finish(record);
+    private void provision(SessionTemplate requested) throws IOException {
+        sessions.markSetupStarted(record, requested);
+        newProvisioner().provision(requested);
+        sessions.markSetupFinished(record);
     }
 
     private void startOver(SessionTemplate requested) throws IOException {
-        replace(requested);
-        learn(now -> now.map(lesson -> LessonProgress.at(lesson.name(), 0)));
+        replaceMachines(requested);
+        updateLessonProgress(now -> now.map(lesson -> LessonProgress.startingAt(lesson.name(), 0)));
     }
 
     /// Offers to try again if an earlier process failed to form this session, or ended in the middle of it.
-    public void recallFailure() throws IOException {
-        sessions.unfinished(record)
+    public void restoreFailedSetup() throws IOException {
+        sessions.loadUnfinishedTemplate(record)
                 .ifPresent(requested ->
-                        work.recall("the server stopped before this session was ready", () -> startOver(requested)));
+                        work.restoreFailure("the server stopped before this session was ready", () -> startOver(requested)));
     }
 
     /// Creates one machine in a separate thread.
@@ -225,12 +225,12 @@ public final class PlaySession {
     /// @param name empty for the next free one, such as `node1`
     /// @param role empty for a machine outside of the swarm
     /// @return its name
-    public String add(String name, String role) throws IOException {
+    public String addMachine(String name, String role) throws IOException {
         List<MachineName> there = machines.names();
         if (there.size() >= allowance.machines()) {
             throw new HttpRefusal(409, "a session has at most %d machines".formatted(allowance.machines()));
         }
-        String requested = name.isEmpty() ? nextName(there) : name;
+        String requested = name.isEmpty() ? nextFreeName(there) : name;
         if (there.stream().anyMatch(each -> each.text().equalsIgnoreCase(requested))) {
             throw new HttpRefusal(409, "there already is a machine \"%s\"".formatted(requested));
         }
@@ -243,44 +243,44 @@ public final class PlaySession {
                         List.of(),
                         Map.of(),
                         List.of())
-                .checked(Integer.MAX_VALUE);
-        Optional<MachineName> manager = role.isEmpty() ? Optional.empty() : manager(states.running());
+                .validate(Integer.MAX_VALUE);
+        Optional<MachineName> manager = role.isEmpty() ? Optional.empty() : findManager(states.running());
         if (role.equals("worker") && manager.isEmpty()) {
             throw new HttpRefusal(409, "there is no swarm to join yet: create a manager first");
         }
-        make(1, () -> formation().add(List.of(member), manager), () -> {
+        startCreatingMachines(1, () -> newProvisioner().addMachines(List.of(member), manager), () -> {
             if (machines.names().contains(MachineName.of(requested))) {
-                remove(requested);
+                removeMachine(requested);
             }
-            claiming(
+            runWithMemoryReserved(
                     1,
-                    () -> formation()
-                            .add(List.of(member), role.isEmpty() ? Optional.empty() : manager(states.running())));
+                    () -> newProvisioner()
+                            .addMachines(List.of(member), role.isEmpty() ? Optional.empty() : findManager(states.running())));
         });
-        sessions.finish(record);
+        sessions.markSetupFinished(record);
         return requested;
     }
 
     /// Replaces all machines by those of a template, in a separate thread.
     ///
     /// @param then work to do in the new machines
-    public void renew(SessionTemplate template, BackgroundOperation then) throws IOException {
-        SessionTemplate requested = template.checked(allowance.machines());
+    public void recreateFrom(SessionTemplate template, BackgroundOperation then) throws IOException {
+        SessionTemplate requested = template.validate(allowance.machines());
         BackgroundOperation renewal = () -> {
-            replace(requested);
+            replaceMachines(requested);
             then.run();
         };
-        work.begin(renewal, renewal);
+        work.start(renewal, renewal);
     }
 
-    private void replace(SessionTemplate requested) throws IOException {
-        work.tell(SessionStep.Kind.REMOVE.of("", ""));
-        clear();
-        claiming(requested.machines().size(), () -> form(requested));
+    private void replaceMachines(SessionTemplate requested) throws IOException {
+        work.reportStep(SessionStep.Kind.REMOVE.of("", ""));
+        removeAllMachines();
+        runWithMemoryReserved(requested.machines().size(), () -> provision(requested));
     }
 
-    private static void claiming(int machines, BackgroundOperation errand) throws IOException {
-        HostMemory.claim(machines);
+    private static void runWithMemoryReserved(int machines, BackgroundOperation errand) throws IOException {
+        HostMemory.reserve(machines);
         try {
             errand.run();
         } finally {
@@ -296,11 +296,11 @@ public final class PlaySession {
     }
 
     /// Shows the current step to browsers.
-    public void tell(SessionStep step) {
-        work.tell(step);
+    public void reportStep(SessionStep step) {
+        work.reportStep(step);
     }
 
-    private static String nextName(List<MachineName> there) {
+    private static String nextFreeName(List<MachineName> there) {
         return IntStream.rangeClosed(1, there.size() + 1)
                 .mapToObj(number -> "node" + number)
                 .filter(name -> there.stream().noneMatch(each -> each.text().equals(name)))
@@ -308,10 +308,10 @@ public final class PlaySession {
                 .orElseThrow();
     }
 
-    private void make(int count, BackgroundOperation errand, BackgroundOperation again) throws IOException {
-        HostMemory.claim(count);
+    private void startCreatingMachines(int count, BackgroundOperation errand, BackgroundOperation again) throws IOException {
+        HostMemory.reserve(count);
         try {
-            work.begin(
+            work.start(
                     () -> {
                         try {
                             errand.run();
@@ -331,21 +331,21 @@ public final class PlaySession {
         return SessionStore.subnet(record.number());
     }
 
-    private SessionProvisioner formation() throws MachineFailure {
+    private SessionProvisioner newProvisioner() throws MachineFailure {
         MachineSubnet subnet = subnet();
         return new SessionProvisioner(machines, subnet, allowance, new SessionProvisioner.ProgressListener() {
             @Override
-            public void note(SessionStep step) {
-                work.tell(step);
+            public void onStep(SessionStep step) {
+                work.reportStep(step);
             }
 
             @Override
-            public void networkReady() {
+            public void onNetworkReady() {
                 networks.accept(subnet);
             }
 
             @Override
-            public boolean isRequested() {
+            public boolean shouldContinue() {
                 return !work.isClosing();
             }
         });
@@ -360,16 +360,16 @@ public final class PlaySession {
     }
 
     /// Removes a machine. Its node leaves the swarm first, if a manager answers.
-    public void remove(String name) throws IOException {
+    public void removeMachine(String name) throws IOException {
         MachineName machine = machine(name);
-        terminals.end(name + "/");
+        terminals.closeByPrefix(name + "/");
         List<MachineName> others =
                 states.running().stream().filter(each -> !each.equals(machine)).toList();
         if (observer.last().roles().containsKey(name)) {
             try {
-                Optional<MachineName> manager = manager(others);
+                Optional<MachineName> manager = findManager(others);
                 if (manager.isPresent()) {
-                    new SwarmEnrollment(engines).dismiss(manager.orElseThrow(), machine);
+                    new SwarmEnrollment(engines).removeNode(manager.orElseThrow(), machine);
                 }
             } catch (IOException unseen) {
                 LOG.log(
@@ -378,148 +378,148 @@ public final class PlaySession {
             }
         }
         machines.remove(machine);
-        change(now -> now.struckBy(name, List.of()));
+        updateRecord(now -> now.withFaults(name, List.of()));
     }
 
     /// Causes a fault in a machine.
-    public void bring(String name, FaultSetting requested) throws IOException {
+    public void injectFault(String name, FaultSetting requested) throws IOException {
         MachineName machine = machine(name);
-        FaultSetting fault = requested.checked();
+        FaultSetting fault = requested.validate();
         switch (fault.kind()) {
             case "kill" -> machines.kill(machine, (_, _) -> {});
             case "stop" -> machines.stop(machine, (_, _) -> {});
-            default -> machines.bring(machine, fault.ofRunning().orElseThrow());
+            default -> machines.injectFault(machine, fault.toRunningFault().orElseThrow());
         }
-        boolean isDown = fault.ofRunning().isEmpty();
+        boolean isDown = fault.toRunningFault().isEmpty();
         var faults = new ArrayList<FaultSetting>(isDown ? List.of() : record.faultsOf(name));
         faults.removeIf(each -> each.kind().equals(fault.kind()));
         faults.add(fault);
-        change(now -> now.struckBy(name, faults));
+        updateRecord(now -> now.withFaults(name, faults));
     }
 
     /// Undoes a fault.
-    public void takeBack(String name, String kind) throws IOException {
+    public void repairFault(String name, String kind) throws IOException {
         MachineName machine = machine(name);
         FaultSetting fault = record.faultsOf(name).stream()
                 .filter(each -> each.kind().equals(kind))
                 .findFirst()
                 .orElseThrow(() -> new HttpRefusal(404, "%s has no fault \"%s\"".formatted(name, kind)));
-        if (fault.ofRunning().isPresent()) {
-            machines.takeBack(machine, fault.ofRunning().orElseThrow());
+        if (fault.toRunningFault().isPresent()) {
+            machines.clearFault(machine, fault.toRunningFault().orElseThrow());
         }
         var left = new ArrayList<>(record.faultsOf(name));
         left.remove(fault);
-        change(now -> now.struckBy(name, left));
+        updateRecord(now -> now.withFaults(name, left));
         // The power is back at once, but the machine needs some time to start.
-        if (fault.ofRunning().isEmpty() && machines.state(machine) == MachineState.STOPPED) {
+        if (fault.toRunningFault().isEmpty() && machines.state(machine) == MachineState.STOPPED) {
             machines.start(machine, (_, _) -> {});
         }
     }
 
     /// Switches all machines off or on, in a separate thread.
-    public void power(boolean on) throws IOException {
+    public void switchPower(boolean on) throws IOException {
         BackgroundOperation switching = () -> {
             for (MachineName name : on ? machines.names() : machines.names().reversed()) {
-                work.tell((on ? SessionStep.Kind.START : SessionStep.Kind.STOP).of(name.text(), ""));
+                work.reportStep((on ? SessionStep.Kind.START : SessionStep.Kind.STOP).of(name.text(), ""));
                 MachineState state = machines.state(name);
                 if (on && state == MachineState.STOPPED) {
                     machines.start(name, (_, _) -> {});
                 } else if (!on && state == MachineState.RUNNING) {
                     machines.stop(name, (_, _) -> {});
                 }
-                change(now -> now.struckBy(name.text(), List.of()));
+                updateRecord(now -> now.withFaults(name.text(), List.of()));
             }
         };
-        work.begin(switching, switching);
-        sessions.finish(record);
+        work.start(switching, switching);
+        sessions.markSetupFinished(record);
     }
 
     /// Changes the session's record.
-    public synchronized void change(UnaryOperator<SessionRecord> change) throws IOException {
+    public synchronized void updateRecord(UnaryOperator<SessionRecord> change) throws IOException {
         SessionRecord next = change.apply(record);
         sessions.save(next);
         record = next;
     }
 
     /// Allows the teacher to open the terminals, or withdraws this.
-    public void invite(boolean isInvited) throws IOException {
-        change(before -> before.inviting(isInvited));
+    public void inviteTeacher(boolean isInvited) throws IOException {
+        updateRecord(before -> before.withTeacherInvited(isInvited));
     }
 
     /// Shows another step of a lesson.
     ///
     /// @return whether these machines have not begun it yet, so its scripts must be started
-    public synchronized boolean turnTo(String lesson, int step) throws IOException {
+    public synchronized boolean selectLessonStep(String lesson, int step) throws IOException {
         LessonProgress before = record.lesson()
                 .filter(each -> each.name().equals(lesson))
                 .orElse(new LessonProgress(lesson, step, List.of(), List.of(), Optional.empty()));
         boolean isReady = work.state().isEmpty() && !machines.names().isEmpty();
         boolean isNew = isReady && !before.begun().contains(step);
-        change(now -> now.learning(Optional.of(before.turnedTo(step, isNew))));
+        updateRecord(now -> now.withLesson(Optional.of(before.withCurrentStep(step, isNew))));
         return isNew;
     }
 
     /// Changes the session's progress in its lesson.
-    public void learn(UnaryOperator<Optional<LessonProgress>> change) throws IOException {
-        change(now -> now.learning(change.apply(now.lesson())));
+    public void updateLessonProgress(UnaryOperator<Optional<LessonProgress>> change) throws IOException {
+        updateRecord(now -> now.withLesson(change.apply(now.lesson())));
     }
 
     public void extend(Instant now) throws IOException {
-        change(before -> before.until(now.plus(allowance.lifetime())));
+        updateRecord(before -> before.withExpiry(now.plus(allowance.lifetime())));
     }
 
     /// A template that creates another session like this one.
-    public SessionTemplate template(String name, Map<String, String> title) throws IOException {
+    public SessionTemplate exportTemplate(String name, Map<String, String> title) throws IOException {
         var members = new ArrayList<SessionTemplate.Member>();
-        observer.look(states.running());
+        observer.poll(states.running());
         for (MachineName machine : machines.names()) {
             NodeRole observed = observer.last().roles().getOrDefault(machine.text(), NodeRole.NONE);
             members.add(SessionTemplate.Member.plain(machine.text(), observed.role()));
         }
         return observer.manager().isPresent()
-                ? new TemplateExporter(engines, observer.manager().orElseThrow()).template(name, title, members)
+                ? new TemplateExporter(engines, observer.manager().orElseThrow()).export(name, title, members)
                 : new SessionTemplate(name, title, members, List.of(), List.of(), Map.of(), List.of());
     }
 
     /// Removes all machines and the record. Work in progress fails without them, and this waits for its end.
     void close() throws IOException {
         try (var _ = HeldLock.lock(closing)) {
-            if (sessions.isThere(record)) {
-                closeOnce();
+            if (sessions.exists(record)) {
+                destroy();
             }
         }
     }
 
-    private void closeOnce() throws IOException {
+    private void destroy() throws IOException {
         Thread making = work.close();
         terminals.close();
-        clear();
+        removeAllMachines();
         Interrupts.runOrFail(making::join, "interrupted while a session closes");
-        clear();
+        removeAllMachines();
         machines.tidy();
-        remove();
+        deleteRecord();
     }
 
     /// Nobody may be writing the record at this time.
-    private synchronized void remove() throws IOException {
+    private synchronized void deleteRecord() throws IOException {
         sessions.remove(record);
     }
 
     /// Removes all machines. They need not leave their swarm, because all of it is removed.
-    private void clear() throws IOException {
+    private void removeAllMachines() throws IOException {
         for (MachineName name : states.running()) {
-            unlessGone(name, () -> machines.kill(name, (_, _) -> {}));
+            runIgnoringStoppedMachine(name, () -> machines.kill(name, (_, _) -> {}));
         }
         for (MachineName name : machines.names()) {
-            terminals.end(name + "/");
-            unlessGone(name, () -> machines.remove(name));
-            change(now -> now.struckBy(name.text(), List.of()));
+            terminals.closeByPrefix(name + "/");
+            runIgnoringStoppedMachine(name, () -> machines.remove(name));
+            updateRecord(now -> now.withFaults(name.text(), List.of()));
         }
-        observer.look(List.of());
+        observer.poll(List.of());
     }
 
     /// Other processes may stop or remove a machine at the same time.
-    private void unlessGone(MachineName name, BackgroundOperation errand) throws IOException {
+    private void runIgnoringStoppedMachine(MachineName name, BackgroundOperation errand) throws IOException {
         try {
             errand.run();
         } catch (MachineFailure failed) {

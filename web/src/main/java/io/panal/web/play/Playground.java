@@ -63,7 +63,7 @@ public final class Playground {
                 directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
-    public SessionLimits allowance() {
+    public SessionLimits limits() {
         return allowance;
     }
 
@@ -73,7 +73,7 @@ public final class Playground {
 
     /// Provides images to all sessions, existing and future ones. Those that other processes create need
     /// another call.
-    public void provide(RegistryMirror mirror) throws IOException {
+    public void attachMirror(RegistryMirror mirror) throws IOException {
         networks = mirror::serve;
         for (PlaySession session : all()) {
             mirror.serve(session.subnet());
@@ -101,9 +101,9 @@ public final class Playground {
             return there;
         }
         var machines = Machines.at(
-                MachineSite.installed(sessions.folder(record.number()).resolve(SessionStore.MACHINES), home)
+                MachineSite.forInstallation(sessions.folder(record.number()).resolve(SessionStore.MACHINES), home)
                         .withTools(TOOLS)
-                        .within(new SiteLimits(allowance.session(), MACHINE_PROCESSES)));
+                        .withLimits(new SiteLimits(allowance.session(), MACHINE_PROCESSES)));
         var session = new PlaySession(sessions, record, machines, allowance, subnet -> networks.accept(subnet));
         open.put(record.key(), session);
         return session;
@@ -153,7 +153,7 @@ public final class Playground {
     /// Removes a session and its machines, even if the caller is interrupted. Does nothing if the session has
     /// already been closed.
     public void close(PlaySession session) throws IOException {
-        var closing = new FutureTask<Boolean>(() -> closeHere(session));
+        var closing = new FutureTask<Boolean>(() -> closeAndEvict(session));
         Thread.ofVirtual().name("close " + session.record().number()).start(closing);
         try {
             boolean _ = closing.get();
@@ -167,7 +167,7 @@ public final class Playground {
         }
     }
 
-    private boolean closeHere(PlaySession session) throws IOException {
+    private boolean closeAndEvict(PlaySession session) throws IOException {
         session.close();
         synchronized (open) {
             return open.remove(session.key()) != null;

@@ -35,12 +35,12 @@ public final class RegistryMirror implements Closeable {
     /// @param cache     for images built from Debian's packages, shared with the lab
     public RegistryMirror(Path directory, Path cache) throws IOException {
         // Sessions must not push: all others would run their images. Only the mirror's own client gets permits.
-        this.server = RegistryServer.restricted(
+        this.server = RegistryServer.startRestricted(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 directory,
                 new ContentFiles(directory.resolve("blobs")),
-                new PublicImages(client, cache, MirrorDiskLimits.on(directory), InstantSource.system()));
-        client.use((_, push) -> Optional.of(server.permit(push)));
+                new PublicImages(client, cache, MirrorDiskLimits.defaultsFor(directory), InstantSource.system()));
+        client.setOwnRegistry((_, push) -> Optional.of(server.permit(push)));
     }
 
     /// Serves a network if its bridge exists.

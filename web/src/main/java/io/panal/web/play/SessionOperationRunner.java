@@ -32,7 +32,7 @@ final class SessionOperationRunner {
     }
 
     /// The current step, or why the work failed.
-    String note() {
+    String statusMessage() {
         return note;
     }
 
@@ -41,7 +41,7 @@ final class SessionOperationRunner {
         return step;
     }
 
-    void tell(SessionStep next) {
+    void reportStep(SessionStep next) {
         step = Optional.of(next);
         note = next.text();
     }
@@ -55,18 +55,18 @@ final class SessionOperationRunner {
     synchronized void retry() throws HttpRefusal {
         BackgroundOperation again = retry.orElseThrow(
                 () -> new HttpRefusal(409, "there is nothing to try again: no work of this session has failed"));
-        begin(again, again);
+        start(again, again);
     }
 
     /// Reports work of an earlier process that has not succeeded.
-    synchronized void recall(String reason, BackgroundOperation again) {
+    synchronized void restoreFailure(String reason, BackgroundOperation again) {
         note = reason;
         retry = Optional.of(again);
     }
 
     /// @param again does the same after the errand has failed at any point
     /// @throws HttpRefusal 409 if other work is in progress
-    synchronized void begin(BackgroundOperation errand, BackgroundOperation again) throws HttpRefusal {
+    synchronized void start(BackgroundOperation errand, BackgroundOperation again) throws HttpRefusal {
         if (!state.isEmpty()) {
             throw new HttpRefusal(409, "this session is being changed: %s".formatted(note));
         }
@@ -85,12 +85,12 @@ final class SessionOperationRunner {
             note = String.valueOf(failed.getMessage());
             retry = Optional.of(again);
         } finally {
-            end();
+            onOperationEnd();
         }
     }
 
     /// A closing session stays closing.
-    private synchronized void end() {
+    private synchronized void onOperationEnd() {
         step = Optional.empty();
         if (!isClosing()) {
             state = "";

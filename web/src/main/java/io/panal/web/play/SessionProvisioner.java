@@ -37,13 +37,13 @@ final class SessionProvisioner {
 
     /// Gets the progress.
     interface ProgressListener {
-        void note(SessionStep step);
+        void onStep(SessionStep step);
 
         /// The machines' network exists now. May be called more than once.
-        void networkReady();
+        void onNetworkReady();
 
         /// False once the session is being closed.
-        boolean isRequested();
+        boolean shouldContinue();
     }
 
     SessionProvisioner(Machines machines, MachineSubnet subnet, SessionLimits allowance, ProgressListener witness) {
@@ -58,14 +58,14 @@ final class SessionProvisioner {
     /// Creates machines, and joins those with a role to the swarm.
     ///
     /// @param manager a manager of an existing swarm; without one, the first new manager creates a swarm
-    void add(List<SessionTemplate.Member> members, Optional<MachineName> manager) throws IOException {
+    void addMachines(List<SessionTemplate.Member> members, Optional<MachineName> manager) throws IOException {
         StartQueue.HOST.run(
-                () -> create(members, manager),
-                position -> witness.note(Kind.QUEUE.of("", Integer.toString(position))),
-                witness::isRequested);
+                () -> createAndJoin(members, manager),
+                position -> witness.onStep(Kind.QUEUE.of("", Integer.toString(position))),
+                witness::shouldContinue);
     }
 
-    private void create(List<SessionTemplate.Member> members, Optional<MachineName> manager) throws IOException {
+    private void createAndJoin(List<SessionTemplate.Member> members, Optional<MachineName> manager) throws IOException {
         Map<String, String> roles =
                 members.stream().collect(Collectors.toMap(SessionTemplate.Member::name, SessionTemplate.Member::role));
         var plans = new ArrayList<MachinePlan>();
@@ -73,7 +73,7 @@ final class SessionProvisioner {
             plans.add(plan(MachineName.of(member.name())));
         }
         if (manager.isPresent()) {
-            invite(enrolment.invitation(machines.existing(manager.orElseThrow())));
+            publishJoinInfo(enrolment.fetchJoinInfo(machines.require(manager.orElseThrow())));
         }
         Optional<String> first = manager.isPresent()
                 ? Optional.empty()
@@ -84,10 +84,10 @@ final class SessionProvisioner {
         try (var joins = Executors.newVirtualThreadPerTaskExecutor()) {
             try {
                 machines.create(plans, (name, step) -> {
-                    note(name, step);
+                    onMachineStep(name, step);
                     if (step.equals(Machines.UP)) {
-                        witness.networkReady();
-                        Runnable enrol = () -> enrol(name, roles.getOrDefault(name.text(), ""), first);
+                        witness.onNetworkReady();
+                        Runnable enrol = () -> initOrJoinSwarm(name, roles.getOrDefault(name.text(), ""), first);
                         if (first.equals(Optional.of(name.text()))) {
                             enrol.run();
                         } else {
@@ -106,10 +106,10 @@ final class SessionProvisioner {
     }
 
     /// Runs on the thread that creates the machine.
-    private void note(MachineName name, String step) {
+    private void onMachineStep(MachineName name, String step) {
         boolean isWaiting = step.startsWith(Machines.WAITING);
-        witness.note((isWaiting ? Kind.ANSWER : Kind.CREATE).of(name.text(), ""));
-        if (isWaiting && !witness.isRequested()) {
+        witness.onStep((isWaiting ? Kind.ANSWER : Kind.CREATE).of(name.text(), ""));
+        if (isWaiting && !witness.shouldContinue()) {
             // The wait holds the machine's lock, which the closing of the session needs.
             Thread.currentThread().interrupt();
         }
@@ -121,21 +121,21 @@ final class SessionProvisioner {
         return new MachinePlan(name, subnet, allowance.machine(), options, List.of());
     }
 
-    private void invite(SwarmEnrollment.JoinInfo given) {
+    private void publishJoinInfo(SwarmEnrollment.JoinInfo given) {
         invitation.set(Optional.of(given));
         begun.countDown();
     }
 
-    private void enrol(MachineName name, String role, Optional<String> first) {
+    private void initOrJoinSwarm(MachineName name, String role, Optional<String> first) {
         try {
             if (first.equals(Optional.of(name.text()))) {
-                witness.note(Kind.INIT.of(name.text(), ""));
-                invite(enrolment.begin(machines.existing(name)));
+                witness.onStep(Kind.INIT.of(name.text(), ""));
+                publishJoinInfo(enrolment.initSwarm(machines.require(name)));
             } else if (!role.isEmpty()) {
                 begun.await();
-                witness.note(Kind.JOIN.of(name.text(), role));
+                witness.onStep(Kind.JOIN.of(name.text(), role));
                 enrolment.join(
-                        machines.existing(name),
+                        machines.require(name),
                         role,
                         invitation.get().orElseThrow(() -> new IOException("there is no swarm to join")));
             }
@@ -148,31 +148,31 @@ final class SessionProvisioner {
     }
 
     /// Creates everything in a template, in a session without machines.
-    void make(SessionTemplate template) throws IOException {
-        add(template.machines(), Optional.empty());
-        Optional<MachineName> manager = manager(template);
+    void provision(SessionTemplate template) throws IOException {
+        addMachines(template.machines(), Optional.empty());
+        Optional<MachineName> manager = firstManagerOf(template);
         if (manager.isPresent()) {
             long nodes = template.machines().stream()
                     .filter(each -> !each.role().isEmpty())
                     .count();
-            witness.note(Kind.SWARM.of("", ""));
+            witness.onStep(Kind.SWARM.of("", ""));
             enrolment.awaitReady(manager.orElseThrow(), (int) nodes);
-            furnish(template, manager.orElseThrow());
+            populateSwarm(template, manager.orElseThrow());
         }
         for (SessionTemplate.Member member : template.machines()) {
             for (String line : member.run()) {
-                witness.note(Kind.RUN.of(member.name(), line));
-                run(MachineName.of(member.name()), List.of("/bin/sh", "-c", line), "");
+                witness.onStep(Kind.RUN.of(member.name(), line));
+                runOrThrow(MachineName.of(member.name()), List.of("/bin/sh", "-c", line), "");
             }
         }
         var first = MachineName.of(template.machines().getFirst().name());
         for (String check : template.checks()) {
-            witness.note(Kind.CHECK.of("", check));
-            await(manager.orElse(first), check);
+            witness.onStep(Kind.CHECK.of("", check));
+            awaitCheck(manager.orElse(first), check);
         }
     }
 
-    private static Optional<MachineName> manager(SessionTemplate template) throws IOException {
+    private static Optional<MachineName> firstManagerOf(SessionTemplate template) throws IOException {
         for (SessionTemplate.Member member : template.machines()) {
             if (member.role().equals("manager")) {
                 return Optional.of(MachineName.of(member.name()));
@@ -181,33 +181,33 @@ final class SessionProvisioner {
         return Optional.empty();
     }
 
-    private void furnish(SessionTemplate template, MachineName manager) throws IOException {
+    private void populateSwarm(SessionTemplate template, MachineName manager) throws IOException {
         for (SessionTemplate.Member member : template.machines()) {
             var name = MachineName.of(member.name());
             if (!member.labels().isEmpty()) {
-                enrolment.label(manager, name, member.labels());
+                enrolment.setNodeLabels(manager, name, member.labels());
             }
             for (String image : member.images()) {
-                witness.note(Kind.PULL.of(name.text(), image));
-                run(name, List.of("docker", "pull", "-q", image), "");
+                witness.onStep(Kind.PULL.of(name.text(), image));
+                runOrThrow(name, List.of("docker", "pull", "-q", image), "");
             }
         }
         for (Map<String, Object> network : template.networks()) {
-            JsonObject _ = engines.ask(
+            JsonObject _ = engines.call(
                     manager, MachineEngines.LONG_TIMEOUT, engine -> engine.post(Operation.NETWORK_CREATE, network));
         }
         for (Map<String, Object> service : template.services()) {
-            JsonObject _ = engines.ask(
+            JsonObject _ = engines.call(
                     manager, MachineEngines.LONG_TIMEOUT, engine -> engine.post(Operation.SERVICE_CREATE, service));
         }
         for (var stack : template.stacks().entrySet()) {
-            witness.note(Kind.DEPLOY.of("", stack.getKey()));
-            run(manager, List.of("docker", "stack", "deploy", "-c", "-", stack.getKey()), stack.getValue());
+            witness.onStep(Kind.DEPLOY.of("", stack.getKey()));
+            runOrThrow(manager, List.of("docker", "stack", "deploy", "-c", "-", stack.getKey()), stack.getValue());
         }
     }
 
-    private void run(MachineName name, List<String> command, String input) throws IOException {
-        CommandResult ran = new MachineShell(machines::entry)
+    private void runOrThrow(MachineName name, List<String> command, String input) throws IOException {
+        CommandResult ran = new MachineShell(machines::execPrefix)
                 .run(name, command, new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)));
         if (ran.status() != 0) {
             throw new IOException("%s: \"%s\" ended with status %d:\n%s"
@@ -219,9 +219,9 @@ final class SessionProvisioner {
         }
     }
 
-    private void await(MachineName name, String check) throws IOException {
+    private void awaitCheck(MachineName name, String check) throws IOException {
         long deadline = System.nanoTime() + MachineEngines.LONG_TIMEOUT.toNanos();
-        CommandResult ran = new MachineShell(machines::entry).run(name, check);
+        CommandResult ran = new MachineShell(machines::execPrefix).run(name, check);
         while (ran.status() != 0) {
             if (System.nanoTime() > deadline) {
                 throw new IOException("\"%s\" still fails after %d s:\n%s"
@@ -230,7 +230,7 @@ final class SessionProvisioner {
                                 MachineEngines.LONG_TIMEOUT.toSeconds(),
                                 ran.errors().strip()));
             }
-            ran = new MachineShell(machines::entry).run(name, check);
+            ran = new MachineShell(machines::execPrefix).run(name, check);
         }
     }
 }

@@ -27,19 +27,19 @@ public record SessionRecord(
         faults = Map.copyOf(faults);
     }
 
-    SessionRecord until(Instant end) {
+    SessionRecord withExpiry(Instant end) {
         return new SessionRecord(key, number, name, createdAt, end, faults, lesson, invited, student);
     }
 
-    SessionRecord inviting(boolean desired) {
+    SessionRecord withTeacherInvited(boolean desired) {
         return new SessionRecord(key, number, name, createdAt, endsAt, faults, lesson, desired, student);
     }
 
-    SessionRecord learning(Optional<LessonProgress> progress) {
+    SessionRecord withLesson(Optional<LessonProgress> progress) {
         return new SessionRecord(key, number, name, createdAt, endsAt, faults, progress, invited, student);
     }
 
-    SessionRecord struckBy(String machine, List<FaultSetting> now) {
+    SessionRecord withFaults(String machine, List<FaultSetting> now) {
         var all = new TreeMap<>(faults);
         if (now.isEmpty()) {
             all.remove(machine);

@@ -102,9 +102,9 @@ public final class SessionStore {
     SessionRecord add(String name, Optional<Student> student, Instant now, Instant end) throws IOException {
         Files.createDirectories(
                 directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        return ExclusiveFileLock.hold(directory.resolve("lock"), _ -> {
+        return ExclusiveFileLock.callLocked(directory.resolve("lock"), _ -> {
             int number = IntStream.rangeClosed(1, MOST)
-                    .filter(each -> !isTaken(each) && isFree(each))
+                    .filter(each -> !isTaken(each) && isSubnetFree(each))
                     .findFirst()
                     .orElseThrow(() -> new MachineFailure("there is no free network for another session"));
             var key = new byte[KEY_BYTES];
@@ -138,26 +138,26 @@ public final class SessionStore {
 
     private static void write(Path file, Object value) throws IOException {
         try {
-            MachineStorage.writeWhole(file, JsonRecords.JSON.writeValueAsString(value) + "\n");
+            MachineStorage.writeAtomically(file, JsonRecords.JSON.writeValueAsString(value) + "\n");
         } catch (NoSuchFileException removed) {
             throw new HttpRefusal(404, "this session has ended");
         }
     }
 
-    /// Notes what a session is to become, until [#finish].
-    void begin(SessionRecord session, SessionTemplate template) throws IOException {
+    /// Notes what a session is to become, until [#markSetupFinished].
+    void markSetupStarted(SessionRecord session, SessionTemplate template) throws IOException {
         write(folder(session.number()).resolve(UNFINISHED), template);
     }
 
-    void finish(SessionRecord session) throws IOException {
+    void markSetupFinished(SessionRecord session) throws IOException {
         Files.deleteIfExists(folder(session.number()).resolve(UNFINISHED));
     }
 
-    Optional<SessionTemplate> unfinished(SessionRecord session) throws IOException {
+    Optional<SessionTemplate> loadUnfinishedTemplate(SessionRecord session) throws IOException {
         return read(folder(session.number()).resolve(UNFINISHED), SessionTemplate.class);
     }
 
-    boolean isThere(SessionRecord session) throws IOException {
+    boolean exists(SessionRecord session) throws IOException {
         return load(session.number())
                 .filter(each -> each.key().equals(session.key()))
                 .isPresent();
@@ -168,7 +168,7 @@ public final class SessionStore {
         Path folder = folder(session.number());
         // Delete the record last: while it exists, an interrupted removal is found and repeated.
         Files.deleteIfExists(folder.resolve(MACHINES));
-        finish(session);
+        markSetupFinished(session);
         Files.deleteIfExists(folder.resolve(RECORD));
         Files.deleteIfExists(folder);
     }
@@ -177,7 +177,7 @@ public final class SessionStore {
         return MachineSubnet.parse("192.168.%d.1/24".formatted(FIRST_NETWORK + number));
     }
 
-    private static boolean isFree(int number) {
+    private static boolean isSubnetFree(int number) {
         try {
             MachineSubnet subnet = subnet(number);
             return NetworkInterface.networkInterfaces()

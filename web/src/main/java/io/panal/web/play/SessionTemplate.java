@@ -57,13 +57,13 @@ public record SessionTemplate(
         }
     }
 
-    long managers() {
+    long managerCount() {
         return machines.stream().filter(each -> each.role().equals("manager")).count();
     }
 
     /// @param most maximum number of machines in a session
     /// @throws HttpRefusal 400 with the error
-    SessionTemplate checked(int most) throws HttpRefusal {
+    SessionTemplate validate(int most) throws HttpRefusal {
         require(
                 isName(name),
                 "a template's name may contain only lower-case letters, digits and hyphens: \"%s\"".formatted(name));
@@ -83,7 +83,7 @@ public record SessionTemplate(
         }
         boolean needsSwarm =
                 machines.stream().anyMatch(each -> !each.role().isEmpty()) || !services.isEmpty() || !stacks.isEmpty();
-        require(!needsSwarm || managers() > 0, "template \"%s\" needs a manager".formatted(name));
+        require(!needsSwarm || managerCount() > 0, "template \"%s\" needs a manager".formatted(name));
         return this;
     }
 

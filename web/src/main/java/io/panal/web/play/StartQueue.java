@@ -33,14 +33,14 @@ final class StartQueue {
     void run(BackgroundOperation work, IntConsumer waiting, BooleanSupplier isNeeded) throws IOException {
         Object ticket = new Object();
         try {
-            await(ticket, waiting, isNeeded);
+            awaitSlot(ticket, waiting, isNeeded);
             work.run();
         } finally {
             leave(ticket);
         }
     }
 
-    private synchronized void await(Object ticket, IntConsumer waiting, BooleanSupplier isNeeded) throws IOException {
+    private synchronized void awaitSlot(Object ticket, IntConsumer waiting, BooleanSupplier isNeeded) throws IOException {
         tickets.add(ticket);
         while (tickets.indexOf(ticket) >= places) {
             if (!isNeeded.getAsBoolean()) {

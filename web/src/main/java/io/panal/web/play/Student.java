@@ -11,16 +11,16 @@ public record Student(String id, String name) {
 
     /// @throws HttpRefusal 400 unless both are one short line
     public static Student of(String id, String name) throws HttpRefusal {
-        if (!isLine(name.strip())) {
+        if (!isShortSingleLine(name.strip())) {
             throw new HttpRefusal(400, "a student's name must have 1 to %d characters, in one line".formatted(LONGEST));
         }
-        if (!isLine(id)) {
+        if (!isShortSingleLine(id)) {
             throw new HttpRefusal(400, "a student's id must have 1 to %d characters, in one line".formatted(LONGEST));
         }
         return new Student(id, name.strip());
     }
 
-    private static boolean isLine(String text) {
+    private static boolean isShortSingleLine(String text) {
         return !text.isEmpty() && text.length() <= LONGEST && text.chars().noneMatch(Character::isISOControl);
     }
 }

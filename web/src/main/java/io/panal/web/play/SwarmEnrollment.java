@@ -39,17 +39,17 @@ final class SwarmEnrollment {
     }
 
     /// Creates a swarm with one machine.
-    JoinInfo begin(Machine machine) throws IOException {
+    JoinInfo initSwarm(Machine machine) throws IOException {
         var request =
                 Map.of("ListenAddr", LISTEN, "AdvertiseAddr", machine.address().toString());
-        engines.ask(machine.name(), MachineEngines.LONG_TIMEOUT, engine -> engine.postText(Operation.SWARM_INIT, request));
-        return invitation(machine);
+        engines.call(machine.name(), MachineEngines.LONG_TIMEOUT, engine -> engine.postText(Operation.SWARM_INIT, request));
+        return fetchJoinInfo(machine);
     }
 
     /// Gets the join data from a manager.
-    JoinInfo invitation(Machine manager) throws IOException {
+    JoinInfo fetchJoinInfo(Machine manager) throws IOException {
         JsonObject swarm =
-                engines.ask(manager.name(), MachineEngines.LONG_TIMEOUT, engine -> engine.get(Operation.SWARM_INSPECT));
+                engines.call(manager.name(), MachineEngines.LONG_TIMEOUT, engine -> engine.get(Operation.SWARM_INSPECT));
         return new JoinInfo(
                 manager.address() + ":2377", swarm.text("JoinTokens.Manager"), swarm.text("JoinTokens.Worker"));
     }
@@ -77,11 +77,11 @@ final class SwarmEnrollment {
                 token);
         for (int attempt = 1; ; attempt++) {
             try {
-                engines.ask(machine.name(), MachineEngines.LONG_TIMEOUT, engine -> engine.post(Operation.SWARM_JOIN, request));
+                engines.call(machine.name(), MachineEngines.LONG_TIMEOUT, engine -> engine.post(Operation.SWARM_JOIN, request));
                 return;
             } catch (RefusedException refused) {
                 // The request timed out, but the join continues in the background.
-                if (isMember(machine.name())) {
+                if (awaitJoinResult(machine.name())) {
                     return;
                 }
                 // The swarm cannot accept nodes during an election.
@@ -94,27 +94,27 @@ final class SwarmEnrollment {
     }
 
     /// Waits until a joining node has finished.
-    private boolean isMember(MachineName machine) throws IOException {
+    private boolean awaitJoinResult(MachineName machine) throws IOException {
         long deadline = System.nanoTime() + MachineEngines.LONG_TIMEOUT.toNanos();
-        String state = standing(machine);
+        String state = localNodeState(machine);
         while (state.equals("pending") && System.nanoTime() < deadline) {
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
-            state = standing(machine);
+            state = localNodeState(machine);
         }
         return state.equals("active");
     }
 
-    private String standing(MachineName machine) throws IOException {
-        return engines.ask(
+    private String localNodeState(MachineName machine) throws IOException {
+        return engines.call(
                 machine,
                 MachineEngines.LONG_TIMEOUT,
                 engine -> engine.get(Operation.SYSTEM_INFO).text("Swarm.LocalNodeState"));
     }
 
     /// Sets the labels of a machine's node.
-    void label(MachineName manager, MachineName machine, Map<String, String> labels) throws IOException {
-        engines.ask(manager, MachineEngines.LONG_TIMEOUT, engine -> {
-            JsonObject node = node(engine.list(Operation.NODE_LIST), machine);
+    void setNodeLabels(MachineName manager, MachineName machine, Map<String, String> labels) throws IOException {
+        engines.call(manager, MachineEngines.LONG_TIMEOUT, engine -> {
+            JsonObject node = findNode(engine.list(Operation.NODE_LIST), machine);
             JsonObject spec = node.tree("Spec").put("Labels", labels);
             return engine.post(
                     RequestPath.of(Operation.NODE_UPDATE, node.text("ID"))
@@ -126,25 +126,25 @@ final class SwarmEnrollment {
     /// Waits until a manager reports this number of nodes as ready.
     void awaitReady(MachineName manager, int nodes) throws IOException {
         var timeout = new ProgressTimeout(MachineEngines.LONG_TIMEOUT, System::nanoTime);
-        for (long ready = ready(manager); ready < nodes; ready = ready(manager)) {
+        for (long ready = countReadyNodes(manager); ready < nodes; ready = countReadyNodes(manager)) {
             if (timeout.isOver(ready)) {
                 throw new IOException(
-                        "only %d of %d machines are ready in the swarm %s".formatted(ready, nodes, timeout.spent()));
+                        "only %d of %d machines are ready in the swarm %s".formatted(ready, nodes, timeout.describeElapsed()));
             }
             LockSupport.parkNanos(POLL_INTERVAL.toNanos());
         }
     }
 
-    private long ready(MachineName manager) throws IOException {
-        return engines.ask(manager, MachineEngines.LONG_TIMEOUT, engine -> engine.list(Operation.NODE_LIST)).stream()
+    private long countReadyNodes(MachineName manager) throws IOException {
+        return engines.call(manager, MachineEngines.LONG_TIMEOUT, engine -> engine.list(Operation.NODE_LIST)).stream()
                 .filter(node -> node.text("Status.State").equals("ready"))
                 .count();
     }
 
     /// Makes a machine leave the swarm; a manager is demoted first.
-    void dismiss(MachineName manager, MachineName machine) throws IOException {
-        engines.ask(manager, MachineEngines.LONG_TIMEOUT, engine -> {
-            JsonObject node = node(engine.list(Operation.NODE_LIST), machine);
+    void removeNode(MachineName manager, MachineName machine) throws IOException {
+        engines.call(manager, MachineEngines.LONG_TIMEOUT, engine -> {
+            JsonObject node = findNode(engine.list(Operation.NODE_LIST), machine);
             if (node.text("Spec.Role").equals("manager")) {
                 JsonObject spec = node.tree("Spec").put("Role", "worker");
                 engine.post(
@@ -157,7 +157,7 @@ final class SwarmEnrollment {
         });
     }
 
-    private static JsonObject node(List<JsonObject> nodes, MachineName machine) throws IOException {
+    private static JsonObject findNode(List<JsonObject> nodes, MachineName machine) throws IOException {
         return nodes.stream()
                 .filter(node -> node.text("Description.Hostname").equals(machine.text()))
                 .findFirst()

@@ -63,19 +63,19 @@ final class SwarmObserver {
     /// Asks again.
     ///
     /// @param running machines whose engines can answer
-    Observation look(List<MachineName> running) {
+    Observation poll(List<MachineName> running) {
         lookedAtNanos = System.nanoTime();
         var roles = new HashMap<String, NodeRole>();
         var shared = new TreeSet<Integer>();
         lastManager = running.stream()
                 .sorted((a, b) ->
                         Boolean.compare(lastManager.equals(Optional.of(b)), lastManager.equals(Optional.of(a))))
-                .filter(name -> isManager(name, roles, shared))
+                .filter(name -> tryReadFromManager(name, roles, shared))
                 .findFirst();
         var ports = new TreeMap<String, List<Integer>>();
         try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
             var asked = new TreeMap<String, Future<Set<Integer>>>();
-            running.forEach(name -> asked.put(name.text(), scope.submit(() -> published(name))));
+            running.forEach(name -> asked.put(name.text(), scope.submit(() -> fetchContainerPorts(name))));
             for (var response : asked.entrySet()) {
                 Set<Integer> ofMachine = response.getValue().get();
                 if (roles.containsKey(response.getKey())) {
@@ -93,17 +93,17 @@ final class SwarmObserver {
     }
 
     /// Adds a manager's information; other machines refuse.
-    private boolean isManager(MachineName name, Map<String, NodeRole> roles, Set<Integer> ports) {
+    private boolean tryReadFromManager(MachineName name, Map<String, NodeRole> roles, Set<Integer> ports) {
         try {
             List<JsonObject> nodes =
-                    engines.ask(name, MachineEngines.SHORT_TIMEOUT, engine -> engine.list(Operation.NODE_LIST));
+                    engines.call(name, MachineEngines.SHORT_TIMEOUT, engine -> engine.list(Operation.NODE_LIST));
             for (JsonObject node : nodes) {
                 roles.put(
                         node.text("Description.Hostname"),
                         new NodeRole(node.text("Spec.Role"), node.isTrue("ManagerStatus.Leader")));
             }
             for (JsonObject service :
-                    engines.ask(name, MachineEngines.SHORT_TIMEOUT, engine -> engine.list(Operation.SERVICE_LIST))) {
+                    engines.call(name, MachineEngines.SHORT_TIMEOUT, engine -> engine.list(Operation.SERVICE_LIST))) {
                 addPorts(service.trees("Endpoint.Ports"), "PublishedPort", ports);
             }
             return true;
@@ -113,11 +113,11 @@ final class SwarmObserver {
         }
     }
 
-    private Set<Integer> published(MachineName name) {
+    private Set<Integer> fetchContainerPorts(MachineName name) {
         var ports = new TreeSet<Integer>();
         try {
             for (JsonObject container :
-                    engines.ask(name, MachineEngines.SHORT_TIMEOUT, engine -> engine.list(Operation.CONTAINER_LIST))) {
+                    engines.call(name, MachineEngines.SHORT_TIMEOUT, engine -> engine.list(Operation.CONTAINER_LIST))) {
                 addPorts(container.trees("Ports"), "PublicPort", ports);
             }
         } catch (IOException silent) {

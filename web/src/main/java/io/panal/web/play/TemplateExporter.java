@@ -14,20 +14,20 @@ import java.util.TreeMap;
 ///
 /// The API does not return the content of secrets, so services with secrets or configs are omitted.
 record TemplateExporter(MachineEngines engines, MachineName manager) {
-    SessionTemplate template(String name, Map<String, String> title, List<SessionTemplate.Member> members)
+    SessionTemplate export(String name, Map<String, String> title, List<SessionTemplate.Member> members)
             throws IOException {
         var networkNames = new HashMap<String, String>();
         var networks = new ArrayList<Map<String, Object>>();
         for (JsonObject network :
-                engines.ask(manager, MachineEngines.SHORT_TIMEOUT, engine -> engine.list(Operation.NETWORK_LIST))) {
+                engines.call(manager, MachineEngines.SHORT_TIMEOUT, engine -> engine.list(Operation.NETWORK_LIST))) {
             networkNames.put(network.text("Id"), network.text("Name"));
             if (network.text("Scope").equals("swarm") && !network.isTrue("Ingress")) {
-                networks.add(request(network));
+                networks.add(networkCreateRequest(network));
             }
         }
         var services = new ArrayList<Map<String, Object>>();
         for (JsonObject service :
-                engines.ask(manager, MachineEngines.SHORT_TIMEOUT, engine -> engine.list(Operation.SERVICE_LIST))) {
+                engines.call(manager, MachineEngines.SHORT_TIMEOUT, engine -> engine.list(Operation.SERVICE_LIST))) {
             JsonObject spec = service.tree("Spec");
             JsonObject container = spec.tree("TaskTemplate.ContainerSpec");
             if (container.trees("Secrets").isEmpty()
@@ -36,13 +36,13 @@ record TemplateExporter(MachineEngines engines, MachineName manager) {
                     String id = attached.text("Target");
                     JsonObject _ = attached.put("Target", networkNames.getOrDefault(id, id));
                 }
-                services.add(known(spec));
+                services.add(withoutNullFields(spec));
             }
         }
         return new SessionTemplate(name, title, members, networks, services, Map.of(), List.of());
     }
 
-    private static Map<String, Object> request(JsonObject network) {
+    private static Map<String, Object> networkCreateRequest(JsonObject network) {
         var request = new TreeMap<String, Object>();
         request.put("Name", network.text("Name"));
         request.put("Driver", network.text("Driver"));
@@ -53,7 +53,7 @@ record TemplateExporter(MachineEngines engines, MachineName manager) {
         return request;
     }
 
-    private static Map<String, Object> known(JsonObject tree) {
+    private static Map<String, Object> withoutNullFields(JsonObject tree) {
         var known = new TreeMap<String, Object>();
         tree.map().forEach((name, value) -> {
             if (value != null) {

@@ -47,23 +47,23 @@ public final class Templates {
     public List<Entry> all() throws IOException {
         var all = new ArrayList<Entry>();
         for (String name : BUILT_IN) {
-            all.add(new Entry(builtIn(name), false));
+            all.add(new Entry(loadBuiltIn(name), false));
         }
         if (Files.isDirectory(directory)) {
             for (Path file : Directories.list(directory).stream()
                     .filter(each -> each.toString().endsWith(".yaml"))
                     .sorted()
                     .toList()) {
-                custom(file).ifPresent(template -> all.add(new Entry(template, true)));
+                loadCustom(file).ifPresent(template -> all.add(new Entry(template, true)));
             }
         }
         return all;
     }
 
     /// An invalid template does not hide the others.
-    private static Optional<SessionTemplate> custom(Path file) {
+    private static Optional<SessionTemplate> loadCustom(Path file) {
         try {
-            SessionTemplate template = parse(Files.readString(file)).checked(Integer.MAX_VALUE);
+            SessionTemplate template = parse(Files.readString(file)).validate(Integer.MAX_VALUE);
             if (file.endsWith(template.name() + ".yaml")) {
                 return Optional.of(template);
             }
@@ -77,7 +77,7 @@ public final class Templates {
     }
 
     /// @throws HttpRefusal 404 if there is none with this name
-    public SessionTemplate named(String name) throws IOException {
+    public SessionTemplate requireByName(String name) throws IOException {
         List<String> names =
                 all().stream().map(listed -> listed.template().name()).toList();
         return find(name)
@@ -92,7 +92,7 @@ public final class Templates {
                 .findFirst();
     }
 
-    private static SessionTemplate builtIn(String name) throws IOException {
+    private static SessionTemplate loadBuiltIn(String name) throws IOException {
         try (InputStream file = Templates.class.getResourceAsStream("/io/panal/web/templates/" + name + ".yaml")) {
             if (file == null) {
                 throw new IllegalStateException("no resource for template " + name);
@@ -128,14 +128,14 @@ public final class Templates {
     /// @throws HttpRefusal 409 if the program has one with this name, 400 if the template is invalid
     public void save(SessionTemplate requested) throws IOException {
         // The template's name becomes a file name.
-        SessionTemplate template = requested.checked(Integer.MAX_VALUE);
+        SessionTemplate template = requested.validate(Integer.MAX_VALUE);
         if (BUILT_IN.contains(template.name())) {
             throw new HttpRefusal(
                     409, "the program has a template \"%s\": choose another name".formatted(template.name()));
         }
         Files.createDirectories(directory);
         // JSON is YAML.
-        MachineStorage.writeWhole(
+        MachineStorage.writeAtomically(
                 directory.resolve(template.name() + ".yaml"),
                 JsonRecords.JSON.writerWithDefaultPrettyPrinter().writeValueAsString(template) + "\n");
     }

@@ -33,7 +33,7 @@ final class Admission {
             throw new HttpRefusal(423, "this class is locked to new students: ask your teacher to unlock it");
         }
         List<String> names = sessionNames(student);
-        int most = playground.allowance().sessions();
+        int most = playground.limits().sessions();
         if (names.size() >= most) {
             throw new HttpRefusal(
                     429, "you have as many sessions as a student may have (%d): close one".formatted(most));
@@ -71,7 +71,7 @@ final class Admission {
     }
 
     /// The teacher has ended a session of this student. If it was the last one, a locked class admits them no more.
-    synchronized void dismiss(Student student) throws IOException {
+    synchronized void onSessionClosedByTeacher(Student student) throws IOException {
         if (locked.isPresent() && sessionNames(student).isEmpty()) {
             locked.orElseThrow().remove(student.id());
         }

@@ -23,7 +23,7 @@ public final class Broadcast {
 
     private final Set<BlockingQueue<String>> listeners = ConcurrentHashMap.newKeySet();
 
-    public boolean isHeard() {
+    public boolean hasListeners() {
         return !listeners.isEmpty();
     }
 
@@ -48,7 +48,7 @@ public final class Broadcast {
         var waiting = new LinkedBlockingQueue<String>(MOST_WAITING);
         listeners.add(waiting);
         Runnable end = cluster.subscribe(message -> offer(waiting, message.toString()));
-        Thread sender = Thread.ofVirtual().name("live").start(() -> pass(socket, waiting, beginning));
+        Thread sender = Thread.ofVirtual().name("live").start(() -> runSendLoop(socket, waiting, beginning));
         try {
             while (socket.receive().isPresent()) {
                 // Only the server sends messages here.
@@ -60,7 +60,7 @@ public final class Broadcast {
         }
     }
 
-    private void pass(WebSocket socket, BlockingQueue<String> waiting, InitialMessages beginning) {
+    private void runSendLoop(WebSocket socket, BlockingQueue<String> waiting, InitialMessages beginning) {
         try (socket) {
             for (String message : beginning.messages()) {
                 socket.send(message);

@@ -19,27 +19,27 @@ import java.util.concurrent.Future;
 /// Calls by which a teacher addresses all sessions.
 record ClassRoutes(SessionAccess gate) implements RouteGroup {
     @Override
-    public void add(Router router) {
-        router.on("POST", "/api/class/message", this::tell).on("POST", "/api/class/exec", this::execute);
-        router.on("GET", "/api/class", this::show).on("PUT", "/api/class", this::lock);
+    public void register(Router router) {
+        router.on("POST", "/api/class/message", this::broadcastMessage).on("POST", "/api/class/exec", this::executeInAllSessions);
+        router.on("GET", "/api/class", this::respondWithLockState).on("PUT", "/api/class", this::updateLockState);
     }
 
     private record LockState(boolean locked) {}
 
-    private void show(Call call) throws IOException {
+    private void respondWithLockState(Call call) throws IOException {
         gate.requireTeacher(call);
         JsonRecords.respond(call.exchange(), 200, new LockState(gate.admission().isLocked()));
     }
 
-    private void lock(Call call) throws IOException {
+    private void updateLockState(Call call) throws IOException {
         gate.requireTeacher(call);
         gate.admission().lock(JsonRecords.read(call.exchange(), LockState.class).locked());
-        show(call);
+        respondWithLockState(call);
     }
 
     private record Message(Optional<String> text) {}
 
-    private void tell(Call call) throws IOException {
+    private void broadcastMessage(Call call) throws IOException {
         gate.requireTeacher(call);
         String text = JsonRecords.read(call.exchange(), Message.class)
                 .text()
@@ -47,7 +47,7 @@ record ClassRoutes(SessionAccess gate) implements RouteGroup {
                 .orElseThrow(() -> new HttpRefusal(400, "\"text\" is missing: the message"));
         String message = JsonRecords.JSON.writeValueAsString(Map.of("message", text));
         for (PlaySession session : gate.playground().all()) {
-            gate.tell(session, message);
+            gate.announce(session, message);
         }
         call.exchange().respondEmpty(204);
     }
@@ -57,7 +57,7 @@ record ClassRoutes(SessionAccess gate) implements RouteGroup {
     /// @param machine the machine in which it ran; empty if none of the session's machines is running
     private record Result(String key, String name, String machine, int status, String output, String errors) {}
 
-    private void execute(Call call) throws IOException {
+    private void executeInAllSessions(Call call) throws IOException {
         gate.requireTeacher(call);
         String command = JsonRecords.read(call.exchange(), ExecRequest.class)
                 .command()
@@ -67,7 +67,7 @@ record ClassRoutes(SessionAccess gate) implements RouteGroup {
         List<Result> results = new ArrayList<>();
         try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
             for (PlaySession session : gate.playground().all()) {
-                running.add(scope.submit(() -> execute(session, command)));
+                running.add(scope.submit(() -> executeInFirstMachine(session, command)));
             }
             for (Future<Result> each : running) {
                 results.add(each.get());
@@ -81,7 +81,7 @@ record ClassRoutes(SessionAccess gate) implements RouteGroup {
         JsonRecords.respond(call.exchange(), 200, results);
     }
 
-    private static Result execute(PlaySession session, String command) throws IOException {
+    private static Result executeInFirstMachine(PlaySession session, String command) throws IOException {
         String name = session.record().name();
         Optional<MachineView> first = session.view().machines().stream()
                 .filter(machine -> machine.state().equals("running"))

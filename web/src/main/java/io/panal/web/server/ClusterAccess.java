@@ -20,7 +20,7 @@ interface ClusterAccess {
     boolean isReader(Call call);
 
     /// @throws HttpRefusal 403 for a reader
-    default void requireRights(Call call) throws HttpRefusal {
+    default void requireWriteAccess(Call call) throws HttpRefusal {
         if (isReader(call)) {
             throw new HttpRefusal(403, "you may view this cluster, but not change it");
         }

@@ -13,11 +13,11 @@ record ClusterRoutes(SessionAccess gate) implements RouteGroup, ClusterAccess {
     private static final String SESSION = "/api/sessions/{key}";
 
     @Override
-    public void add(Router router) {
+    public void register(Router router) {
         for (String method : EngineProxy.METHODS) {
-            router.on(method, SESSION + "/machines/{name}/engine/{path...}", this::machine);
+            router.on(method, SESSION + "/machines/{name}/engine/{path...}", this::proxyToMachine);
         }
-        new DashboardRoutes(this).add(router);
+        new DashboardRoutes(this).register(router);
     }
 
     @Override
@@ -33,7 +33,7 @@ record ClusterRoutes(SessionAccess gate) implements RouteGroup, ClusterAccess {
 
     @Override
     public ClusterWatch watch(Call call) throws IOException {
-        return gate.live(gate.session(call)).cluster();
+        return gate.updatesOf(gate.session(call)).cluster();
     }
 
     @Override
@@ -41,9 +41,9 @@ record ClusterRoutes(SessionAccess gate) implements RouteGroup, ClusterAccess {
         return false;
     }
 
-    private void machine(Call call) throws IOException {
+    private void proxyToMachine(Call call) throws IOException {
         PlaySession session = gate.session(call);
-        String target = EngineProxy.after(call.exchange().target(), 6);
-        EngineProxy.pass(call.exchange(), target, session.engines().endpoint(session.machine(call.name("name"))));
+        String target = EngineProxy.stripSegments(call.exchange().target(), 6);
+        EngineProxy.forward(call.exchange(), target, session.engines().endpoint(session.machine(call.name("name"))));
     }
 }

@@ -30,41 +30,41 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
     private static final int CATEGORY_DECISIONS_MAX = 100;
 
     @Override
-    public void add(Router router) {
+    public void register(Router router) {
         for (String method : EngineProxy.METHODS) {
-            router.on(method, access.path() + "/engine/{path...}", this::engine);
+            router.on(method, access.path() + "/engine/{path...}", this::proxyToManager);
         }
         router.on("GET", access.path() + "/logs", call -> MergedLogs.respond(call.exchange(), access.manager(call)));
-        router.on("GET", access.path() + "/services/{id}/tasks", this::tasks);
-        router.on("GET", access.path() + "/services/{id}/why", this::reasons);
-        router.on("GET", access.path() + "/volumes", this::volumes);
-        router.on("GET", access.path() + "/routes", this::routes);
-        router.on("GET", access.path() + "/problems", this::problems);
-        router.on("GET", access.path() + "/decisions", this::decisions);
-        router.on("GET", access.path() + "/nodes/{id}/what-if", this::whatIf);
-        new StackRoutes(access).add(router);
-        new UsageRoutes(access).add(router);
+        router.on("GET", access.path() + "/services/{id}/tasks", this::respondWithTasks);
+        router.on("GET", access.path() + "/services/{id}/why", this::respondWithSchedulingReasons);
+        router.on("GET", access.path() + "/volumes", this::respondWithVolumes);
+        router.on("GET", access.path() + "/routes", this::respondWithRoutes);
+        router.on("GET", access.path() + "/problems", this::respondWithProblems);
+        router.on("GET", access.path() + "/decisions", this::respondWithDecisions);
+        router.on("GET", access.path() + "/nodes/{id}/what-if", this::respondWithWhatIf);
+        new StackRoutes(access).register(router);
+        new UsageRoutes(access).register(router);
     }
 
-    private void tasks(Call call) throws IOException {
-        JsonRecords.respond(call.exchange(), 200, ServiceDetails.tasks(access.manager(call), id(call)));
+    private void respondWithTasks(Call call) throws IOException {
+        JsonRecords.respond(call.exchange(), 200, ServiceDetails.tasks(access.manager(call), requireValidId(call)));
     }
 
-    private void volumes(Call call) throws IOException {
+    private void respondWithVolumes(Call call) throws IOException {
         JsonRecords.respond(call.exchange(), 200, PinnedVolumes.read(access.manager(call), access.isReader(call)));
     }
 
-    private void routes(Call call) throws IOException {
+    private void respondWithRoutes(Call call) throws IOException {
         JsonRecords.respond(call.exchange(), 200, RoutesResponse.read(access.manager(call), Instant.now()));
     }
 
-    private void problems(Call call) throws IOException {
+    private void respondWithProblems(Call call) throws IOException {
         JsonRecords.respond(call.exchange(), 200, ProblemsResponse.read(access.manager(call), access.isReader(call)));
     }
 
     /// Responds with the leader's decisions of the last week. Docker and earlier releases have none. A reader
     /// gets no errors of tasks, because these may quote commands.
-    private void decisions(Call call) throws IOException {
+    private void respondWithDecisions(Call call) throws IOException {
         RequestPath path = RequestPath.of(Operation.DECISION_LIST)
                 .with("since", Instant.now().minus(DECISIONS_PERIOD).getEpochSecond())
                 .with("limit", CATEGORY_DECISIONS_MAX);
@@ -84,8 +84,8 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
     }
 
     /// Docker and earlier releases do not know the question; the page then gets an empty object.
-    private void whatIf(Call call) throws IOException {
-        RequestPath path = RequestPath.of(Operation.NODE_WHAT_IF, id(call))
+    private void respondWithWhatIf(Call call) throws IOException {
+        RequestPath path = RequestPath.of(Operation.NODE_WHAT_IF, requireValidId(call))
                 .with("drain", call.query().isSet("drain"));
         DaemonAddress manager = access.manager(call);
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
@@ -98,12 +98,12 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
         }
     }
 
-    private void reasons(Call call) throws IOException {
-        JsonRecords.respond(call.exchange(), 200, ServiceDetails.reasons(access.manager(call), id(call)));
+    private void respondWithSchedulingReasons(Call call) throws IOException {
+        JsonRecords.respond(call.exchange(), 200, ServiceDetails.reasons(access.manager(call), requireValidId(call)));
     }
 
     /// A reader must not choose another path of the engine.
-    private static String id(Call call) throws HttpRefusal {
+    private static String requireValidId(Call call) throws HttpRefusal {
         String id = call.name("id");
         if (!id.matches("\\w[\\w.-]*")) {
             throw new HttpRefusal(400, "\"%s\" is not an id or a name".formatted(id));
@@ -111,12 +111,12 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
         return id;
     }
 
-    private void engine(Call call) throws IOException {
+    private void proxyToManager(Call call) throws IOException {
         String target =
-                EngineProxy.after(call.exchange().target(), access.path().split("/", -1).length);
+                EngineProxy.stripSegments(call.exchange().target(), access.path().split("/", -1).length);
         if (access.isReader(call)) {
             EngineProxy.requireLogs(call.exchange().method(), target);
         }
-        EngineProxy.pass(call.exchange(), target, access.manager(call));
+        EngineProxy.forward(call.exchange(), target, access.manager(call));
     }
 }

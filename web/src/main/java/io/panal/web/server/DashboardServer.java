@@ -59,11 +59,11 @@ public final class DashboardServer implements Closeable {
         this.pages = pages;
         this.managers = new ManagerSelector(cluster::managers);
         this.watch = new ClusterWatch(managers);
-        router.on("GET", "/api/cluster", this::about)
-                .on("GET", "/api/cluster/rights", this::rights)
-                .on("GET", "/api/cluster/live", this::live)
-                .on("GET", "/api/cluster/tasks/{task}/terminals/{id}", this::terminal);
-        new DashboardRoutes(access).add(router);
+        router.on("GET", "/api/cluster", this::respondWithClusterInfo)
+                .on("GET", "/api/cluster/rights", this::respondWithRights)
+                .on("GET", "/api/cluster/live", this::streamLiveUpdates)
+                .on("GET", "/api/cluster/tasks/{task}/terminals/{id}", this::openTaskTerminal);
+        new DashboardRoutes(access).register(router);
     }
 
     /// @param tls required if other hosts can reach the address
@@ -77,7 +77,7 @@ public final class DashboardServer implements Closeable {
     }
 
     private void respond(Exchange exchange) throws IOException {
-        guard.check(exchange);
+        guard.checkOrigin(exchange);
         if (exchange.path().startsWith("/api/")) {
             if (guard.role(exchange) == VisitorRole.NONE) {
                 throw new HttpRefusal(
@@ -100,7 +100,7 @@ public final class DashboardServer implements Closeable {
 
         @Override
         public DaemonAddress manager(Call call) throws IOException {
-            return managers.answering();
+            return managers.select();
         }
 
         @Override
@@ -115,27 +115,27 @@ public final class DashboardServer implements Closeable {
         }
     }
 
-    private void about(Call call) throws IOException {
+    private void respondWithClusterInfo(Call call) throws IOException {
         String name = String.join(
                 ", ", cluster.managers().stream().map(DaemonAddress::name).toList());
         JsonRecords.respond(call.exchange(), 200, Map.of("name", name, "readOnly", access.isReader(call)));
     }
 
-    private void rights(Call call) throws IOException {
-        JsonRecords.respond(call.exchange(), 200, OwnRights.read(managers.answering()));
+    private void respondWithRights(Call call) throws IOException {
+        JsonRecords.respond(call.exchange(), 200, OwnRights.read(managers.select()));
     }
 
-    private void live(Call call) throws IOException {
+    private void streamLiveUpdates(Call call) throws IOException {
         new Broadcast().serve(WebSocket.accept(call.exchange()), List::of, watch);
     }
 
-    private void terminal(Call call) throws IOException {
-        access.requireRights(call);
-        TaskContainerAddress place = TaskContainerAddress.of(managers.answering(), call.name("task"));
+    private void openTaskTerminal(Call call) throws IOException {
+        access.requireWriteAccess(call);
+        TaskContainerAddress place = TaskContainerAddress.of(managers.select(), call.name("task"));
         var words = new ArrayList<>(List.of("exec", "--interactive", "--tty", place.container()));
         words.addAll(SHELL);
-        MachineRoutes.serve(
-                call, terminals, place.container(), () -> cluster.docker().line(place.engine(), words));
+        MachineRoutes.serveTerminal(
+                call, terminals, place.container(), () -> cluster.docker().commandLine(place.engine(), words));
     }
 
     @Override

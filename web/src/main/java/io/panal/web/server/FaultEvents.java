@@ -17,12 +17,12 @@ final class FaultEvents {
 
     private FaultEvents() {}
 
-    static Event brought(String kind, String machine) {
+    static Event injectionEvent(String kind, String machine) {
         Event.Text text = BROUGHT.getOrDefault(kind, new Event.Text("%s has a fault", "%s tiene un fallo"));
         return event(machine, text);
     }
 
-    static Event takenBack(String machine) {
+    static Event repairEvent(String machine) {
         return event(machine, new Event.Text("%s is repaired", "%s está reparada"));
     }
 

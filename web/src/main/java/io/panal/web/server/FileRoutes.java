@@ -15,7 +15,7 @@ record FileRoutes(SessionAccess gate) implements RouteGroup {
     private static final String FILES = "/api/sessions/{key}/machines/{name}/files";
 
     @Override
-    public void add(Router router) {
+    public void register(Router router) {
         router.on("GET", FILES, this::read).on("PUT", FILES, this::write).on("DELETE", FILES, this::delete);
     }
 
@@ -24,7 +24,7 @@ record FileRoutes(SessionAccess gate) implements RouteGroup {
         return new MachineFiles(session.shell(), session.machine(call.name("name")));
     }
 
-    private static String path(Call call) throws HttpRefusal {
+    private static String requireAbsolutePath(Call call) throws HttpRefusal {
         String path = call.query().text("path");
         if (!path.startsWith("/") || path.indexOf('\0') >= 0) {
             throw new HttpRefusal(400, "\"path\" must be the absolute path of a file or directory");
@@ -33,7 +33,7 @@ record FileRoutes(SessionAccess gate) implements RouteGroup {
     }
 
     private void read(Call call) throws IOException {
-        String path = path(call);
+        String path = requireAbsolutePath(call);
         MachineFiles files = files(call);
         if (files.isDirectory(path)) {
             JsonRecords.respond(call.exchange(), 200, files.list(path));
@@ -52,12 +52,12 @@ record FileRoutes(SessionAccess gate) implements RouteGroup {
         if (length.length() > 18 || Long.parseLong(length) > MachineFiles.MOST_BYTES) {
             throw new HttpRefusal(413, "a file may have at most %d MB".formatted(MachineFiles.MOST_BYTES >> 20));
         }
-        files(call).write(path(call), call.exchange().body());
+        files(call).write(requireAbsolutePath(call), call.exchange().body());
         call.exchange().respondEmpty(204);
     }
 
     private void delete(Call call) throws IOException {
-        files(call).delete(path(call));
+        files(call).delete(requireAbsolutePath(call));
         call.exchange().respondEmpty(204);
     }
 }

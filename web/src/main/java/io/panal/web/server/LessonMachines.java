@@ -31,11 +31,11 @@ public record LessonMachines(PlaySession session) implements MachineShell {
     }
 
     @Override
-    public void fault(String machine, String kind, boolean isMended) throws IOException {
+    public void injectOrRepairFault(String machine, String kind, boolean isMended) throws IOException {
         if (isMended) {
-            session.takeBack(machine, kind);
+            session.repairFault(machine, kind);
         } else {
-            session.bring(machine, new FaultSetting(kind, 0));
+            session.injectFault(machine, new FaultSetting(kind, 0));
         }
     }
 }

@@ -35,11 +35,11 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
             "svg", "image/svg+xml");
 
     @Override
-    public void add(Router router) {
+    public void register(Router router) {
         router.on("GET", "/api/lessons", this::list)
-                .on("GET", "/api/lessons/{name}", this::show)
-                .on("GET", "/api/lessons/{name}/assets/{place...}", this::picture)
-                .on("PUT", LESSON, this::turn)
+                .on("GET", "/api/lessons/{name}", this::respondWithLesson)
+                .on("GET", "/api/lessons/{name}/assets/{place...}", this::respondWithImage)
+                .on("PUT", LESSON, this::selectStep)
                 .on("POST", LESSON + "/verify", this::verify)
                 .on("POST", LESSON + "/reset", this::reset);
     }
@@ -79,25 +79,25 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
     private record StepResponse(String title, String text, String folder, boolean verifies, String hint) {
         static StepResponse of(LessonCourse.Step step, String language) {
             return new StepResponse(
-                    step.title().in(language),
-                    step.text().in(language),
+                    step.title().inLanguage(language),
+                    step.text().inLanguage(language),
                     step.folder(),
                     step.scripts().verify().isPresent(),
-                    step.hint().map(hint -> hint.in(language)).orElse(""));
+                    step.hint().map(hint -> hint.inLanguage(language)).orElse(""));
         }
     }
 
-    private void show(Call call) throws IOException {
-        LessonCourse course = course(call.name("name"));
+    private void respondWithLesson(Call call) throws IOException {
+        LessonCourse course = requireCourse(call.name("name"));
         String asked = call.query().text("language");
         String language = asked.isEmpty() ? "en" : asked;
         List<StepResponse> steps =
                 course.steps().stream().map(step -> StepResponse.of(step, language)).toList();
         JsonRecords.respond(
-                call.exchange(), 200, new LessonResponse(course.name(), course.title().in(language), language, steps));
+                call.exchange(), 200, new LessonResponse(course.name(), course.title().inLanguage(language), language, steps));
     }
 
-    private void picture(Call call) throws IOException {
+    private void respondWithImage(Call call) throws IOException {
         Path file = courses.picture(call.name("name"), call.name("place"))
                 .orElseThrow(() -> new HttpRefusal(404, "the course has no such image"));
         String name = file.getFileName().toString();
@@ -109,11 +109,11 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
         call.exchange().respond(200, PICTURES.getOrDefault(end, "application/octet-stream"), Files.readAllBytes(file));
     }
 
-    private LessonCourse course(String name) throws IOException {
-        return course(courses, name);
+    private LessonCourse requireCourse(String name) throws IOException {
+        return requireCourse(courses, name);
     }
 
-    static LessonCourse course(Courses courses, String name) throws IOException {
+    static LessonCourse requireCourse(Courses courses, String name) throws IOException {
         try {
             return courses.course(name)
                     .orElseThrow(() -> new HttpRefusal(404, "there is no lesson \"%s\"".formatted(name)));
@@ -125,30 +125,30 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
     private record SelectStepRequest(Optional<String> name, int step) {}
 
     /// Shows a step, and begins it if it is new to these machines.
-    private void turn(Call call) throws IOException {
+    private void selectStep(Call call) throws IOException {
         SelectStepRequest requested = JsonRecords.read(call.exchange(), SelectStepRequest.class);
         PlaySession session = gate.session(call);
-        LessonCourse course = course(
+        LessonCourse course = requireCourse(
                 requested.name().orElseThrow(() -> new HttpRefusal(400, "\"name\" is missing: the lesson's name")));
         requireStep(course, requested.step());
-        boolean isFirst = begun(session, course).isEmpty();
+        boolean isFirst = begunSteps(session, course).isEmpty();
         Optional<String> shown = Optional.empty();
-        if (session.turnTo(course.name(), requested.step())) {
+        if (session.selectLessonStep(course.name(), requested.step())) {
             CourseRunner tutor = new CourseRunner(course, new LessonMachines(session));
             try {
                 if (isFirst) {
-                    tutor.equip();
+                    tutor.copyAssets();
                 }
-                shown = tutor.begin(requested.step());
+                shown = tutor.beginStep(requested.step());
             } catch (InvalidCourseException problem) {
                 throw new HttpRefusal(409, String.valueOf(problem.getMessage()));
             }
         }
-        gate.changed(session);
+        gate.notifyChanged(session);
         JsonRecords.respond(call.exchange(), 200, Map.of("run", shown.orElse("")));
     }
 
-    private static List<Integer> begun(PlaySession session, LessonCourse course) {
+    private static List<Integer> begunSteps(PlaySession session, LessonCourse course) {
         return session.record()
                 .lesson()
                 .filter(progress -> progress.name().equals(course.name()))
@@ -163,14 +163,14 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
         }
     }
 
-    private static LessonProgress progress(PlaySession session) throws HttpRefusal {
+    private static LessonProgress requireProgress(PlaySession session) throws HttpRefusal {
         return session.record().lesson().orElseThrow(() -> new HttpRefusal(409, "this session has no lesson"));
     }
 
     private void verify(Call call) throws IOException {
         PlaySession session = gate.session(call);
-        LessonProgress progress = progress(session);
-        LessonCourse course = course(progress.name());
+        LessonProgress progress = requireProgress(session);
+        LessonCourse course = requireCourse(progress.name());
         requireStep(course, progress.step());
         Verdict verdict;
         try {
@@ -180,8 +180,8 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
             throw new HttpRefusal(409, String.valueOf(problem.getMessage()));
         }
         var check = new LessonProgress.Check(progress.step(), verdict.passed(), verdict.message(), Instant.now());
-        session.learn(now -> now.map(each -> each.name().equals(course.name()) ? each.after(check) : each));
-        gate.changed(session);
+        session.updateLessonProgress(now -> now.map(each -> each.name().equals(course.name()) ? each.withCheck(check) : each));
+        gate.notifyChanged(session);
         JsonRecords.respond(call.exchange(), 200, verdict);
     }
 
@@ -191,24 +191,24 @@ record LessonRoutes(SessionAccess gate, Courses courses) implements RouteGroup {
     private void reset(Call call) throws IOException {
         int step = JsonRecords.read(call.exchange(), ResetRequest.class).step();
         PlaySession session = gate.session(call);
-        LessonCourse course = course(progress(session).name());
+        LessonCourse course = requireCourse(requireProgress(session).name());
         requireStep(course, step);
         CourseRunner tutor = new CourseRunner(course, new LessonMachines(session));
-        if (!tutor.canBringTo(step)) {
+        if (!tutor.canSkipTo(step)) {
             throw new HttpRefusal(409, "this course has no solutions for its steps: start again with the first step");
         }
-        SessionTemplate template = gate.playground().templates().named(course.template());
-        session.renew(template, () -> {
+        SessionTemplate template = gate.playground().templates().requireByName(course.template());
+        session.recreateFrom(template, () -> {
             if (step > 0) {
-                tutor.equip();
+                tutor.copyAssets();
             }
             for (int each = 0; each < step; each++) {
-                session.tell(SessionStep.Kind.SOLVE.of("", "%d/%d".formatted(each + 1, step)));
+                session.reportStep(SessionStep.Kind.SOLVE.of("", "%d/%d".formatted(each + 1, step)));
                 tutor.solve(each);
             }
-            session.learn(_ -> Optional.of(LessonProgress.at(course.name(), step)));
+            session.updateLessonProgress(_ -> Optional.of(LessonProgress.startingAt(course.name(), step)));
         });
-        gate.changed(session);
+        gate.notifyChanged(session);
         call.exchange().respondEmpty(202);
     }
 }

@@ -64,7 +64,7 @@ final class MachinePortForwarder implements Closeable {
     synchronized String open(String host, Target target, String holder) throws IOException {
         ForwardedPort forwarded = open.get(target);
         if (forwarded == null) {
-            ServerSocketChannel listening = freePort();
+            ServerSocketChannel listening = bindFreePort();
             var proxy = new PortProxy(
                     listening.socket().getLocalPort(),
                     target.address(),
@@ -79,10 +79,10 @@ final class MachinePortForwarder implements Closeable {
         }
         forwarded.share().touch();
         return "http://%s:%d%s"
-                .formatted(host, forwarded.proxy().port(), forwarded.proxy().link());
+                .formatted(host, forwarded.proxy().port(), forwarded.proxy().accessPath());
     }
 
-    private ServerSocketChannel freePort() throws IOException {
+    private ServerSocketChannel bindFreePort() throws IOException {
         if (range.isEmpty()) {
             return Acceptor.bind(new InetSocketAddress(listen, 0));
         }
@@ -90,7 +90,7 @@ final class MachinePortForwarder implements Closeable {
         Optional<ServerSocketChannel> free = bindIn(given);
         if (free.isEmpty()) {
             // Other programs may use a part of the range, so free one port however many are open.
-            ports.keepFree(most - open.size() + 1L);
+            ports.evictUntilFree(most - open.size() + 1L);
             free = bindIn(given);
         }
         return free.orElseThrow(() -> new HttpRefusal(
@@ -113,12 +113,12 @@ final class MachinePortForwarder implements Closeable {
     }
 
     /// The keys of sessions with open ports.
-    synchronized Set<String> known() {
+    synchronized Set<String> sessionKeys() {
         return open.keySet().stream().map(Target::session).collect(Collectors.toSet());
     }
 
     /// Closes a session's ports, because another session may soon get its addresses.
-    synchronized void forget(String session) {
+    synchronized void closePortsOf(String session) {
         for (Target target : List.copyOf(open.keySet())) {
             if (target.session().equals(session)) {
                 close(target);
@@ -130,7 +130,7 @@ final class MachinePortForwarder implements Closeable {
         ForwardedPort forwarded = open.remove(target);
         if (forwarded != null) {
             forwarded.share().close();
-            Acceptor.drop(forwarded.socket());
+            Acceptor.closeQuietly(forwarded.socket());
         }
     }
 

@@ -29,15 +29,15 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
             List.of("/bin/sh", "-c", "cd; [ -x /bin/bash ] && exec /bin/bash -l; exec /bin/sh -l");
 
     @Override
-    public void add(Router router) {
+    public void register(Router router) {
         router.on("POST", MACHINES, this::create)
                 .on("DELETE", MACHINE, this::remove)
                 .on("POST", MACHINE + "/exec", this::execute)
-                .on("POST", MACHINE + "/faults", this::bring)
-                .on("DELETE", MACHINE + "/faults/{kind}", this::takeBack)
-                .on("POST", MACHINE + "/ports/{port}", this::open)
-                .on("GET", MACHINE + "/terminals/{id}", this::terminal)
-                .on("GET", "/api/sessions/{key}/tasks/{task}/terminals/{id}", this::taskTerminal);
+                .on("POST", MACHINE + "/faults", this::injectFault)
+                .on("DELETE", MACHINE + "/faults/{kind}", this::repairFault)
+                .on("POST", MACHINE + "/ports/{port}", this::openPort)
+                .on("GET", MACHINE + "/terminals/{id}", this::openMachineTerminal)
+                .on("GET", "/api/sessions/{key}/tasks/{task}/terminals/{id}", this::openTaskTerminal);
     }
 
     private record CreateRequest(Optional<String> name, Optional<String> role) {}
@@ -45,16 +45,16 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
     private void create(Call call) throws IOException {
         CreateRequest request = JsonRecords.read(call.exchange(), CreateRequest.class);
         PlaySession session = gate.session(call);
-        String name = session.add(request.name().orElse(""), request.role().orElse(""));
-        gate.changed(session);
+        String name = session.addMachine(request.name().orElse(""), request.role().orElse(""));
+        gate.notifyChanged(session);
         var made = new MachineView(name, "", "making", "", false, List.of(), List.of(), "");
         JsonRecords.respond(call.exchange(), 201, made);
     }
 
     private void remove(Call call) throws IOException {
         PlaySession session = gate.session(call);
-        session.remove(call.name("name"));
-        gate.changed(session);
+        session.removeMachine(call.name("name"));
+        gate.notifyChanged(session);
         call.exchange().respondEmpty(204);
     }
 
@@ -79,26 +79,26 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
 
     private record FaultRequest(String kind, Optional<Integer> value) {}
 
-    private void bring(Call call) throws IOException {
+    private void injectFault(Call call) throws IOException {
         FaultRequest requested = JsonRecords.read(call.exchange(), FaultRequest.class);
         PlaySession session = gate.session(call);
-        session.bring(
+        session.injectFault(
                 call.name("name"),
                 new FaultSetting(
                         String.valueOf(requested.kind()), requested.value().orElse(0)));
-        gate.live(session).cluster().tell(FaultEvents.brought(String.valueOf(requested.kind()), call.name("name")));
-        show(call, session);
+        gate.updatesOf(session).cluster().addEvent(FaultEvents.injectionEvent(String.valueOf(requested.kind()), call.name("name")));
+        notifyAndRespondWithMachine(call, session);
     }
 
-    private void takeBack(Call call) throws IOException {
+    private void repairFault(Call call) throws IOException {
         PlaySession session = gate.session(call);
-        session.takeBack(call.name("name"), call.name("kind"));
-        gate.live(session).cluster().tell(FaultEvents.takenBack(call.name("name")));
-        show(call, session);
+        session.repairFault(call.name("name"), call.name("kind"));
+        gate.updatesOf(session).cluster().addEvent(FaultEvents.repairEvent(call.name("name")));
+        notifyAndRespondWithMachine(call, session);
     }
 
-    private void show(Call call, PlaySession session) throws IOException {
-        gate.changed(session);
+    private void notifyAndRespondWithMachine(Call call, PlaySession session) throws IOException {
+        gate.notifyChanged(session);
         MachineView machine = session.view().machines().stream()
                 .filter(each -> each.name().equals(call.name("name")))
                 .findFirst()
@@ -106,64 +106,64 @@ record MachineRoutes(SessionAccess gate, MachinePortForwarder forwarder) impleme
         JsonRecords.respond(call.exchange(), 200, machine);
     }
 
-    private void open(Call call) throws IOException {
+    private void openPort(Call call) throws IOException {
         PlaySession session = gate.session(call);
         String address = session.address(session.machine(call.name("name")));
-        int port = port(call.name("port"));
+        int port = parsePort(call.name("port"));
         String host = call.exchange().header("Host").orElse("localhost").replaceFirst(":\\d+$", "");
         var target = new MachinePortForwarder.Target(session.key(), new InetSocketAddress(address, port));
         String url = gate.isLocal(call) && !forwarder.hasRange()
                 ? "http://%s:%d/".formatted(address, port)
-                : forwarder.open(host, target, holder(session));
+                : forwarder.open(host, target, portQuotaOwner(session));
         JsonRecords.respond(call.exchange(), 200, Map.of("url", url));
     }
 
     /// All sessions of a student share that student's part of the ports.
-    private static String holder(PlaySession session) {
+    private static String portQuotaOwner(PlaySession session) {
         return session.record().student().map(Student::id).orElse(session.key());
     }
 
-    private static int port(String text) throws HttpRefusal {
+    private static int parsePort(String text) throws HttpRefusal {
         if (!text.matches("[1-9]\\d{0,4}") || Integer.parseInt(text) > 65535) {
             throw new HttpRefusal(400, "a port must be a number from 1 to 65535, not \"%s\"".formatted(text));
         }
         return Integer.parseInt(text);
     }
 
-    private void terminal(Call call) throws IOException {
+    private void openMachineTerminal(Call call) throws IOException {
         PlaySession session = gate.session(call);
         MachineName machine = session.machine(call.name("name"));
-        serve(call, session, machine, LOGIN);
+        serveTerminal(call, session, machine, LOGIN);
     }
 
-    private void taskTerminal(Call call) throws IOException {
+    private void openTaskTerminal(Call call) throws IOException {
         PlaySession session = gate.session(call);
-        PlaySession.TaskLocation place = session.task(call.name("task"));
+        PlaySession.TaskLocation place = session.locateTask(call.name("task"));
         var shell = "exec $(command -v bash || command -v sh)";
-        serve(call, session, place.machine(), List.of("docker", "exec", "-it", place.container(), "sh", "-c", shell));
+        serveTerminal(call, session, place.machine(), List.of("docker", "exec", "-it", place.container(), "sh", "-c", shell));
     }
 
-    private static void serve(Call call, PlaySession session, MachineName machine, List<String> command)
+    private static void serveTerminal(Call call, PlaySession session, MachineName machine, List<String> command)
             throws IOException {
-        serve(call, session.terminals(), machine.text(), () -> session.entry(machine, command));
+        serveTerminal(call, session.terminals(), machine.text(), () -> session.terminalCommand(machine, command));
     }
 
     /// Shows the browser the terminal that its call names.
     ///
     /// @param place the terminal's location, in which its name is unique
     /// @param command the command for a new terminal
-    static void serve(Call call, SessionTerminals terminals, String place, SessionTerminals.Command command)
+    static void serveTerminal(Call call, SessionTerminals terminals, String place, SessionTerminals.Command command)
             throws IOException {
         String id = call.name("id");
         if (!id.matches("[A-Za-z0-9-]{1,32}")) {
             throw new HttpRefusal(400, "a terminal's name must have 1 to 32 letters, digits or hyphens");
         }
-        var size = new Terminal.Size(number(call, "columns", 80), number(call, "rows", 24));
+        var size = new Terminal.Size(intQueryParameter(call, "columns", 80), intQueryParameter(call, "rows", 24));
         Terminal terminal = terminals.open("%s/%s".formatted(place, id), command, size);
         terminal.serve(WebSocket.accept(call.exchange()));
     }
 
-    private static int number(Call call, String name, int otherwise) {
+    private static int intQueryParameter(Call call, String name, int otherwise) {
         String text = call.query().text(name);
         return text.matches("\\d{1,5}") ? Integer.parseInt(text) : otherwise;
     }

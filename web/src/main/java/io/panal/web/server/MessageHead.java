@@ -42,12 +42,12 @@ record MessageHead(String start, List<String> lines) {
     }
 
     /// A request's target, or a response's status; empty if there is none.
-    String subject() {
+    String targetOrStatus() {
         String[] words = start.split(" ", 3);
         return words.length < 2 ? "" : words[1];
     }
 
-    List<String> values(String name) {
+    List<String> headerValues(String name) {
         return lines.stream()
                 .filter(line -> isNamed(line, name))
                 .map(line -> line.substring(name.length() + 1).strip())
@@ -55,7 +55,7 @@ record MessageHead(String start, List<String> lines) {
     }
 
     /// Replaces all headers of this name.
-    MessageHead with(String name, List<String> values) {
+    MessageHead withHeader(String name, List<String> values) {
         return new MessageHead(
                 start,
                 Stream.concat(
@@ -64,8 +64,8 @@ record MessageHead(String start, List<String> lines) {
                         .toList());
     }
 
-    MessageHead with(String name, String value) {
-        return with(name, List.of(value));
+    MessageHead withHeader(String name, String value) {
+        return withHeader(name, List.of(value));
     }
 
     private static boolean isNamed(String line, String name) {

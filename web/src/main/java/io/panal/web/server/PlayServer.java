@@ -44,7 +44,7 @@ public final class PlayServer implements Closeable {
         this.playground = playground;
         this.gate = new SessionAccess(guard, playground);
         this.forwarder = forwarder;
-        this.expiry = Thread.ofVirtual().name("expiry").unstarted(this::closeExpired);
+        this.expiry = Thread.ofVirtual().name("expiry").unstarted(this::runExpiryLoop);
     }
 
     /// @param tls required if other hosts can reach the address
@@ -60,7 +60,7 @@ public final class PlayServer implements Closeable {
             throws IOException {
         var server = new PlayServer(guard, pages, playground, new MachinePortForwarder(address.getAddress(), ports));
         for (PlaySession session : playground.all()) {
-            session.recallFailure();
+            session.restoreFailedSetup();
         }
         SessionAccess gate = server.gate;
         for (RouteGroup routes : List.of(
@@ -70,7 +70,7 @@ public final class PlayServer implements Closeable {
                 new LessonRoutes(gate, courses),
                 new ClassRoutes(gate),
                 new ClusterRoutes(gate))) {
-            routes.add(server.router);
+            routes.register(server.router);
         }
         server.port = (tls.isPresent()
                         ? server.server.listenTls(address, tls.orElseThrow())
@@ -86,7 +86,7 @@ public final class PlayServer implements Closeable {
     }
 
     private void respond(Exchange exchange) throws IOException {
-        guard.check(exchange);
+        guard.checkOrigin(exchange);
         if (exchange.path().startsWith("/api/")) {
             router.handle(exchange);
         } else {
@@ -94,13 +94,13 @@ public final class PlayServer implements Closeable {
         }
     }
 
-    private void closeExpired() {
+    private void runExpiryLoop() {
         try {
             while (true) {
                 Thread.sleep(EXPIRY_PERIOD);
                 try {
                     playground.closeExpired();
-                    forgetEnded();
+                    releaseEndedSessions();
                 } catch (IOException failed) {
                     LOG.log(Level.WARNING, () -> "sessions not checked reason=" + failed.getMessage());
                 }
@@ -111,15 +111,15 @@ public final class PlayServer implements Closeable {
     }
 
     /// Sessions may have been closed by their owner, after their time, or by a command beside this server.
-    private void forgetEnded() throws IOException {
-        var ended = new HashSet<String>(gate.known());
-        ended.addAll(forwarder.known());
+    private void releaseEndedSessions() throws IOException {
+        var ended = new HashSet<String>(gate.sessionKeys());
+        ended.addAll(forwarder.sessionKeys());
         for (PlaySession session : playground.all()) {
             ended.remove(session.key());
         }
         for (String key : ended) {
-            gate.forget(key);
-            forwarder.forget(key);
+            gate.onSessionEnded(key);
+            forwarder.closePortsOf(key);
         }
     }
 

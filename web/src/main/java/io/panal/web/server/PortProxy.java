@@ -16,12 +16,12 @@ import java.util.stream.Stream;
 
 /// Passes HTTP and websockets on to a port of a machine, for browsers that have its pass.
 ///
-/// The link turns the pass into a cookie, so that an application can load its own files. Browsers send cookies to all
-/// ports of a host, so each connection carries one request, from which the passes of all ports are removed.
+/// The link turns the pass into a cookie, so that an application can load its own files. Browsers send cookies to
+/// all ports of a host, so each connection carries one request, from which the passes of all ports are removed.
 ///
 /// @param port a port of this host
-/// @param pass a secret that opens only this port
-record PortProxy(int port, InetSocketAddress target, String pass) implements Acceptor.Handler {
+/// @param token a secret that opens only this port
+record PortProxy(int port, InetSocketAddress target, String token) implements Acceptor.Handler {
     private static final String LINK = "/.panal-pass/";
     private static final String COOKIE = "panal-pass-";
     private static final int CONNECT_MILLISECONDS = 5000;
@@ -33,8 +33,8 @@ record PortProxy(int port, InetSocketAddress target, String pass) implements Acc
             """;
 
     /// The path that admits a browser, and leads it to the path that follows.
-    String link() {
-        return LINK + pass + "/";
+    String accessPath() {
+        return LINK + token + "/";
     }
 
     @Override
@@ -45,82 +45,82 @@ record PortProxy(int port, InetSocketAddress target, String pass) implements Acc
         client.setSoTimeout(HEAD_MILLISECONDS);
         MessageHead request = MessageHead.read(in);
         client.setSoTimeout(0);
-        String path = request.subject();
-        if (path.length() >= link().length() && isSame(path.substring(0, link().length()), link())) {
-            String location = "Location: /" + path.substring(link().length());
-            String cookie = "Set-Cookie: %s; Path=/; HttpOnly; SameSite=Lax".formatted(cookie());
+        String path = request.targetOrStatus();
+        if (path.length() >= accessPath().length() && equalsInConstantTime(path.substring(0, accessPath().length()), accessPath())) {
+            String location = "Location: /" + path.substring(accessPath().length());
+            String cookie = "Set-Cookie: %s; Path=/; HttpOnly; SameSite=Lax".formatted(accessCookie());
             respond(client, "303 See Other", List.of(location, cookie, "Referrer-Policy: no-referrer"), "");
-        } else if (cookies(request).noneMatch(each -> isSame(each, cookie())) || isForeignSocket(request)) {
+        } else if (cookies(request).noneMatch(each -> equalsInConstantTime(each, accessCookie())) || isCrossOriginWebSocket(request)) {
             respond(client, "403 Forbidden", List.of(), NO_PASS);
         } else {
             try (var server = new Socket()) {
-                new ProxiedExchange(client, in, server, share).carry(request, target);
+                new ProxiedExchange(client, in, server, share).relay(request, target);
             }
         }
     }
 
-    private String cookie() {
-        return COOKIE + port + "=" + pass;
+    private String accessCookie() {
+        return COOKIE + port + "=" + token;
     }
 
     private static Stream<String> cookies(MessageHead request) {
-        return request.values("Cookie").stream()
+        return request.headerValues("Cookie").stream()
                 .flatMap(line -> Stream.of(line.split(";", -1)))
                 .map(String::strip);
     }
 
-    private static List<String> withoutPasses(Stream<String> cookies) {
+    private static List<String> withoutAccessCookies(Stream<String> cookies) {
         return cookies.filter(each -> !each.startsWith(COOKIE)).toList();
     }
 
     private static boolean isUpgrade(MessageHead request) {
-        return request.values("Upgrade").stream().anyMatch("websocket"::equalsIgnoreCase);
+        return request.headerValues("Upgrade").stream().anyMatch("websocket"::equalsIgnoreCase);
     }
 
     /// Browsers let the page of another port read from a websocket, and send this port's cookie with it.
-    private static boolean isForeignSocket(MessageHead request) {
-        String ownOrigin = "http://" + String.join("", request.values("Host"));
-        return isUpgrade(request) && !request.values("Origin").stream().allMatch(ownOrigin::equals);
+    private static boolean isCrossOriginWebSocket(MessageHead request) {
+        String ownOrigin = "http://" + String.join("", request.headerValues("Host"));
+        return isUpgrade(request) && !request.headerValues("Origin").stream().allMatch(ownOrigin::equals);
     }
 
-    private static boolean isSame(String shown, String known) {
+    private static boolean equalsInConstantTime(String shown, String known) {
         return MessageDigest.isEqual(shown.getBytes(StandardCharsets.UTF_8), known.getBytes(StandardCharsets.UTF_8));
     }
 
     private static void respond(Socket client, String status, List<String> headers, String text) throws IOException {
         byte[] body = text.getBytes(StandardCharsets.UTF_8);
-        forBrowser(new MessageHead("HTTP/1.1 " + status, headers))
-                .with("Content-Type", "text/plain; charset=utf-8")
-                .with("Content-Length", Integer.toString(body.length))
+        rewriteResponse(new MessageHead("HTTP/1.1 " + status, headers))
+                .withHeader("Content-Type", "text/plain; charset=utf-8")
+                .withHeader("Content-Length", Integer.toString(body.length))
                 .write(client.getOutputStream());
         client.getOutputStream().write(body);
     }
 
     /// Nothing may be cached, because this port of the host will lead to another application later.
-    private static MessageHead forBrowser(MessageHead response) {
-        return response.with("Connection", "close").with("Cache-Control", "no-store");
+    private static MessageHead rewriteResponse(MessageHead response) {
+        return response.withHeader("Connection", "close").withHeader("Cache-Control", "no-store");
     }
 
-    private static MessageHead forApplication(MessageHead request) {
-        List<String> kept = withoutPasses(cookies(request));
-        return request.with("Cookie", kept.isEmpty() ? kept : List.of(String.join("; ", kept)))
-                .with("Connection", isUpgrade(request) ? "Upgrade" : "close");
+    private static MessageHead rewriteRequest(MessageHead request) {
+        List<String> kept = withoutAccessCookies(cookies(request));
+        return request.withHeader("Cookie", kept.isEmpty() ? kept : List.of(String.join("; ", kept)))
+                .withHeader("Connection", isUpgrade(request) ? "Upgrade" : "close");
     }
 
     /// One request and its response.
     private record ProxiedExchange(Socket client, InputStream fromClient, Socket server, Budget.Share share) {
-        void carry(MessageHead request, InetSocketAddress target) throws IOException {
+        void relay(MessageHead request, InetSocketAddress target) throws IOException {
             InputStream fromServer;
             MessageHead response;
             try {
                 server.connect(target, CONNECT_MILLISECONDS);
                 server.setTcpNoDelay(true);
-                forApplication(request).write(server.getOutputStream());
+                rewriteRequest(request).write(server.getOutputStream());
                 if (!isUpgrade(request)) {
-                    send(bodyBytes(request));
+                    startForwardingClientBytes(bodyBytes(request));
                 }
                 fromServer = new BufferedInputStream(server.getInputStream());
-                response = finalHead(fromServer);
+                response = readFinalResponseHead(fromServer);
             } catch (IOException silent) {
                 respond(client, "502 Bad Gateway", List.of(), """
                         No web server responds at port %1$d. If its service is still starting, reload this page.
@@ -128,20 +128,20 @@ record PortProxy(int port, InetSocketAddress target, String pass) implements Acc
                         """.formatted(target.getPort()));
                 return;
             }
-            response = response.with("Set-Cookie", withoutPasses(response.values("Set-Cookie").stream()));
-            if (isUpgrade(request) && response.subject().equals("101")) {
+            response = response.withHeader("Set-Cookie", withoutAccessCookies(response.headerValues("Set-Cookie").stream()));
+            if (isUpgrade(request) && response.targetOrStatus().equals("101")) {
                 response.write(client.getOutputStream());
-                send(Long.MAX_VALUE);
+                startForwardingClientBytes(Long.MAX_VALUE);
             } else {
-                forBrowser(response).write(client.getOutputStream());
+                rewriteResponse(response).write(client.getOutputStream());
             }
             copy(fromServer, client.getOutputStream(), Long.MAX_VALUE);
         }
 
         /// Passes on interim responses, such as `100 Continue`.
-        private MessageHead finalHead(InputStream fromServer) throws IOException {
+        private MessageHead readFinalResponseHead(InputStream fromServer) throws IOException {
             MessageHead head = MessageHead.read(fromServer);
-            while (head.subject().matches("10[02-9]")) {
+            while (head.targetOrStatus().matches("10[02-9]")) {
                 head.write(client.getOutputStream());
                 head = MessageHead.read(fromServer);
             }
@@ -150,23 +150,23 @@ record PortProxy(int port, InetSocketAddress target, String pass) implements Acc
 
         /// A body in chunks lasts until the connection ends; browsers send none.
         private static long bodyBytes(MessageHead request) {
-            if (!request.values("Transfer-Encoding").isEmpty()) {
+            if (!request.headerValues("Transfer-Encoding").isEmpty()) {
                 return Long.MAX_VALUE;
             }
-            String length = String.join(",", request.values("Content-Length"));
+            String length = String.join(",", request.headerValues("Content-Length"));
             return length.matches("\\d{1,18}") ? Long.parseLong(length) : 0;
         }
 
         /// Sends this many of the client's bytes in another thread, and drops the rest: it would be another
         /// request.
-        private void send(long bytes) {
+        private void startForwardingClientBytes(long bytes) {
             Thread.ofVirtual().name("port").start(() -> {
                 try {
                     copy(fromClient, server.getOutputStream(), bytes);
                     fromClient.transferTo(OutputStream.nullOutputStream());
                     server.shutdownOutput();
                 } catch (IOException broken) {
-                    Acceptor.drop(server);
+                    Acceptor.closeQuietly(server);
                 }
             });
         }

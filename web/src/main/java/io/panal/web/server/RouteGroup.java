@@ -4,5 +4,5 @@ import io.panal.http.Router;
 
 /// Calls for one subject.
 public interface RouteGroup {
-    void add(Router router);
+    void register(Router router);
 }

@@ -48,8 +48,8 @@ public final class SessionAccess {
     }
 
     /// @throws HttpRefusal 401 if the caller may not create sessions
-    public void requireMember(Call call) throws IOException {
-        if (!role(call).mayMakeSessions()) {
+    public void requireTeacherOrStudent(Call call) throws IOException {
+        if (!role(call).canCreateSessions()) {
             throw new HttpRefusal(401, "this playground belongs to somebody else: ask its owner for a link");
         }
     }
@@ -60,26 +60,26 @@ public final class SessionAccess {
     }
 
     /// The session's messages to browsers.
-    SessionUpdatePublisher live(PlaySession session) {
+    SessionUpdatePublisher updatesOf(PlaySession session) {
         return lives.computeIfAbsent(session.key(), _ -> new SessionUpdatePublisher(session));
     }
 
     /// Sends a message to all browsers that show a session.
-    public void tell(PlaySession session, String message) {
-        live(session).announce(message);
+    public void announce(PlaySession session, String message) {
+        updatesOf(session).announce(message);
     }
 
     /// Sends a session's new state to the browsers that show it.
-    public void changed(PlaySession session) {
-        live(session).look();
+    public void notifyChanged(PlaySession session) {
+        updatesOf(session).notifyChanged();
     }
 
     /// The keys of sessions that browsers have opened.
-    Set<String> known() {
+    Set<String> sessionKeys() {
         return Set.copyOf(lives.keySet());
     }
 
-    void forget(String key) {
+    void onSessionEnded(String key) {
         SessionUpdatePublisher live = lives.remove(key);
         if (live != null) {
             live.end();

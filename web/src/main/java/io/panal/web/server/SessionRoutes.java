@@ -28,28 +28,28 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
     private static final String SESSION = "/api/sessions/{key}";
 
     @Override
-    public void add(Router router) {
-        router.on("GET", "/api/me", this::me)
-                .on("GET", "/api/templates", this::templates)
+    public void register(Router router) {
+        router.on("GET", "/api/me", this::respondWithVisitorInfo)
+                .on("GET", "/api/templates", this::listTemplates)
                 .on("POST", "/api/templates", this::addTemplate)
                 .on("DELETE", "/api/templates/{name}", this::removeTemplate)
                 .on("GET", "/api/sessions", this::list)
                 .on("POST", "/api/sessions", this::create)
                 .on("GET", SESSION, this::get)
                 .on("DELETE", SESSION, this::close)
-                .on("GET", SESSION + "/live", this::live)
+                .on("GET", SESSION + "/live", this::streamLiveUpdates)
                 .on("POST", SESSION + "/extend", this::extend)
-                .on("POST", SESSION + "/stop", call -> power(call, false))
-                .on("POST", SESSION + "/start", call -> power(call, true))
-                .on("POST", SESSION + "/setup", this::form)
+                .on("POST", SESSION + "/stop", call -> switchPower(call, false))
+                .on("POST", SESSION + "/start", call -> switchPower(call, true))
+                .on("POST", SESSION + "/setup", this::provisionFromTemplate)
                 .on("POST", SESSION + "/retry", this::retry)
-                .on("POST", SESSION + "/clone", this::copy)
+                .on("POST", SESSION + "/clone", this::cloneSession)
                 .on("POST", SESSION + "/template", this::saveAsTemplate)
-                .on("POST", SESSION + "/invite", this::invite);
+                .on("POST", SESSION + "/invite", this::inviteTeacher);
     }
 
-    private void me(Call call) throws IOException {
-        var allowance = gate.playground().allowance();
+    private void respondWithVisitorInfo(Call call) throws IOException {
+        var allowance = gate.playground().limits();
         JsonRecords.respond(
                 call.exchange(),
                 200,
@@ -77,7 +77,7 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
         }
     }
 
-    private void templates(Call call) throws IOException {
+    private void listTemplates(Call call) throws IOException {
         JsonRecords.respond(
                 call.exchange(),
                 200,
@@ -103,7 +103,7 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
         gate.requireTeacher(call);
         List<SessionView> views = new ArrayList<>();
         for (PlaySession session : gate.playground().all()) {
-            session.lookIfNeeded();
+            session.refreshIfStale();
             views.add(session.view());
         }
         JsonRecords.respond(call.exchange(), 200, views);
@@ -116,8 +116,8 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
     private record StudentClaim(Optional<String> id, Optional<String> name) {}
 
     /// Creates a session without machines for the caller.
-    private PlaySession add(Call call, String name, Optional<StudentClaim> claim) throws IOException {
-        gate.requireMember(call);
+    private PlaySession createEmptySession(Call call, String name, Optional<StudentClaim> claim) throws IOException {
+        gate.requireTeacherOrStudent(call);
         if (gate.role(call) == VisitorRole.TEACHER) {
             return gate.playground().add(name);
         }
@@ -128,104 +128,104 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
     }
 
     private void create(Call call) throws IOException {
-        gate.requireMember(call);
+        gate.requireTeacherOrStudent(call);
         CreateRequest request = JsonRecords.read(call.exchange(), CreateRequest.class);
         Optional<LessonCourse> lesson = request.lesson().isEmpty()
                 ? Optional.empty()
-                : Optional.of(LessonRoutes.course(courses, request.lesson().orElseThrow()));
+                : Optional.of(LessonRoutes.requireCourse(courses, request.lesson().orElseThrow()));
         Optional<String> named = request.template().or(() -> lesson.map(LessonCourse::template));
         Optional<SessionTemplate> template = Optional.empty();
         if (named.isPresent()) {
-            template = Optional.of(gate.playground().templates().named(named.orElseThrow()));
+            template = Optional.of(gate.playground().templates().requireByName(named.orElseThrow()));
         }
-        PlaySession session = add(call, request.name().orElse(""), request.student());
+        PlaySession session = createEmptySession(call, request.name().orElse(""), request.student());
         if (template.isPresent()) {
-            formOrClose(session, template.orElseThrow());
+            provisionOrClose(session, template.orElseThrow());
         }
         if (lesson.isPresent()) {
-            boolean _ = session.turnTo(lesson.orElseThrow().name(), 0);
+            boolean _ = session.selectLessonStep(lesson.orElseThrow().name(), 0);
         }
-        show(call, 201, session);
+        respondWithSession(call, 201, session);
     }
 
     private void get(Call call) throws IOException {
         PlaySession session = gate.session(call);
-        session.lookIfNeeded();
-        show(call, 200, session);
+        session.refreshIfStale();
+        respondWithSession(call, 200, session);
     }
 
-    private static void show(Call call, int status, PlaySession session) throws IOException {
+    private static void respondWithSession(Call call, int status, PlaySession session) throws IOException {
         JsonRecords.respond(call.exchange(), status, session.view());
     }
 
     private void close(Call call) throws IOException {
         PlaySession session = gate.session(call);
         gate.playground().close(session);
-        gate.forget(session.key());
+        gate.onSessionEnded(session.key());
         Optional<Student> student = session.record().student();
         if (student.isPresent() && gate.role(call) == VisitorRole.TEACHER) {
-            gate.admission().dismiss(student.orElseThrow());
+            gate.admission().onSessionClosedByTeacher(student.orElseThrow());
         }
         call.exchange().respondEmpty(204);
     }
 
-    private void live(Call call) throws IOException {
-        SessionUpdatePublisher live = gate.live(gate.session(call));
+    private void streamLiveUpdates(Call call) throws IOException {
+        SessionUpdatePublisher live = gate.updatesOf(gate.session(call));
         live.serve(WebSocket.accept(call.exchange()));
     }
 
     private void extend(Call call) throws IOException {
         PlaySession session = gate.session(call);
         gate.playground().extend(session);
-        changed(call, 200, session);
+        notifyAndRespond(call, 200, session);
     }
 
-    private void changed(Call call, int status, PlaySession session) throws IOException {
-        gate.changed(session);
-        show(call, status, session);
+    private void notifyAndRespond(Call call, int status, PlaySession session) throws IOException {
+        gate.notifyChanged(session);
+        respondWithSession(call, status, session);
     }
 
-    private void power(Call call, boolean on) throws IOException {
+    private void switchPower(Call call, boolean on) throws IOException {
         PlaySession session = gate.session(call);
-        session.power(on);
-        changed(call, 200, session);
+        session.switchPower(on);
+        notifyAndRespond(call, 200, session);
     }
 
     private void retry(Call call) throws IOException {
         PlaySession session = gate.session(call);
         session.retry();
-        changed(call, 202, session);
+        notifyAndRespond(call, 202, session);
     }
 
     private record SetUpRequest(Optional<String> template) {}
 
-    private void form(Call call) throws IOException {
+    private void provisionFromTemplate(Call call) throws IOException {
         String name = JsonRecords.read(call.exchange(), SetUpRequest.class)
                 .template()
                 .orElseThrow(() -> new HttpRefusal(400, "\"template\" is missing: the template's name"));
         PlaySession session = gate.session(call);
-        session.setUp(gate.playground().templates().named(name));
-        changed(call, 202, session);
+        session.setUp(gate.playground().templates().requireByName(name));
+        notifyAndRespond(call, 202, session);
     }
 
     private record CloneRequest(Optional<StudentClaim> student) {}
 
     /// A student's clone counts for the caller if they say who they are, otherwise for the original's student.
-    private void copy(Call call) throws IOException {
+    private void cloneSession(Call call) throws IOException {
         Optional<StudentClaim> claim = JsonRecords.read(call.exchange(), CloneRequest.class).student();
         PlaySession from = gate.session(call);
-        SessionTemplate template = from.template("clone", Map.of());
+        SessionTemplate template = from.exportTemplate("clone", Map.of());
         Optional<Student> owner = from.record().student();
         String name = from.record().name() + " (2)";
         PlaySession session = owner.isPresent() && claim.isEmpty() && gate.role(call) != VisitorRole.TEACHER
                 ? gate.admission().admit(owner.orElseThrow(), name)
-                : add(call, name, claim);
-        formOrClose(session, template);
-        show(call, 201, session);
+                : createEmptySession(call, name, claim);
+        provisionOrClose(session, template);
+        respondWithSession(call, 201, session);
     }
 
     /// If a session's machines cannot be created, delete it, because nobody knows its key.
-    private void formOrClose(PlaySession session, SessionTemplate template) throws IOException {
+    private void provisionOrClose(PlaySession session, SessionTemplate template) throws IOException {
         try {
             session.setUp(template);
         } catch (IOException refused) {
@@ -243,17 +243,17 @@ record SessionRoutes(SessionAccess gate, Courses courses) implements RouteGroup 
         String name =
                 requested.name().orElseThrow(() -> new HttpRefusal(400, "\"name\" is missing: the template's name"));
         SessionTemplate template =
-                gate.session(call).template(name, requested.title().orElse(Map.of("en", name, "es", name)));
+                gate.session(call).exportTemplate(name, requested.title().orElse(Map.of("en", name, "es", name)));
         gate.playground().templates().save(template);
         JsonRecords.respond(call.exchange(), 201, TemplateView.of(new Templates.Entry(template, true)));
     }
 
     private record Invitation(boolean invited) {}
 
-    private void invite(Call call) throws IOException {
+    private void inviteTeacher(Call call) throws IOException {
         boolean isInvited = JsonRecords.read(call.exchange(), Invitation.class).invited();
         PlaySession session = gate.session(call);
-        session.invite(isInvited);
-        changed(call, 200, session);
+        session.inviteTeacher(isInvited);
+        notifyAndRespond(call, 200, session);
     }
 }

@@ -36,7 +36,7 @@ final class SessionUpdatePublisher {
 
     SessionUpdatePublisher(PlaySession session) {
         this.session = session;
-        this.cluster = new ClusterWatch(new ManagerSelector(session::managers));
+        this.cluster = new ClusterWatch(new ManagerSelector(session::managerCandidates));
     }
 
     /// The session's swarm.
@@ -51,12 +51,12 @@ final class SessionUpdatePublisher {
     }
 
     void serve(WebSocket socket) throws IOException {
-        watch();
-        broadcast.serve(socket, this::beginning, cluster);
+        ensurePolling();
+        broadcast.serve(socket, this::initialMessages, cluster);
     }
 
-    private List<String> beginning() throws IOException {
-        String state = message();
+    private List<String> initialMessages() throws IOException {
+        String state = stateMessage();
         return announcement
                 .filter(last -> System.nanoTime() - last.nanos() < ANNOUNCE_PERIOD.toNanos())
                 .map(last -> List.of(state, last.message()))
@@ -64,7 +64,7 @@ final class SessionUpdatePublisher {
     }
 
     /// Something has changed, so send it to the browsers now.
-    void look() {
+    void notifyChanged() {
         news.release();
     }
 
@@ -73,26 +73,26 @@ final class SessionUpdatePublisher {
         cluster.close();
     }
 
-    private synchronized void watch() {
+    private synchronized void ensurePolling() {
         if (!isWatching) {
             isWatching = true;
-            Thread.ofVirtual().name("session watch").start(this::run);
+            Thread.ofVirtual().name("session watch").start(this::runPollLoop);
         }
     }
 
-    private synchronized boolean isOver() {
-        isWatching = broadcast.isHeard();
+    private synchronized boolean stopIfNoListeners() {
+        isWatching = broadcast.hasListeners();
         return !isWatching;
     }
 
-    private void run() {
+    private void runPollLoop() {
         try {
             do {
-                session.look();
-                boolean isBusy = tell();
+                session.refresh();
+                boolean isBusy = publish();
                 boolean _ = news.tryAcquire((isBusy ? QUICK_PERIOD : PERIOD).toMillis(), TimeUnit.MILLISECONDS);
                 news.drainPermits();
-            } while (!isOver());
+            } while (!stopIfNoListeners());
         } catch (IOException failed) {
             LOG.log(Level.WARNING, () -> "session not watched reason=" + failed.getMessage());
             synchronized (this) {
@@ -104,8 +104,8 @@ final class SessionUpdatePublisher {
     }
 
     /// @return whether the session is being changed
-    private boolean tell() throws IOException {
-        String now = message();
+    private boolean publish() throws IOException {
+        String now = stateMessage();
         if (!now.equals(shown)) {
             shown = now;
             broadcast.send(now);
@@ -114,7 +114,7 @@ final class SessionUpdatePublisher {
         return !session.view().state().equals("ready");
     }
 
-    private String message() throws IOException {
+    private String stateMessage() throws IOException {
         return JsonRecords.JSON.writeValueAsString(Map.of("session", session.view()));
     }
 }

@@ -46,7 +46,7 @@ final class StackRoutes implements RouteGroup {
             @Nullable Boolean prune,
             @Nullable Boolean pull,
             @Nullable String revision) {
-        StackEditing.Change of(StackKey stack) throws HttpRefusal {
+        StackEditing.Change toChange(StackKey stack) throws HttpRefusal {
             var file = new EditedComposeFile(
                     stack.name(), Objects.requireNonNullElse(text, ""), Objects.requireNonNullElse(variables, ""));
             if (file.text().length() + file.variables().length() > LONGEST_FILE) {
@@ -59,7 +59,7 @@ final class StackRoutes implements RouteGroup {
 
     @FunctionalInterface
     private interface StackOperation<T> {
-        T of(StackEditing stacks) throws CommandFailure, IOException;
+        T apply(StackEditing stacks) throws CommandFailure, IOException;
     }
 
     StackRoutes(ClusterAccess access) {
@@ -67,63 +67,63 @@ final class StackRoutes implements RouteGroup {
     }
 
     @Override
-    public void add(Router router) {
+    public void register(Router router) {
         String stack = access.path() + "/stacks/{name}";
-        router.on("GET", stack + "/file", this::file)
+        router.on("GET", stack + "/file", this::respondWithComposeFile)
                 .on("POST", stack + "/review", this::review)
                 .on("POST", stack, this::deploy)
-                .on("GET", stack + "/deployment", this::progress)
+                .on("GET", stack + "/deployment", this::respondWithProgress)
                 .on("DELETE", stack, this::remove);
     }
 
-    private void file(Call call) throws IOException {
-        String name = stack(call).name();
+    private void respondWithComposeFile(Call call) throws IOException {
+        String name = authorizeStack(call).name();
         boolean isWritten = call.query().isSet("running");
         JsonRecords.respond(
                 call.exchange(),
                 200,
-                run(access.manager(call), stacks -> isWritten ? stacks.written(name) : stacks.source(name)));
+                run(access.manager(call), stacks -> isWritten ? stacks.generateSource(name) : stacks.loadSource(name)));
     }
 
     private void review(Call call) throws IOException {
-        StackKey stack = stack(call);
+        StackKey stack = authorizeStack(call);
         StackEditing.Change change =
-                JsonRecords.read(call.exchange(), ChangeRequest.class).of(stack);
+                JsonRecords.read(call.exchange(), ChangeRequest.class).toChange(stack);
         JsonRecords.respond(call.exchange(), 200, run(access.manager(call), stacks -> stacks.review(change)));
     }
 
     private void deploy(Call call) throws IOException {
-        StackKey stack = stack(call);
+        StackKey stack = authorizeStack(call);
         ChangeRequest typed = JsonRecords.read(call.exchange(), ChangeRequest.class);
-        StackEditing.Change change = typed.of(stack);
+        StackEditing.Change change = typed.toChange(stack);
         refuseIfChanging(stack);
         DaemonAddress manager = access.manager(call);
         // Once the file is kept, it must be deployed too.
-        call.exchange().whenClientLeaves(() -> {});
+        call.exchange().setDisconnectListener(() -> {});
         StackEditing.AcceptedChange accepted = run(
                         manager, stacks -> stacks.accept(change, Objects.requireNonNullElse(typed.revision(), "")))
                 .orElseThrow(() -> new HttpRefusal(
                         409, "somebody has changed stack %s meanwhile: review it again".formatted(stack.name())));
         var deployment = new Deployment(manager, accepted);
-        begin(stack, deployment);
+        startDeployment(stack, deployment);
         JsonRecords.respond(call.exchange(), 202, deployment.progress());
     }
 
-    private void progress(Call call) throws IOException {
+    private void respondWithProgress(Call call) throws IOException {
         JsonRecords.respond(
                 call.exchange(),
                 200,
-                find(stack(call)).map(Deployment::progress).orElse(Deployment.Progress.NONE));
+                find(authorizeStack(call)).map(Deployment::progress).orElse(Deployment.Progress.NONE));
     }
 
     private void remove(Call call) throws IOException {
-        StackKey stack = stack(call);
+        StackKey stack = authorizeStack(call);
         refuseIfChanging(stack);
-        call.exchange().whenClientLeaves(() -> {});
+        call.exchange().setDisconnectListener(() -> {});
         var output = new ByteArrayOutputStream();
         try (var session =
                 new ServerSession(access.manager(call), new PrintStream(output, true, StandardCharsets.UTF_8))) {
-            forget(stack);
+            discardDeployment(stack);
             new StackEditing(session).remove(stack.name());
         } catch (CommandFailure failed) {
             throw new HttpRefusal(409, output.toString(StandardCharsets.UTF_8) + failed.text());
@@ -131,8 +131,8 @@ final class StackRoutes implements RouteGroup {
         JsonRecords.respond(call.exchange(), 200, Map.of("output", output.toString(StandardCharsets.UTF_8)));
     }
 
-    private StackKey stack(Call call) throws IOException {
-        access.requireRights(call);
+    private StackKey authorizeStack(Call call) throws IOException {
+        access.requireWriteAccess(call);
         // This refuses the key of a session that does not exist.
         var _ = access.watch(call);
         String name = call.name("name");
@@ -145,7 +145,7 @@ final class StackRoutes implements RouteGroup {
 
     private static <T> T run(DaemonAddress manager, StackOperation<T> step) throws IOException {
         try (var session = new ServerSession(manager, new PrintStream(OutputStream.nullOutputStream()))) {
-            return step.of(new StackEditing(session));
+            return step.apply(new StackEditing(session));
         } catch (CommandFailure refused) {
             throw new HttpRefusal(400, refused.text());
         } catch (RefusedException refused) {
@@ -164,21 +164,21 @@ final class StackRoutes implements RouteGroup {
         return Optional.ofNullable(deployments.get(stack));
     }
 
-    private synchronized void begin(StackKey stack, Deployment deployment) {
-        forget(stack);
+    private synchronized void startDeployment(StackKey stack, Deployment deployment) {
+        discardDeployment(stack);
         List<StackKey> stacks = deployments.keySet().stream()
                 .filter(other -> other.session().equals(stack.session()))
                 .toList();
         if (stacks.size() >= MOST_OF_A_CLUSTER) {
-            forget(stacks.getFirst());
+            discardDeployment(stacks.getFirst());
         } else if (deployments.size() >= MOST) {
-            forget(deployments.sequencedKeySet().getFirst());
+            discardDeployment(deployments.sequencedKeySet().getFirst());
         }
         deployments.put(stack, deployment);
         deployment.start();
     }
 
-    private synchronized void forget(StackKey stack) {
+    private synchronized void discardDeployment(StackKey stack) {
         Optional.ofNullable(deployments.remove(stack)).ifPresent(Deployment::stop);
     }
 }

@@ -18,28 +18,28 @@ import java.util.Map;
 /// Processor, memory, load, requests and releases, also for readers. The answer is empty if the manager has none.
 record UsageRoutes(ClusterAccess access) implements RouteGroup {
     @Override
-    public void add(Router router) {
-        router.on("GET", access.path() + "/usage", this::usage);
-        router.on("GET", access.path() + "/traffic/{service}", this::traffic);
+    public void register(Router router) {
+        router.on("GET", access.path() + "/usage", this::respondWithUsage);
+        router.on("GET", access.path() + "/traffic/{service}", this::respondWithTraffic);
         router.on(
                 "GET",
                 access.path() + "/releases/{stack}",
-                call -> pass(call, RequestPath.of(Operation.STACK_RELEASES, call.name("stack"))));
+                call -> forwardToManager(call, RequestPath.of(Operation.STACK_RELEASES, call.name("stack"))));
         router.on(
                 "GET",
                 access.path() + "/scaling/{service}",
-                call -> pass(call, RequestPath.of(Operation.SERVICE_SCALING, call.name("service"))));
+                call -> forwardToManager(call, RequestPath.of(Operation.SERVICE_SCALING, call.name("service"))));
     }
 
-    private void usage(Call call) throws IOException {
+    private void respondWithUsage(Call call) throws IOException {
         RequestPath path = RequestPath.of(Operation.SYSTEM_USAGE);
         for (String kind : List.of("node", "service", "stack")) {
             path = path.with(kind, call.query().text(kind));
         }
-        pass(call, path);
+        forwardToManager(call, path);
     }
 
-    private void traffic(Call call) throws IOException {
+    private void respondWithTraffic(Call call) throws IOException {
         RequestPath path = RequestPath.of(Operation.ROUTE_TRAFFIC).with("service", call.name("service"));
         respond(
                 call,
@@ -48,18 +48,18 @@ record UsageRoutes(ClusterAccess access) implements RouteGroup {
                         engine.list(path).stream().map(JsonObject::map).toList()));
     }
 
-    private void pass(Call call, RequestPath path) throws IOException {
+    private void forwardToManager(Call call, RequestPath path) throws IOException {
         respond(call, engine -> engine.get(path).map());
     }
 
     private interface EngineQuery {
-        Object from(EngineClient engine) throws IOException;
+        Object fetch(EngineClient engine) throws IOException;
     }
 
     private void respond(Call call, EngineQuery reading) throws IOException {
         DaemonAddress manager = access.manager(call);
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
-            JsonRecords.respond(call.exchange(), 200, reading.from(engine));
+            JsonRecords.respond(call.exchange(), 200, reading.fetch(engine));
         } catch (RefusedException refused) {
             if (!refused.isNotFound()) {
                 throw new HttpRefusal(refused.status(), String.valueOf(refused.getMessage()));

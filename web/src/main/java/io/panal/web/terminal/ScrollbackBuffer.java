@@ -41,14 +41,14 @@ final class ScrollbackBuffer {
     }
 
     /// The first position that is still available.
-    synchronized long oldest() {
+    synchronized long oldestPosition() {
         return Math.max(0, end - ring.length);
     }
 
     /// A position from which the newest part can be displayed: after the end of a line, and far enough from being
     /// overwritten.
-    synchronized long newestPart() {
-        long first = Math.max(oldest(), end - MOST_BYTES / 2);
+    synchronized long replayPosition() {
+        long first = Math.max(oldestPosition(), end - MOST_BYTES / 2);
         for (long at = first; first > 0 && at < end; at++) {
             if (ring[(int) (at % ring.length)] == '\n') {
                 return at + 1;

@@ -17,7 +17,7 @@ public final class SessionTerminals implements Closeable {
 
     /// The command for a new terminal.
     public interface Command {
-        List<String> line() throws IOException;
+        List<String> commandLine() throws IOException;
     }
 
     /// The terminal with this name. The first caller starts it.
@@ -32,20 +32,20 @@ public final class SessionTerminals implements Closeable {
             if (open.size() >= MOST) {
                 throw new HttpRefusal(409, "%d terminals are open: close some first".formatted(MOST));
             }
-            Terminal started = Terminal.start(command.line(), size, () -> forget(name));
+            Terminal started = Terminal.start(command.commandLine(), size, () -> unregister(name));
             open.put(name, started);
             return started;
         }
     }
 
-    private void forget(String name) {
+    private void unregister(String name) {
         synchronized (open) {
             open.remove(name);
         }
     }
 
     /// Ends terminals whose names begin with this.
-    public void end(String prefix) {
+    public void closeByPrefix(String prefix) {
         List<Terminal> ended = new ArrayList<>();
         synchronized (open) {
             open.forEach((name, terminal) -> {
@@ -59,6 +59,6 @@ public final class SessionTerminals implements Closeable {
 
     @Override
     public void close() {
-        end("");
+        closeByPrefix("");
     }
 }

@@ -62,8 +62,8 @@ public final class Terminal implements Closeable {
             Process process = new ProcessBuilder(line).start();
             process.getOutputStream().close();
             var terminal = new Terminal(screen, process);
-            Thread.ofPlatform().name("terminal output").daemon().start(() -> terminal.read(over));
-            Thread.ofPlatform().name("terminal input").daemon().start(terminal::type);
+            Thread.ofPlatform().name("terminal output").daemon().start(() -> terminal.pumpOutput(over));
+            Thread.ofPlatform().name("terminal input").daemon().start(terminal::pumpInput);
             return terminal;
         } catch (IOException failed) {
             screen.close();
@@ -71,7 +71,7 @@ public final class Terminal implements Closeable {
         }
     }
 
-    private void read(Runnable over) {
+    private void pumpOutput(Runnable over) {
         try {
             screen.readAll(output::append);
             process.waitFor();
@@ -87,7 +87,7 @@ public final class Terminal implements Closeable {
     }
 
     /// Closes the descriptor as its last user. Otherwise its number might already belong to another file.
-    private void type() {
+    private void pumpInput() {
         try (screen) {
             while (process.isAlive()) {
                 byte[] next = typed.poll(1, TimeUnit.SECONDS);
@@ -107,30 +107,30 @@ public final class Terminal implements Closeable {
     /// Serves one browser until it disconnects or the program ends.
     public void serve(WebSocket socket) throws IOException {
         var viewer = new Viewer(output, socket);
-        Thread sender = Thread.ofVirtual().name("terminal viewer").start(() -> send(viewer, socket));
+        Thread sender = Thread.ofVirtual().name("terminal viewer").start(() -> streamOutput(viewer, socket));
         Thread pulse = Thread.ofVirtual().name("terminal pulse").start(() -> keepAlive(socket));
         try {
             Optional<WebSocket.Message> message = socket.receive();
             while (message.isPresent()) {
-                take(message.get(), viewer);
+                onBrowserMessage(message.get(), viewer);
                 message = socket.receive();
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         } finally {
-            viewer.leave();
+            viewer.onDisconnected();
             pulse.interrupt();
             sender.interrupt();
         }
     }
 
-    private void take(WebSocket.Message message, Viewer viewer) throws IOException, InterruptedException {
+    private void onBrowserMessage(WebSocket.Message message, Viewer viewer) throws IOException, InterruptedException {
         switch (message) {
             case WebSocket.Message.Binary(byte[] bytes) -> typed.put(bytes);
             case WebSocket.Message.Text(String text) -> {
                 JsonObject told = JsonObject.of(Json.read(text.getBytes(StandardCharsets.UTF_8)));
                 if (told.has("seen")) {
-                    viewer.saw(told.number("seen"));
+                    viewer.onAcknowledged(told.number("seen"));
                 }
                 if (told.has("columns") && process.isAlive()) {
                     var size = new Size((int) told.number("columns"), (int) told.number("rows"));
@@ -140,9 +140,9 @@ public final class Terminal implements Closeable {
         }
     }
 
-    private void send(Viewer viewer, WebSocket socket) {
+    private void streamOutput(Viewer viewer, WebSocket socket) {
         try {
-            if (viewer.show()) {
+            if (viewer.stream()) {
                 socket.send("{\"ended\":%d}".formatted(process.waitFor()));
                 socket.close();
             }

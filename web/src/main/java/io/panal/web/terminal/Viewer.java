@@ -24,14 +24,14 @@ final class Viewer {
     }
 
     /// The browser has shown this number of bytes since it connected.
-    void saw(long bytes) {
+    void onAcknowledged(long bytes) {
         synchronized (output) {
             seen = bytes;
             output.notifyAll();
         }
     }
 
-    void leave() {
+    void onDisconnected() {
         synchronized (output) {
             gone = true;
             output.notifyAll();
@@ -41,21 +41,21 @@ final class Viewer {
     /// Sends until the terminal has ended or the browser has disconnected.
     ///
     /// @return whether it sent everything
-    boolean show() throws IOException {
+    boolean stream() throws IOException {
         byte[] chunk = new byte[CHUNK_BYTES];
-        long place = output.newestPart();
+        long place = output.replayPosition();
         long sent = 0;
         while (true) {
             int count;
             boolean isBehind;
             synchronized (output) {
-                isBehind = place < output.oldest() && room(sent) > 0;
-                count = isBehind || room(sent) == 0 ? 0 : output.read(place, chunk, room(sent));
+                isBehind = place < output.oldestPosition() && sendableBytes(sent) > 0;
+                count = isBehind || sendableBytes(sent) == 0 ? 0 : output.read(place, chunk, sendableBytes(sent));
                 if (gone) {
                     return false;
                 }
                 if (count == 0 && !isBehind) {
-                    if (!awaitNews()) {
+                    if (!awaitChange()) {
                         return false;
                     }
                     continue;
@@ -63,7 +63,7 @@ final class Viewer {
             }
             if (isBehind) {
                 socket.send("{\"reset\":true}");
-                place = output.newestPart();
+                place = output.replayPosition();
             } else if (count < 0) {
                 return true;
             } else {
@@ -74,11 +74,11 @@ final class Viewer {
         }
     }
 
-    private int room(long sent) {
+    private int sendableBytes(long sent) {
         return (int) Math.max(0, Math.min(CHUNK_BYTES, WINDOW_BYTES - (sent - seen)));
     }
 
-    private boolean awaitNews() {
+    private boolean awaitChange() {
         try {
             output.wait();
             return true;

@@ -27,7 +27,7 @@ class ClusterWatchTest {
     private ClusterWatch watch;
 
     @BeforeEach
-    void begin() throws Exception {
+    void setUp() throws Exception {
         engine = new FakeEngine();
         engine.set("nodes", List.of(node("a", "ready", true), node("b", "ready", false)));
         engine.set("services", List.of(service("web", 2)));
@@ -37,13 +37,13 @@ class ClusterWatchTest {
     }
 
     @AfterEach
-    void end() throws Exception {
+    void tearDown() throws Exception {
         watch.close();
         engine.close();
     }
 
     /// Waits for a message with this field, and discards the ones before it.
-    private JsonNode next(String key, Predicate<JsonNode> matches) throws InterruptedException {
+    private JsonNode awaitMessage(String key, Predicate<JsonNode> matches) throws InterruptedException {
         while (true) {
             JsonNode value = told.take().path(key);
             if (!value.isMissingNode() && matches.test(value)) {
@@ -53,40 +53,40 @@ class ClusterWatchTest {
     }
 
     @Test
-    void aViewerGetsThePictureItsHistoryAndThenWhatChanges() throws Exception {
+    void aSubscriberGetsASnapshotTheHistoryAndThenChanges() throws Exception {
         Runnable _ = watch.subscribe(told::add);
 
-        JsonNode picture = next("picture", _ -> true);
+        JsonNode picture = awaitMessage("picture", _ -> true);
         assertThat(picture.path("reachable").asBoolean()).isTrue();
         assertThat(picture.path("nodes")).hasSize(2);
         assertThat(picture.path("services").get(0).toString())
                 .contains("\"wanted\":2", "\"running\":2", "\"image\":\"nginx:1\"");
-        assertThat(next("history", _ -> true).path("pictures")).hasSize(1);
+        assertThat(awaitMessage("history", _ -> true).path("pictures")).hasSize(1);
 
         engine.set(
                 "tasks",
                 List.of(task("1", 1, "a", "running"), task("2", 2, "b", "failed"), task("3", 2, "a", "ready")));
-        JsonNode changes = next("changes", _ -> true);
+        JsonNode changes = awaitMessage("changes", _ -> true);
         assertThat(changes.path("tasks").get(0).path("id").asString()).isEqualTo("3");
         assertThat(changes.path("gone").path("tasks").get(0).asString()).isEqualTo("2");
-        assertThat(next("event", _ -> true).path("text").path("en").asString()).isEqualTo("web.2 failed on b: exit 1");
+        assertThat(awaitMessage("event", _ -> true).path("text").path("en").asString()).isEqualTo("web.2 failed on b: exit 1");
     }
 
     @Test
     void anotherManagerIsAskedWhenTheFirstIsGone() throws Exception {
         Runnable _ = watch.subscribe(told::add);
-        next("picture", _ -> true);
+        awaitMessage("picture", _ -> true);
         try (var other = new FakeEngine()) {
             other.set("nodes", List.of(node("a", "down", false), node("b", "ready", true)));
             managers.add(other.endpoint());
             engine.close();
 
-            assertThat(next("event", event -> event.path("kind").asString().equals("leader"))
+            assertThat(awaitMessage("event", event -> event.path("kind").asString().equals("leader"))
                             .path("subject")
                             .asString())
                     .isEqualTo("b");
         }
-        JsonNode lost = next("changes", changes -> changes.has("reachable"));
+        JsonNode lost = awaitMessage("changes", changes -> changes.has("reachable"));
         assertThat(lost.path("reachable").asBoolean()).isFalse();
         assertThat(lost.path("message").asString()).contains("Cannot connect");
     }
@@ -95,35 +95,35 @@ class ClusterWatchTest {
     @Test
     void onlyTheServiceThatAnEventNamesIsRead() throws Exception {
         Runnable _ = watch.subscribe(told::add);
-        next("picture", _ -> true);
+        awaitMessage("picture", _ -> true);
         engine.set("tasks", List.of(task("1", 1, "a", "running")));
-        engine.tell("task", "web");
-        next("changes", changes -> changes.path("gone").has("tasks"));
+        engine.emitEvent("task", "web");
+        awaitMessage("changes", changes -> changes.path("gone").has("tasks"));
         engine.set("nodes", List.of(node("a", "ready", false), node("b", "ready", true)));
-        next("event", event -> event.path("kind").asString().equals("leader"));
+        awaitMessage("event", event -> event.path("kind").asString().equals("leader"));
         engine.asked.clear();
 
         engine.set("services", List.of(service("web", 2), service("db", 1)));
-        engine.tell("service", "db");
-        next("changes", changes -> changes.has("services"));
+        engine.emitEvent("service", "db");
+        awaitMessage("changes", changes -> changes.has("services"));
         engine.set("tasks", List.of());
-        engine.tell("task", "web");
-        next("changes", changes -> changes.path("gone").has("tasks"));
+        engine.emitEvent("task", "web");
+        awaitMessage("changes", changes -> changes.path("gone").has("tasks"));
         engine.set("services", List.of(service("db", 1)));
-        engine.tell("service", "web");
+        engine.emitEvent("service", "web");
 
-        assertThat(next("changes", changes -> changes.has("gone")).path("gone").toString())
+        assertThat(awaitMessage("changes", changes -> changes.has("gone")).path("gone").toString())
                 .isEqualTo("{\"services\":[\"id-web\"]}");
         assertThat(engine.asked).doesNotContain("nodes", "services", "tasks", "networks");
     }
 
     @Test
-    void slowAnswersGiveAPictureAndItsAge() throws Exception {
+    void slowResponsesStillGiveASnapshotWithItsAge() throws Exception {
         engine.delay = Duration.ofMillis(1200);
         Runnable _ = watch.subscribe(told::add);
 
-        JsonNode fresh = next("fresh", each -> each.hasNonNull("age"));
-        JsonNode picture = next("picture", _ -> true);
+        JsonNode fresh = awaitMessage("fresh", each -> each.hasNonNull("age"));
+        JsonNode picture = awaitMessage("picture", _ -> true);
 
         assertThat(fresh.path("age").asLong()).isGreaterThanOrEqualTo(1200);
         assertThat(fresh.path("took").asLong()).isGreaterThanOrEqualTo(1200);
@@ -132,18 +132,18 @@ class ClusterWatchTest {
     }
 
     @Test
-    void aFrozenManagerAgesThePictureUntilAnotherAnswers() throws Exception {
+    void theSnapshotAgesWhileAManagerHangsUntilAnotherResponds() throws Exception {
         Runnable _ = watch.subscribe(told::add);
-        next("picture", _ -> true);
+        awaitMessage("picture", _ -> true);
         engine.delay = Duration.ofHours(1);
 
-        next("fresh", fresh -> fresh.path("age").asLong() > 3000);
+        awaitMessage("fresh", fresh -> fresh.path("age").asLong() > 3000);
         try (var other = new FakeEngine()) {
             other.set("nodes", List.of(node("a", "down", false), node("b", "ready", true)));
             managers.add(other.endpoint());
 
-            next("event", event -> event.path("text").path("en").asString().equals("b is the new leader"));
-            next("fresh", fresh -> fresh.path("age").asLong() < 2000);
+            awaitMessage("event", event -> event.path("text").path("en").asString().equals("b is the new leader"));
+            awaitMessage("fresh", fresh -> fresh.path("age").asLong() < 2000);
         }
     }
 }

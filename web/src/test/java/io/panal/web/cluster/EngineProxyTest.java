@@ -22,11 +22,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(30)
 class EngineProxyTest {
     @Test
-    void aRequestGoesThroughAsItIs() throws Exception {
+    void aRequestIsForwardedUnchanged() throws Exception {
         try (var engine = new FakeEngine();
                 var client = HttpClient.newHttpClient()) {
             try (var server = new HttpServer(
-                    exchange -> EngineProxy.pass(exchange, EngineProxy.after(exchange.target(), 1), engine.endpoint()),
+                    exchange -> EngineProxy.forward(exchange, EngineProxy.stripSegments(exchange.target(), 1), engine.endpoint()),
                     ClientLimits.standard(),
                     Map.of())) {
                 var address = server.listenTcp(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
@@ -66,7 +66,7 @@ class EngineProxyTest {
         "GET,//swarm",
         "GET,/%73warm"
     })
-    void aReaderGetsNothingElse(String method, String target) {
+    void aReaderIsDeniedEverythingButLogs(String method, String target) {
         assertThatThrownBy(() -> EngineProxy.requireLogs(method, target)).isInstanceOf(HttpRefusal.class);
     }
 }

@@ -98,7 +98,7 @@ public final class FakeEngine implements Closeable {
     }
 
     /// Sends an event about a service or one of its tasks.
-    void tell(String type, String service) {
+    void emitEvent(String type, String service) {
         var actor = Map.of("ID", "id-" + service, "Attributes", Map.of("service", "id-" + service));
         String event = Json.compact(Map.of("Type", type, "Action", "update", "Actor", actor));
         listeners.forEach(events -> events.add(event + "\n"));

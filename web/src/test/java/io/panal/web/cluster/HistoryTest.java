@@ -16,9 +16,9 @@ class HistoryTest {
     private static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
 
     @Test
-    void whatIsTooOldIsPartOfTheFirstPicture() {
+    void expiredChangesAreMergedIntoTheFirstSnapshot() {
         var history = new History();
-        history.begin(Picture.NONE, BEGIN);
+        history.reset(Picture.NONE, BEGIN);
         history.add(new Event(BEGIN, "node", "a", new Text("a is back", "a ha vuelto")));
         Picture last = Picture.NONE;
         for (int minute = 1; minute <= 30; minute++) {
@@ -29,7 +29,7 @@ class HistoryTest {
                             PictureJson.tasks(JsonObject.empty(), List.of(ListedTask.of(task)), DownNodes.NONE)),
                     Optional.empty());
             Instant at = BEGIN.plusSeconds(60L * minute);
-            history.add(next.since(last, at).orElseThrow(), at);
+            history.add(next.changesSince(last, at).orElseThrow(), at);
             last = next;
         }
 
@@ -45,12 +45,12 @@ class HistoryTest {
     @Test
     void aHistoryTakesNoMoreThanItsShareOfMemory() {
         var history = new History();
-        history.begin(Picture.NONE, BEGIN);
+        history.reset(Picture.NONE, BEGIN);
         String text = "x".repeat(100_000);
         for (int i = 0; i < 100; i++) {
             ObjectNode changes = Picture.NONE
-                    .unreachable(text + i)
-                    .since(Picture.NONE, BEGIN)
+                    .withReadError(text + i)
+                    .changesSince(Picture.NONE, BEGIN)
                     .orElseThrow();
             history.add(changes, BEGIN);
         }

@@ -18,7 +18,7 @@ class PictureTest {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
     private static final List<String> STATES = List.of("pending", "running", "failed", "shutdown");
 
-    private static Picture of(List<Map<String, Object>> tasks) {
+    private static Picture snapshotOf(List<Map<String, Object>> tasks) {
         return new Picture(
                 Map.of(
                         PicturePart.TASKS,
@@ -34,7 +34,7 @@ class PictureTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    void aPictureAfterTheChangesIsTheNext(long seed) {
+    void applyingTheDiffReproducesTheNextSnapshot(long seed) {
         var random = new Random(seed);
         Picture before = Picture.NONE;
         for (int step = 0; step < 100; step++) {
@@ -43,31 +43,31 @@ class PictureTest {
                 String id = String.valueOf(10 * slot + random.nextInt(3));
                 tasks.add(FakeEngine.task(id, slot, "n" + random.nextInt(3), STATES.get(random.nextInt(4))));
             }
-            Picture next = random.nextInt(5) == 0 ? before.unreachable("cut off " + step) : of(tasks);
+            Picture next = random.nextInt(5) == 0 ? before.withReadError("cut off " + step) : snapshotOf(tasks);
 
-            Optional<ObjectNode> changes = next.since(before, NOW);
-            Picture followed = changes.map(before::after).orElse(before);
+            Optional<ObjectNode> changes = next.changesSince(before, NOW);
+            Picture followed = changes.map(before::withChanges).orElse(before);
 
             assertThat(followed.part(PicturePart.TASKS)).isEqualTo(next.part(PicturePart.TASKS));
-            assertThat(followed.trouble()).isEqualTo(next.trouble());
+            assertThat(followed.readError()).isEqualTo(next.readError());
             before = next;
         }
     }
 
     @Test
-    void whatDidNotChangeIsNotTold() {
-        Picture before = of(List.of(FakeEngine.task("1", 1, "a", "running"), FakeEngine.task("2", 2, "a", "running")));
-        Picture after = of(List.of(FakeEngine.task("1", 1, "a", "running"), FakeEngine.task("3", 2, "b", "running")));
+    void theDiffOmitsUnchangedObjects() {
+        Picture before = snapshotOf(List.of(FakeEngine.task("1", 1, "a", "running"), FakeEngine.task("2", 2, "a", "running")));
+        Picture after = snapshotOf(List.of(FakeEngine.task("1", 1, "a", "running"), FakeEngine.task("3", 2, "b", "running")));
 
-        assertThat(before.since(before, NOW)).isEmpty();
-        assertThat(after.since(before, NOW).orElseThrow().path("tasks")).hasSize(1);
-        assertThat(after.since(before, NOW).orElseThrow().path("gone").toString())
+        assertThat(before.changesSince(before, NOW)).isEmpty();
+        assertThat(after.changesSince(before, NOW).orElseThrow().path("tasks")).hasSize(1);
+        assertThat(after.changesSince(before, NOW).orElseThrow().path("gone").toString())
                 .isEqualTo("{\"tasks\":[\"2\"]}");
     }
 
     @Test
-    void aSlotShowsWhatIsThereOrWhatEndedLastByItself() {
-        Picture picture = of(List.of(
+    void aSlotShowsItsLiveTaskOrTheLastTaskThatExitedByItself() {
+        Picture picture = snapshotOf(List.of(
                 FakeEngine.task("1", 1, "a", "failed"),
                 FakeEngine.task("2", 1, "a", "running"),
                 FakeEngine.task("3", 2, "a", "failed"),

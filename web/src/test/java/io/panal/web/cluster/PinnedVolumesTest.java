@@ -19,10 +19,10 @@ class PinnedVolumesTest {
                 .put("LastGoodBackup", Map.of("At", "1", "Warning", "hidden warning"))
                 .put("LastTransfer", Map.of("At", "1", "Error", "hidden restore"));
 
-        assertThat(JsonRecords.JSON.writeValueAsString(PinnedVolumes.shown(volume, true)))
+        assertThat(JsonRecords.JSON.writeValueAsString(PinnedVolumes.summarize(volume, true)))
                 .contains("failed", "not ready")
                 .doesNotContain("hidden");
-        assertThat(JsonRecords.JSON.writeValueAsString(PinnedVolumes.shown(volume, false)))
+        assertThat(JsonRecords.JSON.writeValueAsString(PinnedVolumes.summarize(volume, false)))
                 .contains("hidden error", "hidden-secret", "hidden warning");
     }
 }

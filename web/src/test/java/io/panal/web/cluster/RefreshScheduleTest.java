@@ -16,70 +16,70 @@ class RefreshScheduleTest {
 
     private final RefreshSchedule plan = new RefreshSchedule();
 
-    private List<ListQuery> ask(Duration now) {
-        return plan.ask(now, true, service -> !service.equals("removed"));
+    private List<ListQuery> startDueQueries(Duration now) {
+        return plan.takeDueRequests(now, true, service -> !service.equals("removed"));
     }
 
-    private List<ListQuery> exchange(Duration asked, Duration answered) {
-        List<ListQuery> questions = ask(asked);
-        questions.forEach(question -> plan.answered(question, answered));
+    private List<ListQuery> completeDueQueries(Duration asked, Duration answered) {
+        List<ListQuery> questions = startDueQueries(asked);
+        questions.forEach(question -> plan.onResponse(question, answered));
         return questions;
     }
 
     @Test
-    void panalIsAskedForItsManagersAndForWhatEventsName() {
-        plan.begin(true, Duration.ZERO);
-        assertThat(exchange(Duration.ZERO, ofMillis(10))).hasSize(4);
-        assertThat(exchange(ofSeconds(30), ofSeconds(30))).containsExactly(BEAT);
+    void panalIsQueriedOnlyForManagersAndForObjectsNamedInEvents() {
+        plan.onEventStreamOpened(true, Duration.ZERO);
+        assertThat(completeDueQueries(Duration.ZERO, ofMillis(10))).hasSize(4);
+        assertThat(completeDueQueries(ofSeconds(30), ofSeconds(30))).containsExactly(BEAT);
 
-        plan.hear(TASKS, "web", ofMillis(30_500));
-        plan.hear(TASKS, "removed", ofMillis(30_500));
-        plan.hear(SERVICES, "db", ofMillis(30_500));
+        plan.onEvent(TASKS, "web", ofMillis(30_500));
+        plan.onEvent(TASKS, "removed", ofMillis(30_500));
+        plan.onEvent(SERVICES, "db", ofMillis(30_500));
 
-        assertThat(ask(ofMillis(30_500)))
+        assertThat(startDueQueries(ofMillis(30_500)))
                 .containsExactly(
                         new ListQuery.OfServices(SERVICES, Set.of("db")), new ListQuery.OfServices(TASKS, Set.of("web")));
     }
 
     @Test
     void aCrashLoopIsReadEveryTwoSeconds() {
-        plan.begin(true, Duration.ZERO);
-        exchange(Duration.ZERO, ofMillis(10));
-        plan.hearOfLoop("web", ofMillis(500));
+        plan.onEventStreamOpened(true, Duration.ZERO);
+        completeDueQueries(Duration.ZERO, ofMillis(10));
+        plan.onCrashLoopEvent("web", ofMillis(500));
 
-        assertThat(ask(ofMillis(1900))).isEmpty();
-        assertThat(ask(ofSeconds(2))).containsExactly(BEAT, new ListQuery.OfServices(TASKS, Set.of("web")));
+        assertThat(startDueQueries(ofMillis(1900))).isEmpty();
+        assertThat(startDueQueries(ofSeconds(2))).containsExactly(BEAT, new ListQuery.OfServices(TASKS, Set.of("web")));
     }
 
     @Test
-    void dockerIsAskedForAllTasksAgainAndAgain() {
-        plan.begin(false, Duration.ZERO);
-        exchange(Duration.ZERO, ofMillis(10));
+    void dockerIsPolledForAllTasks() {
+        plan.onEventStreamOpened(false, Duration.ZERO);
+        completeDueQueries(Duration.ZERO, ofMillis(10));
 
-        assertThat(ask(ofMillis(100))).isEmpty();
-        assertThat(ask(ofMillis(200))).containsExactly(new ListQuery.All(TASKS));
+        assertThat(startDueQueries(ofMillis(100))).isEmpty();
+        assertThat(startDueQueries(ofMillis(200))).containsExactly(new ListQuery.All(TASKS));
     }
 
     @Test
-    void slowAnswersFollowEachOtherWithoutAPause() {
-        plan.begin(true, Duration.ZERO);
-        exchange(Duration.ZERO, ofSeconds(3));
-        plan.hear(TASKS, "web", ofSeconds(1));
+    void aSlowResponseIsFollowedImmediatelyByTheNextQuery() {
+        plan.onEventStreamOpened(true, Duration.ZERO);
+        completeDueQueries(Duration.ZERO, ofSeconds(3));
+        plan.onEvent(TASKS, "web", ofSeconds(1));
 
-        assertThat(exchange(ofSeconds(3), ofSeconds(6))).hasSize(2);
-        assertThat(plan.trueAt()).isEqualTo(ofSeconds(3));
-        assertThat(plan.took()).isEqualTo(ofSeconds(3));
+        assertThat(completeDueQueries(ofSeconds(3), ofSeconds(6))).hasSize(2);
+        assertThat(plan.upToDateAsOf()).isEqualTo(ofSeconds(3));
+        assertThat(plan.pollLatency()).isEqualTo(ofSeconds(3));
     }
 
     @Test
-    void aChangeThatIsNotReadYetAgesThePictureAlthoughTheManagerAnswers() {
-        plan.begin(true, Duration.ZERO);
-        exchange(Duration.ZERO, ofMillis(10));
-        plan.hear(TASKS, "web", ofMillis(500));
-        assertThat(ask(ofMillis(500))).hasSize(1);
+    void anUnreadChangeAgesTheSnapshotAlthoughTheManagerResponds() {
+        plan.onEventStreamOpened(true, Duration.ZERO);
+        completeDueQueries(Duration.ZERO, ofMillis(10));
+        plan.onEvent(TASKS, "web", ofMillis(500));
+        assertThat(startDueQueries(ofMillis(500))).hasSize(1);
 
-        assertThat(exchange(ofSeconds(9), ofSeconds(9))).containsExactly(BEAT);
+        assertThat(completeDueQueries(ofSeconds(9), ofSeconds(9))).containsExactly(BEAT);
 
-        assertThat(plan.trueAt()).isEqualTo(ofMillis(500));
+        assertThat(plan.upToDateAsOf()).isEqualTo(ofMillis(500));
     }
 }

@@ -56,7 +56,7 @@ class ServiceHealthTest {
             a job between its times      | job schedule | scheduled 0/1          | 0@a complete/complete 9 8
             a job whose last run failed  | job schedule | failed 0/1 1           | 0@a failed/shutdown 3600 3000
             """)
-    void aServiceIsWhatItsTasksShow(String story, String kind, String expected, @Nullable String tasks) {
+    void aServicesHealthIsDerivedFromItsTasks(String story, String kind, String expected, @Nullable String tasks) {
         List<ListedTask> listed = tasks == null
                 ? List.of()
                 : Stream.of(tasks.split(", ", -1)).map(ServiceHealthTest::task).toList();
@@ -66,22 +66,22 @@ class ServiceHealthTest {
         String failures = health.failures()
                 .map(all -> " " + all.count() + (all.isAtLeast() ? "+" : ""))
                 .orElse("");
-        assertThat("%s %d/%d%s".formatted(health.condition().word(), health.running(), health.desired(), failures))
+        assertThat("%s %d/%d%s".formatted(health.condition().apiName(), health.runningCount(), health.desiredCount(), failures))
                 .as(story)
                 .isEqualTo(expected);
     }
 
     @Test
-    void aLoopEndsWithoutAnyAnswerOfTheManager() {
+    void aCrashLoopStatusExpiresWithoutAResponseFromTheManager() {
         var copy = new ClusterCache();
         copy.accept(new ListQuery.All(PicturePart.SERVICES), List.of(service("1")));
         copy.accept(
                 new ListQuery.All(PicturePart.TASKS),
                 List.of(task("1@a running/running 6 1 loop=3").json()));
 
-        assertThat(copy.sighting(NOW).picture().part(PicturePart.SERVICES).toString())
+        assertThat(copy.buildSnapshot(NOW).picture().part(PicturePart.SERVICES).toString())
                 .contains("crashing");
-        assertThat(copy.sighting(NOW.plusSeconds(60))
+        assertThat(copy.buildSnapshot(NOW.plusSeconds(60))
                         .picture()
                         .part(PicturePart.SERVICES)
                         .toString())
@@ -89,7 +89,7 @@ class ServiceHealthTest {
     }
 
     @Test
-    void crashesThatDockerHasForgottenStillCount() {
+    void crashesPrunedFromDockersTaskHistoryStillCount() {
         var copy = new ClusterCache();
         copy.accept(new ListQuery.All(PicturePart.SERVICES), List.of(service("1")));
         for (int at = 3600; at > 3500; at -= 10) {
@@ -102,7 +102,7 @@ class ServiceHealthTest {
                                     .json()));
         }
 
-        assertThat(copy.sighting(NOW).picture().part(PicturePart.SERVICES).toString())
+        assertThat(copy.buildSnapshot(NOW).picture().part(PicturePart.SERVICES).toString())
                 .contains("crashing", "\"count\":10,\"atLeast\":false");
     }
 

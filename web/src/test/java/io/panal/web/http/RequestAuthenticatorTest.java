@@ -19,10 +19,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 /// Uses real connections over the loopback, of this process's own user.
 class RequestAuthenticatorTest {
     /// The status line and headers of the answer to a request with these headers.
-    private static String ask(RequestAuthenticator guard, String target, String headers) throws IOException {
+    private static String sendRequest(RequestAuthenticator guard, String target, String headers) throws IOException {
         try (var server = new HttpServer(
                 exchange -> {
-                    guard.check(exchange);
+                    guard.checkOrigin(exchange);
                     exchange.respond(
                             200, "text/plain", guard.role(exchange).name().getBytes(StandardCharsets.UTF_8));
                 },
@@ -44,13 +44,13 @@ class RequestAuthenticatorTest {
     private static final RequestAuthenticator.Tokens TOKENS = new RequestAuthenticator.Tokens("for-the-teacher", "for-the-class");
 
     @Test
-    void anotherSitesPageIsRefused() throws IOException {
+    void aRequestWithAForeignOriginOrHostIsRejected() throws IOException {
         var guard = new RequestAuthenticator(TOKENS, false);
 
-        assertThat(ask(guard, "/", "Host: 127.0.0.1:PORT\r\nOrigin: http://example.org\r\n"))
+        assertThat(sendRequest(guard, "/", "Host: 127.0.0.1:PORT\r\nOrigin: http://example.org\r\n"))
                 .contains(" 403 ");
-        assertThat(ask(guard, "/", "Host: example.org:PORT\r\n")).contains(" 403 ");
-        assertThat(ask(guard, "/", "Host: 127.0.0.1:PORT\r\nOrigin: http://127.0.0.1:PORT\r\n"))
+        assertThat(sendRequest(guard, "/", "Host: example.org:PORT\r\n")).contains(" 403 ");
+        assertThat(sendRequest(guard, "/", "Host: 127.0.0.1:PORT\r\nOrigin: http://127.0.0.1:PORT\r\n"))
                 .contains(" 200 ");
     }
 
@@ -64,7 +64,7 @@ class RequestAuthenticatorTest {
             /?token=for-the-teacher | Accept: */*                           | TEACHER
             """)
     void onlyATokenGivesRightsAlsoOnTheLoopback(String target, String header, String role) throws IOException {
-        assertThat(ask(new RequestAuthenticator(TOKENS, false), target, "Host: 127.0.0.1:PORT\r\n" + header + "\r\n"))
+        assertThat(sendRequest(new RequestAuthenticator(TOKENS, false), target, "Host: 127.0.0.1:PORT\r\n" + header + "\r\n"))
                 .endsWith(role);
     }
 }

@@ -33,7 +33,7 @@ class CourseRunnerTest {
         }
 
         @Override
-        public void fault(String machine, String kind, boolean isMended) {
+        public void injectOrRepairFault(String machine, String kind, boolean isMended) {
             asked.add("%s %s %s".formatted(isMended ? "mend" : "fault", kind, machine));
         }
     }
@@ -50,7 +50,7 @@ class CourseRunnerTest {
     }
 
     @Test
-    void aScriptRunsWhereItsLinesSay() throws IOException {
+    void aScriptRunsOnTheMachinesThatItsDirectivesName() throws IOException {
         RecordingShell machines = new RecordingShell();
         machines.output = "TOKEN\n";
 
@@ -67,7 +67,7 @@ class CourseRunnerTest {
     }
 
     @Test
-    void aCheckSpeaksTheReadersLanguage() throws IOException {
+    void aChecksOutputIsLocalized() throws IOException {
         RecordingShell machines = new RecordingShell();
         machines.status = 1;
         machines.output = "en: Not yet.\nes: Todavía no.\n3 of 5\n";
@@ -78,7 +78,7 @@ class CourseRunnerTest {
     }
 
     @Test
-    void aSolutionThatFailsIsTold() throws IOException {
+    void aFailingSolutionIsReported() throws IOException {
         RecordingShell machines = new RecordingShell();
         machines.status = 1;
         machines.output = "no such service\n";
@@ -88,7 +88,7 @@ class CourseRunnerTest {
     }
 
     @Test
-    void anOrderThatIsNoneIsTold() {
+    void anUnknownDirectiveIsReported() {
         assertThatThrownBy(() -> course("#panal: explode two", "true"))
                 .hasMessageContaining("v.sh")
                 .hasMessageContaining("unknown instruction");

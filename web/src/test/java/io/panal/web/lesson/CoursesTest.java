@@ -28,7 +28,7 @@ class CoursesTest {
     }
 
     @Test
-    void aCourseOfKillercodaIsReadAsItStands() throws IOException {
+    void aKillercodaCourseLoadsUnmodified() throws IOException {
         files().write("pods/index.json", """
                 {
                   "title": "First steps",
@@ -57,9 +57,9 @@ class CoursesTest {
         LessonCourse course = files().read("pods");
 
         assertThat(course.steps())
-                .extracting(step -> step.title().in("en"))
+                .extracting(step -> step.title().inLanguage("en"))
                 .containsExactly("First steps", "Make it", "Step 2", "First steps");
-        assertThat(course.steps().get(1).text().in("en")).isEqualTo("`touch a`{{exec}}");
+        assertThat(course.steps().get(1).text().inLanguage("en")).isEqualTo("`touch a`{{exec}}");
         assertThat(course.steps()).extracting(Step::folder).containsExactly("pods", "pods/step1", "pods/step2", "pods");
         assertThat(course.steps())
                 .extracting(step -> step.scripts().verify().isPresent())
@@ -69,7 +69,7 @@ class CoursesTest {
     }
 
     @Test
-    void katacodasNamesOfScriptsAreTaken() throws IOException {
+    void katacodasScriptKeysAreAccepted() throws IOException {
         files().write("old/index.json", """
                 {"title": "Old", "details": {"intro": {"text": "a.md", "courseData": "b.sh", "code": "c.sh"}}}
                 """)
@@ -84,7 +84,7 @@ class CoursesTest {
     }
 
     @Test
-    void aTranslationLiesBesideItsText() throws IOException {
+    void aTranslationIsLoadedFromASiblingFile() throws IOException {
         files().write("plain/index.json", PLAIN.replace("\"title\"", "\"titles\": {\"es\": \"Sencillo\"}, \"title\""))
                 .write("plain/step.md", "Hello")
                 .write("plain/step.es.md", "Hola")
@@ -92,9 +92,9 @@ class CoursesTest {
 
         LessonCourse course = files().read("plain");
 
-        assertThat(course.title().in("es")).isEqualTo("Sencillo");
+        assertThat(course.title().inLanguage("es")).isEqualTo("Sencillo");
         assertThat(course.steps().getFirst().text().byLanguage()).containsOnlyKeys("en", "es");
-        assertThat(course.steps().getFirst().text().in("fr")).isEqualTo("Hello");
+        assertThat(course.steps().getFirst().text().inLanguage("fr")).isEqualTo("Hello");
     }
 
     @ParameterizedTest(name = "{0}: {1}")
@@ -137,7 +137,7 @@ class CoursesTest {
     }
 
     @Test
-    void onlyPicturesBelowTheDirectoryOfCoursesAreGiven() throws IOException {
+    void onlyImagesBelowTheCourseDirectoryAreServed() throws IOException {
         files().write("a/index.json", PLAIN)
                 .write("a/step.md", "")
                 .write("assets/logo.png", "")
@@ -151,7 +151,7 @@ class CoursesTest {
     }
 
     @Test
-    void aDirectoryThatIsNotThereIsTold() {
+    void aMissingDirectoryIsReported() {
         assertThatThrownBy(() -> new Courses(List.of(root.resolve("none"))))
                 .isInstanceOf(InvalidCourseException.class)
                 .hasMessageContaining("is not a directory of courses");

@@ -29,7 +29,7 @@ class LabLessonsTest {
     }
 
     @Test
-    void theyComeInTheirOrder() throws IOException {
+    void lessonsAreListedInOrder() throws IOException {
         assertThat(lessons())
                 .extracting(LessonCourse::name)
                 .containsExactly("cluster", "services", "managing", "challenge", "scaling", "what-if");
@@ -42,8 +42,8 @@ class LabLessonsTest {
             for (Step step : lesson.steps()) {
                 assertThat(step.title().byLanguage()).containsOnlyKeys("en", "es");
                 assertThat(commands(step.text().byLanguage().getOrDefault("es", "missing")))
-                        .as(lesson.name() + ": " + step.title().in("en"))
-                        .isEqualTo(commands(step.text().in("en")));
+                        .as(lesson.name() + ": " + step.title().inLanguage("en"))
+                        .isEqualTo(commands(step.text().inLanguage("en")));
             }
         }
     }
@@ -55,7 +55,7 @@ class LabLessonsTest {
     /// A student's shell is interactive, so it replaces `!` and what follows by earlier commands, even inside double
     /// quotes. `history -p` does only that, and runs nothing.
     @Test
-    void anInteractiveShellReadsEachCommandAsItIsWritten() throws Exception {
+    void noCommandIsAlteredByBashHistoryExpansion() throws Exception {
         List<String> commands = lessons().stream()
                 .flatMap(lesson -> lesson.steps().stream())
                 .flatMap(step -> Stream.concat(Stream.of(step.text()), step.hint().stream()))
@@ -76,7 +76,7 @@ class LabLessonsTest {
     }
 
     @Test
-    void whatIsCheckedHasAHintAndASolution() throws IOException {
+    void everyCheckedStepHasAHintAndASolution() throws IOException {
         for (LessonCourse lesson : lessons()) {
             for (Step step : lesson.steps()) {
                 if (step.scripts().verify().isPresent()) {
@@ -88,10 +88,10 @@ class LabLessonsTest {
     }
 
     @Test
-    void theirMachinesCanBeMade(@TempDir Path none) throws IOException {
+    void everyLessonHasATemplateWithFiveMachines(@TempDir Path none) throws IOException {
         Templates templates = new Templates(none);
         for (LessonCourse lesson : lessons()) {
-            assertThat(templates.named(lesson.template()).machines()).hasSize(5);
+            assertThat(templates.requireByName(lesson.template()).machines()).hasSize(5);
         }
     }
 }

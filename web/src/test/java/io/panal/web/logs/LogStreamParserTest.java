@@ -15,10 +15,10 @@ class LogStreamParserTest {
     private static final String TIME = "2026-01-02T03:04:05.000000006Z";
 
     @Test
-    void framesTellStreamsAndFailuresApart() throws Exception {
-        String log = frame(1, head("a") + "out \u00ff\n")
-                + frame(2, head("b") + "err\n")
-                + frame(2, head("b") + "node n is not available\n")
+    void framesDistinguishStdoutStderrAndFailures() throws Exception {
+        String log = frame(1, linePrefix("a") + "out \u00ff\n")
+                + frame(2, linePrefix("b") + "err\n")
+                + frame(2, linePrefix("b") + "node n is not available\n")
                 + frame(3, "incomplete\n");
 
         assertThat(read(log))
@@ -30,16 +30,16 @@ class LogStreamParserTest {
     }
 
     @Test
-    void aFrameThatBreaksOffIsNoLine() {
-        String whole = frame(1, head("a") + "out\n");
+    void aTruncatedFrameIsRejected() {
+        String whole = frame(1, linePrefix("a") + "out\n");
 
         assertThatThrownBy(() -> read(whole.substring(0, whole.length() - 2))).isInstanceOf(EOFException.class);
     }
 
     @Test
-    void thePartsOfATerminalsLongLineLoseTheirHeads() throws Exception {
+    void thePrefixIsStrippedFromEachPartOfALongTtyLine() throws Exception {
         String part = "x".repeat(16_384);
-        String log = (head("a") + part).repeat(9) + head("b") + "between\r\n" + head("a") + "end";
+        String log = (linePrefix("a") + part).repeat(9) + linePrefix("b") + "between\r\n" + linePrefix("a") + "end";
 
         List<LogMessage> read = read(log);
 
@@ -49,7 +49,7 @@ class LogStreamParserTest {
     }
 
     /// The details of a log driver's option `env` are left out: readers see no environment.
-    private static String head(String task) {
+    private static String linePrefix(String task) {
         return TIME + " A=secret,com.docker.swarm.node.id=n,com.docker.swarm.service.id=s,com.docker.swarm.task.id="
                 + task + ",tag=x ";
     }

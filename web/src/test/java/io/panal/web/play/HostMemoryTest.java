@@ -11,16 +11,16 @@ class HostMemoryTest {
     private static final int A_PETABYTE = 1 << 22;
 
     @Test
-    void roomIsGivenOnce() throws IOException {
+    void theSameMemoryCannotBeReservedTwice() throws IOException {
         int most = 0;
         while (HostMemory.hasRoomFor(most + 1)) {
             most++;
         }
         int some = most * 2 / 3 + 1;
 
-        HostMemory.claim(some);
+        HostMemory.reserve(some);
         try {
-            assertThatThrownBy(() -> HostMemory.claim(some))
+            assertThatThrownBy(() -> HostMemory.reserve(some))
                     .isInstanceOf(HttpRefusal.class)
                     .hasMessageContaining("full");
         } finally {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class MachineEnginesTest {
     @Test
-    void aLinkInThePlaceOfAMachinesSocketLeadsToNoSocketOfTheHost(@TempDir Path host) throws IOException {
+    void aSymlinkAtAMachinesSocketPathCannotReachAHostSocket(@TempDir Path host) throws IOException {
         Path socket = Files.createDirectories(host.resolve("root/run/panal")).resolve("docker.sock");
         var machine = new MachineEngines.MachineSocket(host.resolve("root"));
         try (var server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {

@@ -40,7 +40,7 @@ class MachineFilesTest {
         return new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static InputStream breakingOff() {
+    private static InputStream failingStream() {
         return new InputStream() {
             @Override
             public int read() throws IOException {
@@ -50,11 +50,11 @@ class MachineFilesTest {
     }
 
     @Test
-    void aFileIsWrittenWholeOrNotAtAll() throws IOException {
+    void aFileIsWrittenAtomically() throws IOException {
         Path file = directory.resolve("new/file");
         files.write(file.toString(), text("before"));
 
-        assertThatThrownBy(() -> files.write(file.toString(), new SequenceInputStream(text("half"), breakingOff())))
+        assertThatThrownBy(() -> files.write(file.toString(), new SequenceInputStream(text("half"), failingStream())))
                 .hasMessage("the client is gone");
 
         assertThat(file).hasContent("before");
@@ -63,7 +63,7 @@ class MachineFilesTest {
     }
 
     @Test
-    void onlyFilesAreWrittenOverAndRead() throws IOException {
+    void onlyRegularFilesAreOverwrittenAndRead() throws IOException {
         assertThatThrownBy(() -> files.write(directory.toString(), text("a"))).isInstanceOf(HttpRefusal.class);
         assertThatThrownBy(() -> files.write("/dev/null", text("a"))).isInstanceOf(HttpRefusal.class);
         assertThatThrownBy(() -> files.isDirectory("/dev/zero")).isInstanceOf(HttpRefusal.class);
@@ -72,7 +72,7 @@ class MachineFilesTest {
     }
 
     @Test
-    void aProgramThatClosesItsInputEarlyIsJudgedByItsStatus() throws IOException {
+    void aProgramThatClosesStdinEarlyStillReturnsItsExitStatus() throws IOException {
         var much = new ByteArrayInputStream(new byte[1 << 20]);
 
         assertThat(shell.run(machine, List.of("sh", "-c", "exec <&-; sleep 0.2; exit 3"), much)
@@ -81,7 +81,7 @@ class MachineFilesTest {
     }
 
     @Test
-    void whatNobodyWaitsForEnds() throws Exception {
+    void interruptingARequestKillsItsProcesses() throws Exception {
         Path process = directory.resolve("process");
         var ended = new CountDownLatch(1);
         Thread request = Thread.ofVirtual().start(() -> {

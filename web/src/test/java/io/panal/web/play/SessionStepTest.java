@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class SessionStepTest {
     @ParameterizedTest
     @EnumSource
-    void thePageHasWordsForEachStep(SessionStep.Kind kind) {
+    void thePageHasAMessageForEachStep(SessionStep.Kind kind) {
         SessionStep step = kind.of("worker1", "nginx");
 
         assertThat(step.text()).doesNotContain("%");

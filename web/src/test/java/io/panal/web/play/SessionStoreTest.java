@@ -21,13 +21,13 @@ class SessionStoreTest {
     private SessionRecord first;
 
     @BeforeEach
-    void begin() throws IOException {
+    void setUp() throws IOException {
         sessions = new SessionStore(directory);
         first = sessions.add("first", Optional.empty(), Instant.EPOCH, Instant.MAX);
     }
 
     @Test
-    void aRecordThatCannotBeReadKeepsNobodyFromTheOthers() throws IOException {
+    void anUnreadableRecordDoesNotAffectOtherSessions() throws IOException {
         SessionRecord broken = sessions.add("broken", Optional.empty(), Instant.EPOCH, Instant.MAX);
         Files.writeString(sessions.folder(broken.number()).resolve("session.json"), "{");
 
@@ -52,7 +52,7 @@ class SessionStoreTest {
     }
 
     @Test
-    void whatWasRemovedDoesNotComeBack() throws IOException {
+    void aRemovedSessionCannotBeSavedAgain() throws IOException {
         sessions.remove(first);
 
         assertThatThrownBy(() -> sessions.save(first)).isInstanceOf(HttpRefusal.class);
@@ -60,7 +60,7 @@ class SessionStoreTest {
     }
 
     @Test
-    void aSessionWithMachinesIsNotForgotten() throws IOException {
+    void aSessionWithMachinesCannotBeRemoved() throws IOException {
         Path machine = sessions.folder(first.number()).resolve("host/machines/a");
         Files.createDirectories(machine);
 
@@ -69,7 +69,7 @@ class SessionStoreTest {
     }
 
     @Test
-    void theNumberOfARemovalThatWasCutOffIsFree() throws IOException {
+    void theNumberOfAPartiallyRemovedSessionIsReused() throws IOException {
         Files.delete(sessions.folder(first.number()).resolve("session.json"));
 
         assertThat(sessions.add("next", Optional.empty(), Instant.EPOCH, Instant.MAX)

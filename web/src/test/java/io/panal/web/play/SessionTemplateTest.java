@@ -29,35 +29,35 @@ class SessionTemplateTest {
     Path directory;
 
     @Test
-    void theFirstTemplateIsThePlaygroundsOldFavourite() throws IOException {
+    void theFirstTemplateHasThreeManagersAndTwoWorkers() throws IOException {
         SessionTemplate first = new Templates(directory).all().getFirst().template();
 
         assertThat(first.title()).containsEntry("en", "3 Managers and 2 Workers");
         assertThat(first.machines()).hasSize(5);
-        assertThat(first.managers()).isEqualTo(3);
+        assertThat(first.managerCount()).isEqualTo(3);
     }
 
     @Test
-    void valuesStayWhatWasTyped() throws IOException {
-        SessionTemplate template = Templates.parse(PLAIN).checked(5);
+    void yamlValuesAreKeptVerbatim() throws IOException {
+        SessionTemplate template = Templates.parse(PLAIN).validate(5);
 
         assertThat(template.machines().getFirst().labels()).isEqualTo(Map.of("zone", "east", "since", "08"));
         assertThat(template.machines().getLast().run()).containsExactly("echo no");
     }
 
     @Test
-    void anOwnTemplateIsKeptUntilItIsRemoved() throws IOException {
+    void aCustomTemplateIsKeptUntilRemoved() throws IOException {
         var templates = new Templates(directory);
         templates.save(Templates.parse(PLAIN));
 
-        assertThat(templates.named("mine")).isEqualTo(Templates.parse(PLAIN));
+        assertThat(templates.requireByName("mine")).isEqualTo(Templates.parse(PLAIN));
 
         templates.remove("mine");
-        assertThatThrownBy(() -> templates.named("mine")).hasMessageContaining("there is no template \"mine\"");
+        assertThatThrownBy(() -> templates.requireByName("mine")).hasMessageContaining("there is no template \"mine\"");
     }
 
     @Test
-    void aNameLeadsToNoOtherDirectory() {
+    void aTemplateNameWithPathTraversalIsRejected() {
         var templates = new Templates(directory.resolve("templates"));
         SessionTemplate elsewhere = new SessionTemplate(
                 "../mine",
@@ -73,7 +73,7 @@ class SessionTemplateTest {
     }
 
     @Test
-    void filesThatAreNoTemplatesKeepNobodyFromTheOthers() throws IOException {
+    void invalidFilesDoNotAffectOtherTemplates() throws IOException {
         var templates = new Templates(directory);
         templates.save(Templates.parse(PLAIN));
         Files.writeString(directory.resolve("broken.yaml"), "a: [");
@@ -100,8 +100,8 @@ class SessionTemplateTest {
             {name: a, machines: &all [*all]}                                              | invalid template
             'null'                                                                        | this template is empty
             """)
-    void whatCannotBeMadeIsRefusedWithTheReason(String yaml, String reason) {
-        assertThatThrownBy(() -> Templates.parse(yaml).checked(2))
+    void anInvalidTemplateIsRejectedWithTheReason(String yaml, String reason) {
+        assertThatThrownBy(() -> Templates.parse(yaml).validate(2))
                 .isInstanceOf(HttpRefusal.class)
                 .hasMessageContaining(reason);
     }

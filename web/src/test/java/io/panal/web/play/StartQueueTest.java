@@ -22,8 +22,8 @@ class StartQueueTest {
         try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
             queue.run(
                     () -> {
-                        assertThat(enter(threads, "second")).isEqualTo(1);
-                        assertThat(enter(threads, "third")).isEqualTo(2);
+                        assertThat(enqueue(threads, "second")).isEqualTo(1);
+                        assertThat(enqueue(threads, "third")).isEqualTo(2);
                         started.add("first");
                     },
                     _ -> {},
@@ -44,7 +44,7 @@ class StartQueueTest {
     }
 
     /// @return its first position
-    private int enter(ExecutorService threads, String name) {
+    private int enqueue(ExecutorService threads, String name) {
         var position = new CompletableFuture<Integer>();
         threads.submit(() -> {
             queue.run(() -> started.add(name), position::complete, () -> true);

@@ -64,7 +64,7 @@ class ClassTest {
     }
 
     @AfterEach
-    void end() throws IOException {
+    void tearDown() throws IOException {
         browser.close();
         server.close();
     }
@@ -74,7 +74,7 @@ class ClassTest {
         serve();
     }
 
-    private Response ask(String token, String method, String path, String body) throws Exception {
+    private Response sendRequest(String token, String method, String path, String body) throws Exception {
         var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + path))
                 .header("Authorization", "Bearer " + token)
                 .method(method, HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')));
@@ -82,71 +82,71 @@ class ClassTest {
         return new Response(response.statusCode(), JsonRecords.JSON.readTree(response.body()));
     }
 
-    private Response begin(String id, String name) throws Exception {
-        return ask("student", "POST", "/api/sessions", "{'student': {'id': '%s', 'name': '%s'}}".formatted(id, name));
+    private Response createStudentSession(String id, String name) throws Exception {
+        return sendRequest("student", "POST", "/api/sessions", "{'student': {'id': '%s', 'name': '%s'}}".formatted(id, name));
     }
 
     @Test
     void aStudentGivesANameAndTheirIdStaysSecret() throws Exception {
-        assertThat(ask("student", "POST", "/api/sessions", "{}").status()).isEqualTo(400);
-        assertThat(begin("secret", " ").status()).isEqualTo(400);
+        assertThat(sendRequest("student", "POST", "/api/sessions", "{}").status()).isEqualTo(400);
+        assertThat(createStudentSession("secret", " ").status()).isEqualTo(400);
 
-        JsonNode session = begin("secret", " Ana Núñez ").body();
+        JsonNode session = createStudentSession("secret", " Ana Núñez ").body();
 
         assertThat(session.get("student").asString()).isEqualTo("Ana Núñez");
         assertThat(session.toString()).doesNotContain("secret");
-        assertThat(begin("secret", "Ana Núñez").body().get("name").asString()).isEqualTo("Ana Núñez (2)");
+        assertThat(createStudentSession("secret", "Ana Núñez").body().get("name").asString()).isEqualTo("Ana Núñez (2)");
     }
 
     @Test
-    void aStudentHasTwoSessionsWhateverTheirNameAndAlsoByCloning() throws Exception {
-        String first = begin("a", "Ana").path();
-        begin("a", "Ana");
+    void aStudentCannotBypassTheSessionLimitByRenamingOrCloning() throws Exception {
+        String first = createStudentSession("a", "Ana").path();
+        createStudentSession("a", "Ana");
         restart();
 
-        assertThat(begin("a", "Somebody else").status()).isEqualTo(429);
-        assertThat(ask("", "POST", first + "/clone", "").status()).isEqualTo(429);
-        assertThat(begin("b", "Ana").status()).isEqualTo(201);
-        ask("", "DELETE", first, "");
-        assertThat(begin("a", "Ana").status()).isEqualTo(201);
+        assertThat(createStudentSession("a", "Somebody else").status()).isEqualTo(429);
+        assertThat(sendRequest("", "POST", first + "/clone", "").status()).isEqualTo(429);
+        assertThat(createStudentSession("b", "Ana").status()).isEqualTo(201);
+        sendRequest("", "DELETE", first, "");
+        assertThat(createStudentSession("a", "Ana").status()).isEqualTo(201);
     }
 
     @Test
     void theKeyOfATeachersSessionCreatesNoOthers() throws Exception {
-        String shown = ask("teacher", "POST", "/api/sessions", "").path();
+        String shown = sendRequest("teacher", "POST", "/api/sessions", "").path();
 
-        assertThat(ask("", "POST", shown + "/clone", "").status()).isEqualTo(401);
-        assertThat(ask("student", "POST", shown + "/clone", "").status()).isEqualTo(400);
+        assertThat(sendRequest("", "POST", shown + "/clone", "").status()).isEqualTo(401);
+        assertThat(sendRequest("student", "POST", shown + "/clone", "").status()).isEqualTo(400);
     }
 
     @Test
-    void aLockedClassAdmitsOnlyThoseWhoWereThereAndWereNotSentAway() throws Exception {
-        String honest = begin("a", "Ana").path();
-        String invented = begin("b", "Nobody").path();
-        assertThat(ask("student", "PUT", "/api/class", "{'locked': true}").status())
+    void aLockedClassAdmitsOnlyKnownStudentsWhoWereNotRemoved() throws Exception {
+        String honest = createStudentSession("a", "Ana").path();
+        String invented = createStudentSession("b", "Nobody").path();
+        assertThat(sendRequest("student", "PUT", "/api/class", "{'locked': true}").status())
                 .isEqualTo(401);
 
-        ask("teacher", "PUT", "/api/class", "{'locked': true}");
-        ask("student", "DELETE", honest, "");
-        ask("teacher", "DELETE", invented, "");
+        sendRequest("teacher", "PUT", "/api/class", "{'locked': true}");
+        sendRequest("student", "DELETE", honest, "");
+        sendRequest("teacher", "DELETE", invented, "");
 
-        assertThat(begin("a", "Ana").status()).isEqualTo(201);
-        assertThat(begin("b", "Nobody").status()).isEqualTo(423);
-        assertThat(begin("c", "Late").status()).isEqualTo(423);
-        ask("teacher", "PUT", "/api/class", "{'locked': false}");
-        assertThat(begin("c", "Late").status()).isEqualTo(201);
+        assertThat(createStudentSession("a", "Ana").status()).isEqualTo(201);
+        assertThat(createStudentSession("b", "Nobody").status()).isEqualTo(423);
+        assertThat(createStudentSession("c", "Late").status()).isEqualTo(423);
+        sendRequest("teacher", "PUT", "/api/class", "{'locked': false}");
+        assertThat(createStudentSession("c", "Late").status()).isEqualTo(201);
     }
 
     @Test
     void aStudentChangesNoTemplate() throws Exception {
         String yaml = "{name: exam, machines: [{name: one}]}";
-        ask("teacher", "POST", "/api/templates", yaml);
+        sendRequest("teacher", "POST", "/api/templates", yaml);
         String before = Files.readString(directory.resolve("templates/exam.yaml"));
 
         assertThat(List.of(
-                        ask("student", "POST", begin("a", "Ana").path() + "/template", "{'name': 'exam'}"),
-                        ask("student", "POST", "/api/templates", yaml.replace("one", "two")),
-                        ask("student", "DELETE", "/api/templates/exam", "")))
+                        sendRequest("student", "POST", createStudentSession("a", "Ana").path() + "/template", "{'name': 'exam'}"),
+                        sendRequest("student", "POST", "/api/templates", yaml.replace("one", "two")),
+                        sendRequest("student", "DELETE", "/api/templates/exam", "")))
                 .extracting(Response::status)
                 .containsOnly(401);
         assertThat(directory.resolve("templates/exam.yaml")).hasContent(before);
@@ -154,7 +154,7 @@ class ClassTest {
 
     @Test
     void aSessionThatAnEarlierServerLeftUnfinishedCanBeTriedAgain() throws Exception {
-        String session = begin("a", "Ana").path();
+        String session = createStudentSession("a", "Ana").path();
         try (var folders = Files.newDirectoryStream(directory.resolve("sessions"), Files::isDirectory)) {
             Files.writeString(
                     folders.iterator().next().resolve("unfinished.json"),
@@ -163,8 +163,8 @@ class ClassTest {
 
         restart();
 
-        assertThat(ask("", "GET", session, "").body().get("canRetry").asBoolean())
+        assertThat(sendRequest("", "GET", session, "").body().get("canRetry").asBoolean())
                 .isTrue();
-        assertThat(ask("", "DELETE", session, "").status()).isEqualTo(204);
+        assertThat(sendRequest("", "DELETE", session, "").status()).isEqualTo(204);
     }
 }

@@ -37,7 +37,7 @@ class DashboardServerTest {
     private String url;
     private String token = "owner";
 
-    private void begin(boolean readOnly) throws Exception {
+    private void startServer(boolean readOnly) throws Exception {
         engine = new FakeEngine();
         Files.writeString(page.resolve("index.html"), "the page");
         var cluster = new DashboardServer.Cluster(List.of(engine.endpoint()), readOnly, new DockerClient(""));
@@ -48,13 +48,13 @@ class DashboardServerTest {
     }
 
     @AfterEach
-    void end() throws Exception {
+    void tearDown() throws Exception {
         browser.close();
         server.close();
         engine.close();
     }
 
-    private HttpResponse<String> ask(String method, String path, String... headers) throws Exception {
+    private HttpResponse<String> sendRequest(String method, String path, String... headers) throws Exception {
         var request = HttpRequest.newBuilder(URI.create(url + path))
                 .header("Authorization", "Bearer " + token)
                 .method(method, HttpRequest.BodyPublishers.noBody());
@@ -64,36 +64,36 @@ class DashboardServerTest {
 
     @Test
     void theEngineIsReachedThroughThePagesServer() throws Exception {
-        begin(false);
+        startServer(false);
 
-        assertThat(ask("GET", "/cluster").body()).isEqualTo("the page");
-        assertThat(ask("GET", "/api/cluster").body()).contains("\"readOnly\":false", "tcp://127.0.0.1");
-        assertThat(ask("GET", "/api/cluster/engine/nodes").body()).isEqualTo("[]");
-        assertThat(ask("POST", "/api/cluster/engine/services/web/update?version=1")
+        assertThat(sendRequest("GET", "/cluster").body()).isEqualTo("the page");
+        assertThat(sendRequest("GET", "/api/cluster").body()).contains("\"readOnly\":false", "tcp://127.0.0.1");
+        assertThat(sendRequest("GET", "/api/cluster/engine/nodes").body()).isEqualTo("[]");
+        assertThat(sendRequest("POST", "/api/cluster/engine/services/web/update?version=1")
                         .body())
                 .startsWith("POST /services/web/update");
     }
 
     @Test
-    void withoutATokenNobodyOnThisHostGetsAnything() throws Exception {
-        begin(false);
+    void aLocalRequestWithoutAValidTokenIsRejected() throws Exception {
+        startServer(false);
         token = "guessed";
 
-        assertThat(ask("GET", "/api/cluster/engine/swarm").statusCode()).isEqualTo(401);
-        assertThat(ask("GET", "/?token=owner").headers().firstValue("Location")).contains("/cluster?token=owner");
+        assertThat(sendRequest("GET", "/api/cluster/engine/swarm").statusCode()).isEqualTo(401);
+        assertThat(sendRequest("GET", "/?token=owner").headers().firstValue("Location")).contains("/cluster?token=owner");
     }
 
     @Test
-    void noAnswerOfTheApiRunsAsAPage() throws Exception {
-        begin(false);
+    void apiResponsesAreSandboxedByContentSecurityPolicy() throws Exception {
+        startServer(false);
 
         for (String path : List.of("/api/cluster/engine/containers/x/json", "/api/missing")) {
-            var headers = ask("GET", path).headers();
+            var headers = sendRequest("GET", path).headers();
             assertThat(headers.firstValue("Content-Security-Policy").orElseThrow())
                     .startsWith("sandbox;");
             assertThat(headers.firstValue("X-Content-Type-Options")).contains("nosniff");
         }
-        assertThat(ask("GET", "/cluster").headers().allValues("Content-Security-Policy"))
+        assertThat(sendRequest("GET", "/cluster").headers().allValues("Content-Security-Policy"))
                 .singleElement()
                 .asString()
                 .doesNotContain("sandbox");
@@ -101,46 +101,46 @@ class DashboardServerTest {
 
     @ParameterizedTest
     @CsvSource({"true, owner", "false, reader"})
-    void whoOnlyReadsChangesNothingAndSeesNoSpec(boolean readOnly, String shown) throws Exception {
-        begin(readOnly);
+    void aReadOnlyUserChangesNothingAndSeesNoSpec(boolean readOnly, String shown) throws Exception {
+        startServer(readOnly);
         token = shown;
 
-        assertThat(ask("GET", "/api/cluster/engine/services/web/logs").body()).startsWith("GET /services/web/logs");
+        assertThat(sendRequest("GET", "/api/cluster/engine/services/web/logs").body()).startsWith("GET /services/web/logs");
         for (String query : List.of("details=1", "stdout=1&%64etails=1", "tail=1;details=1")) {
-            assertThat(ask("GET", "/api/cluster/engine/services/web/logs?" + query)
+            assertThat(sendRequest("GET", "/api/cluster/engine/services/web/logs?" + query)
                             .statusCode())
                     .isEqualTo(403);
         }
         for (String path : List.of("services", "services/web", "tasks", "tasks/a1", "containers/a1/json")) {
-            assertThat(ask("GET", "/api/cluster/engine/" + path).statusCode()).isEqualTo(403);
+            assertThat(sendRequest("GET", "/api/cluster/engine/" + path).statusCode()).isEqualTo(403);
         }
-        assertThat(ask("POST", "/api/cluster/engine/services/create").statusCode())
+        assertThat(sendRequest("POST", "/api/cluster/engine/services/create").statusCode())
                 .isEqualTo(403);
-        assertThat(ask("GET", "/api/cluster/engine/swarm").statusCode()).isEqualTo(403);
+        assertThat(sendRequest("GET", "/api/cluster/engine/swarm").statusCode()).isEqualTo(403);
         for (String call : List.of("POST ", "DELETE ", "GET /file", "POST /review", "GET /deployment")) {
             String[] words = call.split(" ", -1);
-            assertThat(ask(words[0], "/api/cluster/stacks/web" + words[1]).statusCode())
+            assertThat(sendRequest(words[0], "/api/cluster/stacks/web" + words[1]).statusCode())
                     .isEqualTo(403);
         }
-        assertThat(ask("GET", "/api/cluster/tasks/x/terminals/1").statusCode()).isEqualTo(403);
+        assertThat(sendRequest("GET", "/api/cluster/tasks/x/terminals/1").statusCode()).isEqualTo(403);
     }
 
     @Test
     void aReaderSeesDecisionsWithoutTheErrorsOfTasks() throws Exception {
-        begin(false);
+        startServer(false);
         engine.lists.put("panal/events", List.of(Map.of("Action", "tasks replaced", "Error", "secret")));
-        assertThat(ask("GET", "/api/cluster/decisions").body()).contains("secret");
+        assertThat(sendRequest("GET", "/api/cluster/decisions").body()).contains("secret");
         token = "reader";
-        assertThat(ask("GET", "/api/cluster/decisions").body())
+        assertThat(sendRequest("GET", "/api/cluster/decisions").body())
                 .contains("tasks replaced")
                 .doesNotContain("secret");
     }
 
     @Test
-    void aForeignPageGetsNothing() throws Exception {
-        begin(false);
+    void aCrossOriginRequestIsRejected() throws Exception {
+        startServer(false);
 
-        assertThat(ask("GET", "/api/cluster/engine/nodes", "Origin", "http://elsewhere.example")
+        assertThat(sendRequest("GET", "/api/cluster/engine/nodes", "Origin", "http://elsewhere.example")
                         .statusCode())
                 .isEqualTo(403);
     }

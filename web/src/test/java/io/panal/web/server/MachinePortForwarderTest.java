@@ -67,10 +67,10 @@ class MachinePortForwarderTest {
     }
 
     private static String cookie(URI link) throws IOException {
-        return get(link, link.getPath(), "").values("Set-Cookie").getFirst().replaceFirst(";.*", "");
+        return get(link, link.getPath(), "").headerValues("Set-Cookie").getFirst().replaceFirst(";.*", "");
     }
 
-    private static String rest(Socket socket) throws IOException {
+    private static String readRemaining(Socket socket) throws IOException {
         return new String(socket.getInputStream().readAllBytes(), UTF_8);
     }
 
@@ -82,20 +82,20 @@ class MachinePortForwarderTest {
     }
 
     @Test
-    void onlyThePortsOwnPassOpensIt() throws IOException {
+    void aPortAcceptsOnlyItsOwnAccessToken() throws IOException {
         URI link = open("ana", 1);
         URI other = open("luis", 1);
 
         assertThat(link.toString()).doesNotContain("key-of");
-        assertThat(get(link, "/", "").subject()).isEqualTo("403");
-        assertThat(get(link, other.getPath(), cookie(other)).subject()).isEqualTo("403");
-        assertThat(get(link, "/", cookie(link)).subject())
+        assertThat(get(link, "/", "").targetOrStatus()).isEqualTo("403");
+        assertThat(get(link, other.getPath(), cookie(other)).targetOrStatus()).isEqualTo("403");
+        assertThat(get(link, "/", cookie(link)).targetOrStatus())
                 .as("admitted, but nothing listens")
                 .isEqualTo("502");
     }
 
     @Test
-    void anApplicationNeitherSeesNorSetsPassesEvenIfItKeepsTheConnection() throws IOException {
+    void anApplicationCanNeitherReadNorSetAccessCookiesEvenWithKeepAlive() throws IOException {
         URI link = open("ana", application.getLocalPort());
         String cookies = "Cookie: %s; own=1; %s\n".formatted(cookie(open("luis", 1)), cookie(link));
 
@@ -111,42 +111,42 @@ class MachinePortForwarderTest {
                     Set-Cookie: own=2
 
                     hello""");
-            assertThat(MessageHead.read(browser.getInputStream()).subject()).isEqualTo("100");
+            assertThat(MessageHead.read(browser.getInputStream()).targetOrStatus()).isEqualTo("100");
             MessageHead response = MessageHead.read(browser.getInputStream());
             write(browser, "GET /second HTTP/1.1\n" + cookies + "\n");
             browser.shutdownOutput();
 
-            assertThat(request.values("Cookie")).containsExactly("own=1");
-            assertThat(rest(served)).isEqualTo("a=b");
-            assertThat(response.values("Set-Cookie")).containsExactly("own=2");
-            assertThat(response.values("Connection")).containsExactly("close");
+            assertThat(request.headerValues("Cookie")).containsExactly("own=1");
+            assertThat(readRemaining(served)).isEqualTo("a=b");
+            assertThat(response.headerValues("Set-Cookie")).containsExactly("own=2");
+            assertThat(response.headerValues("Connection")).containsExactly("close");
             served.shutdownOutput();
-            assertThat(rest(browser)).isEqualTo("hello");
+            assertThat(readRemaining(browser)).isEqualTo("hello");
         }
     }
 
     @Test
-    void aWebsocketNeedsThePassAndThePortsOwnPage() throws IOException {
+    void aWebSocketRequiresTheAccessCookieAndTheSameOrigin() throws IOException {
         URI link = open("ana", application.getLocalPort());
         String upgrade = "GET /live HTTP/1.1\nHost: class:1\nUpgrade: websocket\nOrigin: http://%s\nCookie: %s\n\n";
         for (String refused : List.of(upgrade.formatted("class:1", ""), upgrade.formatted("class:2", cookie(link)))) {
             try (Socket browser = send(link, refused)) {
-                assertThat(rest(browser)).startsWith("HTTP/1.1 403");
+                assertThat(readRemaining(browser)).startsWith("HTTP/1.1 403");
             }
         }
 
         try (Socket browser = send(link, upgrade.formatted("class:1", cookie(link)));
                 Socket served = application.accept()) {
-            assertThat(MessageHead.read(served.getInputStream()).values("Cookie"))
+            assertThat(MessageHead.read(served.getInputStream()).headerValues("Cookie"))
                     .isEmpty();
             write(served, "HTTP/1.1 101 Switching Protocols\nConnection: Upgrade\n\ndown");
-            assertThat(MessageHead.read(browser.getInputStream()).values("Connection"))
+            assertThat(MessageHead.read(browser.getInputStream()).headerValues("Connection"))
                     .containsExactly("Upgrade");
             write(browser, "up");
             browser.shutdownOutput();
-            assertThat(rest(served)).isEqualTo("up");
+            assertThat(readRemaining(served)).isEqualTo("up");
             served.shutdownOutput();
-            assertThat(rest(browser)).isEqualTo("down");
+            assertThat(readRemaining(browser)).isEqualTo("down");
         }
     }
 
@@ -159,8 +159,8 @@ class MachinePortForwarderTest {
             }
             URI after = open("luis", 1);
 
-            assertThat(get(before, before.getPath(), "").subject()).isEqualTo("303");
-            assertThat(get(after, after.getPath(), "").subject()).isEqualTo("303");
+            assertThat(get(before, before.getPath(), "").targetOrStatus()).isEqualTo("303");
+            assertThat(get(after, after.getPath(), "").targetOrStatus()).isEqualTo("303");
         }
     }
 
@@ -168,14 +168,14 @@ class MachinePortForwarderTest {
     void thePortsOfAnEndedSessionClose() throws IOException {
         URI link = open("ana", 1);
 
-        forwarder.forget("key-of-ana");
+        forwarder.closePortsOf("key-of-ana");
 
         assertThatThrownBy(() -> cookie(link)).isInstanceOf(ConnectException.class);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "8881", "0-5", "9-8", "1-65536", "a-b"})
-    void theseAreNoRanges(String text) {
+    void invalidPortRangesAreRejected(String text) {
         assertThat(PortRange.parse(text)).isEmpty();
     }
 }

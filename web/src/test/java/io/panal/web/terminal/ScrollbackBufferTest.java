@@ -23,10 +23,10 @@ class ScrollbackBufferTest {
     }
 
     @Test
-    void whoComesLaterReadsWhatWasPrintedBefore() {
+    void aLateReaderGetsTheEarlierOutput() {
         print("one\ntwo\n");
 
-        assertThat(output.newestPart()).isZero();
+        assertThat(output.replayPosition()).isZero();
         assertThat(read(0)).isEqualTo("one\ntwo\n");
         assertThat(read(4)).isEqualTo("two\n");
     }
@@ -39,8 +39,8 @@ class ScrollbackBufferTest {
         }
         print("the end\n");
 
-        assertThat(output.oldest()).isEqualTo(50_000 * 100 + 8 - MEGABYTE);
-        String newest = read(output.newestPart());
+        assertThat(output.oldestPosition()).isEqualTo(50_000 * 100 + 8 - MEGABYTE);
+        String newest = read(output.replayPosition());
         assertThat(newest).startsWith("x".repeat(99) + "\n").endsWith("the end\n");
         assertThat(newest.length()).isBetween(MEGABYTE / 2 - 100, MEGABYTE / 2);
     }
@@ -57,14 +57,14 @@ class ScrollbackBufferTest {
         }
 
         byte[] target = new byte[MEGABYTE];
-        int count = output.read(output.oldest(), target, target.length);
+        int count = output.read(output.oldestPosition(), target, target.length);
 
         assertThat(count).isEqualTo(MEGABYTE);
         assertThat(target).isEqualTo(Arrays.copyOfRange(all, all.length - MEGABYTE, all.length));
     }
 
     @Test
-    void theEndIsToldApartFromSilence() {
+    void endOfOutputIsDistinguishedFromNoNewData() {
         print("a");
 
         assertThat(output.read(1, new byte[10], 10)).isZero();

@@ -98,7 +98,7 @@ class TerminalTest {
     }
 
     @Test
-    void whatIsTypedRunsAndASecondBrowserSeesItToo() throws Exception {
+    void typedInputRunsAndASecondBrowserSeesTheOutput() throws Exception {
         var first = new Browser();
         java.net.http.WebSocket socket = open(first);
         type(socket, "echo $((40 + 2)) of $(stty size)\n");
@@ -111,7 +111,7 @@ class TerminalTest {
     }
 
     @Test
-    void theProgramHearsOfANewSize() throws Exception {
+    void aResizeReachesTheShell() throws Exception {
         var browser = new Browser();
         java.net.http.WebSocket socket = open(browser);
 
@@ -122,7 +122,7 @@ class TerminalTest {
     }
 
     @Test
-    void aBrowserThatShowsNothingGetsNoMoreThanItsWindowAndTheShellGoesOn() throws Exception {
+    void aStalledBrowserIsLimitedByFlowControlAndDoesNotBlockTheShell() throws Exception {
         var idle = new Browser();
         java.net.http.WebSocket _ = open(idle);
         var quick = new Browser();
@@ -156,7 +156,7 @@ class TerminalTest {
     }
 
     @Test
-    void aBrowserThatFallsBehindIsToldSoAndGetsTheEndWhole() throws Exception {
+    void aBrowserThatFallsBehindIsNotifiedAndGetsTheFinalOutput() throws Exception {
         var browser = new Browser();
         java.net.http.WebSocket socket = open(browser);
         type(socket, "stty raw; seq 10000000 15555555; exit 7\n");
@@ -179,7 +179,7 @@ class TerminalTest {
     }
 
     @Test
-    void theStatusIsToldWhenTheShellEnds() throws Exception {
+    void theExitStatusIsSentWhenTheShellExits() throws Exception {
         var browser = new Browser();
         java.net.http.WebSocket socket = open(browser);
 

@@ -30,12 +30,12 @@ public final class AddressCandidates {
     /// The candidates, and those that would be if they were not drained: they may not know of their drain yet.
     public static List<Node> group(MovingAddress address, View view) {
         List<Constraint> constraints = Constraint.of(address.constraints());
-        Optional<HookTemplate> hook = hook(address, view);
+        Optional<HookTemplate> hook = findHook(address, view);
         return view.nodes().all().stream()
-                .filter(node -> !node.status().is(Node.Reason.LEFT)
-                        && source(address, node).isPresent()
+                .filter(node -> !node.status().hasReason(Node.Reason.LEFT)
+                        && findSourceAddress(address, node).isPresent()
                         && Constraint.allMatch(constraints, node)
-                        && hook.map(template -> template.suits(node, address.address()))
+                        && hook.map(template -> template.canExpandFor(node, address.address()))
                                 .orElse(true))
                 .sorted(Comparator.comparing(AddressCandidates::isDrained)
                         .thenComparing(node -> node.meta().createdAt()))
@@ -45,26 +45,26 @@ public final class AddressCandidates {
 
     /// The node's address from which it would speak VRRP. A provider routes an address to any subnet, so with a
     /// hook any address of the same family will do.
-    public static Optional<String> source(MovingAddress address, Node node) {
+    public static Optional<String> findSourceAddress(MovingAddress address, Node node) {
         List<String> interfaces = node.addressReport().interfaces();
-        Optional<String> near = best(
-                interfaces.stream().filter(cidr -> IpAddresses.isNeighbour(cidr, address.address())), address, node);
-        return near.isPresent() || address.hook().isEmpty() ? near : best(interfaces.stream(), address, node);
+        Optional<String> near = chooseSourceAddress(
+                interfaces.stream().filter(cidr -> IpAddresses.isHostInSubnet(cidr, address.address())), address, node);
+        return near.isPresent() || address.hook().isEmpty() ? near : chooseSourceAddress(interfaces.stream(), address, node);
     }
 
-    private static Optional<String> best(Stream<String> interfaces, MovingAddress address, Node node) {
+    private static Optional<String> chooseSourceAddress(Stream<String> interfaces, MovingAddress address, Node node) {
         return interfaces
-                .flatMap(cidr -> IpAddresses.unicast(cidr.substring(0, cidr.indexOf('/'))).stream())
+                .flatMap(cidr -> IpAddresses.normalizeUnicast(cidr.substring(0, cidr.indexOf('/'))).stream())
                 .filter(host ->
                         host.contains(":") == address.address().contains(":") && !host.equals(address.address()))
                 .min(Comparator.comparing(host -> !host.equals(node.status().addr())));
     }
 
     /// Whether a change of a node may change the orders of others.
-    public static boolean isConcerned(Node previous, Node next) {
+    public static boolean affectsCandidates(Node previous, Node next) {
         return !previous.spec().equals(next.spec())
                 || !previous.description().equals(next.description())
-                || previous.status().is(Node.Reason.LEFT) != next.status().is(Node.Reason.LEFT)
+                || previous.status().hasReason(Node.Reason.LEFT) != next.status().hasReason(Node.Reason.LEFT)
                 || !previous.addressReport()
                         .interfaces()
                         .equals(next.addressReport().interfaces());
@@ -82,7 +82,7 @@ public final class AddressCandidates {
         Map<Id<Node>, List<AddressOrder>> orders = new TreeMap<>();
         for (MovingAddress address : view.movingAddresses()) {
             List<String> sources = group(address, view).stream()
-                    .flatMap(node -> source(address, node).stream())
+                    .flatMap(node -> findSourceAddress(address, node).stream())
                     .distinct()
                     .toList();
             for (Node node : of(address, view)) {
@@ -90,15 +90,15 @@ public final class AddressCandidates {
                         .add(new AddressOrder(
                                 address.address(),
                                 address.routerId(),
-                                source(address, node).orElseThrow(),
+                                findSourceAddress(address, node).orElseThrow(),
                                 sources,
-                                hook(address, view).flatMap(template -> template.filled(node, address.address()))));
+                                findHook(address, view).flatMap(template -> template.expand(node, address.address()))));
             }
         }
         return orders;
     }
 
-    private static Optional<HookTemplate> hook(MovingAddress address, View view) {
+    private static Optional<HookTemplate> findHook(MovingAddress address, View view) {
         return address.hook().isEmpty()
                 ? Optional.empty()
                 : view.secretNamed(address.hook()).map(HookTemplate::of);

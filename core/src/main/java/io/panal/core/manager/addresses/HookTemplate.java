@@ -29,11 +29,11 @@ public record HookTemplate(String text) {
     }
 
     /// Why it describes no request. The sentence quotes nothing of the secret.
-    public Optional<String> refusal() {
+    public Optional<String> validate() {
         if (text.length() > CHARACTERS_MAX) {
             return Optional.of("it has more than %d characters".formatted(CHARACTERS_MAX));
         }
-        if (!names().allMatch(name -> name.matches("\\.Address|\\.Node\\.(ID|Hostname|Labels\\..+)"))) {
+        if (!placeholderNames().allMatch(name -> name.matches("\\.Address|\\.Node\\.(ID|Hostname|Labels\\..+)"))) {
             return Optional.of(
                     "its placeholders must be {{.Address}}, {{.Node.ID}}, {{.Node.Hostname}} or {{.Node.Labels.NAME}}");
         }
@@ -44,22 +44,22 @@ public record HookTemplate(String text) {
     }
 
     /// Whether the node has one word for each placeholder.
-    boolean suits(Node node, String address) {
-        return names().allMatch(
-                        name -> WORD.matcher(valueOf(name, node, address)).matches());
+    boolean canExpandFor(Node node, String address) {
+        return placeholderNames().allMatch(
+                        name -> WORD.matcher(resolvePlaceholder(name, node, address)).matches());
     }
 
-    Optional<AddressOrder.Hook> filled(Node node, String address) {
+    Optional<AddressOrder.Hook> expand(Node node, String address) {
         return parse(PLACEHOLDER
                 .matcher(text)
-                .replaceAll(found -> Matcher.quoteReplacement(valueOf(found.group(1), node, address))));
+                .replaceAll(found -> Matcher.quoteReplacement(resolvePlaceholder(found.group(1), node, address))));
     }
 
-    private Stream<String> names() {
+    private Stream<String> placeholderNames() {
         return PLACEHOLDER.matcher(text).results().map(found -> found.group(1));
     }
 
-    private static String valueOf(String name, Node node, String address) {
+    private static String resolvePlaceholder(String name, Node node, String address) {
         return switch (name) {
             case ".Address" -> address;
             case ".Node.ID" -> node.id().value();

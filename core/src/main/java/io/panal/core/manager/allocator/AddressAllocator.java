@@ -35,7 +35,7 @@ final class AddressAllocator {
             }
         }
 
-        private long last() {
+        private long lastAddress() {
             return pool.base() + pool.size() - 1;
         }
 
@@ -43,8 +43,8 @@ final class AddressAllocator {
             return pool.size() - reserved.size();
         }
 
-        long given(AddressLeases leases) {
-            return leases.count(network, pool.base(), last());
+        long countAllocated(AddressLeases leases) {
+            return leases.count(network, pool.base(), lastAddress());
         }
 
         boolean isFree(long address, AddressLeases leases) {
@@ -53,23 +53,23 @@ final class AddressAllocator {
 
         /// The next free address after the last allocated one. An address that has just become free is not
         /// reused immediately, because others may still send packets to its former owner.
-        Optional<String> free(AddressLeases leases) {
-            OptionalLong latest = leases.latest(network, pool.base(), last());
-            OptionalLong found = free(latest.isPresent() ? latest.getAsLong() + 1 : pool.base(), leases);
-            found = found.isPresent() ? found : free(pool.base(), leases);
-            return found.isPresent() ? Optional.of(shown(found.getAsLong())) : Optional.empty();
+        Optional<String> findFree(AddressLeases leases) {
+            OptionalLong latest = leases.lastAllocated(network, pool.base(), lastAddress());
+            OptionalLong found = findFreeFrom(latest.isPresent() ? latest.getAsLong() + 1 : pool.base(), leases);
+            found = found.isPresent() ? found : findFreeFrom(pool.base(), leases);
+            return found.isPresent() ? Optional.of(toCidr(found.getAsLong())) : Optional.empty();
         }
 
-        private OptionalLong free(long from, AddressLeases leases) {
-            OptionalLong found = leases.free(network, from, last());
+        private OptionalLong findFreeFrom(long from, AddressLeases leases) {
+            OptionalLong found = leases.firstFree(network, from, lastAddress());
             while (found.isPresent() && reserved.contains(found.getAsLong())) {
-                found = leases.free(network, found.getAsLong() + 1, last());
+                found = leases.firstFree(network, found.getAsLong() + 1, lastAddress());
             }
             return found;
         }
 
-        String shown(long address) {
-            return Subnet.text(address) + "/" + subnet.bits();
+        String toCidr(long address) {
+            return Subnet.formatAddress(address) + "/" + subnet.bits();
         }
     }
 
@@ -81,14 +81,14 @@ final class AddressAllocator {
         static AddressSpace of(Id<Network> network, List<Network.Subnet> subnets) {
             List<AddressRange> ranges = subnets.stream()
                     .flatMap(
-                            given -> Subnet.parse(given.subnet()).stream().map(subnet -> range(network, given, subnet)))
+                            given -> Subnet.parse(given.subnet()).stream().map(subnet -> createRange(network, given, subnet)))
                     .toList();
             List<Ipv6Subnet> ipv6 = subnets.stream()
                     .flatMap(given -> Ipv6Subnet.parse(given.subnet()).stream())
                     .toList();
             for (Network.Subnet given : subnets) {
                 for (Ipv6Subnet wide : ipv6) {
-                    kept(given)
+                    reservedAddresses(given)
                             .flatMap(text -> wide.ipv4Of(text).stream())
                             .forEach(number -> ranges.forEach(range -> range.reserve(number)));
                 }
@@ -96,23 +96,23 @@ final class AddressAllocator {
             return new AddressSpace(ranges, ipv6);
         }
 
-        private static AddressRange range(Id<Network> network, Network.Subnet given, Subnet subnet) {
+        private static AddressRange createRange(Id<Network> network, Network.Subnet given, Subnet subnet) {
             AddressRange range =
                     AddressRange.of(network, subnet, Subnet.parse(given.ipRange()).orElse(subnet));
             range.reserve(subnet.base());
             range.reserve(subnet.base() + subnet.size() - 1);
-            kept(given).flatMap(text -> Subnet.address(text).stream()).forEach(range::reserve);
+            reservedAddresses(given).flatMap(text -> Subnet.parseAddress(text).stream()).forEach(range::reserve);
             return range;
         }
 
-        private static Stream<String> kept(Network.Subnet given) {
+        private static Stream<String> reservedAddresses(Network.Subnet given) {
             return Stream.concat(Stream.of(given.gateway()), given.auxiliaryAddresses().values().stream());
         }
 
-        List<String> all(String given) {
+        List<String> withIpv6(String given) {
             List<String> all = new ArrayList<>(List.of(given));
             for (Ipv6Subnet wide : ipv6) {
-                Subnet.address(given).ifPresent(number -> all.add(wide.addressOf(number) + "/" + wide.bits()));
+                Subnet.parseAddress(given).ifPresent(number -> all.add(wide.addressOf(number) + "/" + wide.bits()));
             }
             return all;
         }
@@ -126,7 +126,7 @@ final class AddressAllocator {
         this.turn = turn;
     }
 
-    private AddressSpace space(Id<Network> id) {
+    private AddressSpace addressSpaceOf(Id<Network> id) {
         Optional<Network.Allocation> allocation =
                 turn.view().networks().find(id).flatMap(Network::allocation);
         return allocation
@@ -139,50 +139,50 @@ final class AddressAllocator {
     }
 
     /// Returns a free address with its prefix length; empty if the network is full or has no subnet yet. Adds
-    /// a subnet to a full network that [grows][SubnetPools#grows].
-    Optional<String> give(Id<Network> network) {
-        Optional<Network> growing = turn.view().networks().find(network).filter(SubnetPools::grows);
-        List<AddressRange> ranges = space(network).ranges();
+    /// a subnet to a full network that [grows][SubnetPools#canGrow].
+    Optional<String> allocate(Id<Network> network) {
+        Optional<Network> growing = turn.view().networks().find(network).filter(SubnetPools::canGrow);
+        List<AddressRange> ranges = addressSpaceOf(network).ranges();
         // The newest subnet has the most room.
         Optional<String> free = (growing.isPresent() ? ranges.reversed() : ranges)
-                .stream().flatMap(range -> range.free(leases()).stream()).findFirst();
+                .stream().flatMap(range -> range.findFree(leases()).stream()).findFirst();
         Optional<Network> grown =
-                free.isEmpty() ? growing.flatMap(full -> SubnetPools.grown(full, turn.view())) : Optional.empty();
+                free.isEmpty() ? growing.flatMap(full -> SubnetPools.grow(full, turn.view())) : Optional.empty();
         if (grown.isEmpty()) {
             return free;
         }
         turn.put(grown.get());
         spaces.remove(network);
-        return give(network);
+        return allocate(network);
     }
 
-    /// Returns the requested IPv4 address and its IPv6 address, like [#giveAll].
+    /// Returns the requested IPv4 address and its IPv6 address, like [#allocateDualStack].
     ///
     /// @return empty if the address is in use or cannot be allocated in this network
-    Optional<List<String>> giveThis(Id<Network> network, String asked) {
-        AddressSpace space = space(network);
-        return Subnet.address(asked)
+    Optional<List<String>> allocateRequested(Id<Network> network, String asked) {
+        AddressSpace space = addressSpaceOf(network);
+        return Subnet.parseAddress(asked)
                 .flatMap(number -> space.ranges().stream()
                         .filter(range -> range.isFree(number, leases()))
                         .findFirst()
-                        .map(range -> space.all(range.shown(number))));
+                        .map(range -> space.withIpv6(range.toCidr(number))));
     }
 
     /// Returns a free address of each family that the network has, with prefix lengths, IPv4 first.
     ///
-    /// @return empty in the same cases as [#give]
-    Optional<List<String>> giveAll(Id<Network> network) {
-        return give(network).map(space(network)::all);
+    /// @return empty in the same cases as [#allocate]
+    Optional<List<String>> allocateDualStack(Id<Network> network) {
+        return allocate(network).map(addressSpaceOf(network)::withIpv6);
     }
 
     /// Returns a reserved address together with its IPv6 addresses.
     List<String> withIpv6(SlotAddress reserved) {
-        return space(reserved.network()).all(reserved.address());
+        return addressSpaceOf(reserved.network()).withIpv6(reserved.address());
     }
 
     /// How many addresses of a network are in use, for the message that it is full.
-    String use(Id<Network> network) {
-        List<AddressRange> ranges = space(network).ranges();
+    String describeUsage(Id<Network> network) {
+        List<AddressRange> ranges = addressSpaceOf(network).ranges();
         long idle = idleReservations.computeIfAbsent(network, _ -> SlotAddresses.countIdle(network, turn.view()));
         String remedy = idle == 0
                 ? ""
@@ -191,7 +191,7 @@ final class AddressAllocator {
         return "%d of %d are in use%s"
                 .formatted(
                         ranges.stream()
-                                .mapToLong(range -> range.given(leases()))
+                                .mapToLong(range -> range.countAllocated(leases()))
                                 .sum(),
                         ranges.stream().mapToLong(AddressRange::capacity).sum(),
                         remedy);

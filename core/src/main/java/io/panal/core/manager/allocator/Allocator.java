@@ -35,7 +35,7 @@ public final class Allocator {
     }
 
     /// Deletes removed networks whose last task is gone.
-    public void departed() {
+    public void deleteRemovedNetworks() {
         View view = turn.view();
         for (Network network : view.networks().all()) {
             if (network.departing() && view.tasksIn(network.id()).isEmpty()) {
@@ -45,10 +45,10 @@ public final class Allocator {
     }
 
     /// Allocates a subnet to every network that has none.
-    public void networks() {
+    public void allocateNetworks() {
         for (Network network : turn.view().networks().all()) {
-            if (network.allocation().isEmpty() && !network.isOfNode()) {
-                SubnetPools.allocation(network, turn.view()).map(network::allocated).ifPresent(turn::put);
+            if (network.allocation().isEmpty() && !network.isNodeLocal()) {
+                SubnetPools.allocate(network, turn.view()).map(network::withAllocation).ifPresent(turn::put);
             }
         }
     }
@@ -56,23 +56,23 @@ public final class Allocator {
     /// Has room for a batch of its own, so that a service gets its address even if its tasks fill every turn.
     ///
     /// @return when to try again, if that room is used up or a network has no free address for the service
-    public Plan service(Id<Service> id) {
-        Plan.Builder plan = turn.plan();
+    public Plan allocateService(Id<Service> id) {
+        Plan.Builder plan = turn.newPlan();
         turn.view().services().find(id).ifPresent(service -> {
-            Service.Endpoint given = endpoint(service, plan);
+            Service.Endpoint given = allocateEndpoint(service, plan);
             if (given.equals(service.endpoint())) {
                 return;
             }
             if (endowed++ < turn.limits().batchChanges()) {
-                plan.put(service.endowed(given));
+                plan.put(service.withEndpoint(given));
             } else {
-                plan.askAt(turn.now());
+                plan.recheckAt(turn.now());
             }
         });
-        return plan.plan();
+        return plan.build();
     }
 
-    private Service.Endpoint endpoint(Service service, Plan.Builder plan) {
+    private Service.Endpoint allocateEndpoint(Service service, Plan.Builder plan) {
         View view = turn.view();
         ServiceSpec spec = service.spec();
         List<Id<Network>> networks = Attachments.desiredBy(service, view);
@@ -84,28 +84,28 @@ public final class Allocator {
             Optional<Service.VirtualIp> vip = service.endpoint().virtualIps().stream()
                     .filter(held -> held.networkId().equals(network))
                     .findFirst()
-                    .or(() -> address(network).map(address -> new Service.VirtualIp(network, address)));
-            vip.ifPresentOrElse(vips::add, () -> plan.askAt(turn.now().plus(RETRY_DELAY)));
+                    .or(() -> allocateVirtualIp(network).map(address -> new Service.VirtualIp(network, address)));
+            vip.ifPresentOrElse(vips::add, () -> plan.recheckAt(turn.now().plus(RETRY_DELAY)));
         }
-        return new Service.Endpoint(spec.endpointSpec(), PublishedPorts.of(service, view), vips);
+        return new Service.Endpoint(spec.endpointSpec(), PublishedPorts.allocate(service, view), vips);
     }
 
     /// A node's own networks have no addresses for the swarm to allocate, and need none.
-    private Optional<String> address(Id<Network> id) {
-        return Attachments.isOfNode(id, turn.view()) ? Optional.of("") : addresses.give(id);
+    private Optional<String> allocateVirtualIp(Id<Network> id) {
+        return Attachments.isNodeLocal(id, turn.view()) ? Optional.of("") : addresses.allocate(id);
     }
 
     /// Allocates addresses to every task that waits for them.
-    public void tasks() {
+    public void allocateTasks() {
         // Services and networks stay the same meanwhile; only addresses need the latest view.
         View view = turn.view();
-        for (Task task : turn.waiting()) {
-            if (!turn.attends(task.serviceId())) {
+        for (Task task : turn.pendingTasks()) {
+            if (!turn.tryWorkOn(task.serviceId())) {
                 continue;
             }
-            if (task.status().state() == TaskState.NEW && turn.takes(task)) {
-                Task next = addressed(task, view);
-                if (isOther(next, task)) {
+            if (task.status().state() == TaskState.NEW && turn.hasRoomFor(task)) {
+                Task next = allocateAttachments(task, view);
+                if (hasNewAllocationResult(next, task)) {
                     turn.put(next);
                 }
             }
@@ -113,26 +113,26 @@ public final class Allocator {
     }
 
     /// Whether a task that has found no address would find one now, or be refused for another reason.
-    public boolean respondsOtherwise(Task refused) {
-        return isOther(addressed(refused, turn.view()), refused);
+    public boolean wouldRetryDiffer(Task refused) {
+        return hasNewAllocationResult(allocateAttachments(refused, turn.view()), refused);
     }
 
-    private static boolean isOther(Task next, Task previous) {
+    private static boolean hasNewAllocationResult(Task next, Task previous) {
         return next.status().state() != TaskState.NEW
                 || !next.status().err().equals(previous.status().err());
     }
 
     /// The task with its addresses, or with the reason why it gets none.
-    private Task addressed(Task task, View view) {
+    private Task allocateAttachments(Task task, View view) {
         Optional<Service> service = view.services().find(task.serviceId());
         if (service.isEmpty()) {
             return task;
         }
-        Optional<String> missing = Attachments.missing(service.get().spec(), view);
+        Optional<String> missing = Attachments.findMissing(service.get().spec(), view);
         if (missing.isPresent()) {
             // A failed update may have returned to a spec whose network was removed. Without this check, the task
             // could reach networks that it should not reach.
-            return task.waitingBecause(Reason.OTHER, "network %s not found".formatted(missing.get()), turn.now());
+            return task.withWaitReason(Reason.OTHER, "network %s not found".formatted(missing.get()), turn.now());
         }
         boolean disablesIpv6 = view.containerOf(task)
                 .filter(spec -> ContainerSpec.disablesIpv6(spec.sysctls()))
@@ -141,7 +141,7 @@ public final class Allocator {
         List<Task.Attachment> given = new ArrayList<>();
         for (Id<Network> id : Attachments.desiredBy(service.get(), view)) {
             Network network = view.networks().require(id);
-            if (network.isOfNode()) {
+            if (network.isNodeLocal()) {
                 given.add(new Task.Attachment(id, List.of(), List.of()));
                 continue;
             }
@@ -149,57 +149,57 @@ public final class Allocator {
                     .filter(address -> address.network().equals(id))
                     .findFirst()
                     .map(addresses::withIpv6)
-                    .or(() -> addresses.giveAll(id));
+                    .or(() -> addresses.allocateDualStack(id));
             if (leased.isEmpty()) {
-                return task.waitingBecause(Reason.OTHER, full(network), turn.now());
+                return task.withWaitReason(Reason.OTHER, networkFullMessage(network), turn.now());
             }
             List<String> aliases = Attachments.aliases(service.get().spec(), network);
             boolean forRoutes = network.spec().ingress()
                     && service.get().spec().ingressPorts().isEmpty();
-            given.add(new Task.Attachment(id, usable(leased.get(), disablesIpv6), aliases, forRoutes));
+            given.add(new Task.Attachment(id, usableAddresses(leased.get(), disablesIpv6), aliases, forRoutes));
         }
-        return task.allocated(given, turn.now());
+        return task.withAllocation(given, turn.now());
     }
 
     /// The addresses that a container gets of those that are its own.
     ///
     /// @param given IPv4 first
-    public static List<String> usable(List<String> given, boolean disablesIpv6) {
+    public static List<String> usableAddresses(List<String> given, boolean disablesIpv6) {
         return disablesIpv6 ? List.of(given.getFirst()) : given;
     }
 
     /// The message that a network has no free address, with numbers.
-    public String full(Network network) {
+    public String networkFullMessage(Network network) {
         String name = network.spec().name();
         return network.allocation().isEmpty()
                 ? "network %s has no subnet: the address pool is used up".formatted(name)
-                : "network %s has no free address: %s".formatted(name, addresses.use(network.id()));
+                : "network %s has no free address: %s".formatted(name, addresses.describeUsage(network.id()));
     }
 
     /// Allocates addresses to a container that belongs to no service.
     ///
     /// @param asked the requested address; empty for any
     /// @return empty if the requested address, or every address, is in use
-    public Optional<List<String>> guest(Network network, String asked) {
-        return asked.isEmpty() ? addresses.giveAll(network.id()) : addresses.giveThis(network.id(), asked);
+    public Optional<List<String>> allocateGuest(Network network, String asked) {
+        return asked.isEmpty() ? addresses.allocateDualStack(network.id()) : addresses.allocateRequested(network.id(), asked);
     }
 
     /// Allocates the nodes' own addresses. Nodes only need one in the ingress network, for connections to published
     /// ports. Reads the nodes only if one can get an address, or has one of a former network.
-    public void nodes() {
+    public void allocateNodes() {
         View view = turn.view();
         Optional<Id<Network>> ingress = Attachments.ingress(view).map(Network::id);
         boolean isPreviousLeft = view.networksOfNodes().anyMatch(id -> !ingress.equals(Optional.of(id)));
         boolean isAnyMissing = ingress.filter(
                         id -> view.nodesIn(id).size() < view.nodes().size())
-                .flatMap(addresses::give)
+                .flatMap(addresses::allocate)
                 .isPresent();
         if (!isPreviousLeft && !isAnyMissing) {
             return;
         }
         for (Node node : view.nodes().all()) {
-            if (!isOnlyIn(ingress, node) && turn.takes(node)) {
-                node(node, ingress);
+            if (!isOnlyIn(ingress, node) && turn.hasRoomFor(node)) {
+                attachToIngress(node, ingress);
             }
         }
     }
@@ -211,17 +211,17 @@ public final class Allocator {
                         && node.attachments().getFirst().network().equals(network.get());
     }
 
-    private void node(Node node, Optional<Id<Network>> ingress) {
+    private void attachToIngress(Node node, Optional<Id<Network>> ingress) {
         List<Task.Attachment> given = ingress.stream()
                 .flatMap(id -> node.attachments().stream()
                         .filter(attachment -> attachment.network().equals(id))
                         .findFirst()
                         .or(() ->
-                                addresses.give(id).map(address -> new Task.Attachment(id, List.of(address), List.of())))
+                                addresses.allocate(id).map(address -> new Task.Attachment(id, List.of(address), List.of())))
                         .stream())
                 .toList();
         if (!given.equals(node.attachments())) {
-            turn.put(node.attached(given));
+            turn.put(node.withAttachments(given));
         }
     }
 }

@@ -21,23 +21,23 @@ public final class Attachments {
         List<Id<Network>> desired = new ArrayList<>(namedBy(service.spec(), view));
         if (!service.spec().ingressPorts().isEmpty()
                 || !Routes.of(service.spec(), view).isEmpty()
-                || (!Routes.authPorts(service.spec(), view).isEmpty() && !isOnHost(service.spec(), view))) {
+                || (!Routes.authPorts(service.spec(), view).isEmpty() && !usesHostNetwork(service.spec(), view))) {
             ingress(view).map(Network::id).filter(id -> !desired.contains(id)).ifPresent(desired::addFirst);
         }
         return desired;
     }
 
-    public static boolean isOnHost(ServiceSpec spec, View view) {
+    public static boolean usesHostNetwork(ServiceSpec spec, View view) {
         return spec.desiredNetworks().stream()
-                .flatMap(desired -> resolved(desired.target(), view).stream())
+                .flatMap(desired -> resolve(desired.target(), view).stream())
                 .anyMatch(network -> network.spec().driver().equals("host"));
     }
 
     /// The first network in the service's spec that does not exist.
-    static Optional<String> missing(ServiceSpec spec, View view) {
+    static Optional<String> findMissing(ServiceSpec spec, View view) {
         return spec.desiredNetworks().stream()
                 .map(TaskSpec.NetworkTarget::target)
-                .filter(target -> resolved(target, view).isEmpty())
+                .filter(target -> resolve(target, view).isEmpty())
                 .findFirst();
     }
 
@@ -46,14 +46,14 @@ public final class Attachments {
             return List.of();
         }
         return spec.desiredNetworks().stream()
-                .flatMap(target -> resolved(target.target(), view).stream())
+                .flatMap(target -> resolve(target.target(), view).stream())
                 .map(Network::id)
                 .distinct()
                 .toList();
     }
 
     /// Finds a network by id or name: `service create` sends ids, `stack deploy` sends names.
-    public static Optional<Network> resolved(String target, View view) {
+    public static Optional<Network> resolve(String target, View view) {
         return target.isEmpty()
                 ? Optional.empty()
                 : view.networks()
@@ -73,9 +73,9 @@ public final class Attachments {
                 .isPresent();
     }
 
-    /// See [Network#isOfNode()].
-    public static boolean isOfNode(Id<Network> id, View view) {
-        return view.networks().find(id).filter(Network::isOfNode).isPresent();
+    /// See [Network#isNodeLocal()].
+    public static boolean isNodeLocal(Id<Network> id, View view) {
+        return view.networks().find(id).filter(Network::isNodeLocal).isPresent();
     }
 
     public static boolean hasVirtualIps(ServiceSpec spec) {

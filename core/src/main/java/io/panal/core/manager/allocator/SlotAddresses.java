@@ -39,7 +39,7 @@ public final class SlotAddresses {
     }
 
     private static Stream<Volume> exclusiveVolumes(Task task, View view) {
-        return VolumeClaims.desired(task, view).stream()
+        return VolumeClaims.pinningUses(task, view).stream()
                 .filter(VolumeUse::isExclusive)
                 .flatMap(use -> view.volumeNamed(use.name()).stream());
     }

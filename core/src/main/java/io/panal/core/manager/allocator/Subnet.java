@@ -15,8 +15,8 @@ public record Subnet(long base, int bits) {
     /// @return empty if the text is not a subnet; an address without prefix length is a subnet with one address
     public static Optional<Subnet> parse(String text) {
         int slash = text.indexOf('/');
-        int bits = slash < 0 ? 32 : Ipv4Addresses.decimal(text.substring(slash + 1), 2, 32);
-        long number = Ipv4Addresses.number(text);
+        int bits = slash < 0 ? 32 : Ipv4Addresses.parseDecimal(text.substring(slash + 1), 2, 32);
+        long number = Ipv4Addresses.parse(text);
         return bits == Ipv4Addresses.NOTHING || number == Ipv4Addresses.NOTHING
                 ? Optional.empty()
                 : Optional.of(new Subnet(number & mask(bits), bits));
@@ -29,8 +29,8 @@ public record Subnet(long base, int bits) {
     }
 
     /// Converts an address to a number; ignores its prefix length.
-    public static Optional<Long> address(String text) {
-        long number = Ipv4Addresses.number(text);
+    public static Optional<Long> parseAddress(String text) {
+        long number = Ipv4Addresses.parse(text);
         return number == Ipv4Addresses.NOTHING ? Optional.empty() : Optional.of(number);
     }
 
@@ -59,12 +59,12 @@ public record Subnet(long base, int bits) {
         return others.stream().anyMatch(this::overlaps);
     }
 
-    static String text(long address) {
+    static String formatAddress(long address) {
         return (address >> 24 & 255) + "." + (address >> 16 & 255) + "." + (address >> 8 & 255) + "." + (address & 255);
     }
 
     @Override
     public String toString() {
-        return text(base) + "/" + bits;
+        return formatAddress(base) + "/" + bits;
     }
 }

@@ -26,8 +26,8 @@ public final class SubnetPools {
     private SubnetPools() {}
 
     /// @return empty if no subnet or VXLAN id is free
-    static Optional<Allocation> allocation(Network network, View view) {
-        int vxlanId = vxlanId(network, view);
+    static Optional<Allocation> allocate(Network network, View view) {
+        int vxlanId = chooseVxlanId(network, view);
         List<Network.Subnet> asked = network.spec().ipam().map(Network.Ipam::config).orElse(List.of()).stream()
                 .filter(subnet -> !subnet.subnet().isEmpty())
                 .toList();
@@ -37,7 +37,7 @@ public final class SubnetPools {
                 .toList();
         List<Network.Subnet> given = new ArrayList<>(ipv4);
         if (ipv4.isEmpty()) {
-            free(view, bits(view))
+            findFreeSubnet(view, defaultPrefixLength(view))
                     .map(subnet -> withGateway(Network.Subnet.of(subnet.toString(), "", "")))
                     .ifPresent(given::add);
         }
@@ -50,7 +50,7 @@ public final class SubnetPools {
                     .toList();
             given.addAll(
                     ipv6.isEmpty()
-                            ? List.of(Network.Subnet.of(ofOurs(vxlanId, view).toString(), "", ""))
+                            ? List.of(Network.Subnet.of(generateUlaSubnet(vxlanId, view).toString(), "", ""))
                             : ipv6);
         }
         return Optional.of(new Allocation(vxlanId, given));
@@ -58,7 +58,7 @@ public final class SubnetPools {
 
     /// Whether a network gets another subnet when it is full: the ingress network, in which each node needs
     /// an address, unless its user has chosen its subnet.
-    static boolean grows(Network network) {
+    static boolean canGrow(Network network) {
         return network.spec().ingress()
                 && !network.departing()
                 && network.spec().ipam().map(Network.Ipam::config).orElse(List.of()).stream()
@@ -66,15 +66,15 @@ public final class SubnetPools {
     }
 
     /// The network with twice its addresses, or with one more subnet of the usual size if the pools have no more.
-    static Optional<Network> grown(Network network, View view) {
+    static Optional<Network> grow(Network network, View view) {
         return network.allocation().flatMap(known -> {
-            long size = parsed(known.subnets().stream().map(Network.Subnet::subnet)).stream()
+            long size = parseIpv4Subnets(known.subnets().stream().map(Network.Subnet::subnet)).stream()
                     .mapToLong(Subnet::size)
                     .sum();
-            return free(view, Integer.SIZE - Long.numberOfTrailingZeros(Long.highestOneBit(size)))
-                    .or(() -> free(view, bits(view)))
+            return findFreeSubnet(view, Integer.SIZE - Long.numberOfTrailingZeros(Long.highestOneBit(size)))
+                    .or(() -> findFreeSubnet(view, defaultPrefixLength(view)))
                     .map(more -> withGateway(Network.Subnet.of(more.toString(), "", "")))
-                    .map(more -> network.allocated(new Allocation(
+                    .map(more -> network.withAllocation(new Allocation(
                             known.vxlanId(),
                             Stream.concat(known.subnets().stream(), Stream.of(more))
                                     .toList())));
@@ -89,16 +89,16 @@ public final class SubnetPools {
         }
         Subnet pool = Subnet.parse(asked.ipRange()).orElse(whole.get());
         List<Long> kept = asked.auxiliaryAddresses().values().stream()
-                .flatMap(text -> Subnet.address(text).stream())
+                .flatMap(text -> Subnet.parseAddress(text).stream())
                 .toList();
         long gateway = Math.max(pool.base(), whole.get().base() + 1);
         while (kept.contains(gateway)) {
             gateway++;
         }
-        return new Network.Subnet(asked.subnet(), asked.ipRange(), Subnet.text(gateway), asked.auxiliaryAddresses());
+        return new Network.Subnet(asked.subnet(), asked.ipRange(), Subnet.formatAddress(gateway), asked.auxiliaryAddresses());
     }
 
-    private static int vxlanId(Network network, View view) {
+    private static int chooseVxlanId(Network network, View view) {
         NavigableMap<Integer, Network> taken = vxlanIds(view);
         String requested = network.spec().options().getOrDefault(VXLAN_OPTION, "");
         if (!requested.isEmpty()) {
@@ -142,39 +142,39 @@ public final class SubnetPools {
 
     /// The first subnet that overlaps neither another network, nor an address or route of any node. If routes
     /// cover all pools, such as a route to 10.0.0.0/8, only the nodes' own addresses are avoided.
-    private static Optional<Subnet> free(View view, int bits) {
-        List<Subnet> taken = new ArrayList<>(parsed(subnets(view, true).stream()));
+    private static Optional<Subnet> findFreeSubnet(View view, int bits) {
+        List<Subnet> taken = new ArrayList<>(parseIpv4Subnets(subnets(view, true).stream()));
         taken.addAll(
-                parsed(view.nodes().all().stream().map(node -> node.status().addr())));
+                parseIpv4Subnets(view.nodes().all().stream().map(node -> node.status().addr())));
         List<Subnet> routed = new ArrayList<>(taken);
-        routed.addAll(parsed(view.nodes().all().stream()
+        routed.addAll(parseIpv4Subnets(view.nodes().all().stream()
                 .flatMap(node -> node.description().stream())
                 .map(Node.Description::hostSubnets)
                 .flatMap(List::stream)));
-        return within(pools(view), bits, routed).or(() -> within(pools(view), bits, taken));
+        return findFreeInPools(addressPools(view), bits, routed).or(() -> findFreeInPools(addressPools(view), bits, taken));
     }
 
-    private static List<Subnet> parsed(Stream<String> texts) {
+    private static List<Subnet> parseIpv4Subnets(Stream<String> texts) {
         return texts.flatMap(text -> Subnet.parse(text).stream()).toList();
     }
 
-    private static List<Subnet> pools(View view) {
+    private static List<Subnet> addressPools(View view) {
         List<String> named = view.cluster()
                 .map(Cluster::addressing)
                 .map(Cluster.Addressing::defaultAddrPool)
                 .filter(pools -> !pools.isEmpty())
                 .orElse(List.of(Cluster.Addressing.DEFAULT_POOL));
-        return parsed(named.stream());
+        return parseIpv4Subnets(named.stream());
     }
 
-    private static int bits(View view) {
+    private static int defaultPrefixLength(View view) {
         return view.cluster()
                 .map(cluster -> cluster.addressing().subnetSize())
                 .filter(size -> size > 0)
                 .orElse(DEFAULT_BITS);
     }
 
-    private static Optional<Subnet> within(List<Subnet> pools, int bits, List<Subnet> taken) {
+    private static Optional<Subnet> findFreeInPools(List<Subnet> pools, int bits, List<Subnet> taken) {
         long step = 1L << (32 - bits);
         for (Subnet pool : pools) {
             for (long base = pool.base(); base + step <= pool.base() + pool.size(); base += step) {
@@ -188,7 +188,7 @@ public final class SubnetPools {
     }
 
     /// Creates a private subnet (RFC 4193) from the swarm's id and the network's VXLAN id.
-    private static Ipv6Subnet ofOurs(int vxlanId, View view) {
+    private static Ipv6Subnet generateUlaSubnet(int vxlanId, View view) {
         List<Ipv6Subnet> taken = subnets(view, true).stream()
                 .flatMap(text -> Ipv6Subnet.parse(text).stream())
                 .toList();

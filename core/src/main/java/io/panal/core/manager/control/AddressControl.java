@@ -33,10 +33,10 @@ public final class AddressControl {
 
     /// Why the address cannot be added, as far as the state shows. The manager that has the request asks first,
     /// because a leader of release 0.2.0 cannot read the command.
-    public static Optional<Response> refusal(MovingAddress requested, View view) {
+    public static Optional<Response> validateAdd(MovingAddress requested, View view) {
         String address = requested.address();
-        if (!IpAddresses.unicast(address).equals(Optional.of(address))) {
-            return Optional.of(new Response.Refused(IpAddresses.refusal(address)));
+        if (!IpAddresses.normalizeUnicast(address).equals(Optional.of(address))) {
+            return Optional.of(new Response.Refused(IpAddresses.invalidAddressMessage(address)));
         }
         if (view.movingAddresses().stream().anyMatch(known -> known.address().equals(address))) {
             return Optional.of(new Response.Conflict(
@@ -47,10 +47,10 @@ public final class AddressControl {
                         || node.addressReport().hosts().anyMatch(address::equals))
                 .findFirst()
                 .map(node -> inUse(address, "node " + node.hostname()))
-                .or(() -> oldManager(view)
-                        .or(() -> wrongSettings(requested, view))
-                        .or(() -> wrongHook(requested.hook(), view))
-                        .or(() -> lackOfCandidates(requested, view))
+                .or(() -> checkManagersUpgraded(view)
+                        .or(() -> validateSettings(requested, view))
+                        .or(() -> validateHookSecret(requested.hook(), view))
+                        .or(() -> checkCandidatesExist(requested, view))
                         .map(Response.Refused::new));
     }
 
@@ -60,7 +60,7 @@ public final class AddressControl {
                         .formatted(address, user));
     }
 
-    private static Optional<String> oldManager(View view) {
+    private static Optional<String> checkManagersUpgraded(View view) {
         return view.managers().stream()
                 .filter(node -> node.membership()
                         .report()
@@ -71,7 +71,7 @@ public final class AddressControl {
                         .formatted(node.hostname()));
     }
 
-    private static Optional<String> wrongSettings(MovingAddress requested, View view) {
+    private static Optional<String> validateSettings(MovingAddress requested, View view) {
         if (requested.hookOnWorkers() && requested.hook().isEmpty()) {
             return Optional.of("--hook-on-workers needs --hook");
         }
@@ -91,7 +91,7 @@ public final class AddressControl {
         }
     }
 
-    private static Optional<String> wrongHook(String name, View view) {
+    private static Optional<String> validateHookSecret(String name, View view) {
         if (name.isEmpty()) {
             return Optional.empty();
         }
@@ -108,13 +108,13 @@ public final class AddressControl {
         return secret.get().isOfDeployer()
                 ? Optional.of("secret %s is a deployer's: create the hook's secret yourself".formatted(name))
                 : HookTemplate.of(secret.get())
-                        .refusal()
+                        .validate()
                         .map(reason -> "secret %s describes no request: %s".formatted(name, reason));
     }
 
-    private static Optional<String> lackOfCandidates(MovingAddress requested, View view) {
+    private static Optional<String> checkCandidatesExist(MovingAddress requested, View view) {
         if (view.nodes().all().stream()
-                .allMatch(node -> AddressCandidates.source(requested, node).isEmpty())) {
+                .allMatch(node -> AddressCandidates.findSourceAddress(requested, node).isEmpty())) {
             String known = view.nodes().all().stream()
                     .flatMap(node -> node.addressReport().interfaces().stream())
                     .flatMap(cidr -> Subnet.parse(cidr)
@@ -141,7 +141,7 @@ public final class AddressControl {
 
     static Response add(Command.AddAddress command, Turn turn) {
         MovingAddress requested = command.address().withProtectedHook();
-        Optional<Response> refusal = refusal(requested, turn.view());
+        Optional<Response> refusal = validateAdd(requested, turn.view());
         if (refusal.isPresent()) {
             return refusal.get();
         }
@@ -156,7 +156,7 @@ public final class AddressControl {
     }
 
     /// Why the address cannot be removed.
-    public static Optional<Response> absence(String address, View view) {
+    public static Optional<Response> checkExists(String address, View view) {
         return view.movingAddresses().stream().anyMatch(known -> known.address().equals(address))
                 ? Optional.empty()
                 : Optional.of(new Response.Missing("there is no moving address %s: see `panal address ls`"
@@ -167,12 +167,12 @@ public final class AddressControl {
         List<MovingAddress> rest = turn.view().movingAddresses().stream()
                 .filter(known -> !known.address().equals(command.address()))
                 .toList();
-        return absence(command.address(), turn.view()).orElseGet(() -> store(rest, turn));
+        return checkExists(command.address(), turn.view()).orElseGet(() -> store(rest, turn));
     }
 
     private static Response store(List<MovingAddress> all, Turn turn) {
         Cluster cluster = turn.view().cluster().orElseThrow();
         turn.put(cluster.withMovingAddresses(all));
-        return Responses.done(cluster.id());
+        return Responses.success(cluster.id());
     }
 }

@@ -33,12 +33,12 @@ public final class ClusterControl {
         }
         turn.put(command.cluster());
         turn.put(command.self());
-        turn.put(Network.created(turn.newId(), INGRESS));
+        turn.put(Network.create(turn.newId(), INGRESS));
         // The networks that every node has are in the state too, so that services can name them.
         for (String driver : NetworkSpec.OF_NODE) {
-            turn.put(Network.created(turn.newId(), NetworkSpec.ofNode(driver)));
+            turn.put(Network.create(turn.newId(), NetworkSpec.forPredefinedDriver(driver)));
         }
-        return Responses.done(command.cluster().id());
+        return Responses.success(command.cluster().id());
     }
 
     /// Makes this node the only manager. The other managers become workers, and their status is unknown until they
@@ -46,17 +46,17 @@ public final class ClusterControl {
     static Response forceNew(Command.ForceNewCluster command, Turn turn) {
         Optional<Node> self = turn.view().nodes().find(command.self());
         if (self.isEmpty()) {
-            return Responses.missing("node", command.self());
+            return Responses.notFound("node", command.self());
         }
         for (Node node : List.copyOf(turn.view().nodes().all())) {
             if (node.isManager() && !node.id().equals(command.self())) {
-                turn.put(node.inRole(Node.Role.WORKER).managingNoMore().heard(Node.State.UNKNOWN, ""));
+                turn.put(node.withRole(Node.Role.WORKER).withoutManagerAddress().withState(Node.State.UNKNOWN, ""));
             }
         }
-        turn.put(self.get().inRole(Node.Role.MANAGER).managingAt(command.managerAddress()));
+        turn.put(self.get().withRole(Node.Role.MANAGER).withManagerAddress(command.managerAddress()));
         // Stores the object again, so that its version shows the new beginning.
         turn.view().cluster().ifPresent(turn::put);
-        return Responses.done(command.self());
+        return Responses.success(command.self());
     }
 
     static Response update(Command.UpdateCluster command, Turn turn) {
@@ -84,33 +84,33 @@ public final class ClusterControl {
         if (isBackwards) {
             return Responses.invalid("heartbeat time period cannot be a negative duration");
         }
-        Optional<Response> refusal = registryRefusal(cluster, command.spec(), turn.view())
-                .or(() -> RouteControl.refusal(cluster.respecified(command.spec()), turn)
+        Optional<Response> refusal = validateRegistry(cluster, command.spec(), turn.view())
+                .or(() -> RouteControl.validateSettings(cluster.withSpec(command.spec()), turn)
                         .map(Responses::invalid));
         if (refusal.isPresent()) {
             return refusal.get();
         }
         Command.FreshKeys fresh = command.fresh();
-        RootCa readmitting = cluster.authority().admittingWith(replaced(cluster.authority(), fresh.tokens()));
+        RootCa readmitting = cluster.authority().withJoinTokens(mergeJoinTokens(cluster.authority(), fresh.tokens()));
         turn.put(cluster.withBackups(
                         command.backup().map(cluster.backups()::withLast).orElse(cluster.backups()))
-                .respecified(command.spec())
-                .reauthorised(fresh.rotation().map(readmitting::rotating).orElse(readmitting))
-                .lockedWith(unlockKey(cluster, command)));
-        return Responses.done(cluster.id());
+                .withSpec(command.spec())
+                .withRootCa(fresh.rotation().map(readmitting::startRotation).orElse(readmitting))
+                .withUnlockKey(unlockKey(cluster, command)));
+        return Responses.success(cluster.id());
     }
 
     /// Does not check an existing registry again, even if its node is gone, so that users can still change other
     /// settings.
-    private static Optional<Response> registryRefusal(Cluster cluster, Cluster.ClusterSpec next, View view) {
-        Optional<Id<Node>> keeper = next.registryKeeper();
-        if (keeper.isEmpty() || keeper.equals(cluster.spec().registryKeeper())) {
+    private static Optional<Response> validateRegistry(Cluster cluster, Cluster.ClusterSpec next, View view) {
+        Optional<Id<Node>> keeper = next.registryNode();
+        if (keeper.isEmpty() || keeper.equals(cluster.spec().registryNode())) {
             return Optional.empty();
         }
         if (view.nodes().find(keeper.get()).isEmpty()) {
-            return Optional.of(Responses.missing("node", keeper.get()));
+            return Optional.of(Responses.notFound("node", keeper.get()));
         }
-        return PublishedPorts.inPlaceOfRegistry(view)
+        return PublishedPorts.findServiceOnRegistryPort(view)
                 .map(service -> Responses.invalid("port '%d' is already in use by service '%s' (%s)"
                         .formatted(
                                 Cluster.ClusterSpec.REGISTRY_PORT,
@@ -124,7 +124,7 @@ public final class ClusterControl {
                 : Optional.empty();
     }
 
-    private static JoinTokens replaced(RootCa authority, JoinTokens fresh) {
+    private static JoinTokens mergeJoinTokens(RootCa authority, JoinTokens fresh) {
         JoinTokens present = authority.joinTokens();
         return new JoinTokens(
                 fresh.worker().isEmpty() ? present.worker() : fresh.worker(),
@@ -143,10 +143,10 @@ public final class ClusterControl {
         Node.TlsInfo next = rotation.get().tlsInfo();
         boolean isEveryNodes = turn.view().nodes().all().stream()
                 .allMatch(node -> node.description()
-                        .filter(said -> said.tlsInfo().isIssuedAs(next))
+                        .filter(said -> said.tlsInfo().hasSameIssuerAs(next))
                         .isPresent());
         if (isEveryNodes) {
-            turn.put(cluster.get().rotated());
+            turn.put(cluster.get().completeCaRotation());
         }
     }
 }

@@ -22,7 +22,7 @@ public final class CommandRetries {
     private CommandRetries() {}
 
     /// Whether a second attempt does no harm if the first one succeeded.
-    public static boolean isHarmless(Command command) {
+    public static boolean isIdempotent(Command command) {
         return switch (command) {
             case Command.CreateService _,
                     Command.UpdateService _,
@@ -42,7 +42,7 @@ public final class CommandRetries {
                     Command.PutUser _,
                     Command.PutUserAuthority _,
                     Command.RemoveNode _ -> true;
-            case Command.OfUser asked -> isHarmless(asked.command());
+            case Command.OfUser asked -> isIdempotent(asked.command());
             case Command.ChangeVolume(String _, VolumeRequest request) ->
                 switch (request) {
                     case VolumeRequest.Move _,
@@ -71,7 +71,7 @@ public final class CommandRetries {
     }
 
     /// Refuses to create an object that the first attempt created and a user has removed since.
-    static Optional<Response> refusal(Command command, View view) {
+    static Optional<Response> checkNotRemoved(Command command, View view) {
         boolean isRemoved = switch (command) {
             case Command.CreateService created -> view.isRemoved(Kind.SERVICE, created.id());
             case Command.CreateNetwork created ->
@@ -84,26 +84,26 @@ public final class CommandRetries {
             case Command.CreateConfig created -> view.isRemoved(Kind.CONFIG, created.id());
             default -> false;
         };
-        return isRemoved ? Optional.of(Responses.exists("it was created before, and then removed")) : Optional.empty();
+        return isRemoved ? Optional.of(Responses.alreadyExists("it was created before, and then removed")) : Optional.empty();
     }
 
     /// The result of a command that was sent more than once.
     ///
     /// @param last the answer to the last attempt; the result of an earlier one is unknown
     /// @param now a state that is at least as new as this answer
-    public static Response settled(Command command, Response last, View now) {
+    public static Response resolveOutcome(Command command, Response last, View now) {
         return switch (command) {
-            case Command.CreateService created -> made(last, now, Kind.SERVICE, created.id());
-            case Command.CreateNetwork created -> made(last, now, Kind.NETWORK, created.id());
-            case Command.CreateSecret created -> made(last, now, Kind.SECRET, created.id());
-            case Command.CreateConfig created -> made(last, now, Kind.CONFIG, created.id());
-            case Command.RemoveService removed -> gone(last, removed.id(), now);
-            case Command.RemoveNetwork removed -> gone(last, removed.id(), now);
-            case Command.RemoveSecret removed -> gone(last, removed.id(), now);
-            case Command.RemoveConfig removed -> gone(last, removed.id(), now);
-            case Command.RemoveNode removed -> gone(last, removed.id(), now);
+            case Command.CreateService created -> resolveCreate(last, now, Kind.SERVICE, created.id());
+            case Command.CreateNetwork created -> resolveCreate(last, now, Kind.NETWORK, created.id());
+            case Command.CreateSecret created -> resolveCreate(last, now, Kind.SECRET, created.id());
+            case Command.CreateConfig created -> resolveCreate(last, now, Kind.CONFIG, created.id());
+            case Command.RemoveService removed -> resolveRemove(last, removed.id(), now);
+            case Command.RemoveNetwork removed -> resolveRemove(last, removed.id(), now);
+            case Command.RemoveSecret removed -> resolveRemove(last, removed.id(), now);
+            case Command.RemoveConfig removed -> resolveRemove(last, removed.id(), now);
+            case Command.RemoveNode removed -> resolveRemove(last, removed.id(), now);
             case Command.UpdateService changed ->
-                changed(
+                resolveUpdate(
                         last,
                         now.services(),
                         changed.id(),
@@ -117,26 +117,26 @@ public final class CommandRetries {
                                         .equals(changed.spec()
                                                 .withScaledCount(found.spec().replicas())));
             case Command.UpdateNode changed ->
-                changed(last, now.nodes(), changed.id(), found -> found.spec().equals(changed.spec()));
+                resolveUpdate(last, now.nodes(), changed.id(), found -> found.spec().equals(changed.spec()));
             case Command.UpdateSecret changed ->
-                changed(
+                resolveUpdate(
                         last,
                         now.secrets(),
                         changed.id(),
                         found -> found.spec().labels().equals(changed.labels()));
             case Command.UpdateConfig changed ->
-                changed(
+                resolveUpdate(
                         last,
                         now.configs(),
                         changed.id(),
                         found -> found.spec().labels().equals(changed.labels()));
-            case Command.OfUser asked -> settled(asked.command(), last, now);
+            case Command.OfUser asked -> resolveOutcome(asked.command(), last, now);
             case Command.PutUser put ->
-                changed(
+                resolveUpdate(
                         last,
                         now.users(),
                         put.user().id(),
-                        found -> found.equals(put.user().stamped(found.meta())));
+                        found -> found.equals(put.user().withMeta(found.meta())));
             case Command.HostGuest _,
                     Command.ChangeVolume _,
                     Command.PutUserAuthority _,
@@ -158,22 +158,22 @@ public final class CommandRetries {
         };
     }
 
-    private static <T extends Stored<T>> Response made(Response last, View now, Kind<T> kind, Id<T> id) {
+    private static <T extends Stored<T>> Response resolveCreate(Response last, View now, Kind<T> kind, Id<T> id) {
         if (last instanceof Response.Conflict && now.isRemoved(kind, id)) {
-            return Responses.done(id, now.version());
+            return Responses.success(id, now.version());
         }
         Optional<T> found = now.table(kind).find(id);
         boolean exists = last instanceof Response.Conflict || last instanceof Response.NameTaken;
  return exists && found.isPresent()
-                ? Responses.done(id, found.get().meta().version().index())
+                ? Responses.success(id, found.get().meta().version().index())
                 : last;
     }
 
-    private static Response gone(Response last, Id<?> id, View now) {
-        return last instanceof Response.Missing ? Responses.done(id, now.version()) : last;
+    private static Response resolveRemove(Response last, Id<?> id, View now) {
+        return last instanceof Response.Missing ? Responses.success(id, now.version()) : last;
     }
 
-    private static <T extends Stored<T>> Response changed(
+    private static <T extends Stored<T>> Response resolveUpdate(
             Response last, Table<T> objects, Id<T> id, Predicate<T> isAsAsked) {
         Optional<T> found = objects.find(id).filter(isAsAsked);
         if (!(last instanceof Response.OutOfSequence)) {
@@ -181,7 +181,7 @@ public final class CommandRetries {
         }
         // The first attempt may have succeeded, and another update followed it.
         return found.isPresent()
-                ? Responses.done(id, found.get().meta().version().index())
+                ? Responses.success(id, found.get().meta().version().index())
                 : UNKNOWN;
     }
 }

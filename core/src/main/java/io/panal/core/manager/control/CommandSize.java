@@ -11,7 +11,7 @@ public final class CommandSize {
     private CommandSize() {}
 
     /// Returns why the command is too large; empty if it is not. The content of a file has its own limits.
-    public static Optional<Response> refusal(Command command, User user, View view) {
+    public static Optional<Response> validate(Command command, User user, View view) {
         List<Object> parts = switch (command) {
             case Command.CreateSecret(var _, var spec) ->
                 List.of(spec.name(), spec.labels(), spec.driver(), spec.templating());
@@ -20,7 +20,7 @@ public final class CommandSize {
         };
         var deployer = new Deployer(user, view);
         return deployer.refusalOfSize(parts)
-                .or(() -> MixedReleases.spec(command).flatMap(deployer::refusalOfSize))
+                .or(() -> MixedReleases.findServiceSpec(command).flatMap(deployer::refusalOfSize))
                 .map(Response.Denied::new);
     }
 }

@@ -15,10 +15,10 @@ public final class Control {
     /// @return the answer to send after the turn is committed
     public static Response apply(Command command, Turn turn, Voters members, UnclaimedVolumes unclaimed) {
         View before = turn.view();
-        Response response = ServiceControl.privilegeRefusal(command, before)
+        Response response = ServiceControl.validatePrivileges(command, before)
                 .orElseGet(() -> command instanceof Command.OfUser request
                         ? applyWithinShare(request, turn, members, unclaimed)
-                        : checked(command, turn, members, unclaimed));
+                        : validateAndDispatch(command, turn, members, unclaimed));
         ReleaseControl.record(command, response, before, turn);
         return response;
     }
@@ -30,8 +30,8 @@ public final class Control {
         Response response = turn.view()
                 .users()
                 .find(request.user())
-                .flatMap(user -> CommandSize.refusal(request.command(), user, turn.view()))
-                .orElseGet(() -> checked(request, trial, members, unclaimed));
+                .flatMap(user -> CommandSize.validate(request.command(), user, turn.view()))
+                .orElseGet(() -> validateAndDispatch(request, trial, members, unclaimed));
         Optional<String> excess = turn.view()
                 .users()
                 .find(request.user())
@@ -47,22 +47,22 @@ public final class Control {
         return response;
     }
 
-    private static Response checked(Command command, Turn turn, Voters members, UnclaimedVolumes unclaimed) {
-        return CommandRetries.refusal(command, turn.view())
-                .or(() -> LabelChecks.refusal(command, turn.view()))
-                .orElseGet(() -> carriedOut(command, turn, members, unclaimed));
+    private static Response validateAndDispatch(Command command, Turn turn, Voters members, UnclaimedVolumes unclaimed) {
+        return CommandRetries.checkNotRemoved(command, turn.view())
+                .or(() -> LabelChecks.validate(command, turn.view()))
+                .orElseGet(() -> dispatch(command, turn, members, unclaimed));
     }
 
-    private static Response carriedOut(Command command, Turn turn, Voters members, UnclaimedVolumes unclaimed) {
+    private static Response dispatch(Command command, Turn turn, Voters members, UnclaimedVolumes unclaimed) {
         return switch (command) {
             case Command.CreateCluster create -> ClusterControl.create(create, turn);
             case Command.ForceNewCluster anew -> ClusterControl.forceNew(anew, turn);
             case Command.UpdateCluster update -> ClusterControl.update(update, turn);
             case Command.AdmitNode admit -> NodeControl.admit(admit, turn);
-            case Command.EnlistMember enlist -> NodeControl.enlist(enlist, turn);
-            case Command.PartNode part -> NodeControl.part(part, turn);
+            case Command.EnlistMember enlist -> NodeControl.recordManagerAddress(enlist, turn);
+            case Command.PartNode part -> NodeControl.onHostShutdown(part, turn);
             case Command.AnnounceStop stop -> NodeControl.announceStop(stop, turn);
-            case Command.FarewellNode farewell -> NodeControl.farewell(farewell, turn, members);
+            case Command.FarewellNode farewell -> NodeControl.onNodeLeft(farewell, turn, members);
             case Command.UpdateNode update -> NodeControl.update(update, turn, members);
             case Command.RemoveNode remove -> NodeControl.remove(remove, turn, members);
             case Command.CreateService create -> ServiceControl.create(create, turn, unclaimed);
@@ -71,28 +71,28 @@ public final class Control {
             case Command.RebalanceServices rebalance -> ServiceControl.rebalance(rebalance, turn);
             case Command.CreateNetwork create -> NetworkControl.create(create, turn);
             case Command.RemoveNetwork remove -> NetworkControl.remove(remove, turn);
-            case Command.HostGuest host -> GuestControl.host(host, turn);
-            case Command.DropGuests drop -> GuestControl.drop(drop, turn);
+            case Command.HostGuest host -> GuestControl.attach(host, turn);
+            case Command.DropGuests drop -> GuestControl.detach(drop, turn);
             case Command.ChangeVolume change -> VolumeControl.apply(change, turn, unclaimed);
             case Command.PutUser put -> UserControl.put(put, turn);
             case Command.PutUserAuthority put -> UserControl.put(put, turn);
             case Command.RollBackStack back ->
-                ReleaseRestore.apply(back, turn, unclaimed, (step, trial) -> checked(step, trial, members, unclaimed));
+                ReleaseRestore.apply(back, turn, unclaimed, (step, trial) -> validateAndDispatch(step, trial, members, unclaimed));
             case Command.OfUser asked
             when asked.command() instanceof Command.RollBackStack back ->
-                UserControl.refusal(asked, turn, unclaimed)
+                UserControl.authorize(asked, turn, unclaimed)
                         .<Response>map(Response.Denied::new)
                         .orElseGet(() -> ReleaseRestore.apply(
                                 back,
                                 turn,
                                 unclaimed,
                                 (step, trial) ->
-                                        checked(new Command.OfUser(asked.user(), step), trial, members, unclaimed)));
+                                        validateAndDispatch(new Command.OfUser(asked.user(), step), trial, members, unclaimed)));
             case Command.OfUser asked ->
-                UserControl.refusal(asked, turn, unclaimed)
+                UserControl.authorize(asked, turn, unclaimed)
                         .<Response>map(Response.Denied::new)
                         .orElseGet(() ->
-                                UserControl.signed(asked, checked(asked.command(), turn, members, unclaimed), turn));
+                                UserControl.markDeployerSecret(asked, validateAndDispatch(asked.command(), turn, members, unclaimed), turn));
             case Command.AddAddress add -> AddressControl.add(add, turn);
             case Command.RemoveAddress remove -> AddressControl.remove(remove, turn);
             case Command.CreateIssuer create -> RouteControl.create(create, turn);
@@ -108,14 +108,14 @@ public final class Control {
                         secret -> turn.put(update.alerts()
                                 .map(secret::withAlerts)
                                 .orElse(secret)
-                                .relabelled(update.labels())));
+                                .withLabels(update.labels())));
             case Command.UpdateConfig update ->
                 FileControl.relabel(
                         "config",
                         turn.view().configs().find(update.id()),
                         update.id(),
                         update.version(),
-                        config -> turn.put(config.relabelled(update.labels())));
+                        config -> turn.put(config.withLabels(update.labels())));
             case Command.RemoveSecret remove -> FileControl.remove(remove, turn);
             case Command.RemoveConfig remove -> FileControl.remove(remove, turn);
         };

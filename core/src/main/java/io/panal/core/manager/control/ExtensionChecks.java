@@ -28,27 +28,27 @@ final class ExtensionChecks {
 
     private ExtensionChecks() {}
 
-    static Optional<String> refusal(ServiceSpec spec, View view) {
+    static Optional<String> validate(ServiceSpec spec, View view) {
         ServiceExtensions extensions = spec.extensions();
         if (extensions.schedule().isPresent()
                 && (spec.mode() instanceof Mode.Replicated || spec.mode() instanceof Mode.Global)) {
             return Optional.of("only jobs can have a schedule: set the mode to replicated-job or global-job");
         }
-        return circle(spec.name(), extensions, view)
-                .or(() -> extensions.ofTask().flatMap(ExtensionChecks::storable))
-                .or(() -> hooks(extensions.hooks()))
-                .or(() -> host(extensions.host()))
+        return findDependencyCycle(spec.name(), extensions, view)
+                .or(() -> extensions.taskExtensions().flatMap(ExtensionChecks::checkSerializable))
+                .or(() -> validateHooks(extensions.hooks()))
+                .or(() -> validateHostOptions(extensions.host()))
                 .or(() -> extensions
-                        .ofTask()
+                        .taskExtensions()
                         .flatMap(wishes -> wishes.refusal(view.cluster()
                                 .map(Cluster::spec)
-                                .map(Cluster.ClusterSpec::allowed)
+                                .map(Cluster.ClusterSpec::allowedHostAccess)
                                 .orElse(new TreeSet<>()))));
     }
 
     /// Services that wait for each other would never start. If a service does not exist yet, the check happens
     /// when it is created.
-    private static Optional<String> circle(String name, ServiceExtensions extensions, View view) {
+    private static Optional<String> findDependencyCycle(String name, ServiceExtensions extensions, View view) {
         NavigableMap<String, String> reachedFrom = new TreeMap<>();
         Deque<String> open = new ArrayDeque<>();
         extensions.dependsOn().keySet().forEach(other -> {
@@ -58,7 +58,7 @@ final class ExtensionChecks {
         while (!open.isEmpty()) {
             String next = open.remove();
             if (next.equals(name)) {
-                return Optional.of("services that wait for each other never start: " + path(name, reachedFrom));
+                return Optional.of("services that wait for each other never start: " + describeCycle(name, reachedFrom));
             }
             for (String other : view.serviceNamed(next)
                     .map(Service::spec)
@@ -73,7 +73,7 @@ final class ExtensionChecks {
         return Optional.empty();
     }
 
-    private static String path(String name, NavigableMap<String, String> reachedFrom) {
+    private static String describeCycle(String name, NavigableMap<String, String> reachedFrom) {
         Deque<String> path = new ArrayDeque<>(List.of(name));
         String at = reachedFrom.getOrDefault(name, name);
         while (!at.equals(name)) {
@@ -85,7 +85,7 @@ final class ExtensionChecks {
     }
 
     /// The leader compares the labels with what the log has stored of them in a revision, so both must be equal.
-    private static Optional<String> storable(TaskExtensions requested) {
+    private static Optional<String> checkSerializable(TaskExtensions requested) {
         return Codec.BINARY
                         .read(Codec.BINARY.write(requested), TaskExtensions.class)
                         .equals(requested)
@@ -93,7 +93,7 @@ final class ExtensionChecks {
                 : Optional.of("a hook or host option contains null, or text that is not valid Unicode");
     }
 
-    private static Optional<String> hooks(Hooks hooks) {
+    private static Optional<String> validateHooks(Hooks hooks) {
         boolean isEmpty = Stream.of(hooks.preStart(), hooks.postStart(), hooks.preStop())
                 .flatMap(List::stream)
                 .anyMatch(hook -> hook.command().isEmpty() && hook.image().isEmpty());
@@ -113,7 +113,7 @@ final class ExtensionChecks {
         return !hook.image().isEmpty() || hook.perReplica();
     }
 
-    private static Optional<String> host(ServiceHostOptions host) {
+    private static Optional<String> validateHostOptions(ServiceHostOptions host) {
         if (!host.networkMode().isEmpty()) {
             return Optional.of("NetworkMode \"%s\" is not available for services: use a network, such as \"host\""
                     .formatted(host.networkMode()));

@@ -32,35 +32,35 @@ final class FileControl {
 
     static Response create(Command.CreateSecret command, Turn turn) {
         Secret.SecretSpec spec = command.spec();
-        return checked(
+        return validateCreate(
                         "secret",
                         spec.name(),
                         turn.view().secretNamed(spec.name()).isPresent(),
                         spec.driver().isPresent() ? 1 : decodedBytes(spec.data()),
                         SECRET_BYTES)
                 .orElseGet(() -> {
-                    turn.weigh(spec.data().length());
-                    turn.put(Secret.created(command.id(), spec));
-                    return Responses.done(command.id());
+                    turn.countPayload(spec.data().length());
+                    turn.put(Secret.create(command.id(), spec));
+                    return Responses.success(command.id());
                 });
     }
 
     static Response create(Command.CreateConfig command, Turn turn) {
         Config.ConfigSpec spec = command.spec();
-        return checked(
+        return validateCreate(
                         "config",
                         spec.name(),
                         turn.view().configNamed(spec.name()).isPresent(),
                         decodedBytes(spec.data()),
                         CONFIG_BYTES)
                 .orElseGet(() -> {
-                    turn.weigh(spec.data().length());
-                    turn.put(Config.created(command.id(), spec));
-                    return Responses.done(command.id());
+                    turn.countPayload(spec.data().length());
+                    turn.put(Config.create(command.id(), spec));
+                    return Responses.success(command.id());
                 });
     }
 
-    private static Optional<Response> checked(String kind, String name, boolean exists, long bytes, long limit) {
+    private static Optional<Response> validateCreate(String kind, String name, boolean exists, long bytes, long limit) {
         if (name.length() > LONGEST_NAME || !NAME.matcher(name).matches()) {
             return Optional.of(
                     Responses.invalid("invalid name, only 64 [a-zA-Z0-9-_.] characters allowed, and the start"
@@ -70,7 +70,7 @@ final class FileControl {
             return Optional.of(
                     Responses.invalid("%s data must be larger than 0 and less than %d bytes".formatted(kind, limit)));
         }
-        return exists ? Optional.of(Responses.exists("%s %s already exists".formatted(kind, name))) : Optional.empty();
+        return exists ? Optional.of(Responses.alreadyExists("%s %s already exists".formatted(kind, name))) : Optional.empty();
     }
 
     private static long decodedBytes(String base64) {
@@ -81,18 +81,18 @@ final class FileControl {
     static <T extends Stored<T>> Response relabel(
             String kind, Optional<T> found, Id<T> id, long version, Consumer<T> put) {
         if (found.isEmpty()) {
-            return Responses.missing(kind, id);
+            return Responses.notFound(kind, id);
         }
         if (Responses.isOutOfSequence(found.get(), version)) {
             return Responses.OUT_OF_SEQUENCE;
         }
         put.accept(found.get());
-        return Responses.done(id);
+        return Responses.success(id);
     }
 
     /// The services whose volumes name a secret as their repository.
-    private static Stream<Service> backedUpTo(Id<?> secret, String name, View view) {
-        return view.namingSecret(Kind.VOLUME, name).stream()
+    private static Stream<Service> servicesBackedUpTo(Id<?> secret, String name, View view) {
+        return view.findSecretReferrers(Kind.VOLUME, name).stream()
                 .filter(volume -> view.repositoryNamed(VolumeSettings.of(volume).repository(), volume.labels())
                         .filter(found -> found.id().equals(secret))
                         .isPresent())
@@ -127,12 +127,12 @@ final class FileControl {
     private static <T extends Stored<T>> Response remove(
             String kind, Optional<String> name, Id<T> id, Kind<T> table, Turn turn) {
         if (name.isEmpty()) {
-            return Responses.missing(kind, id);
+            return Responses.notFound(kind, id);
         }
         List<String> users = Stream.of(
-                        turn.view().servicesWith(id).stream(),
-                        backedUpTo(id, name.get(), turn.view()),
-                        RouteControl.naming(id, turn.view()))
+                        turn.view().servicesUsingFile(id).stream(),
+                        servicesBackedUpTo(id, name.get(), turn.view()),
+                        RouteControl.servicesUsingSecret(id, turn.view()))
                 .flatMap(services -> services)
                 .map(service -> service.spec().name())
                 .distinct()
@@ -155,7 +155,7 @@ final class FileControl {
             return Responses.invalid("secret '%s' is in use as the hook of a moving address".formatted(name.get()));
         }
         turn.delete(table, id);
-        return Responses.done(id);
+        return Responses.success(id);
     }
 
     /// Finds a secret or config, also one that only a stack's history has.
@@ -177,6 +177,6 @@ final class FileControl {
             return removal;
         }
         file.get().copies(turn.view()).toList().forEach(copy -> turn.delete(Kind.REVISION, copy));
-        return Responses.done(file.get().object().id());
+        return Responses.success(file.get().object().id());
     }
 }

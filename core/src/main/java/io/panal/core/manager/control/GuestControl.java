@@ -28,19 +28,19 @@ public final class GuestControl {
     private GuestControl() {}
 
     /// The memory that a container's texts take. In a message, a short name has a twentieth of that.
-    private static long bytes(Id<Guest> id, String container, List<String> names) {
+    private static long estimateHeapBytes(Id<Guest> id, String container, List<String> names) {
         return Stream.concat(Stream.of(id.value(), container), names.stream())
                 .mapToLong(text -> TEXT_BYTES + 2L * text.length())
                 .sum();
     }
 
     /// Allocates addresses immediately, or refuses. A container that already has addresses keeps them.
-    static Response host(Command.HostGuest command, Turn turn) {
+    static Response attach(Command.HostGuest command, Turn turn) {
         if (turn.view().nodes().find(command.node()).isEmpty()) {
-            return Responses.missing("node", command.node());
+            return Responses.notFound("node", command.node());
         }
         Optional<Network> found =
-                Attachments.resolved(command.network(), turn.view()).filter(network -> !network.isPredefined());
+                Attachments.resolve(command.network(), turn.view()).filter(network -> !network.isPredefined());
         if (found.isEmpty()) {
             return new Response.Missing("network %s not found".formatted(command.network()));
         }
@@ -50,7 +50,7 @@ public final class GuestControl {
                     "Could not attach to network %s: rpc error: code = PermissionDenied desc = network %s not manually attachable"
                             .formatted(command.network(), network.spec().name()));
         }
-        if (network.isOfNode()) {
+        if (network.isNodeLocal()) {
             return new Response.Denied(
                     "Could not attach to network %s: it is only for services; create a network of this host with docker network create --config-from"
                             .formatted(network.spec().name()));
@@ -74,38 +74,38 @@ public final class GuestControl {
         long othersBytes = turn.view().guestsOn(command.node()).stream()
                 .filter(guest -> !before.equals(Optional.of(guest)))
                 .mapToLong(guest ->
-                        bytes(guest.id(), guest.container(), guest.attachment().aliases()))
+                        estimateHeapBytes(guest.id(), guest.container(), guest.attachment().aliases()))
                 .sum();
-        if (othersBytes + bytes(command.id(), command.container(), command.names()) > BYTES_PER_NODE) {
+        if (othersBytes + estimateHeapBytes(command.id(), command.container(), command.names()) > BYTES_PER_NODE) {
             return new Response.Denied(
                     "this node's containers have too many names on networks of the swarm: remove some containers, or give them fewer aliases");
         }
         Allocator allocator = new Allocator(turn);
-        Optional<List<String>> given = before.filter(guest -> isAsAsked(guest, command.address()))
+        Optional<List<String>> given = before.filter(guest -> hasRequestedAddress(guest, command.address()))
                 .map(guest -> guest.attachment().addresses())
-                .or(() -> allocator.guest(network, command.address()));
+                .or(() -> allocator.allocateGuest(network, command.address()));
         if (given.isEmpty()) {
-            return refusal(command, network, allocator);
+            return allocationError(command, network, allocator);
         }
         before.ifPresent(guest -> turn.delete(Kind.GUEST, guest.id()));
-        turn.put(Guest.arrived(
+        turn.put(Guest.create(
                 command.id(),
                 command.node(),
                 command.container(),
                 new Task.Attachment(
-                        network.id(), Allocator.usable(given.get(), command.disablesIpv6()), command.names())));
-        return Responses.done(command.id());
+                        network.id(), Allocator.usableAddresses(given.get(), command.disablesIpv6()), command.names())));
+        return Responses.success(command.id());
     }
 
-    private static boolean isAsAsked(Guest guest, String address) {
+    private static boolean hasRequestedAddress(Guest guest, String address) {
         return address.isEmpty() || guest.attachment().addresses().getFirst().startsWith(address + "/");
     }
 
-    private static Response refusal(Command.HostGuest command, Network network, Allocator allocator) {
+    private static Response allocationError(Command.HostGuest command, Network network, Allocator allocator) {
         if (command.address().isEmpty()) {
-            return new Response.Unavailable(allocator.full(network));
+            return new Response.Unavailable(allocator.networkFullMessage(network));
         }
-        boolean isInside = Subnet.address(command.address()).stream()
+        boolean isInside = Subnet.parseAddress(command.address()).stream()
                 .anyMatch(address -> network.allocation().map(Network.Allocation::subnets).orElse(List.of()).stream()
                         .flatMap(subnet -> Subnet.parse(subnet.subnet()).stream())
                         .anyMatch(subnet -> subnet.contains(address)));
@@ -116,7 +116,7 @@ public final class GuestControl {
     }
 
     /// A node can remove only its own containers.
-    static Response drop(Command.DropGuests command, Turn turn) {
+    static Response detach(Command.DropGuests command, Turn turn) {
         for (Id<Guest> id : command.ids()) {
             turn.view()
                     .guests()
@@ -124,11 +124,11 @@ public final class GuestControl {
                     .filter(guest -> guest.node().equals(command.node()))
                     .ifPresent(guest -> turn.delete(Kind.GUEST, guest.id()));
         }
-        return Responses.done(command.node());
+        return Responses.success(command.node());
     }
 
     /// Removes all containers of a node that is gone.
-    public static void leave(Id<Node> node, Turn turn) {
+    public static void detachAll(Id<Node> node, Turn turn) {
         for (Guest guest : List.copyOf(turn.view().guestsOn(node))) {
             turn.delete(Kind.GUEST, guest.id());
         }

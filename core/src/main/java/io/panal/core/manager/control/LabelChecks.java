@@ -34,7 +34,7 @@ final class LabelChecks {
     /// @param isRefused false if it is stored already, or if the other service may be about to get the same change
     record Conflict(String message, boolean isRefused) {}
 
-    static Optional<Response> refusal(Command command, View view) {
+    static Optional<Response> validate(Command command, View view) {
         return addedErrors(command, view).stream().findFirst().map(error -> Responses.invalid(error.message()));
     }
 
@@ -47,30 +47,30 @@ final class LabelChecks {
             case Command.CreateConfig create -> LabelErrors.of(create.spec().labels(), CONFIG);
             case Command.UpdateService update
             when !update.rollback() ->
-                added(
+                excludeStoredErrors(
                         LabelErrors.of(update.spec()),
-                        isOfFile(update.deployment())
+                        isComposeDeployment(update.deployment())
                                 ? Optional.empty()
                                 : view.services().find(update.id()));
             case Command.UpdateSecret update ->
-                added(LabelErrors.of(update.labels(), SECRET), view.secrets().find(update.id()));
+                excludeStoredErrors(LabelErrors.of(update.labels(), SECRET), view.secrets().find(update.id()));
             case Command.UpdateConfig update ->
-                added(LabelErrors.of(update.labels(), CONFIG), view.configs().find(update.id()));
+                excludeStoredErrors(LabelErrors.of(update.labels(), CONFIG), view.configs().find(update.id()));
             case Command.UpdateNode update ->
-                added(
+                excludeStoredErrors(
                         LabelErrors.of(update.spec().labels(), OTHER),
                         view.nodes().find(update.id()));
             case Command.UpdateCluster update ->
-                added(
+                excludeStoredErrors(
                         view.cluster()
-                                .map(swarm -> LabelErrors.of(swarm.respecified(update.spec())))
+                                .map(swarm -> LabelErrors.of(swarm.withSpec(update.spec())))
                                 .orElse(List.of()),
                         view.cluster());
             case Command _ -> List.of();
         };
     }
 
-    private static List<LabelError> added(List<LabelError> errors, Optional<? extends Stored<?>> stored) {
+    private static List<LabelError> excludeStoredErrors(List<LabelError> errors, Optional<? extends Stored<?>> stored) {
         if (errors.isEmpty() || stored.isEmpty()) {
             return errors;
         }
@@ -78,14 +78,14 @@ final class LabelChecks {
         return errors.stream().filter(error -> !known.contains(error)).toList();
     }
 
-    private static boolean isOfFile(Optional<Deployment> deployment) {
+    private static boolean isComposeDeployment(Optional<Deployment> deployment) {
         return deployment.filter(run -> !run.id().isEmpty()).isPresent();
     }
 
     /// Judges the settings that a service's volumes would have together with their other mounts.
     ///
     /// @param view before the request
-    static List<Conflict> conflicts(Service next, View view) {
+    static List<Conflict> findConflicts(Service next, View view) {
         List<Conflict> conflicts = new ArrayList<>();
         if (next.spec().mounts().stream().noneMatch(mount -> LabelErrors.hasSettings(mount.volumeLabels()))) {
             return conflicts;
@@ -94,30 +94,30 @@ final class LabelChecks {
                 .distinct()
                 .collect(Collectors.groupingBy(VolumeUse::name, TreeMap::new, Collectors.toList()));
         byVolume.forEach((volume, uses) -> {
-            boolean isNew = isOfFile(next.deployment())
+            boolean isNew = isComposeDeployment(next.deployment())
                     || !storedUses(volume, next, view).containsAll(uses);
-            LabelErrors.conflict(uses).ifPresent(error -> conflicts.add(new Conflict(error.message(), isNew)));
+            LabelErrors.findConflict(uses).ifPresent(error -> conflicts.add(new Conflict(error.message(), isNew)));
             for (Service other : view.servicesMounting(volume)) {
                 if (!other.id().equals(next.id())) {
-                    conflict(next, uses, other, view).ifPresent(conflicts::add);
+                    findConflict(next, uses, other, view).ifPresent(conflicts::add);
                 }
             }
         });
         return conflicts;
     }
 
-    private static Optional<Conflict> conflict(Service next, List<VolumeUse> uses, Service other, View view) {
+    private static Optional<Conflict> findConflict(Service next, List<VolumeUse> uses, Service other, View view) {
         String volume = uses.getFirst().name();
         List<VolumeUse> others = storedUses(volume, other, view);
-        return LabelErrors.conflict(
+        return LabelErrors.findConflict(
                         Stream.concat(others.stream(), uses.stream()).toList())
                 .map(error -> {
-                    Map<String, String> previous = merged(storedUses(volume, next, view));
+                    Map<String, String> previous = mergeVolumeLabels(storedUses(volume, next, view));
                     boolean isSameStack = Stacks.of(other, view).equals(Stacks.of(next, view));
-                    boolean isSameFile = isSameStack && isOfFile(next.deployment());
+                    boolean isSameFile = isSameStack && isComposeDeployment(next.deployment());
                     boolean mayPass = isSameFile
-                            ? mayFollow(other, next)
-                            : previous.equals(merged(uses)) || previous.equals(merged(others));
+                            ? mayBeUpdatedLater(other, next)
+                            : previous.equals(mergeVolumeLabels(uses)) || previous.equals(mergeVolumeLabels(others));
                     String advice = mayPass
                             ? "%s, until service %s gets the same labels"
                             : "%s, because service %s has labels for the same volume: give both the same, or keep them on one";
@@ -127,7 +127,7 @@ final class LabelChecks {
     }
 
     /// Clients send a file's services one by one, so a label of a shared volume has two values in between.
-    private static boolean mayFollow(Service other, Service next) {
+    private static boolean mayBeUpdatedLater(Service other, Service next) {
         Deployment run = next.deployment().orElseThrow();
         return other.deployment().filter(run::isSameAs).isEmpty()
                 && (!run.isListed() || run.sharers().anyMatch(other.spec().name()::equals));
@@ -140,9 +140,9 @@ final class LabelChecks {
                 .toList();
     }
 
-    private static Map<String, String> merged(List<VolumeUse> uses) {
+    private static Map<String, String> mergeVolumeLabels(List<VolumeUse> uses) {
         Map<String, String> labels = new TreeMap<>();
-        uses.forEach(use -> labels.putAll(LabelErrors.shared(use)));
+        uses.forEach(use -> labels.putAll(LabelErrors.volumeWideLabels(use)));
         return labels;
     }
 }

@@ -35,11 +35,11 @@ public final class MixedReleases {
     ///
     /// @param command or any other value for the log or the orders
     /// @return empty if all nodes can read it
-    public static Optional<Response> refusal(Object command, View view) {
+    public static Optional<Response> checkSupported(Object command, View view) {
         return (limitsCopyNodes(command) ? Optional.of(CopyNodes.RELEASE) : Release.neededBy(command))
-                .or(() -> spec(command).map(ServiceSpec::extensions).flatMap(Release::neededBy))
-                .or(() -> spec(command).filter(MixedReleases::hasNewLabel).map(_ -> Fences.RELEASE))
-                .or(() -> namesTraefikFiles(command, view) ? Optional.of(TraefikFiles.RELEASE) : Optional.empty())
+                .or(() -> findServiceSpec(command).map(ServiceSpec::extensions).flatMap(Release::neededBy))
+                .or(() -> findServiceSpec(command).filter(MixedReleases::hasNewLabel).map(_ -> Fences.RELEASE))
+                .or(() -> enablesTraefikFiles(command, view) ? Optional.of(TraefikFiles.RELEASE) : Optional.empty())
                 .flatMap(needed -> view.nodes().all().stream()
                         .filter(node -> Release.isOlder(node.release(), needed))
                         .findFirst()
@@ -50,9 +50,9 @@ public final class MixedReleases {
     }
 
     /// The command in a form that a leader of release 0.2.0 carries out without a loss.
-    public static Command compatible(Command command, View view) {
+    public static Command toBackwardCompatible(Command command, View view) {
         if (command instanceof Command.UpdateCluster update && view.cluster().isPresent()) {
-            Cluster.ClusterSpec spec = view.cluster().get().backups().signed(update.spec());
+            Cluster.ClusterSpec spec = view.cluster().get().backups().addAuthorLabel(update.spec());
             return new Command.UpdateCluster(update.version(), spec, update.fresh(), update.backup());
         }
         return command;
@@ -60,11 +60,11 @@ public final class MixedReleases {
 
     /// The spec that a command stores. Its labels must be read, because [Release#neededBy] does not look into
     /// them.
-    public static Optional<ServiceSpec> spec(Object command) {
+    public static Optional<ServiceSpec> findServiceSpec(Object command) {
         return switch (command) {
             case Command.CreateService create -> Optional.of(create.spec());
             case Command.UpdateService update -> Optional.of(update.spec());
-            case Command.OfUser wrapped -> spec(wrapped.command());
+            case Command.OfUser wrapped -> findServiceSpec(wrapped.command());
             default -> Optional.empty();
         };
     }
@@ -72,7 +72,7 @@ public final class MixedReleases {
     private static boolean limitsCopyNodes(Object command) {
         Stream<Map<String, String>> labels = command instanceof Command.UpdateCluster update
                 ? Stream.of(update.spec().labels())
-                : spec(command).stream().flatMap(spec -> spec.mounts().stream()).map(ContainerSpec.Mount::volumeLabels);
+                : findServiceSpec(command).stream().flatMap(spec -> spec.mounts().stream()).map(ContainerSpec.Mount::volumeLabels);
         return labels.anyMatch(
                 map -> !map.getOrDefault(Label.VOLUME_COPY_NODES.key(), "").isEmpty());
     }
@@ -83,7 +83,7 @@ public final class MixedReleases {
                 || NEW_LABELS.stream().anyMatch(label -> spec.labels().containsKey(label.key()));
     }
 
-    private static boolean namesTraefikFiles(Object command, View view) {
+    private static boolean enablesTraefikFiles(Object command, View view) {
         return command instanceof Command.UpdateCluster update
                 && view.httpsSettings().traefikSecret().isEmpty()
                 && update.spec().labels().containsKey(Label.HTTPS_TRAEFIK_FILES.key());

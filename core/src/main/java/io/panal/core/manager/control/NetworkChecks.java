@@ -34,19 +34,19 @@ final class NetworkChecks {
 
     private NetworkChecks() {}
 
-    static Optional<Response> refusal(NetworkSpec spec, View view) {
-        return name(spec, view)
-                .or(() -> drivers(spec))
-                .or(() -> kind(spec, view))
-                .or(() -> options(spec, view))
-                .or(() -> subnets(spec, view));
+    static Optional<Response> validate(NetworkSpec spec, View view) {
+        return validateName(spec, view)
+                .or(() -> validateDrivers(spec))
+                .or(() -> validateSpecialNetwork(spec, view))
+                .or(() -> validateOptions(spec, view))
+                .or(() -> validateSubnets(spec, view));
     }
 
     private static Optional<Response> invalid(String reason) {
         return Optional.of(Responses.invalid(reason));
     }
 
-    private static Optional<Response> name(NetworkSpec spec, View view) {
+    private static Optional<Response> validateName(NetworkSpec spec, View view) {
         if (spec.name().isEmpty()) {
             return invalid("meta: name must be provided");
         }
@@ -54,18 +54,18 @@ final class NetworkChecks {
                 .map(_ -> new Response.Conflict("network with name %s already exists".formatted(spec.name())));
     }
 
-    private static Optional<Response> drivers(NetworkSpec spec) {
+    private static Optional<Response> validateDrivers(NetworkSpec spec) {
         String ipam = spec.ipam().map(Network.Ipam::driver).orElse("");
         if (!ipam.isEmpty() && !ipam.equals("default")) {
             return Optional.of(new Response.Missing("plugin \"%s\" not found".formatted(ipam)));
         }
         if (NetworkSpec.OF_NODE.contains(spec.driver())) {
-            return Optional.of(Responses.unimplemented(
+            return Optional.of(Responses.unimplementedError(
                     "networks of the swarm are overlays: leave out --scope to create a %s network of this host"
                             .formatted(spec.driver())));
         }
         if (NetworkSpec.BY_EACH_NODE.contains(spec.driver())) {
-            return madeByNodes(spec);
+            return validateNodeLocal(spec);
         }
         if (!spec.configFrom().map(Network.Model::network).orElse("").isEmpty()) {
             return invalid("--config-from is not supported for overlays: set the options on the network itself");
@@ -77,7 +77,7 @@ final class NetworkChecks {
 
     /// Nodes have different interfaces and may have different subnets. Therefore each node has its own settings
     /// for these networks.
-    private static Optional<Response> madeByNodes(NetworkSpec spec) {
+    private static Optional<Response> validateNodeLocal(NetworkSpec spec) {
         if (spec.configFrom().map(Network.Model::network).orElse("").isEmpty()) {
             return invalid(
                     "each node creates a %s network of the swarm from its own settings: store them on each node with docker network create --config-only, and name them with --config-from"
@@ -93,7 +93,7 @@ final class NetworkChecks {
                 : Optional.empty();
     }
 
-    private static Optional<Response> kind(NetworkSpec spec, View view) {
+    private static Optional<Response> validateSpecialNetwork(NetworkSpec spec, View view) {
         if (spec.labels().containsKey(PREDEFINED)) {
             return Optional.of(new Response.Refused(
                     "rpc error: code = PermissionDenied desc = label %s is for internally created predefined networks and cannot be applied by users"
@@ -110,15 +110,15 @@ final class NetworkChecks {
         }
         return Attachments.ingress(view)
                 .map(Network::id)
-                .map(id -> Responses.exists("ingress network (%s) is already present".formatted(id)));
+                .map(id -> Responses.alreadyExists("ingress network (%s) is already present".formatted(id)));
     }
 
-    private static Optional<Response> options(NetworkSpec spec, View view) {
+    private static Optional<Response> validateOptions(NetworkSpec spec, View view) {
         for (Map.Entry<String, String> option : spec.options().entrySet()) {
             String value = option.getValue();
             Optional<Response> refusal = switch (option.getKey()) {
-                case MTU -> mtu(value, spec);
-                case SubnetPools.VXLAN_OPTION -> vxlanId(value, view);
+                case MTU -> validateMtu(value, spec);
+                case SubnetPools.VXLAN_OPTION -> validateVxlanId(value, view);
                 // `OptionKeys` has decided about the others.
                 case String _ -> Optional.empty();
             };
@@ -130,7 +130,7 @@ final class NetworkChecks {
     }
 
     /// The option sets the MTU between nodes. Tasks get this value minus the tunnel's overhead.
-    private static Optional<Response> mtu(String text, NetworkSpec spec) {
+    private static Optional<Response> validateMtu(String text, NetworkSpec spec) {
         boolean encrypted = spec.options().containsKey(Network.ENCRYPTED);
         int smallest = (encrypted ? SEALED_TUNNEL : TUNNEL) + (spec.enableIpv6() ? SMALLEST_MTU_OF_IPV6 : SMALLEST_MTU);
         int largest = encrypted ? LARGEST_MTU_OF_ENCRYPTED : LARGEST_MTU;
@@ -141,7 +141,7 @@ final class NetworkChecks {
                 : invalid("invalid MTU value: %s: it must be from %d to %d".formatted(text, smallest, largest));
     }
 
-    private static Optional<Response> vxlanId(String text, View view) {
+    private static Optional<Response> validateVxlanId(String text, View view) {
         boolean fits =
                 text.matches("[0-9]{1,8}") && Integer.parseInt(text) >= 1 && Integer.parseInt(text) <= LARGEST_VXLAN_ID;
         if (!fits) {
@@ -158,12 +158,12 @@ final class NetworkChecks {
 
     /// A subnet must have a size from which addresses can be allocated, must not overlap another one, and must
     /// contain its range, gateway and auxiliary addresses.
-    private static Optional<Response> subnets(NetworkSpec spec, View view) {
+    private static Optional<Response> validateSubnets(NetworkSpec spec, View view) {
         List<Network.Subnet> asked = spec.ipam().map(Network.Ipam::config).orElse(List.of());
         List<String> others = new ArrayList<>(SubnetPools.subnets(view, false));
         int ipv4 = 0;
         for (Network.Subnet subnet : asked) {
-            Optional<Response> refusal = subnet(subnet, spec.enableIpv6()).or(() -> overlap(subnet.subnet(), others));
+            Optional<Response> refusal = validateSubnet(subnet, spec.enableIpv6()).or(() -> checkNoOverlap(subnet.subnet(), others));
             if (refusal.isPresent()) {
                 return refusal;
             }
@@ -175,15 +175,15 @@ final class NetworkChecks {
                 : Optional.empty();
     }
 
-    private static Optional<Response> overlap(String asked, List<String> others) {
-        boolean overlaps = others.stream().anyMatch(other -> overlap(asked, other));
+    private static Optional<Response> checkNoOverlap(String asked, List<String> others) {
+        boolean overlaps = others.stream().anyMatch(other -> subnetsOverlap(asked, other));
         return overlaps
                 ? Optional.of(new Response.Refused("rpc error: code = InvalidArgument desc = invalid pool request: "
                         + "Pool overlaps with other one on this address space: " + asked))
                 : Optional.empty();
     }
 
-    private static boolean overlap(String one, String other) {
+    private static boolean subnetsOverlap(String one, String other) {
         return Subnet.parse(one)
                         .filter(left ->
                                 Subnet.parse(other).filter(left::overlaps).isPresent())
@@ -194,7 +194,7 @@ final class NetworkChecks {
                         .isPresent();
     }
 
-    private static Optional<Response> subnet(Network.Subnet asked, boolean ipv6) {
+    private static Optional<Response> validateSubnet(Network.Subnet asked, boolean ipv6) {
         String text = asked.subnet();
         if (text.isEmpty()) {
             boolean alone = asked.gateway().isEmpty()
@@ -206,17 +206,17 @@ final class NetworkChecks {
         Optional<Subnet> narrow = prefixed ? Subnet.parse(text) : Optional.empty();
         Optional<Ipv6Subnet> wide = prefixed ? Ipv6Subnet.parse(text) : Optional.empty();
         if (narrow.isPresent()) {
-            return ipv4(asked, narrow.get());
+            return validateIpv4Subnet(asked, narrow.get());
         }
         if (wide.isPresent()) {
             return ipv6
-                    ? ipv6(asked, wide.get())
+                    ? validateIpv6Subnet(asked, wide.get())
                     : invalid("ipam configuration: subnet %s is an IPv6 subnet: add --ipv6".formatted(text));
         }
         return invalid("ipam configuration: invalid subnet %s".formatted(text));
     }
 
-    private static Optional<Response> ipv4(Network.Subnet asked, Subnet subnet) {
+    private static Optional<Response> validateIpv4Subnet(Network.Subnet asked, Subnet subnet) {
         String text = asked.subnet();
         if (subnet.bits() < LARGEST_BITS || subnet.bits() > SMALLEST_BITS) {
             return invalid("ipam configuration: subnet %s is not between /%d and /%d"
@@ -239,15 +239,15 @@ final class NetworkChecks {
                         "ipam configuration: subnet %s does not contain range %s".formatted(text, asked.ipRange()));
             }
         }
-        return gateway(asked, subnet).or(() -> auxiliary(asked, subnet)).or(() -> full(asked, range.orElse(subnet)));
+        return validateGateway(asked, subnet).or(() -> validateAuxiliaryAddresses(asked, subnet)).or(() -> checkPoolHasRoom(asked, range.orElse(subnet)));
     }
 
-    private static Optional<Response> gateway(Network.Subnet asked, Subnet subnet) {
+    private static Optional<Response> validateGateway(Network.Subnet asked, Subnet subnet) {
         String gateway = asked.gateway();
         if (gateway.isEmpty()) {
             return Optional.empty();
         }
-        Optional<Long> address = gateway.contains("/") ? Optional.empty() : Subnet.address(gateway);
+        Optional<Long> address = gateway.contains("/") ? Optional.empty() : Subnet.parseAddress(gateway);
         if (address.isEmpty()) {
             return invalid("ipam configuration: invalid gateway %s".formatted(gateway));
         }
@@ -261,10 +261,10 @@ final class NetworkChecks {
                         "ipam configuration: gateway %s is the first or last address of %s".formatted(gateway, subnet));
     }
 
-    private static Optional<Response> auxiliary(Network.Subnet asked, Subnet subnet) {
+    private static Optional<Response> validateAuxiliaryAddresses(Network.Subnet asked, Subnet subnet) {
         for (Map.Entry<String, String> kept : asked.auxiliaryAddresses().entrySet()) {
             boolean within = !kept.getValue().contains("/")
-                    && Subnet.address(kept.getValue()).filter(subnet::contains).isPresent();
+                    && Subnet.parseAddress(kept.getValue()).filter(subnet::contains).isPresent();
             if (!within) {
                 return invalid("auxiliary address: (%s:%s) must belong to the master pool: %s"
                         .formatted(kept.getKey(), kept.getValue(), subnet));
@@ -277,9 +277,9 @@ final class NetworkChecks {
     }
 
     /// If the user sets no gateway, it needs one of the free addresses.
-    private static Optional<Response> full(Network.Subnet asked, Subnet pool) {
+    private static Optional<Response> checkPoolHasRoom(Network.Subnet asked, Subnet pool) {
         long kept = asked.auxiliaryAddresses().values().stream()
-                .flatMap(text -> Subnet.address(text).stream())
+                .flatMap(text -> Subnet.parseAddress(text).stream())
                 .distinct()
                 .filter(address -> pool.contains(address))
                 .count();
@@ -288,7 +288,7 @@ final class NetworkChecks {
                 : invalid("ipam configuration: %s has no address left for containers".formatted(pool));
     }
 
-    private static Optional<Response> ipv6(Network.Subnet asked, Ipv6Subnet subnet) {
+    private static Optional<Response> validateIpv6Subnet(Network.Subnet asked, Ipv6Subnet subnet) {
         if (subnet.bits() < LARGEST_BITS || subnet.bits() > Ipv6Subnet.SMALLEST_BITS) {
             return invalid("ipam configuration: subnet %s is not between /%d and /%d"
                     .formatted(asked.subnet(), LARGEST_BITS, Ipv6Subnet.SMALLEST_BITS));
@@ -315,8 +315,8 @@ final class NetworkChecks {
     /// The error for a network that a service still uses.
     static Response inUse(Network network, Id<?> service) {
         return network.spec().ingress()
-                ? Responses.precondition(
+                ? Responses.failedPrecondition(
                         "ingress network cannot be removed because service %s depends on it".formatted(service))
-                : Responses.precondition("network %s is in use by service %s".formatted(network.id(), service));
+                : Responses.failedPrecondition("network %s is in use by service %s".formatted(network.id(), service));
     }
 }

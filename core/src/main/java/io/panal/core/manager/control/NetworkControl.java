@@ -15,12 +15,12 @@ final class NetworkControl {
     private NetworkControl() {}
 
     static Response create(Command.CreateNetwork command, Turn turn) {
-        Optional<Response> refusal = NetworkChecks.refusal(command.spec(), turn.view());
+        Optional<Response> refusal = NetworkChecks.validate(command.spec(), turn.view());
         if (refusal.isPresent()) {
             return refusal.get();
         }
-        turn.put(Network.created(command.id(), command.spec()));
-        return Responses.done(command.id());
+        turn.put(Network.create(command.id(), command.spec()));
+        return Responses.success(command.id());
     }
 
     /// A network is in use if a service names it. Tasks that are still stopping do not count, so that `docker
@@ -28,11 +28,11 @@ final class NetworkControl {
     static Response remove(Command.RemoveNetwork command, Turn turn) {
         Optional<Network> found = turn.view().networks().find(command.id()).filter(network -> !network.departing());
         if (found.isEmpty()) {
-            return Responses.missing("network", command.id());
+            return Responses.notFound("network", command.id());
         }
         Network network = found.get();
         if (network.isPredefined()) {
-            return Responses.precondition("%s is a pre-defined network and cannot be removed"
+            return Responses.failedPrecondition("%s is a pre-defined network and cannot be removed"
                     .formatted(network.spec().name()));
         }
         Optional<Service> user = turn.view().servicesIn(network).stream()
@@ -43,15 +43,15 @@ final class NetworkControl {
         }
         Optional<Guest> guest = turn.view().guestsIn(command.id()).stream().findFirst();
         if (guest.isPresent()) {
-            return Responses.precondition("network %s is in use by task %s"
+            return Responses.failedPrecondition("network %s is in use by task %s"
                     .formatted(network.id(), guest.get().id()));
         }
         if (turn.view().tasksIn(command.id()).isEmpty()) {
             turn.delete(Kind.NETWORK, command.id());
         } else {
-            turn.put(network.leaving());
+            turn.put(network.markRemoved());
         }
-        return Responses.done(command.id());
+        return Responses.success(command.id());
     }
 
     private static boolean uses(Service service, Id<Network> network, View view) {

@@ -19,20 +19,20 @@ final class NodeControl {
 
     static Response admit(Command.AdmitNode command, Turn turn) {
         if (turn.view().nodes().find(command.id()).isEmpty()) {
-            Node admitted = Node.admitted(command.id(), command.role(), command.address());
-            Node arrived = command.arrival().map(admitted::arrived).orElse(admitted);
-            Optional<Response> refusal = otherFamily(arrived.status().addr(), turn.view());
+            Node admitted = Node.create(command.id(), command.role(), command.address());
+            Node arrived = command.arrival().map(admitted::withJoinInfo).orElse(admitted);
+            Optional<Response> refusal = validateIpFamily(arrived.status().addr(), turn.view());
             if (refusal.isPresent()) {
                 return refusal.get();
             }
             turn.put(arrived);
         }
-        return Responses.done(command.id());
+        return Responses.success(command.id());
     }
 
     /// A VXLAN device sends packets only to addresses of its own family, so the node would receive no packets from
     /// other nodes' containers. Only managers count, because a worker can claim any address.
-    private static Optional<Response> otherFamily(String address, View view) {
+    private static Optional<Response> validateIpFamily(String address, View view) {
         return view.managers().stream()
                 .filter(node -> !node.isDown())
                 .map(node -> node.status().addr())
@@ -48,81 +48,81 @@ final class NodeControl {
         return address.contains(":");
     }
 
-    static Response enlist(Command.EnlistMember command, Turn turn) {
+    static Response recordManagerAddress(Command.EnlistMember command, Turn turn) {
         Optional<Node> node = turn.view().nodes().find(command.id());
         if (node.isEmpty()) {
-            return Responses.missing("node", command.id());
+            return Responses.notFound("node", command.id());
         }
         if (!node.get().isManager()) {
-            return Responses.precondition("node %s is a worker: promote it first".formatted(command.id()));
+            return Responses.failedPrecondition("node %s is a worker: promote it first".formatted(command.id()));
         }
-        turn.put(node.get().managingAt(command.managerAddress()));
-        return Responses.done(command.id());
+        turn.put(node.get().withManagerAddress(command.managerAddress()));
+        return Responses.success(command.id());
     }
 
     /// Moves the node's tasks immediately, without waiting for missed heartbeats.
-    static Response part(Command.PartNode command, Turn turn) {
+    static Response onHostShutdown(Command.PartNode command, Turn turn) {
         Optional<Node> node = turn.view().nodes().find(command.id());
         if (node.isEmpty()) {
-            return Responses.missing("node", command.id());
+            return Responses.notFound("node", command.id());
         }
-        GuestControl.leave(command.id(), turn);
+        GuestControl.detachAll(command.id(), turn);
         turn.put(node.get()
-                .heard(Node.State.DOWN, Node.Reason.SHUTTING_DOWN, "the node's host was shut down")
+                .withState(Node.State.DOWN, Node.Reason.SHUTTING_DOWN, "the node's host was shut down")
                 .withStopAnnouncedAt(Optional.of(turn.now())));
-        return Responses.done(command.id());
+        return Responses.success(command.id());
     }
 
     /// Starts the grace period in which no standby takes over from the node.
     static Response announceStop(Command.AnnounceStop command, Turn turn) {
         Optional<Node> node = turn.view().nodes().find(command.id());
         if (node.isEmpty()) {
-            return Responses.missing("node", command.id());
+            return Responses.notFound("node", command.id());
         }
         turn.put(node.get().withStopAnnouncedAt(Optional.of(turn.now())));
-        return Responses.done(command.id());
+        return Responses.success(command.id());
     }
 
     /// A manager that leaves stops being a manager, unless the others would lose their majority.
-    static Response farewell(Command.FarewellNode command, Turn turn, Voters members) {
+    static Response onNodeLeft(Command.FarewellNode command, Turn turn, Voters members) {
         Optional<Node> node = turn.view().nodes().find(command.id());
         if (node.isEmpty()) {
-            return Responses.missing("node", command.id());
+            return Responses.notFound("node", command.id());
         }
-        GuestControl.leave(command.id(), turn);
+        GuestControl.detachAll(command.id(), turn);
         boolean stepsDown = node.get().isManager()
-                && demotion(node.get(), turn.view(), members).isEmpty();
-        Node leaving = stepsDown ? node.get().inRole(Role.WORKER) : node.get();
-        turn.put(leaving.heard(Node.State.DOWN, Node.Reason.LEFT, "the node left the swarm"));
-        return Responses.done(command.id());
+                && validateDemotion(node.get(), turn.view(), members).isEmpty();
+        Node leaving = stepsDown ? node.get().withRole(Role.WORKER) : node.get();
+        turn.put(leaving.withState(Node.State.DOWN, Node.Reason.LEFT, "the node left the swarm"));
+        return Responses.success(command.id());
     }
 
     static Response update(Command.UpdateNode command, Turn turn, Voters members) {
         Optional<Node> found = turn.view().nodes().find(command.id());
         if (found.isEmpty()) {
-            return Responses.missing("node", command.id());
+            return Responses.notFound("node", command.id());
         }
         Node node = found.get();
         if (!node.hadSpecAt(command.version())) {
             return Responses.OUT_OF_SEQUENCE;
         }
         boolean isDemoted = node.isManager() && command.spec().role() == Role.WORKER;
-        Optional<Response> refusal = isDemoted ? demotion(node, turn.view(), members) : Optional.empty();
+        Optional<Response> refusal = isDemoted ? validateDemotion(node, turn.view(), members) : Optional.empty();
         if (refusal.isPresent()) {
             return refusal.get();
         }
-        turn.put(node.respecified(command.spec()));
-        return Responses.done(command.id());
+        turn.put(node.withSpec(command.spec()));
+        return Responses.success(command.id());
     }
 
     /// Why a manager cannot become a worker; empty if it can.
-    private static Optional<Response> demotion(Node node, View view, Voters members) {
+    private static Optional<Response> validateDemotion(Node node, View view, Voters members) {
         long managers = view.managers().size();
         if (managers <= 1) {
-            return Optional.of(Responses.precondition("attempting to demote the last manager of the swarm"));
+            return Optional.of(Responses.failedPrecondition("attempting to demote the last manager of the swarm"));
         }
         // Managers that were demoted before are about to go too.
-        List<Id<Node>> staying = members.without(node.id()).stream()
+        List<Id<Node>> staying = members.nodesExcept(node.id()).stream()
                 .filter(id -> view.nodes().find(id).filter(Node::isManager).isPresent())
                 .toList();
         boolean isSafe = !members.members().containsKey(node.id()) || Voters.isMajority(members.answering(), staying);
@@ -132,11 +132,11 @@ final class NodeControl {
     static Response remove(Command.RemoveNode command, Turn turn, Voters members) {
         Optional<Node> found = turn.view().nodes().find(command.id());
         if (found.isEmpty()) {
-            return Responses.missing("node", command.id());
+            return Responses.notFound("node", command.id());
         }
         Node node = found.get();
         if (node.actsAsManager() || members.members().containsKey(node.id())) {
-            return Responses.precondition(("node %s is a cluster manager and is a member of the raft cluster."
+            return Responses.failedPrecondition(("node %s is a cluster manager and is a member of the raft cluster."
                             + " It must be demoted to worker before removal")
                     .formatted(node.id()));
         }
@@ -151,10 +151,10 @@ final class NodeControl {
                             .view()
                             .volumeNamed(name)
                             .flatMap(volume -> BackupDependency.of(volume, turn.view()))
-                            .map(dependency -> "; the backup of %s %s".formatted(name, dependency.predicate()))
+                            .map(dependency -> "; the backup of %s %s".formatted(name, dependency.description()))
                             .stream())
                     .findFirst();
-            return Responses.precondition(
+            return Responses.failedPrecondition(
                     "node %s has the data of %s %s: move it with `panal volume move`, %sor use --force to lose it%s"
                             .formatted(
                                     node.hostname(),
@@ -164,16 +164,16 @@ final class NodeControl {
                                     dependent.orElse("")));
         }
         if (!command.force() && node.status().state() == Node.State.READY) {
-            return Responses.precondition("node %s is not down and can't be removed".formatted(node.id()));
+            return Responses.failedPrecondition("node %s is not down and can't be removed".formatted(node.id()));
         }
         // Their services end the tasks for which this turn has no room. A fenced task ends with its lease.
         for (Task task : turn.view().tasksOn(node.id())) {
             if (!task.isEnded() && !task.isLeased() && !turn.isFull()) {
-                turn.put(task.orphaned(turn.now()));
+                turn.put(task.markOrphaned(turn.now()));
             }
         }
-        GuestControl.leave(node.id(), turn);
+        GuestControl.detachAll(node.id(), turn);
         turn.delete(Kind.NODE, node.id());
-        return Responses.done(node.id());
+        return Responses.success(node.id());
     }
 }

@@ -12,29 +12,29 @@ final class PortAddressChecks {
 
     /// Refuses an update that loses a port's address, as those of `docker stack deploy` and of tools that rebuild a
     /// service's ports do.
-    static Optional<String> refusal(ServiceSpec previous, ServiceSpec next) {
+    static Optional<String> validateUpdate(ServiceSpec previous, ServiceSpec next) {
         return previous.ports().stream()
                 .filter(port -> !port.address().isEmpty()
-                        && next.ports().stream().anyMatch(published -> opens(published, port, previous, next)))
+                        && next.ports().stream().anyMatch(published -> removesAddressLimit(published, port, previous, next)))
                 .findFirst()
                 .map(port -> ("port %s is published only on %s, and this update would open it on all addresses: to keep"
                                 + " the address, use `panal stack deploy` or `panal service update`; to open the port,"
                                 + " give them the address %s, or remove the port first")
-                        .formatted(number(port), port.address(), PortConfig.ALL_ADDRESSES));
+                        .formatted(formatPort(port), port.address(), PortConfig.ALL_ADDRESSES));
     }
 
     /// A port takes the place of another if it has its number, or its target while the other one is removed.
-    private static boolean opens(PortConfig port, PortConfig limited, ServiceSpec previous, ServiceSpec next) {
+    private static boolean removesAddressLimit(PortConfig port, PortConfig limited, ServiceSpec previous, ServiceSpec next) {
         boolean isMoved = port.targetPort() == limited.targetPort()
                 && port.protocol() == limited.protocol()
                 && !next.ports().contains(limited);
-        return port.writtenAddress().isEmpty()
-                && (isMoved || number(port).equals(number(limited)))
+        return port.explicitAddress().isEmpty()
+                && (isMoved || formatPort(port).equals(formatPort(limited)))
                 && !previous.ports().contains(port);
     }
 
     /// The published port, or the target of one whose number the swarm chooses.
-    private static String number(PortConfig port) {
+    private static String formatPort(PortConfig port) {
         return (port.publishedPort() == 0 ? port.targetPort() : port.publishedPort()) + "/"
                 + port.protocol().word();
     }

@@ -18,34 +18,34 @@ final class ReleaseControl {
         switch (command) {
             case Command.OfUser asked when !mayWriteHistory(asked, before) -> {}
             case Command.OfUser asked -> record(asked.command(), response, before, turn);
-            case Command.CreateService create -> written(create.spec(), create.deployment(), response, before, turn);
+            case Command.CreateService create -> recordServiceWrite(create.spec(), create.deployment(), response, before, turn);
             case Command.UpdateService update
-            when !update.rollback() -> written(update.spec(), update.deployment(), response, before, turn);
+            when !update.rollback() -> recordServiceWrite(update.spec(), update.deployment(), response, before, turn);
             case Command.RemoveService remove
             when isDone -> {
                 ServiceSpec spec = before.services().require(remove.id()).spec();
-                written(spec, remove.deployment(), response, before, turn);
+                recordServiceWrite(spec, remove.deployment(), response, before, turn);
             }
             case Command.RemoveSecret remove
-            when isDone && remove.isPruned() -> pruned(before.secrets().require(remove.id()), turn);
+            when isDone && remove.isPruned() -> recordPrune(before.secrets().require(remove.id()), turn);
             case Command.RemoveConfig remove
-            when isDone && remove.isPruned() -> pruned(before.configs().require(remove.id()), turn);
+            when isDone && remove.isPruned() -> recordPrune(before.configs().require(remove.id()), turn);
             case Command.RemoveNetwork remove
-            when isDone -> pruned(before.networks().require(remove.id()), turn);
+            when isDone -> recordPrune(before.networks().require(remove.id()), turn);
             case Command _ -> {}
         }
     }
 
     /// Returns false if the command's spec names another's stack. Its refusal must not fail that stack's release.
     private static boolean mayWriteHistory(Command.OfUser request, View view) {
-        return MixedReleases.spec(request).stream()
+        return MixedReleases.findServiceSpec(request).stream()
                 .allMatch(spec -> view.users()
                         .find(request.user())
-                        .filter(user -> user.rights().deploys(Stacks.of(spec.labels())))
+                        .filter(user -> user.rights().canDeploy(Stacks.of(spec.labels())))
                         .isPresent());
     }
 
-    private static void written(ServiceSpec spec, Optional<Deployment> by, Response response, View before, Turn turn) {
+    private static void recordServiceWrite(ServiceSpec spec, Optional<Deployment> by, Response response, View before, Turn turn) {
         var writer = new HistoryWriter(Stacks.of(spec.labels()), turn);
         // Another deployment has won a race, or a repetition has met its first attempt.
         boolean isOvertaken = response instanceof Response.OutOfSequence
@@ -58,15 +58,15 @@ final class ReleaseControl {
         }
         Optional<Deployment> run = by.filter(deployment -> !deployment.id().isEmpty());
         if (!(response instanceof Response.Done)) {
-            run.ifPresent(deployment -> writer.refused(spec.name(), deployment));
+            run.ifPresent(deployment -> writer.recordRejection(spec.name(), deployment));
         } else if (run.isPresent()) {
-            writer.written(spec.name(), run.get(), before);
+            writer.recordServiceWrite(spec.name(), run.get(), before);
         } else if (turn.view().servicesOfStack(writer.stack()).isEmpty()) {
             writer.erase();
         }
     }
 
-    private static void pruned(Stored<?> object, Turn turn) {
-        new HistoryWriter(Stacks.of(object, turn.view()), turn).pruned(object);
+    private static void recordPrune(Stored<?> object, Turn turn) {
+        new HistoryWriter(Stacks.of(object, turn.view()), turn).recordPrune(object);
     }
 }

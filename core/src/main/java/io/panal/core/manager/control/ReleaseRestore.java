@@ -76,7 +76,7 @@ final class ReleaseRestore {
             UnclaimedVolumes unclaimed,
             BiFunction<Command, Turn, Response> control) {
         var restore = new ReleaseRestore(command, turn, control);
-        Optional<Response> refusal = restore.attempt(command.release()).or(() -> restore.refusalForVolumes(unclaimed));
+        Optional<Response> refusal = restore.restoreRelease(command.release()).or(() -> restore.validateVolumes(unclaimed));
         if (refusal.isPresent()) {
             String reason = "stack %s cannot return to release %d, and nothing was changed: %s"
                     .formatted(command.stack(), command.release(), reason(refusal.get()));
@@ -89,7 +89,7 @@ final class ReleaseRestore {
                 RollbackChecks.warnings(before.servicesOfStack(command.stack()), before, restore.trial.view()));
         turn.draft().adopt(restore.trial.draft());
         turn.decide(new Decision.StackRollback(command.stack(), command.release()));
-        new HistoryWriter(command.stack(), turn).begin(command.deployment(), command.release(), restore.history.view());
+        new HistoryWriter(command.stack(), turn).beginRelease(command.deployment(), command.release(), restore.history.view());
         return new Response.Done(command.stack(), 0, restore.warnings);
     }
 
@@ -108,7 +108,7 @@ final class ReleaseRestore {
     }
 
     /// @return the refusal, here and below; empty if it is done
-    private Optional<Response> attempt(int number) {
+    private Optional<Response> restoreRelease(int number) {
         Optional<StackRelease> release = history.release(number);
         List<Member> members = release.map(history::members).orElse(List.of());
         if (members.isEmpty()
@@ -128,17 +128,17 @@ final class ReleaseRestore {
                                         .getClass()
                                         .equals(service.spec().mode().getClass())))
                 .toList();
-        return each(
+        return applyAllWithRetry(
                         members.stream()
                                 .flatMap(member -> member.needs().stream())
                                 .distinct()
                                 .toList(),
-                        this::provide)
-                .or(() -> each(surplus, service -> send(new Command.RemoveService(service.id()))))
-                .or(() -> each(members, this::write));
+                        this::restoreDependency)
+                .or(() -> applyAllWithRetry(surplus, service -> execute(new Command.RemoveService(service.id()))))
+                .or(() -> applyAllWithRetry(members, this::restoreService));
     }
 
-    private Optional<Response> refusalForVolumes(UnclaimedVolumes unclaimed) {
+    private Optional<Response> validateVolumes(UnclaimedVolumes unclaimed) {
         return trial.view().servicesOfStack(history.stack()).stream()
                 .flatMap(service -> RollbackChecks.refusal(service, history.view(), unclaimed).stream())
                 .findFirst()
@@ -146,7 +146,7 @@ final class ReleaseRestore {
     }
 
     /// Repeats refused steps as long as others succeed: a service may need a port that another one releases.
-    private <T> Optional<Response> each(List<T> subjects, Function<T, Optional<Response>> step) {
+    private <T> Optional<Response> applyAllWithRetry(List<T> subjects, Function<T, Optional<Response>> step) {
         List<T> refused = new ArrayList<>();
         Optional<Response> refusal = Optional.empty();
         for (T subject : subjects) {
@@ -159,7 +159,7 @@ final class ReleaseRestore {
                 refusal = response;
             }
         }
-        return refused.size() == subjects.size() ? refusal : each(refused.reversed(), step);
+        return refused.size() == subjects.size() ? refusal : applyAllWithRetry(refused.reversed(), step);
     }
 
     /// Estimates a step's work. The checks of a service also read the services that share its volumes.
@@ -167,7 +167,7 @@ final class ReleaseRestore {
         View view = trial.view();
         Optional<ServiceSpec> spec = command instanceof Command.RemoveService remove
                 ? view.services().find(remove.id()).map(Service::spec)
-                : MixedReleases.spec(command);
+                : MixedReleases.findServiceSpec(command);
         long ofSharers = spec.stream()
                 .flatMap(service -> service.mounts().stream())
                 .flatMap(mount -> view.mounts().usersOf(mount.source()).stream())
@@ -180,7 +180,7 @@ final class ReleaseRestore {
         return WORK_OF_STEP + size.values() + (size.bytes() >> 9) + ofSharers / 4;
     }
 
-    private Optional<Response> send(Command command) {
+    private Optional<Response> execute(Command command) {
         workLeft -= estimateWork(command);
         if (workLeft < 0) {
             return Optional.of(
@@ -195,7 +195,7 @@ final class ReleaseRestore {
         return Optional.of(response);
     }
 
-    private Optional<Response> provide(Need need) {
+    private Optional<Response> restoreDependency(Need need) {
         View view = trial.view();
         Optional<? extends Stored<?>> present =
                 need.kind().equals("network") ? view.networkNamed(need.name()) : view.find(need.kind(), need.id());
@@ -210,29 +210,29 @@ final class ReleaseRestore {
         }
         return switch (kept.get().object()) {
             case Network network ->
-                send(new Command.CreateNetwork(trial.newId(), network.spec())).or(() -> provide(need));
+                execute(new Command.CreateNetwork(trial.newId(), network.spec())).or(() -> restoreDependency(need));
             case Secret secret ->
                 restore(secret, need.name(), secret.spec().labels())
                         .flatMap(_ -> restore(
                                 secret,
-                                otherName(need),
-                                asVersion(need, secret.spec().labels())));
+                                fallbackName(need),
+                                withVersionOfLabel(need, secret.spec().labels())));
             case Config config ->
                 restore(config, need.name(), config.spec().labels())
                         .flatMap(_ -> restore(
                                 config,
-                                otherName(need),
-                                asVersion(need, config.spec().labels())));
+                                fallbackName(need),
+                                withVersionOfLabel(need, config.spec().labels())));
             case Stored<?> other -> throw new IllegalStateException("a history keeps " + other.id());
         };
     }
 
     /// A later version of a file may have got its name.
-    private static String otherName(Need need) {
+    private static String fallbackName(Need need) {
         return "%.55s_%.8s".formatted(need.name(), need.id());
     }
 
-    private static Map<String, String> asVersion(Need need, Map<String, String> labels) {
+    private static Map<String, String> withVersionOfLabel(Need need, Map<String, String> labels) {
         Map<String, String> next = new TreeMap<>(labels);
         next.putIfAbsent(Label.VERSION_OF.key(), need.name());
         return next;
@@ -246,12 +246,12 @@ final class ReleaseRestore {
                 kept.spec().driver(),
                 kept.spec().templating());
         boolean exists = trial.view().secretNamed(name).map(Secret::spec).equals(Optional.of(spec));
-        Optional<Response> refusal = exists ? Optional.empty() : send(new Command.CreateSecret(trial.newId(), spec));
+        Optional<Response> refusal = exists ? Optional.empty() : execute(new Command.CreateSecret(trial.newId(), spec));
         if (refusal.isEmpty()) {
             Secret secret = trial.view().secretNamed(name).orElseThrow();
             successors.put(kept.id().value(), secret);
             if (kept.isOfDeployer() && !exists) {
-                trial.put(secret.ofDeployer());
+                trial.put(secret.markCreatedByDeployer());
             }
         }
         return refusal;
@@ -261,14 +261,14 @@ final class ReleaseRestore {
         var spec = new Config.ConfigSpec(
                 name, labels, kept.spec().data(), kept.spec().templating());
         boolean exists = trial.view().configNamed(name).map(Config::spec).equals(Optional.of(spec));
-        Optional<Response> refusal = exists ? Optional.empty() : send(new Command.CreateConfig(trial.newId(), spec));
+        Optional<Response> refusal = exists ? Optional.empty() : execute(new Command.CreateConfig(trial.newId(), spec));
         if (refusal.isEmpty()) {
             successors.put(kept.id().value(), trial.view().configNamed(name).orElseThrow());
         }
         return refusal;
     }
 
-    private ServiceSpec withSuccessors(Member member) {
+    private ServiceSpec remapReferences(Member member) {
         if (member.needs().stream()
                 .allMatch(need -> Objects.requireNonNull(successors.get(need.id()))
                         .id()
@@ -285,10 +285,10 @@ final class ReleaseRestore {
             String name = Stacks.nameOf(successor, trial.view());
             String kind = successor instanceof Secret ? "Secret" : "Config";
             if (successor instanceof Network) {
-                references(tree, "Target", need)
+                findReferences(tree, "Target", need)
                         .forEach(target -> target.put("Target", successor.id().value()));
             } else if (need.label().isEmpty()) {
-                references(tree, kind + "ID", need)
+                findReferences(tree, kind + "ID", need)
                         .forEach(file ->
                                 file.put(kind + "ID", successor.id().value()).put(kind + "Name", name));
             } else if (!name.equals(need.name())) {
@@ -298,21 +298,21 @@ final class ReleaseRestore {
         return Codec.JSON.bind(tree, ServiceSpec.class);
     }
 
-    private static Stream<ObjectNode> references(JsonNode spec, String field, Need need) {
+    private static Stream<ObjectNode> findReferences(JsonNode spec, String field, Need need) {
         return spec.findParents(field).stream()
                 .filter(parent -> parent.path(field).asString("").equals(need.id()))
                 .map(ObjectNode.class::cast);
     }
 
-    private Optional<Response> write(Member member) {
-        ServiceSpec spec = withSuccessors(member);
+    private Optional<Response> restoreService(Member member) {
+        ServiceSpec spec = remapReferences(member);
         Optional<Deployment> by = Optional.of(run.withSharers(
                 member.deployment().companions(), member.deployment().neighbours()));
         Optional<Service> present = trial.view()
                 .serviceNamed(spec.name())
                 .filter(service -> Stacks.of(service.spec().labels()).equals(history.stack()));
         if (present.isEmpty()) {
-            return write(
+            return writeService(
                     member,
                     new Command.CreateService(trial.newId(), spec, member.registryAuth(), member.managerDigest(), by));
         }
@@ -326,7 +326,7 @@ final class ReleaseRestore {
                 && ImageNames.domain(revision.imageName())
                         .equals(ImageNames.domain(spec.taskTemplate().image()));
         String login = hasLogin ? "" : member.registryAuth();
-        return write(
+        return writeService(
                 member,
                 new Command.UpdateService(
                         service.id(),
@@ -340,8 +340,8 @@ final class ReleaseRestore {
     }
 
     /// An administrator's rollback does not vouch for what a deployer has written.
-    private Optional<Response> write(Member member, Command command) {
-        Optional<Response> refusal = send(command);
+    private Optional<Response> writeService(Member member, Command command) {
+        Optional<Response> refusal = execute(command);
         if (refusal.isEmpty() && member.deployment().isConfined() && !run.isConfined()) {
             Service service = trial.view().serviceNamed(member.spec().name()).orElseThrow();
             var author = new Deployment.Author(

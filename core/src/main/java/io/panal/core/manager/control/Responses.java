@@ -28,7 +28,7 @@ public final class Responses {
             new Response.OutOfSequence("rpc error: code = Unknown desc = update out of sequence");
 
     public static final Response LOSS_OF_QUORUM =
-            precondition("can't remove member from the raft: this would result in a loss of quorum");
+            failedPrecondition("can't remove member from the raft: this would result in a loss of quorum");
 
     /// The response to a deployer's command that has waited in vain for its share of the leader's time.
     public static final Response THROTTLED = new Response.Unavailable(
@@ -37,15 +37,15 @@ public final class Responses {
     private Responses() {}
 
     /// The version is set after the commit.
-    static Response done(Id<?> id) {
-        return done(id, 0);
+    static Response success(Id<?> id) {
+        return success(id, 0);
     }
 
-    static Response done(Id<?> id, long version) {
+    static Response success(Id<?> id, long version) {
         return new Response.Done(id.value(), version, List.of());
     }
 
-    static Response missing(String kind, Id<?> id) {
+    static Response notFound(String kind, Id<?> id) {
         return new Response.Missing("%s %s not found".formatted(kind, id));
     }
 
@@ -53,15 +53,15 @@ public final class Responses {
         return new Response.Refused("rpc error: code = InvalidArgument desc = " + reason);
     }
 
-    static Response precondition(String reason) {
+    static Response failedPrecondition(String reason) {
         return new Response.Refused("rpc error: code = FailedPrecondition desc = " + reason);
     }
 
-    static Response exists(String reason) {
+    static Response alreadyExists(String reason) {
         return new Response.Conflict("rpc error: code = AlreadyExists desc = " + reason);
     }
 
-    static Response unimplemented(String reason) {
+    static Response unimplementedError(String reason) {
         return new Response.Unsupported("rpc error: code = Unimplemented desc = " + reason);
     }
 

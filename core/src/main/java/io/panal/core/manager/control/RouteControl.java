@@ -46,23 +46,23 @@ final class RouteControl {
     private RouteControl() {}
 
     /// Why a service may not have this spec, beside the other services.
-    static Optional<String> refusal(ServiceSpec spec, Id<Service> self, View view) {
+    static Optional<String> validateService(ServiceSpec spec, Id<Service> self, View view) {
         List<Route> routes = Routes.of(spec, view);
         if (routes.isEmpty()) {
-            return Routes.secretOf(spec, view).isPresent() && spec.routeClaim().equals(RouteClaim.NONE)
+            return Routes.certificateSecretName(spec, view).isPresent() && spec.routeClaim().equals(RouteClaim.NONE)
                     ? Optional.of("the label %s needs the label %s".formatted(Label.HTTPS_CERTIFICATE, Label.HTTPS))
-                    : portOfRoutes(spec, self, view);
+                    : checkPortNotUsedByRoutes(spec, self, view);
         }
-        return unreachable(spec, view)
-                .or(() -> portHolder(spec, self, view))
-                .or(() -> ambiguity(spec, self, view))
-                .or(() -> wrongSecret(spec, view))
-                .or(() -> tooMany(routes.size(), self, view))
-                .or(() -> secondClaim(spec, self, view));
+        return checkReachableByProxy(spec, view)
+                .or(() -> checkProxyPortsFree(spec, self, view))
+                .or(() -> checkAmbiguousNames(spec, self, view))
+                .or(() -> validateSecrets(spec, view))
+                .or(() -> checkRouteLimit(routes.size(), self, view))
+                .or(() -> checkRouteConflicts(spec, self, view));
     }
 
     /// A deployer may have taken a name in the stack before an administrator writes it for something outside.
-    private static Optional<String> ambiguity(ServiceSpec spec, Id<Service> self, View view) {
+    private static Optional<String> checkAmbiguousNames(ServiceSpec spec, Id<Service> self, View view) {
         List<String> known = view.services().find(self).stream()
                 .flatMap(service -> ambiguousNames(service.spec(), view))
                 .toList();
@@ -90,7 +90,7 @@ final class RouteControl {
                                         .isPresent()));
     }
 
-    private static Optional<String> wrongSecret(ServiceSpec spec, View view) {
+    private static Optional<String> validateSecrets(ServiceSpec spec, View view) {
         for (Setting<String> label : Settings.SERVICE_SECRETS) {
             if (spec.settings().find(label).isPresent()
                     && Routes.secret(label, spec, view).isEmpty()) {
@@ -99,7 +99,7 @@ final class RouteControl {
             }
         }
         return Routes.secret(Label.HTTPS_USERS, spec, view).flatMap(secret -> {
-            RouteClaim served = Routes.served(spec, view);
+            RouteClaim served = Routes.resolve(spec, view);
             boolean hasUsers = !Routes.users(spec, view).isEmpty();
             String reason =
                     "secret %s: %s".formatted(secret.spec().name(), hasUsers ? served.problem() : "it has no users");
@@ -107,16 +107,16 @@ final class RouteControl {
         });
     }
 
-    private static Optional<String> unreachable(ServiceSpec spec, View view) {
+    private static Optional<String> checkReachableByProxy(ServiceSpec spec, View view) {
         if (view.ingress().isEmpty()) {
             return Optional.of("routes need the ingress network, but no ingress network is present");
         }
-        return Attachments.isOnHost(spec, view)
+        return Attachments.usesHostNetwork(spec, view)
                 ? Optional.of("a service on network host cannot have routes: its tasks have no address of their own")
                 : Optional.empty();
     }
 
-    private static Optional<Integer> proxyPort(ServiceSpec spec) {
+    private static Optional<Integer> findPublishedProxyPort(ServiceSpec spec) {
         return spec.ports().stream()
                 .filter(port -> port.protocol() == PortConfig.Protocol.TCP)
                 .map(PortConfig::publishedPort)
@@ -129,14 +129,14 @@ final class RouteControl {
     }
 
     /// A service's spec, and the one that a failed update would bring back without any check.
-    private static Stream<ServiceSpec> specs(Service service) {
-        return Stream.concat(Stream.of(service.spec()), service.fallback().stream());
+    private static Stream<ServiceSpec> currentAndFallbackSpecs(Service service) {
+        return Stream.concat(Stream.of(service.spec()), service.automaticRollbackSpec().stream());
     }
 
-    private static Optional<String> portOfRoutes(ServiceSpec spec, Id<Service> self, View view) {
-        return proxyPort(spec)
+    private static Optional<String> checkPortNotUsedByRoutes(ServiceSpec spec, Id<Service> self, View view) {
+        return findPublishedProxyPort(spec)
                 .flatMap(port -> others(Routes.claimants(view), self)
-                        .flatMap(RouteControl::specs)
+                        .flatMap(RouteControl::currentAndFallbackSpecs)
                         .filter(other -> !Routes.of(other, view).isEmpty())
                         .findFirst()
                         .map(other ->
@@ -144,12 +144,12 @@ final class RouteControl {
                                         .formatted(port, other.name(), Label.HTTPS)));
     }
 
-    private static Optional<String> portHolder(ServiceSpec spec, Id<Service> self, View view) {
+    private static Optional<String> checkProxyPortsFree(ServiceSpec spec, Id<Service> self, View view) {
         Stream<ServiceSpec> others = PORTS.stream()
-                .flatMap(port -> others(view.servicesAt(PortConfig.Protocol.TCP, port), self))
+                .flatMap(port -> others(view.servicesPublishing(PortConfig.Protocol.TCP, port), self))
                 .map(Service::spec);
         return Stream.concat(Stream.of(spec), others)
-                .flatMap(holder -> proxyPort(holder)
+                .flatMap(holder -> findPublishedProxyPort(holder)
                         .map(port ->
                                 "routes need the ports 80 and 443, and service '%s' publishes %d: remove that port first"
                                         .formatted(holder.name(), port))
@@ -157,7 +157,7 @@ final class RouteControl {
                 .findFirst();
     }
 
-    private static Optional<String> tooMany(int routes, Id<Service> self, View view) {
+    private static Optional<String> checkRouteLimit(int routes, Id<Service> self, View view) {
         int all = routes
                 + others(Routes.claimants(view), self)
                         .mapToInt(other -> Routes.of(other.spec(), view).size())
@@ -167,7 +167,7 @@ final class RouteControl {
                 : Optional.empty();
     }
 
-    private static Optional<String> secondClaim(ServiceSpec spec, Id<Service> self, View view) {
+    private static Optional<String> checkRouteConflicts(ServiceSpec spec, Id<Service> self, View view) {
         List<Route> routes = Routes.of(spec, view);
         Set<String> hosts = routes.stream().map(Route::host).collect(Collectors.toCollection(TreeSet::new));
         Map<Id<Service>, Service> neighbours = new TreeMap<>();
@@ -178,10 +178,10 @@ final class RouteControl {
         Set<String> keys =
                 routes.stream().flatMap(route -> route.keys().stream()).collect(Collectors.toCollection(TreeSet::new));
         for (ServiceSpec other :
-                neighbours.values().stream().flatMap(RouteControl::specs).toList()) {
-            boolean hasOtherSecret = Routes.secretOf(spec, view).isPresent()
-                    && Routes.secretOf(other, view).isPresent()
-                    && !Routes.secretOf(spec, view).equals(Routes.secretOf(other, view));
+                neighbours.values().stream().flatMap(RouteControl::currentAndFallbackSpecs).toList()) {
+            boolean hasOtherSecret = Routes.certificateSecretName(spec, view).isPresent()
+                    && Routes.certificateSecretName(other, view).isPresent()
+                    && !Routes.certificateSecretName(spec, view).equals(Routes.certificateSecretName(other, view));
             for (Route route : Routes.of(other, view)) {
                 if (route.keys().stream().anyMatch(keys::contains)) {
                     return Optional.of(
@@ -198,7 +198,7 @@ final class RouteControl {
     }
 
     static List<String> warnings(ServiceSpec spec, View view) {
-        RouteClaim served = Routes.served(spec, view);
+        RouteClaim served = Routes.resolve(spec, view);
         List<String> warnings = new ArrayList<>(served.warnings());
         // A missing auth service may be the next service of the same stack.
         if (served.routes().isEmpty() && !served.problem().isEmpty()) {
@@ -212,7 +212,7 @@ final class RouteControl {
     }
 
     /// Why the swarm may not have these settings: with Traefik's labels, existing services get routes.
-    static Optional<String> refusal(Cluster next, Turn turn) {
+    static Optional<String> validateSettings(Cluster next, Turn turn) {
         var settings = new HttpsSettings(next.spec().labels());
         HttpsSettings previous = turn.view().httpsSettings();
         Optional<String> wrong = settings.secrets().stream()
@@ -236,7 +236,7 @@ final class RouteControl {
         View then = turn.view().after(new Batch(turn.now(), List.of(new Change.Put(next))));
         return Routes.claimants(then).stream()
                 .filter(service -> !Routes.of(service.spec(), then).isEmpty())
-                .flatMap(service -> refusal(service.spec(), service.id(), then)
+                .flatMap(service -> validateService(service.spec(), service.id(), then)
                         .map(reason -> "cannot read Traefik's labels of service '%s': %s"
                                 .formatted(service.spec().name(), reason))
                         .stream())
@@ -244,9 +244,9 @@ final class RouteControl {
     }
 
     /// The services whose certificate or passwords are in a secret.
-    static Stream<Service> naming(Id<?> secret, View view) {
+    static Stream<Service> servicesUsingSecret(Id<?> secret, View view) {
         return Routes.claimants(view).stream()
-                .filter(service -> specs(service)
+                .filter(service -> currentAndFallbackSpecs(service)
                         .flatMap(spec -> Settings.SERVICE_SECRETS.stream()
                                 .flatMap(label -> Routes.secret(label, spec, view).stream()))
                         .anyMatch(used -> used.id().equals(secret)));
@@ -254,10 +254,10 @@ final class RouteControl {
 
     static Response create(Command.CreateIssuer command, Turn turn) {
         if (turn.view().issuer().isPresent()) {
-            return Responses.exists("the swarm has its keys for certificates already");
+            return Responses.alreadyExists("the swarm has its keys for certificates already");
         }
         turn.put(command.issuer());
-        return Responses.done(Issuer.ID);
+        return Responses.success(Issuer.ID);
     }
 
     /// Refuses a record that has changed since it was read, so that a former leader overwrites nothing.
@@ -275,9 +275,9 @@ final class RouteControl {
         }
         for (Certificate next : command.put()) {
             turn.put(next);
-            turn.weigh(next.issued().map(issued -> issued.pem().length()).orElse(0));
+            turn.countPayload(next.issued().map(issued -> issued.pem().length()).orElse(0));
         }
         command.gone().forEach(previous -> turn.delete(Kind.CERTIFICATE, previous.id()));
-        return Responses.done(Issuer.ID);
+        return Responses.success(Issuer.ID);
     }
 }

@@ -16,18 +16,18 @@ import java.util.Optional;
 final class ScaleChecks {
     private ScaleChecks() {}
 
-    static Optional<String> refusal(Service service, View view) {
+    static Optional<String> validate(Service service, View view) {
         ServiceSpec spec = service.spec();
         if (!spec.maxUnavailable().equals(spec.settings().find(Label.MAX_UNAVAILABLE))) {
             return Optional.of(
                     "the label %s is not for jobs, whose tasks end: remove it".formatted(Label.MAX_UNAVAILABLE));
         }
-        return ofPolicy(service, view).or(() -> ofCallers(service, view));
+        return validatePolicy(service, view).or(() -> validateDependencies(service, view));
     }
 
     /// A call by name passes no proxy, so a sleeping service would refuse it. A pair that exists already passes,
     /// so that its services can still be scaled and updated.
-    private static Optional<String> ofCallers(Service service, View view) {
+    private static Optional<String> validateDependencies(Service service, View view) {
         Optional<ServiceSpec> previous = view.services().find(service.id()).map(Service::spec);
         ServiceSpec spec = service.spec();
         for (String name : spec.extensions().dependsOn().keySet()) {
@@ -36,35 +36,35 @@ final class ScaleChecks {
                     .isPresent();
             if (!isKnown
                     && view.serviceNamed(name)
-                            .filter(other -> maySleep(other.spec()))
+                            .filter(other -> mayScaleToZero(other.spec()))
                             .isPresent()) {
-                return Optional.of(cannotWake(spec.name(), name));
+                return Optional.of(cannotWakeMessage(spec.name(), name));
             }
         }
-        if (!maySleep(spec) || previous.filter(ScaleChecks::maySleep).isPresent()) {
+        if (!mayScaleToZero(spec) || previous.filter(ScaleChecks::mayScaleToZero).isPresent()) {
             return Optional.empty();
         }
         return view.services().all().stream()
                 .filter(other -> other.spec().extensions().dependsOn().containsKey(spec.name()))
-                .filter(other -> ServiceBindings.reaches(other, spec, view))
+                .filter(other -> ServiceBindings.mayReference(other, spec, view))
                 .findFirst()
-                .map(other -> cannotWake(other.spec().name(), spec.name()));
+                .map(other -> cannotWakeMessage(other.spec().name(), spec.name()));
     }
 
-    private static boolean maySleep(ServiceSpec spec) {
+    private static boolean mayScaleToZero(ServiceSpec spec) {
         return spec.scalePolicy().filter(ScalePolicy::maySleep).isPresent();
     }
 
-    private static String cannotWake(String caller, String sleeper) {
+    private static String cannotWakeMessage(String caller, String sleeper) {
         return "service %1$s depends on %2$s, which may sleep, and a call by its name cannot wake it: set %3$s of %2$s to 1"
                 .formatted(caller, sleeper, Label.SCALE_MIN);
     }
 
-    private static Optional<String> ofPolicy(Service service, View view) {
+    private static Optional<String> validatePolicy(Service service, View view) {
         ServiceSpec spec = service.spec();
         if (spec.scalePolicy().isPresent()) {
             ScalePolicy policy = spec.scalePolicy().get();
-            return ofEntrances(spec, policy, view).or(() -> ofVolumes(service, policy));
+            return validateRoutesAndPorts(spec, policy, view).or(() -> validateVolumes(service, policy));
         }
         if (spec.settings().scalePolicy().isPresent()) {
             return Optional.of(
@@ -74,7 +74,7 @@ final class ScaleChecks {
         return Optional.empty();
     }
 
-    private static Optional<String> ofEntrances(ServiceSpec spec, ScalePolicy policy, View view) {
+    private static Optional<String> validateRoutesAndPorts(ServiceSpec spec, ScalePolicy policy, View view) {
         if (policy.countsRequests() && Routes.of(spec, view).isEmpty()) {
             return Optional.of((policy.maySleep()
                             ? "%smin=0 needs a route, because only its requests wake a service: add the label %s"
@@ -87,9 +87,9 @@ final class ScaleChecks {
                 : Optional.empty();
     }
 
-    private static Optional<String> ofVolumes(Service service, ScalePolicy policy) {
+    private static Optional<String> validateVolumes(Service service, ScalePolicy policy) {
         for (VolumeUse use : VolumeUse.of(
-                service.scaled(policy.max(), Scaling.NONE), service.spec().taskTemplate(), 1)) {
+                service.withAutoscaledCount(policy.max(), Scaling.NONE), service.spec().taskTemplate(), 1)) {
             if (use.isScattered()) {
                 return Optional.of(
                         "volume %s has one writer, and the service would have up to %d tasks. Set %s to 1, or mount the volume read-only, or give it a label: %s=many if they can share its files, or %s=false if each node may have its own"
@@ -115,7 +115,7 @@ final class ScaleChecks {
     /// stack's file it only lets a new service begin asleep.
     ///
     /// @param next the service with the update's spec, and its present count
-    static boolean switches(Service service, Command.UpdateService update, Service next) {
+    static boolean isManualStartOrStop(Service service, Command.UpdateService update, Service next) {
         if (update.spec().scalePolicy().isEmpty()) {
             return false;
         }
@@ -135,7 +135,7 @@ final class ScaleChecks {
     }
 
     /// A stack's file without `replicas` arrives with 1.
-    static Optional<String> warning(Service previous, Command.UpdateService update, Service stored) {
+    static Optional<String> replicaCountWarning(Service previous, Command.UpdateService update, Service stored) {
         ServiceSpec requested = update.spec();
         // Panal's client lists a deployment's services, and warns before it changes anything.
         boolean isStockDeployment = update.deployment()

@@ -24,13 +24,13 @@ import java.util.stream.Stream;
 final class ServiceChecks {
     private ServiceChecks() {}
 
-    static Optional<Response> refusal(ServiceSpec spec, View view, Limits limits) {
-        return number(spec.withScaledCount(Long.MAX_VALUE).mode(), limits)
-                .or(() -> ExtensionChecks.refusal(spec, view).map(Responses::invalid))
-                .or(() -> placement(spec.taskTemplate()))
-                .or(() -> networks(spec, view))
+    static Optional<Response> validate(ServiceSpec spec, View view, Limits limits) {
+        return validateTaskCount(spec.withScaledCount(Long.MAX_VALUE).mode(), limits)
+                .or(() -> ExtensionChecks.validate(spec, view).map(Responses::invalid))
+                .or(() -> validateConstraints(spec.taskTemplate()))
+                .or(() -> validateNetworks(spec, view))
                 .or(() -> ExpansionBudget.refusal(spec, view).map(Responses::invalid))
-                .or(() -> files(spec, view));
+                .or(() -> validateSecretsAndConfigs(spec, view));
     }
 
     private static Optional<Response> invalid(String reason) {
@@ -38,7 +38,7 @@ final class ServiceChecks {
     }
 
     /// Protects the managers' memory from a typing error in the number of replicas.
-    private static Optional<Response> number(Mode mode, Limits limits) {
+    private static Optional<Response> validateTaskCount(Mode mode, Limits limits) {
         long tasks = switch (mode) {
             case Mode.Replicated replicated -> replicated.count();
             case Mode.ReplicatedJob job ->
@@ -51,7 +51,7 @@ final class ServiceChecks {
                 : Optional.empty();
     }
 
-    private static Optional<Response> placement(TaskSpec spec) {
+    private static Optional<Response> validateConstraints(TaskSpec spec) {
         for (String expression :
                 spec.placement().map(TaskSpec.Placement::constraints).orElse(List.of())) {
             try {
@@ -63,9 +63,9 @@ final class ServiceChecks {
         return Optional.empty();
     }
 
-    private static Optional<Response> networks(ServiceSpec spec, View view) {
+    private static Optional<Response> validateNetworks(ServiceSpec spec, View view) {
         for (TaskSpec.NetworkTarget requested : spec.desiredNetworks()) {
-            Optional<Network> network = Attachments.resolved(requested.target(), view);
+            Optional<Network> network = Attachments.resolve(requested.target(), view);
             if (network.isEmpty()) {
                 return Optional.of(new Response.Missing("network %s not found".formatted(requested.target())));
             }
@@ -76,15 +76,15 @@ final class ServiceChecks {
         }
         if (!spec.ingressPorts().isEmpty() && Attachments.ingress(view).isEmpty()) {
             return Optional.of(
-                    Responses.precondition("service needs ingress network, but no ingress network is present"));
+                    Responses.failedPrecondition("service needs ingress network, but no ingress network is present"));
         }
-        return hostAlone(spec, view);
+        return validateHostNetwork(spec, view);
     }
 
     /// A task in the host's network has no address of its own, so neither published ports nor other networks can
     /// lead to it.
-    private static Optional<Response> hostAlone(ServiceSpec spec, View view) {
-        boolean onHost = Attachments.isOnHost(spec, view);
+    private static Optional<Response> validateHostNetwork(ServiceSpec spec, View view) {
+        boolean onHost = Attachments.usesHostNetwork(spec, view);
         if (onHost && spec.ports().stream().anyMatch(port -> !port.address().isEmpty())) {
             return invalid("a service on network host cannot publish a port on one address: its program chooses where"
                     + " it listens");
@@ -97,7 +97,7 @@ final class ServiceChecks {
                 : Optional.empty();
     }
 
-    private static Optional<Response> files(ServiceSpec spec, View view) {
+    private static Optional<Response> validateSecretsAndConfigs(ServiceSpec spec, View view) {
         return spec.taskTemplate()
                 .containerSpec()
                 .flatMap(
@@ -128,7 +128,7 @@ final class ServiceChecks {
         if (templates.isEmpty()) {
             return Optional.empty();
         }
-        var values = new FileTemplate(TaskTemplate.ofAny(Map.of()), container, Map.of());
+        var values = new FileTemplate(TaskTemplate.forValidation(Map.of()), container, Map.of());
         return templates.values().stream()
                 .flatMap(file -> view
                         .footprints()

@@ -38,7 +38,7 @@ final class ServiceControl {
     static Response create(Command.CreateService command, Turn turn, UnclaimedVolumes unclaimed) {
         ServiceSpec spec = command.spec();
         Optional<Response> refusal =
-                ServiceChecks.refusal(spec, turn.view(), turn.limits()).or(() -> portRefusal(spec, command.id(), turn));
+                ServiceChecks.validate(spec, turn.view(), turn.limits()).or(() -> validatePortsAndRoutes(spec, command.id(), turn));
         if (refusal.isPresent()) {
             return refusal.get();
         }
@@ -49,23 +49,23 @@ final class ServiceControl {
         }
         var access = new Revisions.ImageAccess(command.registryAuth(), command.managerDigest());
         Revisions.Choice revision = Revisions.forSpec(command.id(), spec, access, turn);
-        Service service = Service.created(command.id(), spec, revision.id(), turn.now());
-        service = spec.extensions().schedule().isPresent() ? service.scheduled(turn.shown()) : service;
-        return stored(deployed(service, command.deployment(), false, turn), revision, turn, unclaimed);
+        Service service = Service.create(command.id(), spec, revision.id(), turn.now());
+        service = spec.extensions().schedule().isPresent() ? service.withFirstRunPending(turn.wallTime()) : service;
+        return validateAndStore(attachDeployment(service, command.deployment(), false, turn), revision, turn, unclaimed);
     }
 
-    private static Service deployed(Service service, Optional<Deployment> by, boolean isRollback, Turn turn) {
-        return by.map(deployment -> ServiceBindings.bound(service, deployment, isRollback, turn.view()))
-                .map(deployment -> VolumeWriters.deployed(service, deployment, turn.view()))
+    private static Service attachDeployment(Service service, Optional<Deployment> by, boolean isRollback, Turn turn) {
+        return by.map(deployment -> ServiceBindings.withUpdatedBindings(service, deployment, isRollback, turn.view()))
+                .map(deployment -> VolumeWriters.applyDeployment(service, deployment, turn.view()))
                 .orElse(service);
     }
 
     /// The names of volumes may contain the service's id, so they are checked last.
-    private static Response stored(Service service, Revisions.Choice revision, Turn turn, UnclaimedVolumes unclaimed) {
+    private static Response validateAndStore(Service service, Revisions.Choice revision, Turn turn, UnclaimedVolumes unclaimed) {
         View before = turn.view();
-        Optional<String> reason = ScaleChecks.refusal(service, before)
-                .or(() -> VolumeChecks.refusal(service, before, unclaimed))
-                .or(() -> StandbyChecks.refusal(service, revision.fresh(), turn, unclaimed));
+        Optional<String> reason = ScaleChecks.validate(service, before)
+                .or(() -> VolumeChecks.validate(service, before, unclaimed))
+                .or(() -> StandbyChecks.validate(service, revision.fresh(), turn, unclaimed));
         if (reason.isPresent()) {
             return Responses.invalid(reason.get());
         }
@@ -87,7 +87,7 @@ final class ServiceControl {
     }
 
     /// Refuses a privileged service in a deployer's stack if the client would not show the warning.
-    static Optional<Response> privilegeRefusal(Command command, View view) {
+    static Optional<Response> validatePrivileges(Command command, View view) {
         return command instanceof Command.CreateService create
                         && view.services().find(create.id()).isEmpty()
                 ? PrivilegedServices.refusalToCreate(create.spec(), create.deployment(), view)
@@ -95,14 +95,14 @@ final class ServiceControl {
                 : Optional.empty();
     }
 
-    private static Optional<Response> portRefusal(ServiceSpec spec, Id<Service> self, Turn turn) {
+    private static Optional<Response> validatePortsAndRoutes(ServiceSpec spec, Id<Service> self, Turn turn) {
         for (PortConfig port : spec.ports()) {
-            if (PublishedPorts.isRegistrys(turn.view(), port)) {
+            if (PublishedPorts.isRegistryPort(turn.view(), port)) {
                 return Optional.of(Responses.invalid(
                         "port '%d' is already in use by the swarm's own registry: `panal registry stop` frees it"
                                 .formatted(port.publishedPort())));
             }
-            Optional<Response> refusal = PublishedPorts.conflict(turn.view(), port, self)
+            Optional<Response> refusal = PublishedPorts.findConflict(turn.view(), port, self)
                     .map(holder -> Responses.invalid("port '%d' is already in use by service '%s' (%s) as %s"
                             .formatted(
                                     port.publishedPort(),
@@ -113,13 +113,13 @@ final class ServiceControl {
                 return refusal;
             }
         }
-        return RouteControl.refusal(spec, self, turn.view()).map(Responses::invalid);
+        return RouteControl.validateService(spec, self, turn.view()).map(Responses::invalid);
     }
 
     static Response update(Command.UpdateService command, Turn turn, UnclaimedVolumes unclaimed) {
         Optional<Service> found = turn.view().services().find(command.id());
         if (found.isEmpty()) {
-            return Responses.missing("service", command.id());
+            return Responses.notFound("service", command.id());
         }
         Service service = found.get();
         if (Responses.isOutOfSequence(service, command.version()) && !service.isOnlyScaledSince(command.version())) {
@@ -129,38 +129,38 @@ final class ServiceControl {
             return rollBack(service, command, turn, unclaimed);
         }
         ServiceSpec spec = command.spec();
-        Optional<Response> refusal = ServiceChecks.refusal(spec, turn.view(), turn.limits())
-                .or(() -> changeRefusal(service, spec))
-                .or(() -> PortAddressChecks.refusal(service.spec(), spec).map(Responses::invalid))
-                .or(() -> portRefusal(spec, service.id(), turn));
+        Optional<Response> refusal = ServiceChecks.validate(spec, turn.view(), turn.limits())
+                .or(() -> validateImmutableFields(service, spec))
+                .or(() -> PortAddressChecks.validateUpdate(service.spec(), spec).map(Responses::invalid))
+                .or(() -> validatePortsAndRoutes(spec, service.id(), turn));
         if (refusal.isPresent()) {
             return refusal.get();
         }
         var access = new Revisions.ImageAccess(command.registryAuth(), command.managerDigest());
         Revisions.Choice revision = Revisions.forSpec(service.id(), spec, access, turn);
-        Service next = again(service.respecified(spec, revision.id()), turn);
+        Service next = rescheduleJob(service.withUpdatedSpec(spec, revision.id()), turn);
         // A count that is passed over must not take the place of the change that a rollback undoes.
         boolean isOnlyCount = !spec.equals(service.spec())
                 && next.spec().equals(service.spec())
                 && revision.id().equals(service.revision());
-        boolean switches = ScaleChecks.switches(service, command, next);
+        boolean switches = ScaleChecks.isManualStartOrStop(service, command, next);
         boolean isKept = isOnlyCount || (switches && next.spec().equals(service.spec()));
-        next = deployed(isKept ? service : next, command.deployment(), false, turn);
-        next = switches ? next.switchedTo(spec.replicas(), turn.now()) : next;
-        next = next.isAsleep() && !revision.id().equals(service.revision()) ? next.awakenedForUpdate(turn.now()) : next;
-        Response response = stored(next, revision, turn, unclaimed);
+        next = attachDeployment(isKept ? service : next, command.deployment(), false, turn);
+        next = switches ? next.withManualCount(spec.replicas(), turn.now()) : next;
+        next = next.isAsleep() && !revision.id().equals(service.revision()) ? next.wakeForUpdate(turn.now()) : next;
+        Response response = validateAndStore(next, revision, turn, unclaimed);
         return response instanceof Response.Done(String id, long version, List<String> warnings)
                 ? new Response.Done(
                         id,
                         version,
-                        Stream.concat(warnings.stream(), ScaleChecks.warning(service, command, next).stream())
+                        Stream.concat(warnings.stream(), ScaleChecks.replicaCountWarning(service, command, next).stream())
                                 .toList())
                 : response;
     }
 
     /// An updated job runs again from the beginning: at the next time of its schedule if it has one, or now if the
     /// update is forced.
-    private static Service again(Service service, Turn turn) {
+    private static Service rescheduleJob(Service service, Turn turn) {
         boolean isForced = service.previousSpec()
                 .filter(previous -> previous.taskTemplate().forceUpdate()
                         != service.spec().taskTemplate().forceUpdate())
@@ -171,31 +171,31 @@ final class ServiceControl {
         }
         JobStatus previous = service.jobStatus().get();
         if (!isScheduled) {
-            return service.iterated(previous.again(turn.now()));
+            return service.withJobStatus(previous.withNextIteration(turn.now()));
         }
-        JobStatus settled = previous.settled(turn.shown());
+        JobStatus settled = previous.withSettledUntil(turn.wallTime());
         boolean isRunning = turn.view().tasksOf(service.id()).stream().anyMatch(Task::isLive);
-        return service.iterated(isForced ? settled.again(turn.now()) : isRunning ? settled : settled.awaitingItsTime());
+        return service.withJobStatus(isForced ? settled.withNextIteration(turn.now()) : isRunning ? settled : settled.withRunPending());
     }
 
-    private static Optional<Response> changeRefusal(Service service, ServiceSpec spec) {
+    private static Optional<Response> validateImmutableFields(Service service, ServiceSpec spec) {
         if (!service.spec().name().equals(spec.name())) {
-            return Optional.of(Responses.unimplemented("renaming services is not supported"));
+            return Optional.of(Responses.unimplementedError("renaming services is not supported"));
         }
         return service.spec().mode().getClass().equals(spec.mode().getClass())
                 ? Optional.empty()
-                : Optional.of(Responses.unimplemented("service mode change is not allowed"));
+                : Optional.of(Responses.unimplementedError("service mode change is not allowed"));
     }
 
     private static Response rollBack(
             Service service, Command.UpdateService command, Turn turn, UnclaimedVolumes unclaimed) {
         Optional<ServiceSpec> previous = service.previousSpec();
         if (previous.isEmpty()) {
-            return Responses.precondition("service %s does not have a previous spec".formatted(service.id()));
+            return Responses.failedPrecondition("service %s does not have a previous spec".formatted(service.id()));
         }
         // Objects that the previous spec names may have been removed since.
-        Optional<Response> refusal = ServiceChecks.refusal(previous.get(), turn.view(), turn.limits())
-                .or(() -> portRefusal(previous.get(), service.id(), turn));
+        Optional<Response> refusal = ServiceChecks.validate(previous.get(), turn.view(), turn.limits())
+                .or(() -> validatePortsAndRoutes(previous.get(), service.id(), turn));
         if (refusal.isPresent()) {
             return refusal.get();
         }
@@ -203,9 +203,9 @@ final class ServiceControl {
                 Revisions.forSpec(service.id(), previous.get(), new Revisions.ImageAccess(command.registryAuth(), ""), turn);
         UpdateStatus status = new UpdateStatus(
                 UpdateState.ROLLBACK_STARTED, Optional.of(turn.now()), Optional.empty(), "manually requested rollback");
-        Service reverted = deployed(
-                again(service.reverted(previous.get(), revision.id(), status), turn), command.deployment(), true, turn);
-        Optional<String> reason = ScaleChecks.refusal(reverted, turn.view())
+        Service reverted = attachDeployment(
+                rescheduleJob(service.withManualRollback(previous.get(), revision.id(), status), turn), command.deployment(), true, turn);
+        Optional<String> reason = ScaleChecks.validate(reverted, turn.view())
                 .or(() -> VolumeWriters.refusal(reverted, turn.view()))
                 .or(() -> RollbackChecks.refusal(reverted, turn.view(), unclaimed));
         if (reason.isPresent()) {
@@ -225,16 +225,16 @@ final class ServiceControl {
     /// The name is free immediately; the tasks stop afterwards.
     static Response remove(Command.RemoveService command, Turn turn) {
         if (turn.view().services().find(command.id()).isEmpty()) {
-            return Responses.missing("service", command.id());
+            return Responses.notFound("service", command.id());
         }
         NameClaims.bindToRemoved(turn.view().services().require(command.id()), turn.view())
                 .forEach(turn::put);
         turn.delete(Kind.SERVICE, command.id());
-        return Responses.done(command.id());
+        return Responses.success(command.id());
     }
 
     static Response rebalance(Command.RebalanceServices command, Turn turn) {
         Rebalancer.begin(command.ids(), turn);
-        return Responses.done(turn.view().cluster().orElseThrow().id());
+        return Responses.success(turn.view().cluster().orElseThrow().id());
     }
 }

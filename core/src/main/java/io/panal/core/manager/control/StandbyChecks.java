@@ -36,18 +36,18 @@ final class StandbyChecks {
     private StandbyChecks() {}
 
     /// @param revision the service's revision, if that is new
-    static Optional<String> refusal(Service service, Optional<Revision> revision, Turn turn, UnclaimedVolumes disks) {
+    static Optional<String> validate(Service service, Optional<Revision> revision, Turn turn, UnclaimedVolumes disks) {
         if (!hasStandby(service.spec())) {
             return Optional.empty();
         }
         Optional<Service> previous = turn.view().services().find(service.id());
-        boolean isPlacedAnew = !previous.map(StandbyChecks::needs).equals(Optional.of(needs(service)));
+        boolean isPlacedAnew = !previous.map(StandbyChecks::placementRequirements).equals(Optional.of(placementRequirements(service)));
         Turn trial = turn.trial();
         revision.ifPresent(trial::put);
         trial.put(service);
         View view = trial.view();
         // The volumes of one task are one group, so the answers for the first of them hold for all.
-        List<VolumeUse> uses = uses(service);
+        List<VolumeUse> uses = mountsWithStandby(service);
         boolean isLost = uses.stream()
                 .flatMap(use -> view.volumeNamed(use.name()).flatMap(known -> StandbyGroup.of(known, view)).stream())
                 .limit(1)
@@ -60,10 +60,10 @@ final class StandbyChecks {
                     .orElseGet(() -> VolumeClaims.labels(use.name(), turn.view())));
             boolean needsPlace = !hasPlace && (stored.standbyInterval().isEmpty() || (isPlacedAnew && !isLost));
             hasPlace |= needsPlace;
-            Optional<String> reason = tooShort(use.name(), asked, stored, view)
-                    .or(() -> needsPlace ? noPlace(use.name(), view, disks) : Optional.empty())
-                    .or(() -> asked.takesOverByItself() && !stored.takesOverByItself()
-                            ? fewManagers(view)
+            Optional<String> reason = validateInterval(use.name(), asked, stored, view)
+                    .or(() -> needsPlace ? checkStandbyNodeExists(use.name(), view, disks) : Optional.empty())
+                    .or(() -> asked.hasAutomaticFailover() && !stored.hasAutomaticFailover()
+                            ? checkManagersForFailover(view)
                             : Optional.empty());
             if (reason.isPresent()) {
                 return Optional.of("volume %s: %s".formatted(use.name(), reason.get()));
@@ -77,14 +77,14 @@ final class StandbyChecks {
     }
 
     /// The first slot stands for all.
-    private static List<VolumeUse> uses(Service service) {
+    private static List<VolumeUse> mountsWithStandby(Service service) {
         return VolumeUse.of(service, service.spec().taskTemplate(), 1).stream()
                 .filter(use -> use.isPinned()
                         && VolumeSettings.of(use.labels()).standbyInterval().isPresent())
                 .toList();
     }
 
-    private static List<Object> needs(Service service) {
+    private static List<Object> placementRequirements(Service service) {
         TaskSpec spec = service.spec().taskTemplate();
         return List.of(
                 Constraint.of(spec),
@@ -93,7 +93,7 @@ final class StandbyChecks {
                         .orElse(TaskSpec.Resources.NONE));
     }
 
-    private static Optional<String> tooShort(String name, VolumeSettings asked, VolumeSettings stored, View view) {
+    private static Optional<String> validateInterval(String name, VolumeSettings asked, VolumeSettings stored, View view) {
         Duration interval = asked.standbyInterval().orElseThrow();
         if (stored.standbyInterval()
                 .filter(before -> before.compareTo(interval) <= 0)
@@ -109,7 +109,7 @@ final class StandbyChecks {
                                 .formatted(copy.took().toSeconds() + 1, interval.toSeconds()));
     }
 
-    private static Optional<String> noPlace(String name, View view, UnclaimedVolumes disks) {
+    private static Optional<String> checkStandbyNodeExists(String name, View view, UnclaimedVolumes disks) {
         VolumeClaims.Group group = VolumeClaims.group(name, view);
         List<Volume> volumes = group.volumes(view);
         Optional<Id<Node>> first = volumes.stream()
@@ -139,7 +139,7 @@ final class StandbyChecks {
                                 .formatted(Sizes.decimal(bytes), Label.VOLUME_STANDBY));
     }
 
-    private static Optional<String> fewManagers(View view) {
+    private static Optional<String> checkManagersForFailover(View view) {
         long managers = view.nodes().all().stream().filter(Node::isManager).count();
         return managers >= LEAST_MANAGERS
                 ? Optional.empty()
@@ -153,7 +153,7 @@ final class StandbyChecks {
 
     /// Warns if the operator's choice of nodes leaves a service's volumes without a standby.
     static Optional<String> warnOfCopyNodes(Service service, View view) {
-        List<VolumeUse> uses = uses(service);
+        List<VolumeUse> uses = mountsWithStandby(service);
         if (uses.isEmpty()) {
             return Optional.empty();
         }
@@ -171,7 +171,7 @@ final class StandbyChecks {
     /// What a standby will not do although the user may expect it.
     static List<String> warnings(Service service) {
         List<String> warnings = new ArrayList<>();
-        List<VolumeUse> uses = uses(service);
+        List<VolumeUse> uses = mountsWithStandby(service);
         for (VolumeUse use : uses) {
             VolumeSettings settings = VolumeSettings.of(use.labels());
             Duration usual = settings.standbyInterval().orElseThrow().plusMinutes(1);

@@ -42,7 +42,7 @@ final class UserControl {
             return new Response.Conflict("another user has or had this key: make a new one");
         }
         view.users().all().stream()
-                .filter(other -> other.isRemoved() && other.key().expiresAt().isBefore(turn.shown()))
+                .filter(other -> other.isRemoved() && other.key().expiresAt().isBefore(turn.wallTime()))
                 .limit(10)
                 .forEach(other -> turn.delete(Kind.USER, other.id()));
         turn.put(user);
@@ -51,21 +51,21 @@ final class UserControl {
 
     static Response put(Command.PutUserAuthority command, Turn turn) {
         turn.put(turn.view()
-                .userAuthority()
+                .userCa()
                 .map(stored -> command.replaced().equals(Optional.of(stored.certificate()))
                         ? stored.withKeyOf(command.authority())
                         : stored)
                 .orElse(command.authority())
                 .withHosts(command.authority().hosts()));
-        return Responses.done(UserAuthority.ID);
+        return Responses.success(UserAuthority.ID);
     }
 
     /// An object that is gone passes, because its command then fails by itself.
-    static Optional<String> refusal(Command.OfUser asked, Turn turn, UnclaimedVolumes unclaimed) {
+    static Optional<String> authorize(Command.OfUser asked, Turn turn, UnclaimedVolumes unclaimed) {
         View view = turn.view();
         Optional<User> user = view.users()
                 .find(asked.user())
-                .filter(stored -> stored.refusal(turn.shown()).isEmpty());
+                .filter(stored -> stored.refusal(turn.wallTime()).isEmpty());
         if (user.isEmpty()) {
             return Optional.of("this user's key is no longer valid");
         }
@@ -113,7 +113,7 @@ final class UserControl {
             when isForDeployers(request) ->
                 grants.refusal(operationOf(request))
                         .or(() -> view.volumeNamed(name).flatMap(deployer::refusalToUse))
-                        .or(() -> VolumeControl.refusalOfReach(name, request, deployer));
+                        .or(() -> VolumeControl.authorizeAffectedVolumes(name, request, deployer));
             case Command.ChangeVolume change
             when change.request() instanceof VolumeRequest.BackUp || change.request() instanceof VolumeRequest.Verify ->
                 Optional.of("only an administrator may name a repository in the command: give the volume the label "
@@ -123,9 +123,9 @@ final class UserControl {
     }
 
     /// Notes on a new secret that a deployer has chosen its content.
-    static Response signed(Command.OfUser asked, Response response, Turn turn) {
+    static Response markDeployerSecret(Command.OfUser asked, Response response, Turn turn) {
         if (asked.command() instanceof Command.CreateSecret create && response instanceof Response.Done) {
-            turn.view().secrets().find(create.id()).map(Secret::ofDeployer).ifPresent(turn::put);
+            turn.view().secrets().find(create.id()).map(Secret::markCreatedByDeployer).ifPresent(turn::put);
         }
         return response;
     }

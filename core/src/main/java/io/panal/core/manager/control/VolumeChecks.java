@@ -39,16 +39,16 @@ final class VolumeChecks {
     private VolumeChecks() {}
 
     /// Refuses a promise of backups or moves that the swarm could not keep.
-    static Optional<String> refusal(Service service, View view, UnclaimedVolumes unclaimed) {
-        return ofLabels(service, view)
+    static Optional<String> validate(Service service, View view, UnclaimedVolumes unclaimed) {
+        return validateNamesAndLabels(service, view)
                 .or(() -> RollbackChecks.refusalDuringRemoval(service, view))
                 .or(() -> VolumeWriters.refusal(service, view))
-                .or(() -> uncarried(service, view, unclaimed))
-                .or(() -> unknownExternal(service, view, unclaimed));
+                .or(() -> checkCarriedFromDocker(service, view, unclaimed))
+                .or(() -> checkExternalVolumesExist(service, view, unclaimed));
     }
 
     /// A service can always be stopped.
-    private static Optional<String> uncarried(Service service, View view, UnclaimedVolumes unclaimed) {
+    private static Optional<String> checkCarriedFromDocker(Service service, View view, UnclaimedVolumes unclaimed) {
         if (service.spec().mode() instanceof ServiceSpec.Mode.Replicated mode && mode.count() == 0) {
             return Optional.empty();
         }
@@ -62,7 +62,7 @@ final class VolumeChecks {
     }
 
     /// Both clients give a stack's own volumes its label, and an external one none.
-    private static Optional<String> unknownExternal(Service service, View view, UnclaimedVolumes unclaimed) {
+    private static Optional<String> checkExternalVolumesExist(Service service, View view, UnclaimedVolumes unclaimed) {
         if (service.deployment()
                 .filter(deployment -> !deployment.id().isEmpty())
                 .isEmpty()) {
@@ -81,7 +81,7 @@ final class VolumeChecks {
                                 ::formatted);
     }
 
-    private static Optional<String> ofLabels(Service service, View view) {
+    private static Optional<String> validateNamesAndLabels(Service service, View view) {
         List<VolumeUse> uses = VolumeUse.of(service, service.spec().taskTemplate(), 1);
         if (uses.stream().anyMatch(use -> use.isPinned() && use.name().length() > NAME_CHARACTERS_MAX)) {
             return Optional.of("the name of a pinned volume has at most %d characters".formatted(NAME_CHARACTERS_MAX));
@@ -90,10 +90,10 @@ final class VolumeChecks {
             String secret = VolumeSettings.of(mount.volumeLabels()).repository();
             if (!secret.isEmpty()
                     && view.repositoryNamed(secret, mount.volumeLabels()).isEmpty()) {
-                return Optional.of("volume %s: %s".formatted(mount.source(), BackupRuns.lacking(secret)));
+                return Optional.of("volume %s: %s".formatted(mount.source(), BackupRuns.missingRepositoryMessage(secret)));
             }
         }
-        return LabelChecks.conflicts(service, view).stream()
+        return LabelChecks.findConflicts(service, view).stream()
                 .filter(LabelChecks.Conflict::isRefused)
                 .map(LabelChecks.Conflict::message)
                 .findFirst();
@@ -101,11 +101,11 @@ final class VolumeChecks {
 
     static List<String> warnings(Service service, View view) {
         List<String> warnings = new ArrayList<>(StandbyChecks.warnings(service));
-        LabelChecks.conflicts(service, view).stream().limit(1).forEach(conflict -> warnings.add(conflict.message()));
+        LabelChecks.findConflicts(service, view).stream().limit(1).forEach(conflict -> warnings.add(conflict.message()));
         VolumeWriters.warning(service, view).ifPresent(warnings::add);
         StandbyChecks.warnOfCopyNodes(service, view).ifPresent(warnings::add);
         warnOfTiedStacks(service, view).ifPresent(warnings::add);
-        view.services().find(service.id()).ifPresent(previous -> warnings.addAll(partings(previous, service, view)));
+        view.services().find(service.id()).ifPresent(previous -> warnings.addAll(warnOfAbandonedData(previous, service, view)));
         boolean isStartFirst = service.spec()
                 .updateConfig()
                 .filter(update -> update.order() == ServiceSpec.Order.START_FIRST)
@@ -170,7 +170,7 @@ final class VolumeChecks {
     }
 
     /// The data that a service no longer finds where it was.
-    private static List<String> partings(Service previous, Service next, View view) {
+    private static List<String> warnOfAbandonedData(Service previous, Service next, View view) {
         List<String> warnings = new ArrayList<>();
         Set<String> kept = VolumeUse.all(next).map(VolumeUse::name).collect(Collectors.toCollection(TreeSet::new));
         VolumeUse.all(previous)
@@ -184,26 +184,26 @@ final class VolumeChecks {
             VolumeUse.all(next)
                     .filter(VolumeUse::isOfSlot)
                     .flatMap(use -> view.volumeNamed(use.name()).stream())
-                    .flatMap(volume -> VolumeWaits.unreachable(volume, view).stream())
+                    .flatMap(volume -> VolumeWaits.explainUnreachable(volume, view).stream())
                     .limit(1)
                     .forEach(reason ->
                             warnings.add("the last slots are removed, although one that stays cannot run: " + reason));
         }
         Stream.concat(
-                        VolumeUse.displaced(places(previous), places(next)).stream(),
-                        VolumeUse.reconfigured(options(previous), options(next)).stream())
+                        VolumeUse.movedMountWarnings(volumesByTargetPath(previous), volumesByTargetPath(next)).stream(),
+                        VolumeUse.changedOptionsWarnings(driverOptionsBySource(previous), driverOptionsBySource(next)).stream())
                 .forEach(what ->
                         warnings.add("service %s %s".formatted(next.spec().name(), what)));
         return warnings;
     }
 
-    private static Map<String, Map<String, String>> options(Service service) {
+    private static Map<String, Map<String, String>> driverOptionsBySource(Service service) {
         Map<String, Map<String, String>> options = new TreeMap<>();
         service.spec().mounts().forEach(mount -> options.put(mount.source(), VolumeUse.driverOptions(mount)));
         return options;
     }
 
-    private static Map<String, String> places(Service service) {
+    private static Map<String, String> volumesByTargetPath(Service service) {
         Map<String, String> places = new TreeMap<>();
         service.spec().mounts().stream()
                 .filter(mount -> mount.type().equals("volume"))

@@ -46,26 +46,26 @@ final class VolumeControl {
                     "volume %s not found: `panal volume ls` lists the pinned volumes; `docker volume` on its node manages any other"
                             .formatted(command.name()));
         }
-        Volume volume = named(command.name(), turn);
+        Volume volume = findOrCreate(command.name(), turn);
         return switch (command.request()) {
             case VolumeRequest.Move move -> move(volume, move, turn);
             case VolumeRequest.Restore restore -> restore(volume, restore, turn);
             case VolumeRequest.BackUp backup -> backUp(volume, backup, turn);
             case VolumeRequest.Adopt adopt -> adopt(volume, adopt, turn);
-            case VolumeRequest.Verify verify -> verify(volume, verify, turn);
-            case VolumeRequest.TakeOver takeover -> takeOver(volume, takeover, turn);
+            case VolumeRequest.Verify verify -> verifyBackup(volume, verify, turn);
+            case VolumeRequest.TakeOver takeover -> requestFailover(volume, takeover, turn);
             case VolumeRequest.Cancel _ -> cancel(volume, turn);
             case VolumeRequest.Forget(long epoch) -> forget(volume, epoch, turn);
             case VolumeRequest.Carried(Id<Node> node, boolean isBack) ->
                 UncarriedVolumes.isInPanalOn(volume.name(), node, unclaimed, turn.view()) != isBack
-                        ? begun(volume.name())
+                        ? startedResponse(volume.name())
                         : new Response.Conflict("the node has not reported volume %s yet".formatted(volume.name()));
             case VolumeRequest.Remove _ -> remove(volume, turn);
         };
     }
 
     /// Returns why a deployer may not touch all that a request reaches; empty if it may.
-    static Optional<String> refusalOfReach(String name, VolumeRequest request, Deployer deployer) {
+    static Optional<String> authorizeAffectedVolumes(String name, VolumeRequest request, Deployer deployer) {
         View view = deployer.view();
         var rights = new VolumeRights(deployer);
         return view.volumeNamed(name).flatMap(volume -> switch (request) {
@@ -83,10 +83,10 @@ final class VolumeControl {
         });
     }
 
-    private static Volume named(String name, Turn turn) {
+    private static Volume findOrCreate(String name, Turn turn) {
         return turn.view()
                 .volumeNamed(name)
-                .orElseGet(() -> Volume.named(turn.newId(), name, findLabels(name, turn.view())));
+                .orElseGet(() -> Volume.create(turn.newId(), name, findLabels(name, turn.view())));
     }
 
     /// Returns the labels of a volume that is restored. One that only a stack's earlier spec mounts returns to that
@@ -110,7 +110,7 @@ final class VolumeControl {
     }
 
     /// Whether an earlier attempt of the same command has begun this work.
-    private static boolean knows(Volume volume, String id) {
+    private static boolean isAlreadyStarted(Volume volume, String id) {
         return Stream.of(
                         volume.transfer().map(Volume.Transfer::id),
                         volume.transfers().last().map(Volume.Outcome::id),
@@ -120,34 +120,34 @@ final class VolumeControl {
                 .anyMatch(Optional.of(id)::equals);
     }
 
-    private static Response begun(String id) {
+    private static Response startedResponse(String id) {
         return new Response.Done(id, 0, List.of());
     }
 
     private static Response move(Volume volume, VolumeRequest.Move move, Turn turn) {
         View view = turn.view();
         Optional<Node> target = view.nodes().find(move.target());
-        if (knows(volume, move.id())) {
-            return begun(move.id());
+        if (isAlreadyStarted(volume, move.id())) {
+            return startedResponse(move.id());
         }
         if (target.isEmpty()) {
-            return Responses.missing("node", move.target());
+            return Responses.notFound("node", move.target());
         }
         VolumeClaims.Group group = VolumeClaims.group(volume.name(), view);
-        List<Volume> moving = Transfers.away(group, move.target(), view);
+        List<Volume> moving = Transfers.volumesToMove(group, move.target(), view);
         Optional<String> reason = Stream.concat(Stream.of(volume), moving.stream())
                 .flatMap(each -> Transfers.obstacle(each, view).stream())
                 .findFirst()
                 .or(() -> volume.isOwnedBy(move.target())
                         ? Optional.of("volume %s is on %s already"
                                 .formatted(volume.name(), target.get().hostname()))
-                        : VolumeDestinations.refusal(group, target.get(), view))
-                .or(() -> move.leavesBinds() ? Optional.empty() : Transfers.leftBehind(group, volume));
+                        : VolumeDestinations.validateTarget(group, target.get(), view))
+                .or(() -> move.leavesBinds() ? Optional.empty() : Transfers.checkWritableBindMounts(group, volume));
         if (reason.isPresent()) {
             return new Response.Conflict(reason.get());
         }
-        Transfers.begin(moving, Volume.Transfer.begun(move.id(), move.target(), Optional.empty()), turn);
-        return begun(move.id());
+        Transfers.begin(moving, Volume.Transfer.start(move.id(), move.target(), Optional.empty()), turn);
+        return startedResponse(move.id());
     }
 
     private static Response restore(Volume volume, VolumeRequest.Restore restore, Turn turn) {
@@ -159,28 +159,28 @@ final class VolumeControl {
         List<String> together =
                 parts.stream().flatMap(VolumeRequest.Restore::sources).toList();
         for (VolumeRequest.Restore part : parts) {
-            Response response = restore(named(part.source(), turn), part, together, turn);
+            Response response = restore(findOrCreate(part.source(), turn), part, together, turn);
             if (!(response instanceof Response.Done)) {
-                parts.forEach(begun -> Transfers.abort(Volume.Outcome.cancelled(begun.id(), turn.now(), ""), turn));
+                parts.forEach(begun -> Transfers.abort(Volume.Outcome.ofCancellation(begun.id(), turn.now(), ""), turn));
                 return response;
             }
         }
-        return begun(restore.id());
+        return startedResponse(restore.id());
     }
 
     private static Response restore(Volume volume, VolumeRequest.Restore restore, List<String> together, Turn turn) {
         View view = turn.view();
         Volume saved = view.volumeNamed(restore.source()).orElse(volume);
-        Optional<Secret> secret = BackupRuns.repository(restore.repository(), saved, view);
+        Optional<Secret> secret = BackupRuns.findRepository(restore.repository(), saved, view);
         if (secret.isEmpty()) {
-            return new Response.Refused(BackupRuns.lacking(restore.repository(), saved, "--from"));
+            return new Response.Refused(BackupRuns.missingRepositoryMessage(restore.repository(), saved, "--from"));
         }
         Map<String, Volume.RestoreSource> sources = new TreeMap<>();
         restore.companions()
                 .forEach((name, snapshot) -> sources.put(
                         name,
                         new Volume.RestoreSource(
-                                BackupRuns.repository(restore.repository(), named(name, turn), view)
+                                BackupRuns.findRepository(restore.repository(), findOrCreate(name, turn), view)
                                         .or(() -> secret)
                                         .map(Secret::id),
                                 name,
@@ -191,7 +191,7 @@ final class VolumeControl {
                 volume.name(),
                 new Volume.RestoreSource(
                         secret.map(Secret::id), restore.source(), restore.snapshot(), restore.isAlone(), together));
-        return replace(volume, new Replacement(restore.id(), restore.target(), sources), turn);
+        return startReplacement(volume, new Replacement(restore.id(), restore.target(), sources), turn);
     }
 
     private static Response adopt(Volume volume, VolumeRequest.Adopt adopt, Turn turn) {
@@ -205,21 +205,21 @@ final class VolumeControl {
         adopt.copies()
                 .forEach((name, copy) ->
                         sources.put(name, new Volume.RestoreSource(Optional.empty(), copy, "", true, List.of())));
-        return replace(volume, new Replacement(adopt.id(), Optional.of(adopt.node()), sources), turn);
+        return startReplacement(volume, new Replacement(adopt.id(), Optional.of(adopt.node()), sources), turn);
     }
 
     /// @param sources the backups, by the names of the volumes, which all change in one entry of the log
     private record Replacement(String id, Optional<Id<Node>> target, Map<String, Volume.RestoreSource> sources) {}
 
-    private static Response replace(Volume volume, Replacement asked, Turn turn) {
+    private static Response startReplacement(Volume volume, Replacement asked, Turn turn) {
         View view = turn.view();
-        if (knows(volume, asked.id())) {
-            return begun(asked.id());
+        if (isAlreadyStarted(volume, asked.id())) {
+            return startedResponse(asked.id());
         }
         for (var each : asked.sources().entrySet()) {
             String name = each.getKey();
-            if (!VolumeUse.isName(name)
-                    || !VolumeUse.isName(each.getValue().volume())
+            if (!VolumeUse.isValidName(name)
+                    || !VolumeUse.isValidName(each.getValue().volume())
                     || name.length() > VolumeChecks.NAME_CHARACTERS_MAX) {
                 return new Response.Refused(
                         "\"%s\" is no name for a volume: use 2 to 200 of [a-zA-Z0-9_.-]".formatted(name));
@@ -237,7 +237,7 @@ final class VolumeControl {
                 ? asked.target().flatMap(view.nodes()::find)
                 : volume.owner()
                         .flatMap(view.nodes()::find)
-                        .filter(Filters::takesTasks)
+                        .filter(Filters::acceptsTasks)
                         .or(() -> VolumeDestinations.forGroup(group, "", view));
         if (target.isEmpty()) {
             return new Response.Conflict("no node suits the services of volume %s: %s"
@@ -249,73 +249,73 @@ final class VolumeControl {
         }
         // The task that is to be replaced holds the resources that its successor needs.
         boolean isHome = volume.isOwnedBy(target.get().id()) && !target.get().isDown();
-        Optional<String> reason = isHome ? Optional.empty() : VolumeDestinations.refusal(group, target.get(), view);
+        Optional<String> reason = isHome ? Optional.empty() : VolumeDestinations.validateTarget(group, target.get(), view);
         if (reason.isPresent()) {
             return new Response.Conflict(reason.get());
         }
         asked.sources()
-                .forEach((name, source) -> turn.put(named(name, turn)
+                .forEach((name, source) -> turn.put(findOrCreate(name, turn)
                         .withTransfer(
-                                Volume.Transfer.begun(asked.id(), target.get().id(), Optional.of(source)))));
-        return begun(asked.id());
+                                Volume.Transfer.start(asked.id(), target.get().id(), Optional.of(source)))));
+        return startedResponse(asked.id());
     }
 
     private static Response backUp(Volume volume, VolumeRequest.BackUp backup, Turn turn) {
         var asked = new BackupRuns.RunRequest(backup.id(), backup.repository(), Optional.empty(), backup.acceptsSize());
-        return run(volume, asked, turn);
+        return startBackupRun(volume, asked, turn);
     }
 
-    private static Response verify(Volume volume, VolumeRequest.Verify verify, Turn turn) {
+    private static Response verifyBackup(Volume volume, VolumeRequest.Verify verify, Turn turn) {
         var asked = new BackupRuns.RunRequest(verify.id(), verify.repository(), Optional.of(verify.command()), false);
-        return run(volume, asked, turn);
+        return startBackupRun(volume, asked, turn);
     }
 
-    private static Response run(Volume volume, BackupRuns.RunRequest asked, Turn turn) {
-        if (knows(volume, asked.id())) {
-            return begun(asked.id());
+    private static Response startBackupRun(Volume volume, BackupRuns.RunRequest asked, Turn turn) {
+        if (isAlreadyStarted(volume, asked.id())) {
+            return startedResponse(asked.id());
         }
-        if (BackupRuns.repository(asked.repository(), volume, turn.view()).isEmpty()) {
+        if (BackupRuns.findRepository(asked.repository(), volume, turn.view()).isEmpty()) {
             return new Response.Refused(
-                    BackupRuns.lacking(asked.repository(), volume, asked.check().isEmpty() ? "--to" : "--from"));
+                    BackupRuns.missingRepositoryMessage(asked.repository(), volume, asked.check().isEmpty() ? "--to" : "--from"));
         }
         return BackupRuns.begin(volume, asked, turn)
                 .<Response>map(Response.Conflict::new)
-                .orElseGet(() -> begun(asked.id()));
+                .orElseGet(() -> startedResponse(asked.id()));
     }
 
     private static Response cancel(Volume volume, Turn turn) {
         if (volume.transfer().isPresent()) {
             Volume.Transfer transfer = volume.transfer().get();
             Transfers.abort(
-                    Volume.Outcome.cancelled(
+                    Volume.Outcome.ofCancellation(
                             transfer.id(), turn.now(), transfer.target().value()),
                     turn);
         } else if (volume.backups().current().isPresent()) {
             String id = volume.backups().current().get().id();
-            BackupRuns.abort(volume, Volume.Outcome.cancelled(id, turn.now(), ""), turn);
+            BackupRuns.abort(volume, Volume.Outcome.ofCancellation(id, turn.now(), ""), turn);
         } else {
             return new Response.Conflict(
                     "no move, restore or backup of volume %s is under way".formatted(volume.name()));
         }
-        return Responses.done(volume.id());
+        return Responses.success(volume.id());
     }
 
-    private static Response takeOver(Volume volume, VolumeRequest.TakeOver takeover, Turn turn) {
-        if (knows(volume, takeover.id())) {
-            return begun(takeover.id());
+    private static Response requestFailover(Volume volume, VolumeRequest.TakeOver takeover, Turn turn) {
+        if (isAlreadyStarted(volume, takeover.id())) {
+            return startedResponse(takeover.id());
         }
         if (volume.home().epoch() != takeover.epoch()) {
-            return changedMeanwhile(volume);
+            return staleEpochResponse(volume);
         }
-        Optional<String> reason = Failovers.refusal(volume, turn.view());
+        Optional<String> reason = Failovers.validateManualFailover(volume, turn.view());
         if (reason.isPresent()) {
             return new Response.Conflict(reason.get());
         }
-        Failovers.request(StandbyGroup.of(volume, turn.view()).orElseThrow(), takeover.id(), turn);
-        return begun(takeover.id());
+        Failovers.startManualFailover(StandbyGroup.of(volume, turn.view()).orElseThrow(), takeover.id(), turn);
+        return startedResponse(takeover.id());
     }
 
-    private static Response changedMeanwhile(Volume volume) {
+    private static Response staleEpochResponse(Volume volume) {
         return new Response.Conflict("volume %s has changed its node meanwhile: `panal volume ls` shows where it is"
                 .formatted(volume.name()));
     }
@@ -325,10 +325,10 @@ final class VolumeControl {
             return new Response.Conflict(Transfers.obstacle(volume, turn.view()).orElseThrow());
         }
         if (volume.home().epoch() != epoch) {
-            return changedMeanwhile(volume);
+            return staleEpochResponse(volume);
         }
-        turn.put(volume.givenUp());
-        return Responses.done(volume.id());
+        turn.put(volume.withoutOwner());
+        return Responses.success(volume.id());
     }
 
     private static Response remove(Volume volume, Turn turn) {
@@ -341,7 +341,7 @@ final class VolumeControl {
             return new Response.Conflict(
                     "volume %s is in use by %s: remove the services first".formatted(volume.name(), users));
         }
-        Optional<Task> outdated = VolumeClaims.mounting(volume, view).stream()
+        Optional<Task> outdated = VolumeClaims.tasksMounting(volume, view).stream()
                 .filter(Task::isDesired)
                 .findFirst();
         if (outdated.isPresent()) {
@@ -370,6 +370,6 @@ final class VolumeControl {
             turn.put(volume.withCondition(new Volume.Condition(
                     Volume.State.REMOVING, volume.condition().sizeBytes(), "")));
         }
-        return Responses.done(volume.id());
+        return Responses.success(volume.id());
     }
 }

@@ -46,7 +46,7 @@ final class AgentSession {
     /// The node's greeting with a later report.
     ManagerEvent.SessionOpened openedWith(Membership.Report report) {
         return new ManagerEvent.SessionOpened(
-                opened.node(), name(), opened.description(), opened.address(), Optional.of(report));
+                opened.node(), sessionId(), opened.description(), opened.address(), Optional.of(report));
     }
 
     /// Counts one more event for which the due orders wait; returns false if they have waited often enough.
@@ -62,55 +62,55 @@ final class AgentSession {
         return tasks;
     }
 
-    String name() {
+    String sessionId() {
         return opened.session();
     }
 
     /// The node's orders may have changed.
     ///
     /// @param latest the version of the state before the change
-    void stale(long latest) {
-        version = matched(latest);
+    void markStale(long latest) {
+        version = ordersVersion(latest);
         stale = Optional.of(Instant.EPOCH);
     }
 
     /// There is nothing to send before the state changes.
-    void registering() {
+    void awaitRegistration() {
         stale = Optional.empty();
     }
 
     /// Orders that no change has marked as stale match the latest version too.
-    private long matched(long latest) {
+    private long ordersVersion(long latest) {
         return told.isPresent() && stale.filter(Instant.EPOCH::equals).isEmpty() ? Math.max(version, latest) : version;
     }
 
-    void acknowledged(long generation) {
+    void onAcknowledged(long generation) {
         unacknowledged.headMap(generation, true).clear();
     }
 
     /// The version of the state that the node's kernel matches. The kernel may already contain later changes.
     ///
     /// @param latest the version of the committed state
-    long follows(long latest) {
+    long appliedVersion(long latest) {
         return unacknowledged.isEmpty()
-                ? matched(latest)
+                ? ordersVersion(latest)
                 : unacknowledged.firstEntry().getValue();
     }
 
     /// The node's tasks that should stop but may still get new connections.
-    Set<Id<Task>> awaited() {
-        Set<Id<Task>> awaited = new TreeSet<>(tasks.leaving());
+    Set<Id<Task>> undrainedTasks() {
+        Set<Id<Task>> awaited = new TreeSet<>(tasks.drainingTasks());
         awaited.removeAll(outSince.keySet());
         return awaited;
     }
 
     /// @param now when the leader noticed that the task gets no new connections
     /// @return since when it gets none
-    Instant out(Id<Task> task, Instant now) {
+    Instant markDrained(Id<Task> task, Instant now) {
         return outSince.computeIfAbsent(task, _ -> now);
     }
 
-    void leapt(Duration by) {
+    void onClockJumped(Duration by) {
         outSince.replaceAll((_, since) -> since.plus(by));
     }
 
@@ -119,20 +119,20 @@ final class AgentSession {
         return stale.map(at -> at.isAfter(restsUntil) ? at : restsUntil);
     }
 
-    void rest(Instant until) {
+    void throttleUntil(Instant until) {
         restsUntil = until;
     }
 
     /// @return the orders to send, with the next generation; empty if nothing has changed
-    Optional<Assignments> tell(Assignments desired, long state) {
-        version = matched(state);
+    Optional<Assignments> nextOrders(Assignments desired, long state) {
+        version = ordersVersion(state);
         stale = tasks.nextStop();
         postponements = 0;
-        outSince.keySet().retainAll(tasks.leaving());
+        outSince.keySet().retainAll(tasks.drainingTasks());
         // The network can contain thousands of services, so it is compared only once.
         boolean isSameNetwork =
                 told.map(Assignments::network).filter(desired.network()::equals).isPresent();
-        if (isSameNetwork && told.filter(previous -> isSame(previous, desired)).isPresent()) {
+        if (isSameNetwork && told.filter(previous -> equalsExceptNetwork(previous, desired)).isPresent()) {
             version = state;
             return Optional.empty();
         }
@@ -149,7 +149,7 @@ final class AgentSession {
                 desired.logs(),
                 desired.checklist());
         if (!isSameNetwork) {
-            await(next.generation());
+            expectAcknowledgement(next.generation());
         }
         version = state;
         told = Optional.of(next);
@@ -158,7 +158,7 @@ final class AgentSession {
     }
 
     /// If a node does not acknowledge anything for a long time, only the first and the last generation are kept.
-    private void await(long generation) {
+    private void expectAcknowledgement(long generation) {
         long before = version;
         if (unacknowledged.size() >= UNACKNOWLEDGED_MOST) {
             before = unacknowledged.pollLastEntry().getValue();
@@ -167,7 +167,7 @@ final class AgentSession {
     }
 
     /// Whether two sets of orders are the same except for the network.
-    private static boolean isSame(Assignments one, Assignments other) {
+    private static boolean equalsExceptNetwork(Assignments one, Assignments other) {
         return one.tasks().equals(other.tasks())
                 && one.volumes().equals(other.volumes())
                 && one.managers().equals(other.managers())

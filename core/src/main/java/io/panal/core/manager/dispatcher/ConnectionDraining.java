@@ -35,45 +35,45 @@ final class ConnectionDraining {
     }
 
     /// @param session the session of the task's node
-    Instant end(Task task, AgentSession session, Moment moment) {
-        Instant latest = moment.dated(task.meta().updatedAt()).plus(limits.farewellMost());
-        if (!isOut(task)) {
+    Instant stopTime(Task task, AgentSession session, Moment moment) {
+        Instant latest = moment.adjustForClockJumps(task.meta().updatedAt()).plus(limits.drainTimeout());
+        if (!isDrained(task)) {
             return latest;
         }
-        Instant settled = session.out(task.id(), moment.now()).plus(limits.farewell());
+        Instant settled = session.markDrained(task.id(), moment.now()).plus(limits.drainGrace());
         return settled.isBefore(latest) ? settled : latest;
     }
 
     /// Whether all nodes have acknowledged orders in which the task gets no new connections.
-    boolean isOut(Task task) {
+    boolean isDrained(Task task) {
         return task.networksAttachments().stream()
                 .flatMap(attachment -> view.networks().find(attachment.network()).stream())
-                .filter(network -> !network.isOfNode())
+                .filter(network -> !network.isNodeLocal())
                 .allMatch(
-                        network -> followedBy(network) >= task.meta().version().index());
+                        network -> appliedVersion(network) >= task.meta().version().index());
     }
 
     /// The version of the state that the kernels of all nodes in a network match.
-    private long followedBy(Network network) {
+    private long appliedVersion(Network network) {
         return followed.computeIfAbsent(
                 network.id(),
                 _ -> endpoints.nodesOf(network, view).stream()
-                        .filter(this::isThere)
-                        .mapToLong(this::followedBy)
+                        .filter(this::isReady)
+                        .mapToLong(this::appliedVersion)
                         .min()
                         .orElse(Long.MAX_VALUE));
     }
 
-    private boolean isThere(Id<Node> node) {
+    private boolean isReady(Id<Node> node) {
         return view.nodes()
                 .find(node)
                 .filter(known -> known.status().state() == Node.State.READY)
                 .isPresent();
     }
 
-    private long followedBy(Id<Node> node) {
+    private long appliedVersion(Id<Node> node) {
         return Optional.ofNullable(sessions.get(node))
-                .map(session -> session.follows(view.version()))
+                .map(session -> session.appliedVersion(view.version()))
                 .orElse(-1L);
     }
 }

@@ -17,7 +17,7 @@ final class DeadHosts {
     ///
     /// @param ago how long ago each host's kernel last answered
     /// @param silence the time after which a silent host counts as dead
-    static List<Id<Node>> among(Map<Id<Node>, Duration> ago, View view, Duration silence) {
+    static List<Id<Node>> findDead(Map<Id<Node>, Duration> ago, View view, Duration silence) {
         Map<Id<Node>, Duration> asked = new TreeMap<>(ago);
         asked.keySet()
                 .removeIf(id -> view.nodes()
@@ -33,7 +33,7 @@ final class DeadHosts {
     }
 
     /// The hosts that are halfway to counting as dead.
-    static List<Id<Node>> quiet(Map<Id<Node>, Duration> ago, Duration silence) {
+    static List<Id<Node>> findSuspected(Map<Id<Node>, Duration> ago, Duration silence) {
         return ago.entrySet().stream()
                 .filter(each -> each.getValue().compareTo(silence.dividedBy(2)) >= 0)
                 .map(Map.Entry::getKey)

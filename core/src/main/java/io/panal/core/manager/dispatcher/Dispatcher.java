@@ -72,7 +72,7 @@ public final class Dispatcher {
     private final Limits limits;
     private final Map<Id<Node>, AgentSession> sessions = new LinkedHashMap<>();
     private final OrderQueue queue = new OrderQueue();
-    /// The nodes whose orders were due in the last call of [#orders], which come first in the next.
+    /// The nodes whose orders were due in the last call of [#dispatchOrders], which come first in the next.
     private final LinkedHashSet<Id<Node>> postponed = new LinkedHashSet<>();
 
     /// Nodes with tasks that stop when other nodes have acknowledged their orders.
@@ -122,8 +122,8 @@ public final class Dispatcher {
 
     /// Callers must call this at least once in each heartbeat period. After a longer pause, for example because
     /// this process was suspended, nodes do not count as silent for the time of the pause.
-    public void watch(View view, Instant now) {
-        if (watched.plus(Orders.heartbeat(view).multipliedBy(2)).isBefore(now)) {
+    public void detectStall(View view, Instant now) {
+        if (watched.plus(Orders.heartbeatPeriod(view).multipliedBy(2)).isBefore(now)) {
             resumed = now;
             stallEndedAt = now;
         }
@@ -133,43 +133,43 @@ public final class Dispatcher {
     /// Adjusts all times after a jump of the leader's time.
     ///
     /// @param all the last jumps
-    public void leapt(Duration by, ClockJumps all) {
+    public void onClockJumped(Duration by, ClockJumps all) {
         watched = watched.plus(by);
         resumed = resumed.plus(by);
         stallEndedAt = stallEndedAt.plus(by);
         lastArrival = lastArrival.plus(by);
         lastHeard.replaceAll((_, heard) -> heard.plus(by));
-        sessions.values().forEach(session -> session.leapt(by));
-        leases.leapt(by);
+        sessions.values().forEach(session -> session.onClockJumped(by));
+        leases.onClockJumped(by);
         jumps = all;
         calmUntil = Instant.EPOCH;
     }
 
-    public void opened(SessionOpened event, Instant now) {
+    public void onSessionOpened(SessionOpened event, Instant now) {
         if (!lastHeard.containsKey(event.node())) {
             lastArrival = now;
         }
         sessions.put(event.node(), new AgentSession(event));
         queue.put(event.node(), Optional.of(Instant.EPOCH));
-        heard(event.node(), now);
+        recordContact(event.node(), now);
         inbox.add(event);
     }
 
-    private void heard(Id<Node> node, Instant now) {
+    private void recordContact(Id<Node> node, Instant now) {
         lastHeard.put(node, now);
         dead.remove(node);
         quiet.remove(node);
     }
 
     /// @param ago how long ago the kernels of other nodes' hosts last answered
-    public void answered(Map<Id<Node>, Duration> ago, View view) {
+    public void onKernelsResponded(Map<Id<Node>, Duration> ago, View view) {
         dead.clear();
-        dead.addAll(DeadHosts.among(ago, view, limits.silence()));
+        dead.addAll(DeadHosts.findDead(ago, view, limits.kernelTimeout()));
         quiet.clear();
-        quiet.addAll(DeadHosts.quiet(ago, limits.silence()));
+        quiet.addAll(DeadHosts.findSuspected(ago, limits.kernelTimeout()));
     }
 
-    public void closed(Id<Node> node, String session) {
+    public void onSessionClosed(Id<Node> node, String session) {
         if (isCurrent(node, session)) {
             sessions.remove(node);
             queue.put(node, Optional.empty());
@@ -178,67 +178,67 @@ public final class Dispatcher {
 
     /// A daemon that restarts on a busy host may be away longer than a silent node is allowed to be. Its
     /// containers continue meanwhile, so it gets twice the time.
-    public void paused(Id<Node> node, String session, View view, Instant now) {
+    public void onNodePaused(Id<Node> node, String session, View view, Instant now) {
         if (isCurrent(node, session)) {
-            lastHeard.put(node, now.plus(grace(view)));
+            lastHeard.put(node, now.plus(heartbeatTimeout(view)));
         }
     }
 
     /// @return whether the session is the node's present one
-    public boolean heartbeatReceived(Id<Node> node, String session, Instant now) {
+    public boolean onHeartbeat(Id<Node> node, String session, Instant now) {
         boolean isCurrent = isCurrent(node, session);
         if (isCurrent) {
-            heard(node, now);
+            recordContact(node, now);
         }
         return isCurrent;
     }
 
     /// Processes a node's acknowledgement of its network orders. Tasks that waited for it may stop now.
-    public void connected(Id<Node> node, String session, long generation, View view, Instant now) {
+    public void onNetworkApplied(Id<Node> node, String session, long generation, View view, Instant now) {
         if (!isCurrent(node, session)) {
             return;
         }
-        heard(node, now);
-        Optional.ofNullable(sessions.get(node)).ifPresent(open -> open.acknowledged(generation));
+        recordContact(node, now);
+        Optional.ofNullable(sessions.get(node)).ifPresent(open -> open.onAcknowledged(generation));
         ConnectionDraining departures = new ConnectionDraining(view, endpoints, sessions, limits);
         awaiting.retainAll(sessions.keySet());
         for (Id<Node> each : awaiting) {
             Optional.ofNullable(sessions.get(each))
-                    .filter(open -> open.awaited().stream()
+                    .filter(open -> open.undrainedTasks().stream()
                             .flatMap(task -> view.tasks().find(task).stream())
-                            .anyMatch(departures::isOut))
-                    .ifPresent(open -> stale(each, open));
+                            .anyMatch(departures::isDrained))
+                    .ifPresent(open -> markOrdersStale(each, open));
         }
     }
 
-    public void reported(Reported event, Instant now) {
+    public void onTasksReported(Reported event, Instant now) {
         if (!isCurrent(event.node(), event.session())) {
             return;
         }
-        heard(event.node(), now);
+        recordContact(event.node(), now);
         // Ends the session with the most reports instead of the latest one, so that one node cannot block the
         // others' reports.
-        while (inbox.waiting() >= limits.waitingReports()) {
-            String reason = "%d reports are already waiting: connect again later".formatted(inbox.waiting());
-            inbox.dropMost().ifPresent(loudest -> part(loudest, reason));
+        while (inbox.queuedWeight() >= limits.waitingReports()) {
+            String reason = "%d reports are already waiting: connect again later".formatted(inbox.queuedWeight());
+            inbox.dropLargestBacklog().ifPresent(loudest -> endSession(loudest, reason));
         }
         if (isCurrent(event.node(), event.session())) {
             inbox.add(event);
         }
     }
 
-    public void reported(ManagerEvent.VolumesReported event) {
+    public void onVolumesReported(ManagerEvent.VolumesReported event) {
         if (isCurrent(event.node(), event.session())) {
-            unclaimed.reported(event.node(), event.reports().unclaimed());
-            unclaimed.reportedInDocker(event.node(), event.reports().inDocker());
-            event.reports().freeBytes().ifPresent(bytes -> unclaimed.measured(event.node(), bytes));
+            unclaimed.recordVolumes(event.node(), event.reports().unclaimed());
+            unclaimed.recordDockerVolumes(event.node(), event.reports().inDocker());
+            event.reports().freeBytes().ifPresent(bytes -> unclaimed.recordFreeSpace(event.node(), bytes));
             inbox.add(event.node(), event.reports().reports());
         }
     }
 
-    public void reported(ManagerEvent.MembershipReported event) {
+    public void onMembershipReported(ManagerEvent.MembershipReported event) {
         Optional.ofNullable(sessions.get(event.node()))
-                .filter(session -> session.name().equals(event.session()))
+                .filter(session -> session.sessionId().equals(event.session()))
                 .ifPresent(session -> inbox.add(session.openedWith(event.report())));
     }
 
@@ -255,30 +255,30 @@ public final class Dispatcher {
     }
 
     /// Ends the session of a node whose message or orders have caused an exception. Its next one begins anew.
-    public void blame(Id<Node> node, Throwable failure) {
-        quarantine.note("node=" + node, failure);
+    public void endSessionAfterFailure(Id<Node> node, Throwable failure) {
+        quarantine.recordFault("node=" + node, failure);
         inbox.drop(node);
-        part(node, "the leader has failed on this node's data; its log says why");
+        endSession(node, "the leader has failed on this node's data; its log says why");
     }
 
     /// Blames all nodes whose reports the failed turn has taken.
     ///
     /// @return whether there were any
-    public boolean blameTaken(Throwable failure) {
-        NavigableSet<Id<Node>> speakers = inbox.refuseTaken();
-        speakers.forEach(node -> blame(node, failure));
+    public boolean endSessionsOfFailedTurn(Throwable failure) {
+        NavigableSet<Id<Node>> speakers = inbox.dropUncommitted();
+        speakers.forEach(node -> endSessionAfterFailure(node, failure));
         return !speakers.isEmpty();
     }
 
-    private void part(Id<Node> node, String reason) {
+    private void endSession(Id<Node> node, String reason) {
         Optional.ofNullable(sessions.remove(node))
-                .map(session -> new ManagerEffect.EndSession(node, session.name(), reason))
+                .map(session -> new ManagerEffect.EndSession(node, session.sessionId(), reason))
                 .ifPresent(partings::add);
     }
 
     public boolean isCurrent(Id<Node> node, String session) {
         return Optional.ofNullable(sessions.get(node))
-                .filter(known -> known.name().equals(session))
+                .filter(known -> known.sessionId().equals(session))
                 .isPresent();
     }
 
@@ -289,23 +289,23 @@ public final class Dispatcher {
     /// Adds reports to the draft, and marks silent nodes as down.
     public void reconcile(Turn turn) {
         turn.recordStallEnd(stallEndedAt);
-        turn.hearsOnly(node -> sessions.containsKey(node) && !quiet.contains(node));
+        turn.setReachableNodes(node -> sessions.containsKey(node) && !quiet.contains(node));
         if (followsPlannedStop.isEmpty()) {
             followsPlannedStop =
                     Optional.of(turn.draft().base().managers().stream().anyMatch(Node::isInPlannedStop));
         }
         inbox.reconcile(turn);
-        turn.worksForAll();
+        turn.clearSuspect();
         leases.reconcile(turn);
         if (!dead.isEmpty() || !calmUntil.isAfter(turn.now())) {
             lastHeard
                     .keySet()
                     .removeIf(known -> !sessions.containsKey(known)
                             && turn.view().nodes().find(known).isEmpty());
-            if (callDown(turn)) {
+            if (applyNodeTimeouts(turn)) {
                 dead.clear();
             }
-            calmUntil = calm(turn.view(), turn.now());
+            calmUntil = earliestTimeout(turn.view(), turn.now());
         }
     }
 
@@ -313,9 +313,9 @@ public final class Dispatcher {
     /// still overdue in the next turn.
     ///
     /// @return whether it has reached the last node
-    private boolean callDown(Turn turn) {
+    private boolean applyNodeTimeouts(Turn turn) {
         View view = turn.view();
-        Duration grace = grace(view);
+        Duration grace = heartbeatTimeout(view);
         int most = turn.draft().size() + turn.limits().batchChanges();
         for (Node node : view.nodes().all()) {
             if (turn.draft().size() >= most) {
@@ -323,18 +323,18 @@ public final class Dispatcher {
             }
             if (!plannedStopEnd(node).isAfter(turn.now())) {
                 turn.put(node.withStopAnnouncedAt(Optional.empty()));
-            } else if (node.status().is(Node.Reason.SHUTTING_DOWN)) {
+            } else if (node.status().hasReason(Node.Reason.SHUTTING_DOWN)) {
                 if (!shutDownAt(node, grace).isAfter(turn.now())) {
-                    turn.put(node.heard(Node.State.DOWN, node.status().message()));
+                    turn.put(node.withState(Node.State.DOWN, node.status().message()));
                 }
             } else if (node.isDown()) {
-                orphan(node, turn, most);
-                noteExpiry(node, turn);
-            } else if (dead.contains(node.id()) || !deadline(node, grace, view).isAfter(turn.now())) {
+                orphanTasksIfDue(node, turn, most);
+                recordCertificateExpiry(node, turn);
+            } else if (dead.contains(node.id()) || !heartbeatDeadline(node, grace, view).isAfter(turn.now())) {
                 if (creditQueuedHeartbeat(node.id(), grace, turn.now())) {
                     continue;
                 }
-                Node down = node.heard(Node.State.DOWN, node.isInPlannedStop() ? STOPPED : SILENT);
+                Node down = node.withState(Node.State.DOWN, node.isInPlannedStop() ? STOPPED : SILENT);
                 boolean mayHaveStopped = followsPlannedStop.orElse(false)
                         && !lastHeard.containsKey(node.id())
                         && !dead.contains(node.id());
@@ -343,7 +343,7 @@ public final class Dispatcher {
                                 ? down.withStopAnnouncedAt(Optional.of(resumed))
                                 : down);
                 // If the node is alive after all, it opens a new session.
-                part(node.id(), SILENT);
+                endSession(node.id(), SILENT);
             }
         }
         return true;
@@ -351,49 +351,49 @@ public final class Dispatcher {
 
     /// Counts a heartbeat that still waits behind slow turns, and returns whether it shows that the node is alive.
     private boolean creditQueuedHeartbeat(Id<Node> node, Duration grace, Instant now) {
-        Duration ageMax = dead.contains(node) ? limits.silence() : grace;
+        Duration ageMax = dead.contains(node) ? limits.kernelTimeout() : grace;
         Optional<Duration> recent = liveness.heartbeatAge(node).filter(age -> age.compareTo(ageMax) < 0);
         recent.ifPresent(age -> lastHeard.merge(node, now.minus(age), Dispatcher::later));
         return recent.isPresent();
     }
 
     /// A node with an expired certificate cannot connect to say so. The note goes if the leader's clock was wrong.
-    private static void noteExpiry(Node node, Turn turn) {
+    private static void recordCertificateExpiry(Node node, Turn turn) {
         Optional<Instant> expiry = node.membership()
                 .report()
                 .flatMap(Membership.Report::certificateEnd)
-                .filter(end -> end.isBefore(turn.shown()) && !node.actsAsManager());
+                .filter(end -> end.isBefore(turn.wallTime()) && !node.actsAsManager());
         Node.Reason expired = Node.Reason.CERTIFICATE_EXPIRED;
-        if (expiry.isPresent() != node.status().is(expired)) {
-            turn.put(expiry.map(end -> node.heard(Node.State.DOWN, expired, "its certificate expired at " + end))
-                    .orElseGet(() -> node.heard(Node.State.DOWN, SILENT)));
+        if (expiry.isPresent() != node.status().hasReason(expired)) {
+            turn.put(expiry.map(end -> node.withState(Node.State.DOWN, expired, "its certificate expired at " + end))
+                    .orElseGet(() -> node.withState(Node.State.DOWN, SILENT)));
         }
     }
 
     /// The last turn's batch was committed, so its reports are in the state.
-    public void forgetTaken() {
-        inbox.forgetTaken();
+    public void onReportsCommitted() {
+        inbox.onCommitted();
     }
 
     /// The last turn's batch may not have been committed, so the next turn processes its reports again.
-    public void takeAgain() {
-        inbox.takeAgain();
+    public void requeueReports() {
+        inbox.requeueUncommitted();
         calmUntil = Instant.EPOCH;
     }
 
     /// The last turn's reports are too large for an entry of the log. Ends the sessions of the nodes that sent
     /// them.
-    public void refuseTaken() {
-        inbox.refuseTaken().forEach(node -> part(node, "this node's reports are too large for the log"));
+    public void rejectOversizedReports() {
+        inbox.dropUncommitted().forEach(node -> endSession(node, "this node's reports are too large for the log"));
     }
 
-    private Duration grace(View view) {
-        return Orders.heartbeat(view).multipliedBy(limits.beatsMissed());
+    private Duration heartbeatTimeout(View view) {
+        return Orders.heartbeatPeriod(view).multipliedBy(limits.beatsMissed());
     }
 
-    private Instant deadline(Node node, Duration grace, View view) {
+    private Instant heartbeatDeadline(Node node, Duration grace, View view) {
         Instant heard = lastHeard.get(node.id());
-        Instant since = later(resumed, jumps.dated(node.meta().createdAt()));
+        Instant since = later(resumed, jumps.toCurrentClock(node.meta().createdAt()));
         if (heard != null) {
             return later(heard, since).plus(grace);
         }
@@ -415,7 +415,7 @@ public final class Dispatcher {
 
     /// The tasks of a host that shuts down keep their connections as long as those of a silent daemon.
     private Instant shutDownAt(Node node, Duration grace) {
-        return jumps.dated(node.meta().updatedAt()).plus(grace);
+        return jumps.toCurrentClock(node.meta().updatedAt()).plus(grace);
     }
 
     /// Returns the end of a node's grace period. A new leader starts it again, because no node can return to a
@@ -423,41 +423,41 @@ public final class Dispatcher {
     private Instant plannedStopEnd(Node node) {
         return node.status()
                 .stopAnnouncedAt()
-                .map(at -> later(jumps.dated(at), resumed).plus(Fences.PLANNED_STOP_GRACE))
+                .map(at -> later(jumps.toCurrentClock(at), resumed).plus(Fences.PLANNED_STOP_GRACE))
                 .orElse(Instant.MAX);
     }
 
     private Instant orphanedAt(Node node) {
-        return jumps.dated(node.meta().updatedAt()).plus(limits.orphanedAfter());
+        return jumps.toCurrentClock(node.meta().updatedAt()).plus(limits.orphanedAfter());
     }
 
     /// @param most changes that the draft may have afterwards, not counting guests
-    private void orphan(Node node, Turn turn, int most) {
+    private void orphanTasksIfDue(Node node, Turn turn, int most) {
         if (orphanedAt(node).isAfter(turn.now())) {
             return;
         }
         for (Task task : List.copyOf(turn.view().tasksOn(node.id()))) {
             if (mayBeOrphaned(task) && turn.draft().size() < most) {
-                turn.put(task.seen(TaskStatus.of(
+                turn.put(task.withReportedStatus(TaskStatus.of(
                         turn.now(), TaskState.ORPHANED, "task belonged to a node that was down too long")));
             }
         }
-        GuestControl.leave(node.id(), turn);
+        GuestControl.detachAll(node.id(), turn);
     }
 
     private static boolean mayBeOrphaned(Task task) {
         return task.isAssigned() && !task.isEnded() && !task.isLeased();
     }
 
-    /// When the next node may be overdue or orphaned, or when to call [#watch] again.
+    /// When the next node may be overdue or orphaned, or when to call [#detectStall] again.
     public Instant overdueAt(View view) {
-        Instant look = watched.plus(Orders.heartbeat(view));
+        Instant look = watched.plus(Orders.heartbeatPeriod(view));
         return calmUntil.isBefore(look) ? calmUntil : look;
     }
 
     /// The earliest time at which a node can be overdue or orphaned, unless it is heard again.
-    private Instant calm(View view, Instant now) {
-        Duration grace = grace(view);
+    private Instant earliestTimeout(View view, Instant now) {
+        Duration grace = heartbeatTimeout(view);
         Instant first = now.plus(grace);
         for (Node node : view.nodes().all()) {
             first = earlier(first, plannedStopEnd(node));
@@ -465,10 +465,10 @@ public final class Dispatcher {
             boolean isEmpty = isDown
                     && view.guestsOn(node.id()).isEmpty()
                     && view.tasksOn(node.id()).stream().noneMatch(Dispatcher::mayBeOrphaned);
-            if (node.status().is(Node.Reason.SHUTTING_DOWN)) {
+            if (node.status().hasReason(Node.Reason.SHUTTING_DOWN)) {
                 first = earlier(first, shutDownAt(node, grace));
             } else if (!isEmpty) {
-                Instant at = isDown ? orphanedAt(node) : deadline(node, grace, view);
+                Instant at = isDown ? orphanedAt(node) : heartbeatDeadline(node, grace, view);
                 first = at.isBefore(first) ? at : first;
             }
         }
@@ -477,59 +477,59 @@ public final class Dispatcher {
 
     /// When to send orders that were delayed.
     public Optional<Instant> ordersAt() {
-        return queue.firstAt();
+        return queue.earliestDueAt();
     }
 
     /// Marks the nodes whose orders may have changed.
-    public void changed(Invalidation concern, View view) {
-        stale(endpoints.changed(concern.networks(), view));
+    public void invalidateOrders(Invalidation concern, View view) {
+        markOrdersStale(endpoints.applyChanges(concern.networks(), view));
         concern.nodes()
                 .forEach((node, tasks) -> Optional.ofNullable(sessions.get(node))
                         .ifPresent(session -> {
-                            session.tasks().changed(tasks);
+                            session.tasks().invalidate(tasks);
                             session.volumes().invalidate(concern.volumes().getOrDefault(node, Set.of()));
-                            stale(node, session);
+                            markOrdersStale(node, session);
                         }));
         if (concern.everyNode()) {
-            endpoints.forgetShared();
+            endpoints.invalidateShared();
             checklists.invalidate();
-            sessions.forEach(this::stale);
+            sessions.forEach(this::markOrdersStale);
         }
         version = view.version();
     }
 
-    private void stale(List<Id<Node>> nodes) {
+    private void markOrdersStale(List<Id<Node>> nodes) {
         for (Id<Node> node : nodes) {
-            Optional.ofNullable(sessions.get(node)).ifPresent(session -> stale(node, session));
+            Optional.ofNullable(sessions.get(node)).ifPresent(session -> markOrdersStale(node, session));
         }
     }
 
-    private void stale(Id<Node> node, AgentSession session) {
-        session.stale(version);
+    private void markOrdersStale(Id<Node> node, AgentSession session) {
+        session.markStale(version);
         queue.put(node, session.dueAt());
     }
 
     /// Marks all nodes, because it is unknown what has changed.
-    public void forgetOrders() {
-        endpoints.forget();
+    public void invalidateAllOrders() {
+        endpoints.invalidateAll();
         sessions.values().forEach(session -> session.volumes().invalidateAll());
         checklists.invalidate();
-        sessions.values().forEach(session -> session.tasks().forget());
-        sessions.forEach(this::stale);
+        sessions.values().forEach(session -> session.tasks().invalidateAll());
+        sessions.forEach(this::markOrdersStale);
     }
 
     /// Sends new orders to the nodes whose orders have changed in a committed state.
     ///
     /// After a node whose orders were costly, the other nodes get theirs at the next call.
-    public List<ManagerEffect> orders(View view, Instant now, CpuClock clock) {
+    public List<ManagerEffect> dispatchOrders(View view, Instant now, CpuClock clock) {
         List<ManagerEffect> effects = new ArrayList<>(partings);
         partings.clear();
-        if (queue.firstAt().filter(at -> !at.isAfter(now)).isEmpty()) {
+        if (queue.earliestDueAt().filter(at -> !at.isAfter(now)).isEmpty()) {
             return effects;
         }
         ConnectionDraining departures = new ConnectionDraining(view, endpoints, sessions, limits);
         Orders.SharedInputs common = Orders.SharedInputs.of(view, quarantine);
-        Set<Id<Node>> due = queue.take(now);
+        Set<Id<Node>> due = queue.takeDue(now);
         postponed.retainAll(due);
         postponed.addAll(due);
         Duration cost = Duration.ZERO;
@@ -539,10 +539,10 @@ public final class Dispatcher {
             AgentSession session = sessions.get(id);
             if (session != null) {
                 try {
-                    orders(id, session, departures, new Moment(now, jumps), common, clock)
+                    dispatchTo(id, session, departures, new Moment(now, jumps), common, clock)
                             .ifPresent(effects::add);
                 } catch (RuntimeException | StackOverflowError failure) {
-                    blame(id, failure);
+                    endSessionAfterFailure(id, failure);
                 }
                 queue.put(id, Optional.ofNullable(sessions.get(id)).flatMap(AgentSession::dueAt));
             }
@@ -552,7 +552,7 @@ public final class Dispatcher {
         return effects;
     }
 
-    private Optional<ManagerEffect> orders(
+    private Optional<ManagerEffect> dispatchTo(
             Id<Node> id,
             AgentSession session,
             ConnectionDraining departures,
@@ -564,11 +564,11 @@ public final class Dispatcher {
         if (node.isEmpty()) {
             sessions.remove(id);
             return Optional.of(
-                    new ManagerEffect.EndSession(id, session.name(), "node %s is not in this swarm".formatted(id)));
+                    new ManagerEffect.EndSession(id, session.sessionId(), "node %s is not in this swarm".formatted(id)));
         }
         // The node's registration is not committed yet. The commit marks the node again.
         if (node.get().status().state() != Node.State.READY) {
-            session.registering();
+            session.awaitRegistration();
             return Optional.empty();
         }
         Duration end = clock.read().plus(COSTLY_ORDERS);
@@ -578,8 +578,8 @@ public final class Dispatcher {
         if (mustPause.getAsBoolean()) {
             return Optional.empty();
         }
-        session.tasks().update(common, moment.now(), task -> departures.end(task, session, moment));
-        if (session.tasks().leaving().isEmpty()) {
+        session.tasks().update(common, moment.now(), task -> departures.stopTime(task, session, moment));
+        if (session.tasks().drainingTasks().isEmpty()) {
             awaiting.remove(id);
         } else {
             awaiting.add(id);
@@ -588,13 +588,13 @@ public final class Dispatcher {
             return Optional.empty();
         }
         Assignments desired =
-                Orders.of(node.get(), common, endpoints, session.tasks(), volumes, checklists.of(node.get(), view));
+                Orders.of(node.get(), common, endpoints, session.tasks(), volumes, checklists.checklistFor(node.get(), view));
         if (mustPause.getAsBoolean()) {
             return Optional.empty();
         }
-        Optional<Assignments> next = session.tell(desired, view.version());
-        next.ifPresent(orders -> session.rest(queue.sent(moment.now(), spacingAfter(orders), sessions.size())));
-        return next.map(orders -> new ManagerEffect.Assign(id, session.name(), orders));
+        Optional<Assignments> next = session.nextOrders(desired, view.version());
+        next.ifPresent(orders -> session.throttleUntil(queue.recordSend(moment.now(), spacingAfter(orders), sessions.size())));
+        return next.map(orders -> new ManagerEffect.Assign(id, session.sessionId(), orders));
     }
 
     /// Returns the pause before a node's next orders. A node goes through all of its orders at each change, and its

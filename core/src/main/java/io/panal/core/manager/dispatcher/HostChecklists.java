@@ -34,7 +34,7 @@ final class HostChecklists {
         isStale = true;
     }
 
-    HostChecklist of(Node node, View view) {
+    HostChecklist checklistFor(Node node, View view) {
         if (isStale) {
             refresh(view);
         }
@@ -67,7 +67,7 @@ final class HostChecklists {
         List<HostRequirement> toConfirm = new ArrayList<>();
         List<HostRequirement> others = new ArrayList<>();
         for (HostRequirements service : services) {
-            for (HostRequirement requirement : service.on(node)) {
+            for (HostRequirement requirement : service.forNode(node)) {
                 if (listed.size() < HostCheckResults.REQUIREMENTS_MAX && listed.add(requirement)) {
                     (service.needsConfirmation() ? toConfirm : others).add(requirement);
                 }

@@ -71,7 +71,7 @@ final class Inbox {
     }
 
     /// The number of waiting reports; a large one counts as several.
-    int waiting() {
+    int queuedWeight() {
         return waiting;
     }
 
@@ -81,16 +81,16 @@ final class Inbox {
 
     /// Adds as many reports to the draft as the turn has room for.
     void reconcile(Turn turn) {
-        forgetTaken();
+        onCommitted();
         while (!arrivals.isEmpty() && !turn.isFull()) {
             SessionOpened arrival = arrivals.pollFirstEntry().getValue();
             arrivalsTaken.add(arrival);
-            turn.worksFor(new Turn.Suspect.OfNode(arrival.node()));
+            turn.setSuspect(new Turn.Suspect.OfNode(arrival.node()));
             register(arrival, turn);
         }
         while (!volumes.isEmpty() && !turn.isFull()) {
             var latest = volumes.firstEntry();
-            turn.worksFor(new Turn.Suspect.OfNode(latest.getKey()));
+            turn.setSuspect(new Turn.Suspect.OfNode(latest.getKey()));
             if (VolumeReportHandler.apply(latest.getKey(), latest.getValue(), turn)) {
                 volumes.remove(latest.getKey());
             }
@@ -99,58 +99,58 @@ final class Inbox {
         var seen = new UpdatedTasks(turn.view(), new LinkedHashMap<>());
         while (!reports.isEmpty() && !turn.isFull()) {
             Reported heard = reports.element();
-            turn.worksFor(new Turn.Suspect.OfNode(heard.node()));
+            turn.setSuspect(new Turn.Suspect.OfNode(heard.node()));
             int taken = 0;
             while (taken < heard.reports().size() && !turn.isFull()) {
-                see(heard.node(), heard.reports().get(taken++), seen, turn);
+                applyTaskReport(heard.node(), heard.reports().get(taken++), seen, turn);
             }
             reports.remove();
-            reportsTaken.add(part(heard, 0, taken));
+            reportsTaken.add(slice(heard, 0, taken));
             waiting -= weight(reportsTaken.getLast());
             if (taken < heard.reports().size()) {
-                reports.addFirst(part(heard, taken, heard.reports().size()));
+                reports.addFirst(slice(heard, taken, heard.reports().size()));
             }
         }
     }
 
-    private static Reported part(Reported heard, int from, int to) {
+    private static Reported slice(Reported heard, int from, int to) {
         return new Reported(heard.node(), heard.session(), heard.reports().subList(from, to));
     }
 
     /// The last turn's reports are committed.
-    void forgetTaken() {
+    void onCommitted() {
         arrivalsTaken.clear();
         reportsTaken.clear();
         volumesTaken.clear();
     }
 
     /// The last turn's reports may not be committed; the next turn adds them again.
-    void takeAgain() {
+    void requeueUncommitted() {
         arrivalsTaken.forEach(arrival -> arrivals.putIfAbsent(arrival.node(), arrival));
         volumesTaken.forEach(volumes::putIfAbsent);
         for (Reported heard : reportsTaken.reversed()) {
             reports.addFirst(heard);
             waiting += weight(heard);
         }
-        forgetTaken();
+        onCommitted();
     }
 
     /// Drops the last turn's reports, which cannot be stored.
     ///
     /// @return the nodes that sent them
-    NavigableSet<Id<Node>> refuseTaken() {
+    NavigableSet<Id<Node>> dropUncommitted() {
         NavigableSet<Id<Node>> speakers = new TreeSet<>();
         arrivalsTaken.forEach(arrival -> speakers.add(arrival.node()));
         speakers.addAll(volumesTaken.keySet());
         reportsTaken.forEach(heard -> speakers.add(heard.node()));
-        forgetTaken();
+        onCommitted();
         return speakers;
     }
 
     /// Drops the reports of the node with the most waiting reports.
     ///
     /// @return this node
-    Optional<Id<Node>> dropMost() {
+    Optional<Id<Node>> dropLargestBacklog() {
         NavigableMap<Id<Node>, Integer> each = new TreeMap<>();
         reports.forEach(heard -> each.merge(heard.node(), weight(heard), Integer::sum));
         Optional<Map.Entry<Id<Node>, Integer>> most = each.entrySet().stream().max(Map.Entry.comparingByValue());
@@ -172,14 +172,14 @@ final class Inbox {
     private static void register(SessionOpened arrival, Turn turn) {
         turn.view().nodes().find(arrival.node()).ifPresent(node -> {
             // A turn applies commands first, so an announcement of this turn is newer than the greeting.
-            Optional<Instant> announcedAt = turn.draft().changes(node)
+            Optional<Instant> announcedAt = turn.draft().hasChangeFor(node)
                     ? node.status().stopAnnouncedAt().filter(turn.now()::equals)
                     : Optional.empty();
-            Node registered = node.registered(arrival.description(), arrival.address())
+            Node registered = node.markReady(arrival.description(), arrival.address())
                     .withStopAnnouncedAt(announcedAt)
-                    .reported(arrival.report()
+                    .withReport(arrival.report()
                             .map(report -> makeReadableByAll(report, turn.view()))
-                            .map(report -> node.actsAsManager() ? report : vetted(report, node, turn.view())));
+                            .map(report -> node.actsAsManager() ? report : sanitizeWorkerReport(report, node, turn.view())));
             if (!registered.equals(node)) {
                 turn.put(registered);
             }
@@ -197,7 +197,7 @@ final class Inbox {
     }
 
     /// An administrator runs what `panal doctor` prints, so a worker writes neither its cures nor commands.
-    private static Membership.Report vetted(Membership.Report report, Node node, View view) {
+    private static Membership.Report sanitizeWorkerReport(Membership.Report report, Node node, View view) {
         Predicate<String> isHosted = name -> view.serviceNamed(name).stream()
                 .anyMatch(service -> view.tasksOn(node.id()).stream()
                         .anyMatch(task -> task.serviceId().equals(service.id())));
@@ -208,7 +208,7 @@ final class Inbox {
                         said.severity(),
                         said.since(),
                         said.cause().replace('`', '"'),
-                        Remedy.vetted(said.cure(), isHosted)))
+                        Remedy.sanitize(said.cure(), isHosted)))
                 .toList());
     }
 
@@ -220,13 +220,13 @@ final class Inbox {
         }
     }
 
-    private static void see(Id<Node> node, Report report, UpdatedTasks tasks, Turn turn) {
+    private static void applyTaskReport(Id<Node> node, Report report, UpdatedTasks tasks, Turn turn) {
         Optional<Task> task = tasks.find(report.task())
                 .filter(stored -> stored.nodeId().filter(node::equals).isPresent() && stored.isAssigned());
         task.ifPresent(known -> {
-            TaskStatus news = withKnownImage(ofOrderedPorts(report.status(), known, tasks.before()), known);
-            Task seen = known.seen(inOurTime(failedIfFinal(news, known, tasks.before()), known, turn.now()));
-            if (!isSame(seen.status(), known.status())) {
+            TaskStatus news = withKnownImage(limitReportedPorts(report.status(), known, tasks.before()), known);
+            Task seen = known.withReportedStatus(clampTimestamp(failIfNotRestartable(news, known, tasks.before()), known, turn.now()));
+            if (!equalsIgnoringTime(seen.status(), known.status())) {
                 tasks.changed().put(seen.id(), seen);
                 turn.put(seen);
             }
@@ -235,7 +235,7 @@ final class Inbox {
 
     /// A wanted task is shut down only with its host. If it may not be repeated, its work has failed; otherwise a
     /// global service or job would take its node for one without a task.
-    static TaskStatus failedIfFinal(TaskStatus news, Task task, View view) {
+    static TaskStatus failIfNotRestartable(TaskStatus news, Task task, View view) {
         boolean isFinal = news.state() == TaskState.SHUTDOWN
                 && task.isDesired()
                 && view.revisionOf(task)
@@ -262,12 +262,12 @@ final class Inbox {
         return news.containerStatus()
                 .map(container -> digest.isEmpty() ? container : container.withImageDigest(digest))
                 .map(container -> known.status().hasLocalData() ? container.withLocalData(true) : container)
-                .map(news::inContainer)
+                .map(news::withContainer)
                 .orElse(news);
     }
 
     /// Keeps no more ports than the task was ordered to publish: a compromised node could fill the state with them.
-    private static TaskStatus ofOrderedPorts(TaskStatus news, Task task, View view) {
+    private static TaskStatus limitReportedPorts(TaskStatus news, Task task, View view) {
         if (news.portStatus().ports().isEmpty()) {
             return news;
         }
@@ -277,21 +277,21 @@ final class Inbox {
                 .orElse(List.of());
         int longest =
                 ordered.stream().mapToInt(port -> port.name().length()).max().orElse(0);
-        return news.publishing(news.portStatus().ports().stream()
+        return news.withPorts(news.portStatus().ports().stream()
                 .filter(port -> port.name().length() <= longest)
                 .limit(ordered.size())
                 .toList());
     }
 
     /// A node's clock may be wrong. Limits the report's time to between the last known report and now.
-    private static TaskStatus inOurTime(TaskStatus news, Task known, Instant now) {
+    private static TaskStatus clampTimestamp(TaskStatus news, Task known, Instant now) {
         Instant earliest = known.status().timestamp();
         Instant told = news.timestamp().isBefore(earliest) ? earliest : news.timestamp();
         return news.observedAt(told.isAfter(now) ? now : told);
     }
 
     /// Whether two reports differ only in their time, so that the second one is redundant.
-    private static boolean isSame(TaskStatus one, TaskStatus other) {
+    private static boolean equalsIgnoringTime(TaskStatus one, TaskStatus other) {
         return one.state() == other.state()
                 && one.message().equals(other.message())
                 && one.err().equals(other.err())

@@ -70,7 +70,7 @@ public final class LeaseGrants {
         this.liveness = liveness;
     }
 
-    public void requested(ManagerEvent.LeasesRequested event, View view) {
+    public void onRequest(ManagerEvent.LeasesRequested event, View view) {
         validate(event, view).ifPresent(valid -> requests.put(event.node(), valid));
     }
 
@@ -100,7 +100,7 @@ public final class LeaseGrants {
         electionCredit = Collections.min(List.of(idleTime, ELECTION_CREDIT_MAX));
     }
 
-    void leapt(Duration by) {
+    void onClockJumped(Duration by) {
         ends.replaceAll((_, end) -> end.plus(by));
     }
 
@@ -122,7 +122,7 @@ public final class LeaseGrants {
             grantAt = turn.now().plus(GRANT_INTERVAL);
         }
         if (!checkAt.isAfter(turn.now())) {
-            silence(turn);
+            expireLeases(turn);
             electionCredit = Duration.ZERO;
         }
     }
@@ -142,10 +142,10 @@ public final class LeaseGrants {
             if (isEvicted(task.orElseThrow(), view)) {
                 continue;
             }
-            Task.Fence next = fence.get().renewed(findExtension(task.get(), event.request(), view));
+            Task.Fence next = fence.get().withLeaseRenewed(findExtension(task.get(), event.request(), view));
             Task leased = task.get();
             if (!turn.isFull()) {
-                leased = leased.withFence(Optional.of(next.number() == holder.fence() ? next.enforced() : next));
+                leased = leased.withFence(Optional.of(next.number() == holder.fence() ? next.markEnforced() : next));
             }
             if (!leased.equals(task.get())) {
                 turn.put(leased);
@@ -189,7 +189,7 @@ public final class LeaseGrants {
         return isExtended ? Optional.of(request.sentAt()) : Optional.empty();
     }
 
-    private void silence(Turn turn) {
+    private void expireLeases(Turn turn) {
         View view = turn.view();
         ends.keySet()
                 .removeIf(id -> turn.draft()
@@ -204,14 +204,14 @@ public final class LeaseGrants {
                 continue;
             }
             if (!ends.containsKey(task.id())) {
-                inherit(task, turn);
+                trackInheritedLease(task, turn);
             }
             LeaseEnd end = updateEnd(task.id(), turn);
             if (end.certain().isAfter(turn.now()) || turn.isFull()) {
                 checkAt = end.certain().isBefore(checkAt) ? end.certain() : checkAt;
                 continue;
             }
-            lapse(task.withFence(task.fence().map(fence -> fence.expired(end.expected()))), view, turn);
+            endExpiredTask(task.withFence(task.fence().map(fence -> fence.withLeaseExpired(end.expected()))), view, turn);
         }
     }
 
@@ -231,22 +231,22 @@ public final class LeaseGrants {
 
     /// Starts to count a lease that this leader has not granted. Each grant follows a commit, so after a blackout
     /// the last commit shows how long the task can have written.
-    private void inherit(Task task, Turn turn) {
+    private void trackInheritedLease(Task task, Turn turn) {
         Instant grantedAt =
                 turn.draft().base().committedAt().filter(turn.now()::isAfter).orElse(turn.now());
         LeaseEnd end = LeaseEnd.of(task, grantedAt, turn.now().minus(electionCredit));
         ends.put(task.id(), end);
         if (end.expected().isBefore(turn.now()) && !turn.isFull()) {
-            turn.put(task.withFence(task.fence().map(fence -> fence.expired(end.expected()))));
+            turn.put(task.withFence(task.fence().map(fence -> fence.withLeaseExpired(end.expected()))));
         }
     }
 
     /// Ends a task whose lease has certainly ended.
-    public static void lapse(Task task, View view, Turn turn) {
-        TaskStatus lapsed = Fences.lapsed(turn.now());
+    public static void endExpiredTask(Task task, View view, Turn turn) {
+        TaskStatus lapsed = Fences.leaseExpiredStatus(turn.now());
         TaskStatus last =
-                task.status().containerStatus().map(lapsed::inContainer).orElse(lapsed);
-        turn.put(task.seen(Inbox.failedIfFinal(last, task, view)));
+                task.status().containerStatus().map(lapsed::withContainer).orElse(lapsed);
+        turn.put(task.withReportedStatus(Inbox.failIfNotRestartable(last, task, view)));
         // The steps of its volumes follow changes of the node.
         task.nodeId().flatMap(view.nodes()::find).ifPresent(turn::put);
     }
@@ -257,7 +257,7 @@ public final class LeaseGrants {
     }
 
     /// The grants to send, now that the last turn's batch is committed.
-    public List<ManagerEffect> confirmed() {
+    public List<ManagerEffect> grantsToSend() {
         return List.copyOf(unconfirmed);
     }
 }

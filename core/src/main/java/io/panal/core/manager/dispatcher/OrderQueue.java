@@ -37,12 +37,12 @@ final class OrderQueue {
         });
     }
 
-    Optional<Instant> firstAt() {
+    Optional<Instant> earliestDueAt() {
         return byTime.isEmpty() ? Optional.empty() : Optional.of(byTime.first().at());
     }
 
     /// Removes and returns the nodes that are due.
-    NavigableSet<Id<Node>> take(Instant now) {
+    NavigableSet<Id<Node>> takeDue(Instant now) {
         NavigableSet<Id<Node>> due = new TreeSet<>();
         while (!byTime.isEmpty() && !byTime.first().at().isAfter(now)) {
             Id<Node> node = byTime.removeFirst().node();
@@ -56,7 +56,7 @@ final class OrderQueue {
     ///
     /// @param nodes how many are connected; a node that connects again and again cannot delay the others further
     /// @return when the same node may get the next set: after `spacing`, or later if many nodes got orders recently
-    Instant sent(Instant now, Duration spacing, int nodes) {
+    Instant recordSend(Instant now, Duration spacing, int nodes) {
         Instant next = (busyUntil.isAfter(now) ? busyUntil : now).plus(SPACING);
         Instant latest = now.plus(SPACING.multipliedBy(nodes));
         busyUntil = next.isBefore(latest) ? next : latest;

@@ -36,7 +36,7 @@ final class Orders {
 
     private Orders() {}
 
-    static Duration heartbeat(View view) {
+    static Duration heartbeatPeriod(View view) {
         return view.cluster()
                 .map(Cluster::spec)
                 .flatMap(spec -> spec.dispatcher().heartbeatPeriod())
@@ -59,12 +59,12 @@ final class Orders {
             return new SharedInputs(
                     view,
                     new PreStartHooks(view),
-                    view.enlistedManagers().stream()
+                    view.nodesWithManagerAddress().stream()
                             .flatMap(other -> other.managerAddress().stream())
                             .collect(Collectors.toUnmodifiableList()),
-                    Orders.heartbeat(view),
+                    Orders.heartbeatPeriod(view),
                     view.cluster().map(Cluster::authority).map(Orders::trust).orElse(Assignments.Trust.UNSAID),
-                    view.logHolders().stream()
+                    view.nodesWithRaftLog().stream()
                             .flatMap(node -> node.membership().member().stream())
                             .mapToLong(Membership.LogId::generation)
                             .max()
@@ -85,7 +85,7 @@ final class Orders {
                 0,
                 tasks.assignments(),
                 volumes,
-                endpoints.of(node, tasks.networks(), common.view()),
+                endpoints.ordersFor(node, tasks.networks(), common.view()),
                 common.managers(),
                 common.heartbeat(),
                 node.actsAsManager() ? Node.Role.MANAGER : Node.Role.WORKER,
@@ -100,15 +100,15 @@ final class Orders {
 
     private static Assignments.Trust trust(Cluster.RootCa authority) {
         return new Assignments.Trust(
-                authority.caCertificate(), authority.desired().certIssuerPublicKey());
+                authority.caCertificate(), authority.desiredTlsInfo().certIssuerPublicKey());
     }
 
     /// Empty if it cannot be computed; the task's service is then set aside.
     static Optional<Assignment> assignment(Task task, TaskState desired, SharedInputs common) {
-        return common.quarantine().attempt(task.serviceId(), () -> Optional.of(computed(task, desired, common)));
+        return common.quarantine().attempt(task.serviceId(), () -> Optional.of(computeAssignment(task, desired, common)));
     }
 
-    private static Assignment computed(Task task, TaskState desired, SharedInputs common) {
+    private static Assignment computeAssignment(Task task, TaskState desired, SharedInputs common) {
         View view = common.view();
         Revision revision = view.revisionOf(task);
         Optional<Service> service = view.services().find(task.serviceId());
@@ -125,7 +125,7 @@ final class Orders {
                                 .filter(Deployment::isConfined)
                                 .isPresent()),
                 revision.spec(),
-                common.preparation().of(task),
+                common.preparation().extensionsFor(task),
                 revision.hostPorts(),
                 task.networksAttachments(),
                 task.networksAttachments().stream()
@@ -141,15 +141,15 @@ final class Orders {
                 task.isLive() ? TaskPayloads.of(task, revision, view) : Map.of(),
                 revision.registryAuth(),
                 revision.managerDigest(),
-                claims(task, view),
-                service.flatMap(known -> UpdatePrePulls.requested(task, known, view)),
+                volumeClaims(task, view),
+                service.flatMap(known -> UpdatePrePulls.findRequiredPull(task, known, view)),
                 task.isEnded() ? 0 : task.fence().map(Task.Fence::number).orElse(0L));
     }
 
-    private static List<Assignment.Claim> claims(Task task, View view) {
+    private static List<Assignment.Claim> volumeClaims(Task task, View view) {
         return view.volumes().size() == 0
                 ? List.of()
-                : VolumeClaims.desired(task, view).stream()
+                : VolumeClaims.pinningUses(task, view).stream()
                         .filter(use -> view.volumeNamed(use.name()).isPresent())
                         .map(use -> new Assignment.Claim(use.name(), use.isExclusive()))
                         .toList();
@@ -157,7 +157,7 @@ final class Orders {
 
     /// Nodes do not distinguish jobs from other services: a task that should complete is ordered to run. A task
     /// that has ended is not started again.
-    static TaskState desired(Task task) {
+    static TaskState desiredStateForNode(Task task) {
         if (task.desiredState() == TaskState.COMPLETE) {
             return task.isEnded() ? TaskState.SHUTDOWN : TaskState.RUNNING;
         }

@@ -46,14 +46,14 @@ final class TaskOrders {
     }
 
     /// These tasks were deleted or have changed, or their service, revision or node has.
-    void changed(Collection<Id<Task>> tasks) {
+    void invalidate(Collection<Id<Task>> tasks) {
         if (isKnown) {
             changed.addAll(tasks);
         }
     }
 
     /// Any task may have changed.
-    void forget() {
+    void invalidateAll() {
         isKnown = false;
     }
 
@@ -69,13 +69,13 @@ final class TaskOrders {
             changed.addAll(leaving);
             for (Id<Task> id : changed) {
                 attached.remove(id);
-                view.tasks().find(id).filter(TaskOrders::isOrdered).ifPresentOrElse(present::add, () -> gone.add(id));
+                view.tasks().find(id).filter(TaskOrders::belongsInOrders).ifPresentOrElse(present::add, () -> gone.add(id));
             }
         } else {
             assignments = List.of();
             attached.clear();
             present.addAll(
-                    view.tasksOn(node).stream().filter(TaskOrders::isOrdered).toList());
+                    view.tasksOn(node).stream().filter(TaskOrders::belongsInOrders).toList());
         }
         isKnown = true;
         changed.clear();
@@ -86,9 +86,9 @@ final class TaskOrders {
             if (!task.isEnded() && !task.networksAttachments().isEmpty()) {
                 attached.put(task.id(), task.networksAttachments());
             }
-            boolean stays = isLeaving(task, view) && leave(task, kept.apply(task), now);
+            boolean stays = needsDraining(task, view) && trackDraining(task, kept.apply(task), now);
             Optional<Assignment> next =
-                    Orders.assignment(task, stays ? TaskState.RUNNING : Orders.desired(task), common);
+                    Orders.assignment(task, stays ? TaskState.RUNNING : Orders.desiredStateForNode(task), common);
             // A task whose order cannot be computed keeps its previous one, and so keeps running.
             next.filter(order -> !contains(order)).ifPresent(put::add);
             if (next.isEmpty() && !task.isDesired()) {
@@ -98,7 +98,7 @@ final class TaskOrders {
         networks.clear();
         attached.values().forEach(all -> all.forEach(attachment -> networks.add(attachment.network())));
         if (!put.isEmpty() || !gone.isEmpty()) {
-            assignments = List.copyOf(new Difference<>(put, gone).on(assignments, Assignment::task));
+            assignments = List.copyOf(new Difference<>(put, gone).applyTo(assignments, Assignment::task));
         }
     }
 
@@ -108,12 +108,12 @@ final class TaskOrders {
         return at >= 0 && assignments.get(at).equals(order);
     }
 
-    private static boolean isOrdered(Task task) {
+    private static boolean belongsInOrders(Task task) {
         return task.isAssigned() && task.status().state() != TaskState.ORPHANED;
     }
 
     /// Whether other tasks of its service take over the connections of a task that should stop.
-    private static boolean isLeaving(Task task, View view) {
+    private static boolean needsDraining(Task task, View view) {
         return !task.isDesired()
                 && task.status().state() == TaskState.RUNNING
                 && task.networksAttachments().stream()
@@ -125,11 +125,11 @@ final class TaskOrders {
     /// The only task of a service has no successor before its volume has moved, so waiting would lengthen the stop.
     private static boolean isAloneAndMoving(Task task, View view) {
         return VolumeClaims.of(task, view).stream().anyMatch(Volume::isHeld)
-                && VolumeClaims.desired(task, view).stream().noneMatch(VolumeUse::isOfSlot);
+                && VolumeClaims.pinningUses(task, view).stream().noneMatch(VolumeUse::isOfSlot);
     }
 
     /// @return whether the task keeps running for now
-    private boolean leave(Task task, Instant end, Instant now) {
+    private boolean trackDraining(Task task, Instant end, Instant now) {
         leaving.add(task.id());
         if (end.isAfter(now)) {
             nextStop = nextStop.filter(known -> known.isBefore(end)).or(() -> Optional.of(end));
@@ -143,7 +143,7 @@ final class TaskOrders {
     }
 
     /// The tasks that should stop and whose connections other tasks take over.
-    Set<Id<Task>> leaving() {
+    Set<Id<Task>> drainingTasks() {
         return leaving;
     }
 

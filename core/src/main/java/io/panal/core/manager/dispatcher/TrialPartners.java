@@ -43,28 +43,28 @@ final class TrialPartners {
     }
 
     /// A task that is never stored. It has its service's names in each overlay, but no address.
-    static Task task(Service service, int slot, Id<Node> node, View view) {
+    static Task createTrialTask(Service service, int slot, Id<Node> node, View view) {
         List<Task.Attachment> networks = Attachments.namedBy(service.spec(), view).stream()
                 .map(view.networks()::require)
-                .filter(network -> !network.isOfNode())
+                .filter(network -> !network.isNodeLocal())
                 .map(network ->
                         new Task.Attachment(network.id(), List.of(), Attachments.aliases(service.spec(), network)))
                 .toList();
         var origin = new Task.Origin(service.id(), slot, service.revision(), 0);
-        return Task.created(new Id<>("trial" + service.id()), origin, TaskState.RUNNING, Instant.EPOCH)
+        return Task.create(new Id<>("trial" + service.id()), origin, TaskState.RUNNING, Instant.EPOCH)
                 .boundTo(node)
-                .allocated(networks, Instant.EPOCH);
+                .withAllocation(networks, Instant.EPOCH);
     }
 
     void add(Service service) {
         String name = service.spec().name();
-        if (!BackupRuns.mayTry(node, service, view)) {
+        if (!BackupRuns.mayRunPartnerOn(node, service, view)) {
             gaps.add(
                     "the constraints of %1$s keep it off this worker: if it may have that service's secrets and data, run `docker service update --label-add %2$s=true %1$s`"
                             .formatted(name, Label.BACKUP_CHECK_ANYWHERE.key()));
             return;
         }
-        Task task = task(service, 1, node, view);
+        Task task = createTrialTask(service, 1, node, view);
         List<Volume> elsewhere = VolumeClaims.of(task, view).stream()
                 .filter(volume -> !volume.isOwnedBy(node))
                 .toList();
@@ -84,8 +84,8 @@ final class TrialPartners {
         }
         fileCharacters += characters;
         List<VolumeOrder.Copy> copies = new ArrayList<>();
-        for (VolumeUse use : VolumeClaims.desired(task, view)) {
-            copy(use)
+        for (VolumeUse use : VolumeClaims.pinningUses(task, view)) {
+            findBackupToRestore(use)
                     .ifPresentOrElse(
                             copies::add,
                             () -> gaps.add(
@@ -95,20 +95,20 @@ final class TrialPartners {
         admitted.add(new VolumeOrder.Partner(order.get(), copies));
     }
 
-    private Optional<VolumeOrder.Copy> copy(VolumeUse use) {
+    private Optional<VolumeOrder.Copy> findBackupToRestore(VolumeUse use) {
         return view.volumeNamed(use.name())
                 .flatMap(volume -> volume.backups().lastGood().map(last -> {
-                    Id<Secret> repository = BackupRuns.repository("", volume, view)
+                    Id<Secret> repository = BackupRuns.findRepository("", volume, view)
                             .map(Secret::id)
                             .orElse(run.repository());
                     return new VolumeOrder.Copy(
                             new VolumeOrder.FromBackup(
-                                    VolumeOrders.content(repository, use.name(), view), use.name(), last.result()),
-                            VolumeSettings.of(use.labels()).text(Label.BACKUP_LOAD));
+                                    VolumeOrders.repositorySettings(repository, use.name(), view), use.name(), last.result()),
+                            VolumeSettings.of(use.labels()).stringValue(Label.BACKUP_LOAD));
                 }));
     }
 
-    List<VolumeOrder.Partner> admitted() {
+    List<VolumeOrder.Partner> partners() {
         return admitted;
     }
 

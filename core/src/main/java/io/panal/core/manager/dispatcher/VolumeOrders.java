@@ -91,9 +91,9 @@ final class VolumeOrders {
 
     private static List<VolumeOrder> compute(Volume volume, Id<Node> node, Orders.SharedInputs common) {
         return Stream.of(
-                        custody(volume, node, common).stream(),
-                        reception(volume, node, common).stream(),
-                        standbys(volume, node, common.view()))
+                        ownerRole(volume, node, common).stream(),
+                        receiverRole(volume, node, common).stream(),
+                        standbyRoles(volume, node, common.view()))
                 .flatMap(roles -> roles)
                 .map(role -> new VolumeOrder(
                         volume.id(),
@@ -104,9 +104,9 @@ final class VolumeOrders {
                 .toList();
     }
 
-    private static Optional<VolumeOrder.Role> custody(Volume volume, Id<Node> node, Orders.SharedInputs common) {
+    private static Optional<VolumeOrder.Role> ownerRole(Volume volume, Id<Node> node, Orders.SharedInputs common) {
         if (volume.isOwnedBy(node)) {
-            return Optional.of(ownership(volume, common));
+            return Optional.of(ownOrder(volume, common));
         }
         boolean isConfirmed = volume.condition().state() == Volume.State.PRESENT;
         boolean mayGetItBack =
@@ -119,7 +119,7 @@ final class VolumeOrders {
                         : new VolumeOrder.Release(previous.isMoved()));
     }
 
-    private static VolumeOrder.Own ownership(Volume volume, Orders.SharedInputs common) {
+    private static VolumeOrder.Own ownOrder(Volume volume, Orders.SharedInputs common) {
         View view = common.view();
         return new VolumeOrder.Own(
                 volume.condition().state(),
@@ -134,11 +134,11 @@ final class VolumeOrders {
                                         .isEmpty())
                         .map(move -> new VolumeOrder.Send(
                                 move.id(), move.target(), move.phase() == Volume.Phase.FINISHING, move.isFailback())),
-                volume.backups().current().filter(run -> run.check().isEmpty()).map(run -> backup(volume, run, view)),
-                volume.backups().current().flatMap(run -> run.check().map(check -> check(volume, run, check, common))),
+                volume.backups().current().filter(run -> run.check().isEmpty()).map(run -> backupOrder(volume, run, view)),
+                volume.backups().current().flatMap(run -> run.check().map(check -> backupCheckOrder(volume, run, check, common))),
                 volume.standby()
                         .map(standby -> new VolumeOrder.ServeStandby(
-                                standby.id(), standby.node(), round(volume), findHandoverRound(volume))));
+                                standby.id(), standby.node(), runningRoundNumber(volume), findHandoverRound(volume))));
     }
 
     private static Optional<VolumeOrder.HandoverRound> findHandoverRound(Volume volume) {
@@ -153,19 +153,19 @@ final class VolumeOrders {
         });
     }
 
-    private static long round(Volume volume) {
+    private static long runningRoundNumber(Volume volume) {
         return volume.runningRound().map(Standby.Round::number).orElse(0L);
     }
 
-    private static Stream<VolumeOrder.Role> standbys(Volume volume, Id<Node> node, View view) {
+    private static Stream<VolumeOrder.Role> standbyRoles(Volume volume, Id<Node> node, View view) {
         return Stream.concat(
                 volume.standby().stream()
                         .filter(standby -> standby.node().equals(node))
                         .map(standby -> new VolumeOrder.KeepStandby(
                                 standby.id(),
-                                round(volume),
-                                standby.round().isRunning() ? owner(volume, view) : Optional.empty(),
-                                images(volume, view),
+                                runningRoundNumber(volume),
+                                standby.round().isRunning() ? ownerAsSource(volume, view) : Optional.empty(),
+                                imagesOfMountingServices(volume, view),
                                 findHandoverRound(volume)
                                         .filter(kind -> kind != VolumeOrder.HandoverRound.CATCH_UP)
                                         .isPresent())),
@@ -175,11 +175,11 @@ final class VolumeOrders {
                         .map(standby -> new VolumeOrder.DeleteStandby(standby.id())));
     }
 
-    private static VolumeOrder.Check check(Volume volume, Volume.Run run, Volume.Check check, Orders.SharedInputs common) {
+    private static VolumeOrder.Check backupCheckOrder(Volume volume, Volume.Run run, Volume.Check check, Orders.SharedInputs common) {
         View view = common.view();
         Id<Node> node = volume.owner().orElseThrow();
         List<Assignment> writers =
-                writers(volume.name(), service -> check.admits(service) && mayLoad(service, run, view), node, common);
+                trialAssignments(volume.name(), service -> check.admits(service) && mayLoad(service, run, view), node, common);
         var partners = new TrialPartners(run, node, common);
         check.partners().stream()
                 .flatMap(id -> view.revisions().find(id).stream())
@@ -194,65 +194,65 @@ final class VolumeOrders {
         return new VolumeOrder.Check(
                 run.id(),
                 new VolumeOrder.FromBackup(
-                        content(run.repository(), volume.name(), view), volume.name(), check.snapshot()),
+                        repositorySettings(run.repository(), volume.name(), view), volume.name(), check.snapshot()),
                 check.command(),
-                new VolumeOrder.Trial(writers, volume.name(), load(volume.name(), view), true),
-                partners.admitted(),
+                new VolumeOrder.Trial(writers, volume.name(), loadCommand(volume.name(), view), true),
+                partners.partners(),
                 Stream.concat(check.gaps().stream(), partners.gaps().stream()).toList());
     }
 
-    private static VolumeOrder.Backup backup(Volume volume, Volume.Run run, View view) {
+    private static VolumeOrder.Backup backupOrder(Volume volume, Volume.Run run, View view) {
         Volume labelled = VolumeSettings.of(volume).repository().isEmpty()
                 ? view.volumeNamed(run.origin()).orElse(volume)
                 : volume;
         return new VolumeOrder.Backup(
                 run.id(),
-                content(run.repository(), volume.name(), view),
+                repositorySettings(run.repository(), volume.name(), view),
                 view.cluster().map(Repositories::author).orElse(""),
                 VolumeSettings.of(labelled).keep(),
                 volume.backups().plausibleBytes(),
                 view.secrets()
                         .find(run.repository())
-                        .map(repository -> new SecretTags(repository, volume.name()).of(view))
+                        .map(repository -> new SecretTags(repository, volume.name()).currentTags(view))
                         .orElse(List.of()),
                 run.awaitsBudget());
     }
 
-    private static Optional<VolumeOrder.Role> reception(Volume volume, Id<Node> node, Orders.SharedInputs common) {
+    private static Optional<VolumeOrder.Role> receiverRole(Volume volume, Id<Node> node, Orders.SharedInputs common) {
         return volume.transfer()
                 .filter(transfer ->
                         transfer.target().equals(node) && transfer.handover().isEmpty())
-                .flatMap(transfer -> source(volume, transfer, common.view())
+                .flatMap(transfer -> transferSource(volume, transfer, common.view())
                         .map(source -> new VolumeOrder.Receive(
                                 transfer.id(),
                                 transfer.phase(),
                                 source,
-                                images(volume, common.view()),
+                                imagesOfMountingServices(volume, common.view()),
                                 transfer.backup()
                                         .filter(backup -> backup.repository().isPresent())
-                                        .flatMap(backup -> loading(volume, backup, node, common)))));
+                                        .flatMap(backup -> findLoadTrial(volume, backup, node, common)))));
     }
 
     /// A volume without a command for loading, such as that of `restore --as`, borrows the services of the one that
     /// was saved.
-    private static Optional<VolumeOrder.Trial> loading(
+    private static Optional<VolumeOrder.Trial> findLoadTrial(
             Volume volume, Volume.RestoreSource backup, Id<Node> node, Orders.SharedInputs common) {
         return Stream.of(volume.name(), backup.volume())
                 .map(name -> new VolumeOrder.Trial(
-                        writers(name, service -> mayLoad(service, name, common.view()), node, common),
+                        trialAssignments(name, service -> mayLoad(service, name, common.view()), node, common),
                         name,
-                        load(name, common.view()),
+                        loadCommand(name, common.view()),
                         backup.isAlone() || !name.equals(volume.name())))
                 .filter(trial -> !trial.load().isEmpty() && !trial.services().isEmpty())
                 .findFirst();
     }
 
-    private static String load(String volume, View view) {
-        return VolumeSettings.of(VolumeClaims.labels(volume, view)).text(Label.BACKUP_LOAD);
+    private static String loadCommand(String volume, View view) {
+        return VolumeSettings.of(VolumeClaims.labels(volume, view)).stringValue(Label.BACKUP_LOAD);
     }
 
     private static boolean mayLoad(Service service, String volume, View view) {
-        return !VolumeClaims.lacksCommand(service, volume, Label.BACKUP_LOAD, load(volume, view));
+        return !VolumeClaims.lacksCommand(service, volume, Label.BACKUP_LOAD, loadCommand(volume, view));
     }
 
     /// All volumes of a run are in one trial.
@@ -266,7 +266,7 @@ final class VolumeOrders {
 
     /// A task of each service that writes to the volume, or else of those that read it. Jobs would do their work
     /// again, so they come last.
-    private static List<Assignment> writers(
+    private static List<Assignment> trialAssignments(
             String volume, Predicate<Service> isAdmitted, Id<Node> node, Orders.SharedInputs common) {
         View view = common.view();
         NavigableMap<Integer, List<Task>> byRank = new TreeMap<>();
@@ -275,7 +275,7 @@ final class VolumeOrders {
             if (!isAdmitted.test(service)) {
                 continue;
             }
-            Task task = TrialPartners.task(service, user.slots().getFirst(), node, view);
+            Task task = TrialPartners.createTrialTask(service, user.slots().getFirst(), node, view);
             boolean writes = VolumeClaims.uses(task, view).stream()
                     .anyMatch(use -> use.name().equals(volume) && use.isWritable());
             byRank.computeIfAbsent((writes ? 0 : 2) + (service.jobStatus().isEmpty() ? 0 : 1), _ -> new ArrayList<>())
@@ -288,25 +288,25 @@ final class VolumeOrders {
                 .toList();
     }
 
-    private static Optional<VolumeOrder.Source> source(Volume volume, Volume.Transfer transfer, View view) {
-        return transfer.backup().map(backup -> source(backup, view)).or(() -> owner(volume, view));
+    private static Optional<VolumeOrder.Source> transferSource(Volume volume, Volume.Transfer transfer, View view) {
+        return transfer.backup().map(backup -> restoreSource(backup, view)).or(() -> ownerAsSource(volume, view));
     }
 
-    private static Optional<VolumeOrder.FromNode> owner(Volume volume, View view) {
+    private static Optional<VolumeOrder.FromNode> ownerAsSource(Volume volume, View view) {
         return volume.owner()
                 .flatMap(view.nodes()::find)
                 .map(owner ->
                         new VolumeOrder.FromNode(owner.id(), owner.status().addr(), owner.transferPort()));
     }
 
-    private static VolumeOrder.Source source(Volume.RestoreSource backup, View view) {
+    private static VolumeOrder.Source restoreSource(Volume.RestoreSource backup, View view) {
         return backup.repository().isEmpty()
                 ? new VolumeOrder.FromCopy(backup.volume())
                 : new VolumeOrder.FromBackup(
-                        content(backup.repository().get(), backup.volume(), view), backup.volume(), backup.snapshot());
+                        repositorySettings(backup.repository().get(), backup.volume(), view), backup.volume(), backup.snapshot());
     }
 
-    private static List<TaskImage> images(Volume volume, View view) {
+    private static List<TaskImage> imagesOfMountingServices(Volume volume, View view) {
         return VolumeClaims.users(volume.name(), view).stream()
                 .filter(service -> service.spec().taskTemplate().containerSpec().isPresent())
                 .map(service -> view.memo()
@@ -317,7 +317,7 @@ final class VolumeOrders {
                 .toList();
     }
 
-    static String content(Id<Secret> secret, String volume, View view) {
+    static String repositorySettings(Id<Secret> secret, String volume, View view) {
         return view.secrets()
                 .find(secret)
                 .map(found -> Repositories.ofVolume(found, volume))

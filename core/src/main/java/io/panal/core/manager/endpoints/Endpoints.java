@@ -45,11 +45,11 @@ public final class Endpoints {
     ///
     /// @param view the state after the change
     /// @return the nodes whose orders may have changed; some may be there twice
-    public List<Id<Node>> changed(Map<Id<Network>, NetworkChanges> networks, View view) {
+    public List<Id<Node>> applyChanges(Map<Id<Network>, NetworkChanges> networks, View view) {
         List<Id<Node>> concerned = new ArrayList<>();
         networks.forEach((id, touched) -> {
             Optional<Mesh> known = Optional.ofNullable(meshes.get(id));
-            Optional<Network> network = view.networks().find(id).filter(stored -> !stored.isOfNode());
+            Optional<Network> network = view.networks().find(id).filter(stored -> !stored.isNodeLocal());
             if (known.isPresent() && known.map(Mesh::network).equals(network)) {
                 concerned.addAll(known.get().update(touched, view));
             } else {
@@ -61,19 +61,19 @@ public final class Endpoints {
         return concerned;
     }
 
-    public void forget() {
+    public void invalidateAll() {
         meshes.clear();
-        forgetShared();
+        invalidateShared();
     }
 
     /// A node may have come, left or changed its addresses; or a route or a certificate has changed.
-    public void forgetShared() {
+    public void invalidateShared() {
         https = Optional.empty();
         senders = Optional.empty();
         addresses = Optional.empty();
     }
 
-    private List<String> senders(View view) {
+    private List<String> senderAddresses(View view) {
         if (senders.isEmpty()) {
             NavigableSet<String> all = new TreeSet<>();
             view.nodes().all().forEach(node -> all.addAll(node.senderAddresses()));
@@ -82,7 +82,7 @@ public final class Endpoints {
         return senders.get();
     }
 
-    private NetworkOrders.Https https(View view) {
+    private NetworkOrders.Https httpsOrders(View view) {
         if (https.isEmpty()) {
             List<NetworkOrders.ServedCertificate> served = Routes.hosts(view).keySet().stream()
                     .flatMap(host -> view
@@ -100,9 +100,9 @@ public final class Endpoints {
             https = Optional.of(new NetworkOrders.Https(
                     view.issuer().map(Issuer::thumbprint).orElse(""),
                     served,
-                    Routes.closed(view),
+                    Routes.blockedRoutes(view),
                     tokens,
-                    view.httpsSettings().ofProxies()));
+                    view.httpsSettings().proxySubset()));
         }
         return https.get();
     }
@@ -117,7 +117,7 @@ public final class Endpoints {
     }
 
     /// @param ofTasks the networks of the node's tasks that have not ended
-    public NetworkOrders of(Node node, NavigableSet<Id<Network>> ofTasks, View view) {
+    public NetworkOrders ordersFor(Node node, NavigableSet<Id<Network>> ofTasks, View view) {
         int port = view.cluster()
                 .map(cluster -> cluster.addressing().dataPathPort())
                 .filter(number -> number > 0)
@@ -127,11 +127,11 @@ public final class Endpoints {
         List<Network> known = new ArrayList<>();
         for (Id<Network> id : networks(node, ofTasks, guests)) {
             Optional<Network> network = view.networks().find(id).filter(stored -> !stored.isPredefined());
-            Optional<Mesh> mesh = network.filter(stored -> !stored.isOfNode()).map(stored -> mesh(stored, view));
-            mesh.filter(built -> isSealedIfAsked(built.network()))
+            Optional<Mesh> mesh = network.filter(stored -> !stored.isNodeLocal()).map(stored -> mesh(stored, view));
+            mesh.filter(built -> hasKeysIfEncrypted(built.network()))
                     .ifPresent(built -> overlays.add(built.overlay(node)));
             network.filter(stored -> !stored.departing())
-                    .ifPresent(stored -> known.add(mesh.map(Mesh::unsealed).orElseGet(stored::unsealed)));
+                    .ifPresent(stored -> known.add(mesh.map(Mesh::networkWithoutKeys).orElseGet(stored::withoutEncryptionKeys)));
         }
         if (addresses.isEmpty()) {
             addresses = Optional.of(AddressCandidates.orders(view));
@@ -142,13 +142,13 @@ public final class Endpoints {
                 overlays,
                 guests,
                 known,
-                senders(view),
-                https(view),
+                senderAddresses(view),
+                httpsOrders(view),
                 addresses.get().getOrDefault(node.id(), List.of()));
     }
 
     /// An encrypted network without keys is in no orders, so that no node sends its packets unencrypted.
-    private static boolean isSealedIfAsked(Network network) {
+    private static boolean hasKeysIfEncrypted(Network network) {
         return !network.isEncrypted() || network.sealing().isPresent();
     }
 

@@ -81,12 +81,12 @@ final class Mesh {
     private final Map<Id<Service>, Backends> backends = new LinkedHashMap<>();
 
     private final Map<Id<Task>, Id<Service>> owners = new LinkedHashMap<>();
-    private PagedList<AddressLocation> places = PagedList.by(place -> place.peer().ip());
+    private PagedList<AddressLocation> places = PagedList.empty(place -> place.peer().ip());
 
     /// The claims of tasks that may share their address with other tasks of their slot, by address.
     private final Map<String, List<AddressLocation>> claims = new LinkedHashMap<>();
 
-    private PagedList<BalancedService> services = PagedList.by(service -> service.id().value());
+    private PagedList<BalancedService> services = PagedList.empty(service -> service.id().value());
     private List<NamedAddress> named = List.of();
     /// The names of tasks that have started, and are not ready yet or are stopping.
     private final NavigableMap<Id<Task>, NamedAddress> unready = new TreeMap<>();
@@ -97,10 +97,10 @@ final class Mesh {
     private static final class Backends {
         int tasks;
         final NavigableMap<String, Optional<Backend>> changes = new TreeMap<>();
-        private PagedList<Backend> ready = PagedList.by(Backend::task);
+        private PagedList<Backend> ready = PagedList.empty(Backend::task);
 
         List<Backend> ready() {
-            ready = ready.with(changes);
+            ready = ready.withChanges(changes);
             changes.clear();
             return new SharedList<>(ready, ALL_BACKENDS);
         }
@@ -109,7 +109,7 @@ final class Mesh {
     Mesh(Network network, View view, Quarantine quarantine) {
         this.quarantine = quarantine;
         this.network = network;
-        this.unsealed = network.unsealed();
+        this.unsealed = network.withoutEncryptionKeys();
         String text = network.spec().options().getOrDefault(MTU_OPTION, "");
         this.mtu = text.matches("\\d{1,5}") ? Integer.parseInt(text) : 0;
         NetworkChanges all = new NetworkChanges();
@@ -129,7 +129,7 @@ final class Mesh {
     }
 
     /// The same object for all nodes, so that their orders compare quickly.
-    Network unsealed() {
+    Network networkWithoutKeys() {
         return unsealed;
     }
 
@@ -140,12 +140,12 @@ final class Mesh {
 
     /// The same object until the network changes, so that the orders of a node in many networks compare quickly.
     Overlay overlay(Node node) {
-        return overlays.computeIfAbsent(node.id(), _ -> made(node));
+        return overlays.computeIfAbsent(node.id(), _ -> buildOverlay(node));
     }
 
-    private Overlay made(Node node) {
+    private Overlay buildOverlay(Node node) {
         Optional<Network.Allocation> allocation = network.allocation();
-        Optional<Task.Attachment> ofNode = attachment(node.attachments());
+        Optional<Task.Attachment> ofNode = findAttachment(node.attachments());
         return new Overlay(
                 network.id(),
                 network.spec().name(),
@@ -178,16 +178,16 @@ final class Mesh {
                         id,
                         view.tasks()
                                 .find(id)
-                                .map(task -> quarantine.attempt(task.serviceId(), () -> follow(id, view, concerned)))
-                                .orElseGet(() -> follow(id, view, concerned))));
+                                .map(task -> quarantine.attempt(task.serviceId(), () -> updateTask(id, view, concerned)))
+                                .orElseGet(() -> updateTask(id, view, concerned))));
         PagedList<AddressLocation> previousPlaces = places;
         PagedList<BalancedService> previousServices = services;
         List<NamedAddress> previousNamed = named;
-        List<Id<Node>> moved = replace(next);
+        List<Id<Node>> moved = replaceMembers(next);
         NavigableMap<String, Optional<BalancedService>> balanced = new TreeMap<>();
-        concerned.forEach(id -> balanced.put(id.value(), quarantine.attempt(id, () -> balanced(id, view))));
-        services = services.with(balanced);
-        named = touched.guests().isEmpty() && !hasUnreadyChanged ? named : named(view);
+        concerned.forEach(id -> balanced.put(id.value(), quarantine.attempt(id, () -> findServiceEntry(id, view))));
+        services = services.withChanges(balanced);
+        named = touched.guests().isEmpty() && !hasUnreadyChanged ? named : collectDnsRecords(view);
         hasUnreadyChanged = false;
         if (places != previousPlaces || services != previousServices || !named.equals(previousNamed)) {
             moved.addAll(nodes.keySet());
@@ -201,7 +201,7 @@ final class Mesh {
     /// Removes first, because one member may get the address of another.
     ///
     /// @return the nodes of the members that have changed
-    private List<Id<Node>> replace(Map<Id<?>, Optional<Member>> next) {
+    private List<Id<Node>> replaceMembers(Map<Id<?>, Optional<Member>> next) {
         next.entrySet().removeIf(each -> each.getValue().equals(Optional.ofNullable(members.get(each.getKey()))));
         List<Id<Node>> moved = new ArrayList<>();
         NavigableMap<String, Optional<AddressLocation>> changes = new TreeMap<>();
@@ -218,19 +218,19 @@ final class Mesh {
             nodes.merge(member.node(), 1, Integer::sum);
             moved.add(member.node());
         }));
-        places = places.with(changes);
+        places = places.withChanges(changes);
         return moved;
     }
 
-    private static AddressLocation place(Node node, String address) {
+    private static AddressLocation locationOf(Node node, String address) {
         return new AddressLocation(node.id(), new Peer(address, node.status().addr()), Instant.EPOCH);
     }
 
-    private AddressLocation place(Task task, Node node, String address, View view) {
+    private AddressLocation locationOf(Task task, Node node, String address, View view) {
         boolean mayShareAddress = !network.spec().ingress()
                 && view.revisionOf(task).spec().mounts().stream().anyMatch(VolumeUse::isNamedAndLocal);
         if (!mayShareAddress) {
-            return place(node, address);
+            return locationOf(node, address);
         }
         var peer = new Peer(address, node.status().addr(), task.id().value());
         return new AddressLocation(
@@ -269,11 +269,11 @@ final class Mesh {
     }
 
     private Optional<Member> member(Node node) {
-        return attachment(node.attachments())
+        return findAttachment(node.attachments())
                 .map(attachment -> new Member(
                         node.id(),
                         attachment.addresses().stream()
-                                .map(address -> place(node, bare(address)))
+                                .map(address -> locationOf(node, stripPrefixLength(address)))
                                 .toList()));
     }
 
@@ -283,10 +283,10 @@ final class Mesh {
         }
         return view.nodes()
                 .find(guest.node())
-                .map(node -> new Member(node.id(), List.of(place(node, address(guest.attachment())))));
+                .map(node -> new Member(node.id(), List.of(locationOf(node, address(guest.attachment())))));
     }
 
-    private List<NamedAddress> named(View view) {
+    private List<NamedAddress> collectDnsRecords(View view) {
         Stream<NamedAddress> guests = view.guestsIn(network.id()).stream()
                 .filter(guest -> members.containsKey(guest.id()))
                 .map(guest -> new NamedAddress(
@@ -299,17 +299,17 @@ final class Mesh {
 
     /// A member of Galera or etcd becomes ready only after the others have reached it by its host name. Only the
     /// service's names wait for readiness, also if the host name is one of them.
-    private void nameUnready(Service service, Task task, View view) {
-        Task.Attachment attachment = attachment(task.networksAttachments()).orElseThrow();
-        List<String> names = new ArrayList<>(others(service, task, view));
+    private void addUnreadyDnsNames(Service service, Task task, View view) {
+        Task.Attachment attachment = findAttachment(task.networksAttachments()).orElseThrow();
+        List<String> names = new ArrayList<>(additionalDnsNames(service, task, view));
         names.removeIf(name -> name.equalsIgnoreCase(service.spec().name())
                 || attachment.aliases().stream().anyMatch(name::equalsIgnoreCase));
-        names.addFirst(name(service, task));
+        names.addFirst(taskDnsName(service, task));
         names.add(NetworkOrders.ALL_TASKS + service.spec().name());
         Attachments.aliases(service.spec(), network).forEach(alias -> names.add(NetworkOrders.ALL_TASKS + alias));
         // Without a chosen host name, most tasks are ready with their next report, so that is awaited.
-        if (task.status().hasProcess() || hostname(service, task, view).isPresent()) {
-            unready.put(task.id(), new NamedAddress(address(attachment), names, lacksIpv6(attachment), scope(service)));
+        if (task.status().hasProcess() || expandHostname(service, task, view).isPresent()) {
+            unready.put(task.id(), new NamedAddress(address(attachment), names, lacksIpv6(attachment), nameScope(service)));
             hasUnreadyChanged = true;
         }
     }
@@ -321,7 +321,7 @@ final class Mesh {
     /// Replaces what is known of a task among its service's backends.
     ///
     /// @param concerned receives its service
-    private Optional<Member> follow(Id<Task> id, View view, Set<Id<Service>> concerned) {
+    private Optional<Member> updateTask(Id<Task> id, View view, Set<Id<Service>> concerned) {
         hasUnreadyChanged |= unready.remove(id) != null;
         Optional.ofNullable(owners.remove(id)).ifPresent(service -> {
             concerned.add(service);
@@ -332,7 +332,7 @@ final class Mesh {
         });
         Optional<Task> found = view.tasks().find(id).filter(task -> task.isAssigned() && !task.isReleased());
         Optional<String> address =
-                found.flatMap(task -> attachment(task.networksAttachments())).map(Mesh::address);
+                found.flatMap(task -> findAttachment(task.networksAttachments())).map(Mesh::address);
         Optional<Node> node = found.flatMap(Task::nodeId).flatMap(view.nodes()::find);
         if (found.isEmpty() || address.isEmpty() || node.isEmpty()) {
             return Optional.empty();
@@ -344,9 +344,9 @@ final class Mesh {
         known.tasks++;
         boolean isUnready = task.isDesired()
                 ? task.status().state() == TaskState.STARTING
-                : !node.get().isDown() && isHandingOver(task, view);
+                : !node.get().isDown() && keepsNamesWhileStopping(task, view);
         if (isUnready && !network.spec().ingress()) {
-            view.services().find(task.serviceId()).ifPresent(service -> nameUnready(service, task, view));
+            view.services().find(task.serviceId()).ifPresent(service -> addUnreadyDnsNames(service, task, view));
         }
         if (task.isDesired() && task.status().state() == TaskState.RUNNING) {
             view.services()
@@ -354,33 +354,33 @@ final class Mesh {
                     .ifPresent(service -> known.changes.put(
                             id.value(),
                             Optional.of(new Backend(
-                                    name(service, task),
+                                    taskDnsName(service, task),
                                     address.get(),
-                                    others(service, task, view),
+                                    additionalDnsNames(service, task, view),
                                     network.spec().ingress()
                                             ? RoutedTasks.previousRoutes(service, task, view)
                                             : List.of(),
-                                    attachment(task.networksAttachments())
+                                    findAttachment(task.networksAttachments())
                                                     .filter(Task.Attachment::forRoutes)
                                                     .isPresent()
                                             && !service.spec().ingressPorts().isEmpty(),
-                                    attachment(task.networksAttachments())
+                                    findAttachment(task.networksAttachments())
                                             .filter(this::lacksIpv6)
                                             .isPresent()))));
         }
         return Optional.of(new Member(
                 node.get().id(),
-                isGivenUp(task, node.get()) ? List.of() : List.of(place(task, node.get(), address.get(), view))));
+                isReplacedOnDownNode(task, node.get()) ? List.of() : List.of(locationOf(task, node.get(), address.get(), view))));
     }
 
     /// Whether other members may need a task that is to stop. Any other task loses its names first, as in Docker,
     /// because clients may use a host name that all replicas share.
-    private static boolean isHandingOver(Task task, View view) {
+    private static boolean keepsNamesWhileStopping(Task task, View view) {
         return task.status().state().compareTo(TaskState.STARTING) >= 0
                 && view.revisions().find(task.origin().revision()).stream()
                         .anyMatch(revision -> revision.spec()
                                         .containerSpec()
-                                        .filter(ContainerSpec::namesSlots)
+                                        .filter(ContainerSpec::hasSlotHostname)
                                         .isPresent()
                                 || revision.extensions().stream()
                                         .anyMatch(
@@ -390,36 +390,36 @@ final class Mesh {
     /// Whether the task's node is down and other tasks have replaced it. Nodes then cut their connections to the
     /// task, because a client that only reads would wait forever. If the task has not been replaced, the node may
     /// only be silent, and the task may still answer.
-    private static boolean isGivenUp(Task task, Node node) {
+    private static boolean isReplacedOnDownNode(Task task, Node node) {
         // On a host that shuts down, tasks finish their requests and take leave of other members.
-        return node.isDown() && !task.isDesired() && !node.status().is(Node.Reason.SHUTTING_DOWN);
+        return node.isDown() && !task.isDesired() && !node.status().hasReason(Node.Reason.SHUTTING_DOWN);
     }
 
     /// A service in this network; empty if it has no name, address, task or route here.
-    private Optional<BalancedService> balanced(Id<Service> id, View view) {
+    private Optional<BalancedService> findServiceEntry(Id<Service> id, View view) {
         return view.services()
                 .find(id)
-                .map(service -> balanced(
+                .map(service -> buildServiceEntry(
                         service,
                         network.spec().ingress()
-                                ? Routes.served(service.spec(), view).routes()
+                                ? Routes.resolve(service.spec(), view).routes()
                                 : List.of(),
                         view))
                 .filter(service -> backends.containsKey(id)
                         || !service.vip().isEmpty()
                         || !service.routes().isEmpty()
-                        || hasOnlyNames(view.services().require(id), view));
+                        || isAttachedWithDnsRoundRobin(view.services().require(id), view));
     }
 
-    private boolean hasOnlyNames(Service service, View view) {
+    private boolean isAttachedWithDnsRoundRobin(Service service, View view) {
         return !Attachments.hasVirtualIps(service.spec())
                 && Attachments.namedBy(service.spec(), view).contains(network.id());
     }
 
-    private BalancedService balanced(Service service, List<Route> routes, View view) {
+    private BalancedService buildServiceEntry(Service service, List<Route> routes, View view) {
         String vip = service.endpoint().virtualIps().stream()
                 .filter(virtual -> virtual.networkId().equals(network.id()))
-                .map(virtual -> bare(virtual.addr()))
+                .map(virtual -> stripPrefixLength(virtual.addr()))
                 .findFirst()
                 .orElse("");
         List<Backend> ready = Optional.ofNullable(backends.get(service.id()))
@@ -450,34 +450,34 @@ final class Mesh {
                                 .scalePolicy()
                                 .filter(ScalePolicy::countsRequests)
                                 .map(policy -> new NetworkOrders.RequestCounting(policy.maySleep() && !service.isStopped())),
-                scope(service),
+                nameScope(service),
                 network.spec().ingress() ? List.of() : SlotNames.of(service, view));
     }
 
-    private Optional<NameScope> scope(Service service) {
+    private Optional<NameScope> nameScope(Service service) {
         String stack = service.spec().labels().getOrDefault(Deployment.STACK, "");
         boolean ownsNetwork = stack.equals(network.spec().labels().get(Deployment.STACK));
         return service.deployment().filter(Deployment::isConfined).map(_ -> new NameScope(stack, ownsNetwork));
     }
 
     /// Returns `web.1.ID`, or `web.NODE.ID` for a global service.
-    private static String name(Service service, Task task) {
-        return service.spec().name() + "." + task.place() + "." + task.id();
+    private static String taskDnsName(Service service, Task task) {
+        return service.spec().name() + "." + task.slotName() + "." + task.id();
     }
 
     /// The container's short id, like Docker, and the host name in the service's spec.
-    private static List<String> others(Service service, Task task, View view) {
+    private static List<String> additionalDnsNames(Service service, Task task, View view) {
         List<String> others = new ArrayList<>();
         task.status()
                 .containerStatus()
                 .map(TaskStatus.ContainerStatus::containerId)
                 .filter(id -> id.length() > SHORT_ID)
                 .ifPresent(id -> others.add(id.substring(0, SHORT_ID)));
-        hostname(service, task, view).ifPresent(others::add);
+        expandHostname(service, task, view).ifPresent(others::add);
         return others;
     }
 
-    private static Optional<String> hostname(Service service, Task task, View view) {
+    private static Optional<String> expandHostname(Service service, Task task, View view) {
         Optional<Node> node = task.nodeId().flatMap(at -> view.nodes().find(at));
         return view.revisions()
                 .find(task.origin().revision())
@@ -485,10 +485,10 @@ final class Mesh {
                 .map(ContainerSpec::hostname)
                 .filter(name -> !name.isEmpty())
                 .flatMap(name -> node.flatMap(at -> at.description()
-                        .flatMap(description -> new TaskTemplate(service, task, at.id(), description).hostname(name))));
+                        .flatMap(description -> new TaskTemplate(service, task, at.id(), description).expandHostname(name))));
     }
 
-    private Optional<Task.Attachment> attachment(List<Task.Attachment> all) {
+    private Optional<Task.Attachment> findAttachment(List<Task.Attachment> all) {
         for (Task.Attachment attachment : all) {
             if (attachment.network().equals(network.id())) {
                 return Optional.of(attachment);
@@ -499,10 +499,10 @@ final class Mesh {
 
     /// The IPv4 address. The other addresses are derived from it.
     private static String address(Task.Attachment attachment) {
-        return attachment.addresses().stream().findFirst().map(Mesh::bare).orElse("");
+        return attachment.addresses().stream().findFirst().map(Mesh::stripPrefixLength).orElse("");
     }
 
-    private static String bare(String cidr) {
+    private static String stripPrefixLength(String cidr) {
         int slash = cidr.indexOf('/');
         return slash < 0 ? cidr : cidr.substring(0, slash);
     }

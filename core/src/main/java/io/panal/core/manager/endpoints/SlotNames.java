@@ -21,13 +21,13 @@ final class SlotNames {
 
     static List<String> of(Service service, View view) {
         Optional<ContainerSpec> container = service.spec().taskTemplate().containerSpec();
-        if (container.isEmpty() || !container.get().namesSlots()) {
+        if (container.isEmpty() || !container.get().hasSlotHostname()) {
             return List.of();
         }
         // Members remember one that a scale-down has removed, and the remaining slots may have any numbers.
         int count = Math.max(
-                slots(service.spec()),
-                service.previousSpec().map(SlotNames::slots).orElse(0));
+                slotCount(service.spec()),
+                service.previousSpec().map(SlotNames::slotCount).orElse(0));
         int highest = count >= SLOTS_MAX
                 ? count
                 : view.tasksOf(service.id()).stream()
@@ -35,13 +35,13 @@ final class SlotNames {
                         .reduce(count, Math::max);
         return IntStream.rangeClosed(1, Math.min(highest, SLOTS_MAX))
                 .mapToObj(slot -> TaskTemplate.ofSlot(service, slot)
-                        .hostname(container.get().hostname()))
+                        .expandHostname(container.get().hostname()))
                 .takeWhile(Optional::isPresent)
                 .flatMap(Optional::stream)
                 .toList();
     }
 
-    private static int slots(ServiceSpec spec) {
+    private static int slotCount(ServiceSpec spec) {
         if (spec.mode() instanceof Mode.Replicated replicated) {
             long count = replicated.replicas().orElse(1L);
             return count == 0 ? SLOTS_OF_STOPPED : Math.clamp(count, 0, SLOTS_MAX);

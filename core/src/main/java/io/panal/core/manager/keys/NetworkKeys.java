@@ -21,10 +21,10 @@ public final class NetworkKeys {
             }
             Optional<KeyRing> present = network.sealing();
             if (present.isEmpty()) {
-                turn.put(network.sealedWith(KeyRing.begun(secrets.next(), secrets.next(), turn.now())));
+                turn.put(network.withEncryptionKeys(KeyRing.create(secrets.next(), secrets.next(), turn.now())));
             } else if (!present.get().since().plus(turn.limits().keyPeriod()).isAfter(turn.now())
-                    && turn.takes(network)) {
-                turn.put(network.sealedWith(present.get().rotated(secrets.next(), turn.now())));
+                    && turn.hasRoomFor(network)) {
+                turn.put(network.withEncryptionKeys(present.get().rotate(secrets.next(), turn.now())));
             }
         }
     }

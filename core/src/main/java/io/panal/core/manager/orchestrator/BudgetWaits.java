@@ -34,7 +34,7 @@ public final class BudgetWaits {
 
     /// @param subject such as `the drain of server-2`
     /// @param since the time stamp at which the work was asked for; the epoch if the state does not tell
-    public record Wait(DisruptionKind work, Task task, String subject, Instant since, UnavailableMember awaited) {
+    public record Wait(DisruptionKind kind, Task task, String subject, Instant since, UnavailableMember awaited) {
         public String sentence() {
             return subject + " waits for " + awaited.phrase();
         }
@@ -65,18 +65,18 @@ public final class BudgetWaits {
         var outdated = new OutdatedTasks(view, service);
         Map<String, Wait> waits = new LinkedHashMap<>();
         for (Task task : view.tasksOf(service.id())) {
-            Optional<UnavailableMember> awaited = waits.size() < LISTED_MAX ? budget.obstacle(task) : Optional.empty();
+            Optional<UnavailableMember> awaited = waits.size() < LISTED_MAX ? budget.findBlockingMember(task) : Optional.empty();
             List<Wait> found = new ArrayList<>();
             if (awaited.isPresent()) {
-                found.addAll(ofVolumes(task, awaited.get(), view));
-                ofNode(task, awaited.get(), placement, view).ifPresent(found::add);
-                ofRebalance(task, awaited.get(), service, view).ifPresent(found::add);
-                if (Updater.isUnderWay(service) && outdated.is(task) && !UpdatePrePulls.isAwaited(task, service, view)) {
+                found.addAll(volumeWaits(task, awaited.get(), view));
+                drainWait(task, awaited.get(), placement, view).ifPresent(found::add);
+                rebalanceWait(task, awaited.get(), service, view).ifPresent(found::add);
+                if (Updater.isUnderWay(service) && outdated.isOutdated(task) && !UpdatePrePulls.isPending(task, service, view)) {
                     found.add(
-                            ofUpdate(task, awaited.get(), service.updateStatus().orElseThrow()));
+                            updateWait(task, awaited.get(), service.updateStatus().orElseThrow()));
                 }
             } else if (VolumeClaims.of(task, view).stream().anyMatch(volume -> stopsSeveral(volume, task, view))) {
-                boolean _ = budget.take(task);
+                boolean _ = budget.tryDisrupt(task);
             }
             found.forEach(wait -> waits.putIfAbsent(wait.subject(), wait));
         }
@@ -85,24 +85,24 @@ public final class BudgetWaits {
 
     /// Why a volume's move or backup does not go on; empty if no budget holds it back.
     public static Optional<String> of(Volume volume, View view) {
-        if (!isCopied(volume) && waitingBackup(volume).isEmpty()) {
+        if (!isReadyForCutover(volume) && waitingBackup(volume).isEmpty()) {
             return Optional.empty();
         }
-        List<Task> tasks = VolumeClaims.mounting(volume, view);
+        List<Task> tasks = VolumeClaims.tasksMounting(volume, view);
         return view.servicesMounting(volume.name()).stream()
                 .flatMap(service -> of(service, view).stream())
-                .filter(wait -> (wait.work() == DisruptionKind.MOVE || wait.work() == DisruptionKind.BACKUP) && tasks.contains(wait.task()))
+                .filter(wait -> (wait.kind() == DisruptionKind.MOVE || wait.kind() == DisruptionKind.BACKUP) && tasks.contains(wait.task()))
                 .map(wait -> wait.awaited().phrase())
                 .findFirst();
     }
 
     private static boolean stopsSeveral(Volume volume, Task task, View view) {
-        return (isCopied(volume) || waitingBackup(volume).isPresent())
-                && VolumeClaims.desired(task, view).stream()
+        return (isReadyForCutover(volume) || waitingBackup(volume).isPresent())
+                && VolumeClaims.pinningUses(task, view).stream()
                         .anyMatch(use -> use.name().equals(volume.name()) && !use.isOfSlot());
     }
 
-    private static boolean isCopied(Volume volume) {
+    private static boolean isReadyForCutover(Volume volume) {
         return !volume.isHeld()
                 && volume.transfer()
                         .filter(move ->
@@ -114,10 +114,10 @@ public final class BudgetWaits {
         return volume.pausingBackup().filter(Volume.Run::awaitsBudget);
     }
 
-    private static List<Wait> ofVolumes(Task task, UnavailableMember awaited, View view) {
+    private static List<Wait> volumeWaits(Task task, UnavailableMember awaited, View view) {
         List<Wait> waits = new ArrayList<>();
         for (Volume volume : VolumeClaims.of(task, view)) {
-            if (isCopied(volume)) {
+            if (isReadyForCutover(volume)) {
                 waits.add(new Wait(DisruptionKind.MOVE, task, "the move of volume " + volume.name(), Instant.EPOCH, awaited));
             }
             waitingBackup(volume)
@@ -127,7 +127,7 @@ public final class BudgetWaits {
         return waits;
     }
 
-    private static Optional<Wait> ofNode(Task task, UnavailableMember awaited, Placement placement, View view) {
+    private static Optional<Wait> drainWait(Task task, UnavailableMember awaited, Placement placement, View view) {
         if (!placement.isMisplaced(task)) {
             return Optional.empty();
         }
@@ -137,7 +137,7 @@ public final class BudgetWaits {
         return Optional.of(new Wait(DisruptionKind.DRAIN, task, subject + node.hostname(), Instant.EPOCH, awaited));
     }
 
-    private static Optional<Wait> ofRebalance(Task task, UnavailableMember awaited, Service service, View view) {
+    private static Optional<Wait> rebalanceWait(Task task, UnavailableMember awaited, Service service, View view) {
         return service.rebalanceUnderWay()
                 .filter(rebalance -> VolumeClaims.of(task, view).isEmpty()
                         && rebalance.moves().stream()
@@ -145,7 +145,7 @@ public final class BudgetWaits {
                 .map(rebalance -> new Wait(DisruptionKind.REBALANCE, task, "the rebalance", rebalance.startedAt(), awaited));
     }
 
-    private static Wait ofUpdate(Task task, UnavailableMember awaited, Service.UpdateStatus status) {
+    private static Wait updateWait(Task task, UnavailableMember awaited, Service.UpdateStatus status) {
         String subject = status.state() == Service.UpdateState.UPDATING ? "the update" : "the rollback";
         return new Wait(DisruptionKind.UPDATE, task, subject, status.startedAt().orElse(Instant.EPOCH), awaited);
     }

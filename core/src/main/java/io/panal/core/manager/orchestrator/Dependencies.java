@@ -49,25 +49,25 @@ public final class Dependencies {
         NavigableSet<Id<Task>> held = new TreeSet<>();
         PreStartHooks preparation = new PreStartHooks(view);
         NavigableMap<Task.Origin, Optional<String>> reasons = new TreeMap<>(BY_RUN);
-        for (Task task : turn.waiting()) {
-            if (!turn.attends(task.serviceId())) {
+        for (Task task : turn.pendingTasks()) {
+            if (!turn.tryWorkOn(task.serviceId())) {
                 continue;
             }
             Optional<String> reason = task.status().state() != TaskState.PENDING
                     ? Optional.empty()
                     : reasons.computeIfAbsent(
                                     task.origin(),
-                                    origin -> awaited(origin, view).map(UnmetDependency::sentence))
-                            .or(() -> preparation.awaited(task));
+                                    origin -> findUnmet(origin, view).map(UnmetDependency::sentence))
+                            .or(() -> preparation.findWaitReason(task));
             reason.ifPresent(text -> {
                 held.add(task.id());
                 if (!task.status().err().equals(text)
-                        && VolumeWriters.awaited(task, view).isEmpty()
-                        && turn.takes(task)) {
-                    turn.put(task.waitingBecause(
+                        && VolumeWriters.findSchedulingConflict(task, view).isEmpty()
+                        && turn.hasRoomFor(task)) {
+                    turn.put(task.withWaitReason(
                             Reason.DEPENDENCY,
                             text,
-                            isTold(task) ? task.status().timestamp() : turn.now()));
+                            isWaitingForDependency(task) ? task.status().timestamp() : turn.now()));
                 }
             });
         }
@@ -75,16 +75,16 @@ public final class Dependencies {
     }
 
     /// Whether a task waits for another service, not for a suitable node.
-    static boolean isTold(Task task) {
-        return task.status().is(Reason.DEPENDENCY);
+    static boolean isWaitingForDependency(Task task) {
+        return task.status().hasReason(Reason.DEPENDENCY);
     }
 
     /// What new tasks of the service would wait for.
-    public static Optional<UnmetDependency> awaited(Service service, View view) {
-        return awaited(new Task.Origin(service.id(), 0, service.revision(), Jobs.iteration(service)), view);
+    public static Optional<UnmetDependency> findUnmet(Service service, View view) {
+        return findUnmet(new Task.Origin(service.id(), 0, service.revision(), Jobs.iteration(service)), view);
     }
 
-    private static Optional<UnmetDependency> awaited(Task.Origin origin, View view) {
+    private static Optional<UnmetDependency> findUnmet(Task.Origin origin, View view) {
         Map<String, Dependency> required = view.services()
                 .find(origin.serviceId())
                 .map(service -> service.spec().extensions().dependsOn())
@@ -97,7 +97,7 @@ public final class Dependencies {
                 ? Optional.empty()
                 : required.entrySet().stream()
                         .flatMap(
-                                entry -> unmet(
+                                entry -> checkDependency(
                                         view.services().require(origin.serviceId()),
                                         entry.getKey(),
                                         entry.getValue(),
@@ -115,7 +115,7 @@ public final class Dependencies {
                         .isPresent();
     }
 
-    private static Optional<UnmetDependency> unmet(Service asker, String name, Dependency required, View view) {
+    private static Optional<UnmetDependency> checkDependency(Service asker, String name, Dependency required, View view) {
         Optional<Service> service = ServiceBindings.find(asker, name, view);
         if (service.isEmpty()) {
             return required.isRequired() ? Optional.of(new UnmetDependency(name, "to be created")) : Optional.empty();
@@ -124,32 +124,32 @@ public final class Dependencies {
         // A dependency that is not required is awaited only as long as it may still succeed.
         return !required.isRequired() && attainment.failure().isPresent()
                 ? Optional.empty()
-                : attainment.missing(required.condition()).map(missing -> new UnmetDependency(name, missing));
+                : attainment.describeUnmet(required.condition()).map(missing -> new UnmetDependency(name, missing));
     }
 
     /// Whether updates of other services restart this one's tasks.
-    static boolean follows(Service service) {
+    static boolean restartsWithDependency(Service service) {
         return service.spec().extensions().dependsOn().values().stream().anyMatch(Dependency::restart);
     }
 
     /// When the last task of an update began to run that this service is to follow (`restart: true`): tasks
     /// that ran before are replaced. Tasks that waited for the updated service ran later.
-    static Optional<Instant> renewed(Service service, View view) {
+    static Optional<Instant> findRestartCutoff(Service service, View view) {
         return service.spec().extensions().dependsOn().entrySet().stream()
                 .filter(entry -> entry.getValue().restart())
                 .flatMap(entry -> ServiceBindings.find(service, entry.getKey(), view).stream())
-                .flatMap(other -> renewed(other, updated(other), view).stream())
+                .flatMap(other -> findLastTaskStart(other, updateCompletedAt(other), view).stream())
                 .max(Comparator.naturalOrder());
     }
 
-    private static Optional<Instant> renewed(Service other, Optional<Instant> completed, View view) {
+    private static Optional<Instant> findLastTaskStart(Service other, Optional<Instant> completed, View view) {
         return completed.flatMap(end -> view.tasksOf(other.id()).stream()
                 .flatMap(task -> task.pace().runningSince().stream())
                 .filter(began -> !began.isAfter(end))
                 .max(Comparator.naturalOrder()));
     }
 
-    private static Optional<Instant> updated(Service service) {
+    private static Optional<Instant> updateCompletedAt(Service service) {
         return service.updateStatus()
                 .filter(status ->
                         status.state() == UpdateState.COMPLETED || status.state() == UpdateState.ROLLBACK_COMPLETED)
@@ -157,11 +157,11 @@ public final class Dependencies {
     }
 
     /// The services whose tasks must restart because this service's update has just ended.
-    static List<Id<Service>> followers(Service service, Turn turn) {
-        if (updated(service).filter(turn.now()::equals).isEmpty()) {
+    static List<Id<Service>> dependentsToRestart(Service service, Turn turn) {
+        if (updateCompletedAt(service).filter(turn.now()::equals).isEmpty()) {
             return List.of();
         }
-        return turn.view().servicesFollowing(service.spec().name()).stream()
+        return turn.view().servicesRestartedBy(service.spec().name()).stream()
                 .map(Service::id)
                 .toList();
     }

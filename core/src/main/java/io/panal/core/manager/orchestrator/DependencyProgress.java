@@ -16,14 +16,14 @@ import java.util.Optional;
 /// If a task has a health check, it counts as running only after the check has succeeded.
 ///
 /// @param desired tasks that should run, or complete in a job
-/// @param together tasks that must start before the service counts as started; one is enough for a job
+/// @param required tasks that must start before the service counts as started; one is enough for a job
 /// @param started how many of them have started, healthy or not
 /// @param completed tasks that succeeded and will not start again
 /// @param failure why the last failed task failed
 /// @param isEndless whether tasks start again after success
 record DependencyProgress(
         long desired,
-        long together,
+        long required,
         long started,
         long running,
         long completed,
@@ -33,7 +33,7 @@ record DependencyProgress(
         OutdatedTasks outdated = new OutdatedTasks(view, service);
         List<Slot> slots = Slot.of(view.tasksOf(service.id()).stream()
                         .filter(task -> task.origin().jobIteration() == Jobs.iteration(service))
-                        .filter(task -> Jobs.isJob(service) || !outdated.is(task))
+                        .filter(task -> Jobs.isJob(service) || !outdated.isOutdated(task))
                         .toList())
                 .values()
                 .stream()
@@ -42,8 +42,8 @@ record DependencyProgress(
             case Mode.Replicated replicated -> replicated.count();
             // No node may take it yet: one task is awaited all the same.
             case Mode.Global _ ->
-                Math.max(1, GlobalOrchestrator.eligible(service, view.nodes().all(), view).size());
-            case Mode.ReplicatedJob job -> Jobs.total(job);
+                Math.max(1, GlobalOrchestrator.eligibleNodes(service, view.nodes().all(), view).size());
+            case Mode.ReplicatedJob job -> Jobs.totalCompletions(job);
             case Mode.GlobalJob _ -> Math.max(1, slots.size());
         };
         return new DependencyProgress(
@@ -82,18 +82,18 @@ record DependencyProgress(
     }
 
     /// What is missing for a condition, as the rest of a sentence that begins with the service's name.
-    Optional<String> missing(Condition condition) {
+    Optional<String> describeUnmet(Condition condition) {
         return switch (condition) {
-            case SERVICE_STARTED -> missing("to start", started, together);
-            case SERVICE_HEALTHY -> missing("to be healthy", running, together);
+            case SERVICE_STARTED -> describeShortfall("to start", started, required);
+            case SERVICE_HEALTHY -> describeShortfall("to be healthy", running, required);
             case SERVICE_COMPLETED_SUCCESSFULLY ->
                 isEndless
                         ? Optional.of("to complete, which it never does: its restart policy is \"any\"")
-                        : missing("to complete", completed, desired);
+                        : describeShortfall("to complete", completed, desired);
         };
     }
 
-    private Optional<String> missing(String what, long done, long all) {
+    private Optional<String> describeShortfall(String what, long done, long all) {
         if (done >= all) {
             return Optional.empty();
         }

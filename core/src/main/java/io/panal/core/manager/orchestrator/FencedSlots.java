@@ -24,11 +24,11 @@ public final class FencedSlots {
     /// Follows a label that was added or removed while tasks run.
     static Plan reconcile(Service service, List<Task> tasks, Turn turn) {
         View view = turn.view();
-        boolean isFenced = service.spec().isFenced() && canGrant(view);
+        boolean isFenced = service.spec().isFenced() && allManagersSupportLeases(view);
         if (!isFenced && view.tasksFenced().isEmpty()) {
             return Plan.NOTHING;
         }
-        Plan.Builder plan = turn.plan();
+        Plan.Builder plan = turn.newPlan();
         var placement = new Placement(view);
         for (Task task : tasks) {
             if (task.isEnded() || !task.isAssigned() || task.fence().isPresent() == isFenced) {
@@ -39,18 +39,18 @@ public final class FencedSlots {
             boolean follows =
                     isFenced ? task.isDesired() || !placement.isLost(task) : task.isDesired() || !task.isLeased();
             if (follows && plan.hasRoom()) {
-                plan.put(task.withFence(isFenced ? Optional.of(fence(service, false, turn)) : Optional.empty()));
+                plan.put(task.withFence(isFenced ? Optional.of(createFence(service, false, turn)) : Optional.empty()));
             }
         }
-        return plan.plan();
+        return plan.build();
     }
 
     /// A manager of release 0.2.0 would renew no lease if it became the leader.
-    private static boolean canGrant(View view) {
-        return view.managers().stream().allMatch(Fences::isKnownTo);
+    private static boolean allManagersSupportLeases(View view) {
+        return view.managers().stream().allMatch(Fences::isSupportedBy);
     }
 
-    private static Task.Fence fence(Service service, boolean isEnforced, Turn turn) {
+    private static Task.Fence createFence(Service service, boolean isEnforced, Turn turn) {
         return new Task.Fence(service.spec().name(), turn.draft().base().version() + 1, isEnforced);
     }
 
@@ -63,23 +63,23 @@ public final class FencedSlots {
             return List.of();
         }
         Map<String, Task> free = new TreeMap<>();
-        for (Task task : turn.waiting()) {
+        for (Task task : turn.pendingTasks()) {
             if (task.status().state() != TaskState.PENDING
                     || held.contains(task.id())
-                    || !turn.attends(task.serviceId())) {
+                    || !turn.tryWorkOn(task.serviceId())) {
                 continue;
             }
-            Optional<String> reason = Fences.predecessor(task, view).map(other -> awaiting(other, view));
+            Optional<String> reason = Fences.predecessor(task, view).map(other -> describeWait(other, view));
             if (reason.isPresent()) {
                 held.add(task.id());
-                if (!task.status().err().equals(reason.get()) && turn.takes(task)) {
-                    turn.put(task.waitingBecause(TaskStatus.Reason.SLOT_FENCED, reason.get(), turn.now()));
+                if (!task.status().err().equals(reason.get()) && turn.hasRoomFor(task)) {
+                    turn.put(task.withWaitReason(TaskStatus.Reason.SLOT_FENCED, reason.get(), turn.now()));
                 }
             } else if (view.services()
                             .find(task.serviceId())
                             .filter(service -> service.spec().isFenced())
                             .isPresent()
-                    && free.putIfAbsent(task.serviceId() + "/" + task.place(), task) != null) {
+                    && free.putIfAbsent(task.serviceId() + "/" + task.slotName(), task) != null) {
                 held.add(task.id());
             }
         }
@@ -87,7 +87,7 @@ public final class FencedSlots {
     }
 
     /// Empty while a node stops the task in order, as in each update: clients would show that as an error.
-    private static String awaiting(Task other, View view) {
+    private static String describeWait(Task other, View view) {
         if (!new Placement(view).isLost(other)) {
             return "";
         }
@@ -100,7 +100,7 @@ public final class FencedSlots {
 
     /// Fences those that the scheduler has assigned. Their nodes start them only with a lease.
     public static void fenceAssigned(List<Task> free, Turn turn) {
-        if (free.isEmpty() || !canGrant(turn.view())) {
+        if (free.isEmpty() || !allManagersSupportLeases(turn.view())) {
             return;
         }
         View view = turn.view();
@@ -109,10 +109,10 @@ public final class FencedSlots {
             if (task.isAssigned()) {
                 boolean isEnforced = task.nodeId()
                         .flatMap(view.nodes()::find)
-                        .filter(Fences::isKnownTo)
+                        .filter(Fences::isSupportedBy)
                         .isPresent();
                 turn.put(task.withFence(
-                        Optional.of(fence(view.services().require(task.serviceId()), isEnforced, turn))));
+                        Optional.of(createFence(view.services().require(task.serviceId()), isEnforced, turn))));
             }
         }
     }

@@ -25,31 +25,31 @@ final class GlobalOrchestrator {
     /// @param slots the slots on `nodes`
     static Plan reconcile(Service service, NavigableMap<Slot.Key, Slot> slots, Collection<Node> nodes, Turn turn) {
         Restarts restarts = new Restarts(turn.view(), turn);
-        Plan.Builder plan = turn.plan();
-        giveUpExcluded(service, slots.values(), turn, plan);
-        for (Node node : eligible(service, nodes, turn.view())) {
+        Plan.Builder plan = turn.newPlan();
+        stopTasksOnExcludedNodes(service, slots.values(), turn, plan);
+        for (Node node : eligibleNodes(service, nodes, turn.view())) {
             Slot.Key key = Slot.Key.on(node);
             Optional<Slot> slot = Optional.ofNullable(slots.get(key));
-            if (slot.filter(known -> isServed(known, restarts)).isPresent() || !plan.hasRoom()) {
+            if (slot.filter(known -> isSatisfied(known, restarts)).isPresent() || !plan.hasRoom()) {
                 continue;
             }
             plan.put(Tasks.inSlot(turn, service, key, slot.isEmpty() ? TaskState.RUNNING : TaskState.READY));
         }
-        return plan.plan();
+        return plan.build();
     }
 
-    private static void giveUpExcluded(Service service, Collection<Slot> slots, Turn turn, Plan.Builder plan) {
+    private static void stopTasksOnExcludedNodes(Service service, Collection<Slot> slots, Turn turn, Plan.Builder plan) {
         View view = turn.view();
         var budget = DisruptionBudget.of(service, turn);
         Revision revision = view.revisions().require(service.revision());
         List<Constraint> constraints = Constraint.of(revision.spec());
         for (Slot slot : slots) {
-            boolean isExcluded = slot.place()
+            boolean isExcluded = slot.nodeId()
                     .flatMap(at -> view.nodes().find(at))
-                    .filter(node -> !Constraint.allMatch(constraints, node) || !Filters.runsOn(revision.spec(), node))
+                    .filter(node -> !Constraint.allMatch(constraints, node) || !Filters.supportsPlatform(revision.spec(), node))
                     .isPresent();
-            if (isExcluded && !slot.desired().stream().allMatch(budget::take)) {
-                plan.askAt(DisruptionBudget.retryAt(turn));
+            if (isExcluded && !slot.desired().stream().allMatch(budget::tryDisrupt)) {
+                plan.recheckAt(DisruptionBudget.retryAt(turn));
             } else if (isExcluded && plan.hasRoom()) {
                 slot.desired().forEach(task -> plan.put(task.withDesiredState(TaskState.SHUTDOWN)));
             }
@@ -57,29 +57,29 @@ final class GlobalOrchestrator {
     }
 
     /// The slots that an update may fill: those of suitable nodes.
-    static List<Slot> open(Service service, NavigableMap<Slot.Key, Slot> slots, Collection<Node> nodes, View view) {
-        return eligible(service, nodes, view).stream()
+    static List<Slot> updatableSlots(Service service, NavigableMap<Slot.Key, Slot> slots, Collection<Node> nodes, View view) {
+        return eligibleNodes(service, nodes, view).stream()
                 .flatMap(node -> Optional.ofNullable(slots.get(Slot.Key.on(node))).stream())
                 .toList();
     }
 
     /// Whether the node has a task, or had one that ended and needs no replacement.
-    static boolean isServed(Slot slot, Restarts restarts) {
+    static boolean isSatisfied(Slot slot, Restarts restarts) {
         boolean endedByItself = switch (slot.newest().status().state()) {
             case COMPLETE, FAILED, REJECTED -> true;
             case NEW, PENDING, ASSIGNED, ACCEPTED, PREPARING, READY, STARTING, RUNNING -> false;
             case SHUTDOWN, REMOVE, ORPHANED -> false;
         };
-        return !slot.desired().isEmpty() || (endedByItself && !restarts.allows(slot.newest()));
+        return !slot.desired().isEmpty() || (endedByItself && !restarts.allowsRestart(slot.newest()));
     }
 
-    static List<Node> eligible(Service service, Collection<Node> nodes, View view) {
+    static List<Node> eligibleNodes(Service service, Collection<Node> nodes, View view) {
         Revision revision = view.revisions().require(service.revision());
         List<Constraint> constraints = Constraint.of(revision.spec());
         return nodes.stream()
-                .filter(Filters::takesTasks)
+                .filter(Filters::acceptsTasks)
                 .filter(node -> Constraint.allMatch(constraints, node))
-                .filter(node -> Filters.runsOn(revision.spec(), node))
+                .filter(node -> Filters.supportsPlatform(revision.spec(), node))
                 .toList();
     }
 }

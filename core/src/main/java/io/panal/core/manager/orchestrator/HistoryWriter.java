@@ -51,17 +51,17 @@ public record HistoryWriter(String stack, Turn turn) {
     }
 
     /// A deployment has created, updated or removed a service.
-    public void written(String service, Deployment run, View before) {
-        Optional<StackRelease> release = continuedBy(run);
+    public void recordServiceWrite(String service, Deployment run, View before) {
+        Optional<StackRelease> release = findOpenRelease(run);
         if (release.isEmpty()) {
-            begin(run, 0, before);
+            beginRelease(run, 0, before);
             return;
         }
         Map<String, Id<Revision>> services = new TreeMap<>(release.get().services());
         services.remove(service);
-        services.putAll(record(turn.view().serviceNamed(service).stream().toList()));
+        services.putAll(storeServiceSnapshots(turn.view().serviceNamed(service).stream().toList()));
         put(release.get()
-                .continued(
+                .withServices(
                         services,
                         release.get().refused().stream()
                                 .filter(name -> !name.equals(service))
@@ -70,9 +70,9 @@ public record HistoryWriter(String stack, Turn turn) {
     }
 
     /// A deployment that breaks off has not succeeded, however well its first services run.
-    public void refused(String service, Deployment run) {
-        continuedBy(run)
-                .ifPresent(release -> put(release.continued(
+    public void recordRejection(String service, Deployment run) {
+        findOpenRelease(run)
+                .ifPresent(release -> put(release.withServices(
                         release.services(),
                         Stream.concat(release.refused().stream(), Stream.of(service))
                                 .distinct()
@@ -81,40 +81,40 @@ public record HistoryWriter(String stack, Turn turn) {
     }
 
     /// Deployments that overlap all write to the newest release.
-    private Optional<StackRelease> continuedBy(Deployment run) {
+    private Optional<StackRelease> findOpenRelease(Deployment run) {
         List<StackRelease> all = history().releases();
         boolean isKnown = all.stream()
                 .map(StackRelease::origin)
                 .anyMatch(origin -> origin.deployment().equals(run.id())
-                        && turn.dated(origin.at()).plus(DEPLOYMENT_TIMEOUT).isAfter(turn.now()));
+                        && turn.adjustForClockJumps(origin.at()).plus(DEPLOYMENT_TIMEOUT).isAfter(turn.now()));
         return isKnown ? Optional.of(all.getFirst()) : Optional.empty();
     }
 
     /// Records the stack as it is now as a new release.
-    public void begin(Deployment run, int returnsTo, View before) {
+    public void beginRelease(Deployment run, int returnsTo, View before) {
         if (returnsTo == 0 && before.servicesOfStack(stack).isEmpty()) {
             erase();
         }
         Optional<StackRelease> last = history().releases().stream().findFirst();
         last.filter(release -> release.judgement().isOpen())
                 .ifPresent(release -> put(
-                        release.withJudgement(ReleaseVerdicts.of(release, before, turn).closed())));
+                        release.withOutcome(ReleaseVerdicts.evaluate(release, before, turn).asFinal())));
         put(new StackRelease(
                 last.map(StackRelease::number).orElse(0) + 1,
                 new StackRecord.Origin(stack, run.id(), run.caller(), turn.now(), returnsTo),
-                record(turn.view().servicesOfStack(stack)),
+                storeServiceSnapshots(turn.view().servicesOfStack(stack)),
                 List.of(),
                 Outcome.PENDING));
         trim();
     }
 
-    private Map<String, Id<Revision>> record(Collection<Service> services) {
+    private Map<String, Id<Revision>> storeServiceSnapshots(Collection<Service> services) {
         StackHistory history = history();
         List<StackRelease> releases = history.releases();
         Map<String, Id<Revision>> ids = new TreeMap<>();
         int room = REQUEST_BYTES_MAX;
         for (Service service : services) {
-            Member member = member(service, history.view());
+            Member member = snapshotService(service, history.view());
             Optional<Id<Revision>> known = releases.stream()
                     .flatMap(release -> Stream.ofNullable(
                             release.services().get(service.spec().name())))
@@ -129,7 +129,7 @@ public record HistoryWriter(String stack, Turn turn) {
         return ids;
     }
 
-    private static Member member(Service service, View view) {
+    private static Member snapshotService(Service service, View view) {
         ServiceSpec spec = service.spec();
         List<Need> needs = new ArrayList<>();
         spec.taskTemplate().containerSpec().ifPresent(container -> {
@@ -142,7 +142,7 @@ public record HistoryWriter(String stack, Turn turn) {
                             "secret", secret.id().value(), secret.spec().name(), label.key())));
         }
         for (TaskSpec.NetworkTarget target : spec.desiredNetworks()) {
-            Attachments.resolved(target.target(), view)
+            Attachments.resolve(target.target(), view)
                     .ifPresent(network -> needs.add(new Need(
                             "network", network.id().value(), network.spec().name(), "")));
         }
@@ -159,7 +159,7 @@ public record HistoryWriter(String stack, Turn turn) {
     }
 
     /// Keeps a removed object as long as a release needs it.
-    public void pruned(Stored<?> object) {
+    public void recordPrune(Stored<?> object) {
         Id<Revision> id = history().idOfPruned(object.id().value());
         if (listEntries(history().releases(), true).contains(id)) {
             int _ = put(id, new StackRecord.Pruned(object), HISTORY_BYTES_MAX);
@@ -168,7 +168,7 @@ public record HistoryWriter(String stack, Turn turn) {
     }
 
     public void erase() {
-        history().carriers().forEach(carrier -> turn.delete(Kind.REVISION, carrier.id()));
+        history().entryRevisions().forEach(carrier -> turn.delete(Kind.REVISION, carrier.id()));
     }
 
     void put(StackRelease release) {
@@ -181,8 +181,8 @@ public record HistoryWriter(String stack, Turn turn) {
         if (bytes > room) {
             return 0;
         }
-        turn.weigh(bytes);
-        turn.put(Revision.carrying(id, stack, new StackRecord.Sized(entry, bytes)));
+        turn.countPayload(bytes);
+        turn.put(Revision.forStackHistory(id, stack, new StackRecord.Sized(entry, bytes)));
         return bytes;
     }
 
@@ -201,7 +201,7 @@ public record HistoryWriter(String stack, Turn turn) {
         Set<Id<Revision>> kept = new LinkedHashSet<>();
         long bytes = 0;
         long heapBytes = 0;
-        boolean hasPruned = history.carriers().stream()
+        boolean hasPruned = history.entryRevisions().stream()
                 .anyMatch(carrier ->
                         history.find(carrier.id(), StackRecord.Pruned.class).isPresent());
         for (Id<Revision> id : listEntries(releases.stream().limit(RELEASES_MAX).toList(), hasPruned)) {
@@ -216,7 +216,7 @@ public record HistoryWriter(String stack, Turn turn) {
                 kept.add(id);
             }
         }
-        for (Revision carrier : history.carriers()) {
+        for (Revision carrier : history.entryRevisions()) {
             if (!kept.contains(carrier.id())) {
                 turn.delete(Kind.REVISION, carrier.id());
             }

@@ -33,7 +33,7 @@ final class Jobs {
     }
 
     /// The desired state of a service's tasks: a job's tasks should complete, all others should run.
-    static TaskState goal(Service service) {
+    static TaskState desiredTaskState(Service service) {
         return isJob(service) ? TaskState.COMPLETE : TaskState.RUNNING;
     }
 
@@ -42,7 +42,7 @@ final class Jobs {
     }
 
     /// How many tasks must succeed in an iteration.
-    static long total(Mode.ReplicatedJob job) {
+    static long totalCompletions(Mode.ReplicatedJob job) {
         return job.totalCompletions().or(job::maxConcurrent).orElse(1L);
     }
 
@@ -58,7 +58,7 @@ final class Jobs {
                                 .map(Slot.Key::of)
                                 .distinct()
                                 .count()
-                        < total(job);
+                        < totalCompletions(job);
     }
 
     /// A job with a schedule waits for its first scheduled time.
@@ -66,29 +66,29 @@ final class Jobs {
         return service.jobStatus().flatMap(Service.JobStatus::lastExecution).isPresent();
     }
 
-    static Plan replicated(Service service, Mode.ReplicatedJob job, Turn turn) {
-        Plan.Builder plan = turn.plan();
+    static Plan reconcileReplicated(Service service, Mode.ReplicatedJob job, Turn turn) {
+        Plan.Builder plan = turn.newPlan();
         NavigableMap<Long, NavigableMap<Slot.Key, Slot>> iterations =
-                iterations(service, turn.view().tasksOf(service.id()), plan);
+                retainActiveIterations(service, turn.view().tasksOf(service.id()), plan);
         if (hasBegun(service)) {
             iterations.forEach((iteration, slots) -> {
-                if (iteration == iteration(service) || continues(slots, service)) {
-                    fill(new Iteration(service, job, iteration), slots, turn, plan);
+                if (iteration == iteration(service) || shouldContinueIteration(slots, service)) {
+                    createMissingTasks(new Iteration(service, job, iteration), slots, turn, plan);
                 }
             });
         }
-        return plan.plan();
+        return plan.build();
     }
 
-    /// As [#replicated] for a job without a schedule, by the state's counts instead of its tasks. Tasks of a former
-    /// iteration count too, and so delay new ones until [#replicated] has stopped them.
-    static Plan continued(Service service, Mode.ReplicatedJob job, Turn turn) {
-        Plan.Builder plan = turn.plan();
+    /// As [#reconcileReplicated] for a job without a schedule, by the state's counts instead of its tasks. Tasks
+    /// of a former iteration count too, and so delay new ones until [#reconcileReplicated] has stopped them.
+    static Plan reconcileReplicatedByCounts(Service service, Mode.ReplicatedJob job, Turn turn) {
+        Plan.Builder plan = turn.newPlan();
         Slots.Count count = turn.view().countOf(service.id());
-        long total = hasBegun(service) ? total(job) : 0;
+        long total = hasBegun(service) ? totalCompletions(job) : 0;
         long number = -1;
         for (long running = count.live(); running < job.maxConcurrent().orElse(total); running++) {
-            OptionalLong free = count.taken().free(number + 1, total - 1);
+            OptionalLong free = count.taken().firstFree(number + 1, total - 1);
             if (free.isEmpty() || !plan.hasRoom()) {
                 break;
             }
@@ -96,25 +96,25 @@ final class Jobs {
             Slot.Key key = new Slot.Key(Math.toIntExact(number), "", iteration(service));
             plan.put(Tasks.inSlot(turn, service, key, TaskState.COMPLETE));
         }
-        return plan.plan();
+        return plan.build();
     }
 
     /// A former iteration ends if something of it was given up, if it is from before an update, or if the
     /// reaper has begun to delete it, which it does from the first slot on.
-    private static boolean continues(NavigableMap<Slot.Key, Slot> slots, Service service) {
+    private static boolean shouldContinueIteration(NavigableMap<Slot.Key, Slot> slots, Service service) {
         return !slots.isEmpty()
                 && slots.firstKey().number() == 0
-                && slots.values().stream().noneMatch(slot -> slot.desired().isEmpty() || !isPresent(slot, service));
+                && slots.values().stream().noneMatch(slot -> slot.desired().isEmpty() || !hasCurrentRevision(slot, service));
     }
 
-    private static boolean isPresent(Slot slot, Service service) {
+    private static boolean hasCurrentRevision(Slot slot, Service service) {
         return slot.newest().origin().revision().equals(service.revision());
     }
 
     private record Iteration(Service service, Mode.ReplicatedJob job, long number) {}
 
-    private static void fill(Iteration iteration, NavigableMap<Slot.Key, Slot> slots, Turn turn, Plan.Builder plan) {
-        long total = total(iteration.job());
+    private static void createMissingTasks(Iteration iteration, NavigableMap<Slot.Key, Slot> slots, Turn turn, Plan.Builder plan) {
+        long total = totalCompletions(iteration.job());
         long atOnce = iteration.job().maxConcurrent().orElse(total);
         long running = slots.values().stream()
                 .filter(slot -> slot.desired().stream().anyMatch(Task::isLive))
@@ -132,31 +132,31 @@ final class Jobs {
     /// lost its task, it gets another one.
     ///
     /// @param tasks the tasks on `nodes`
-    static Plan global(Service service, Collection<Task> tasks, Collection<Node> nodes, Turn turn) {
+    static Plan reconcileGlobal(Service service, Collection<Task> tasks, Collection<Node> nodes, Turn turn) {
         Restarts restarts = new Restarts(turn.view(), turn);
-        Plan.Builder plan = turn.plan();
+        Plan.Builder plan = turn.newPlan();
         long present = iteration(service);
-        NavigableMap<Slot.Key, Slot> slots = iterations(service, tasks, plan).getOrDefault(present, new TreeMap<>());
+        NavigableMap<Slot.Key, Slot> slots = retainActiveIterations(service, tasks, plan).getOrDefault(present, new TreeMap<>());
         Optional<Instant> began = service.jobStatus().flatMap(Service.JobStatus::lastExecution);
         if (began.isEmpty()) {
-            return plan.plan();
+            return plan.build();
         }
-        for (Node node : GlobalOrchestrator.eligible(service, nodes, turn.view())) {
+        for (Node node : GlobalOrchestrator.eligibleNodes(service, nodes, turn.view())) {
             Slot.Key key = Slot.Key.on(node, present);
             Optional<Slot> slot = Optional.ofNullable(slots.get(key));
             boolean isServed =
-                    slot.filter(known -> GlobalOrchestrator.isServed(known, restarts)).isPresent();
+                    slot.filter(known -> GlobalOrchestrator.isSatisfied(known, restarts)).isPresent();
             if (!isServed && !node.meta().createdAt().isAfter(began.get()) && plan.hasRoom()) {
                 plan.put(Tasks.inSlot(turn, service, key, slot.isEmpty() ? TaskState.COMPLETE : TaskState.READY));
             }
         }
-        return plan.plan();
+        return plan.build();
     }
 
     /// The iterations that continue, including the present one. The tasks of all others are stopped.
-    private static NavigableMap<Long, NavigableMap<Slot.Key, Slot>> iterations(
+    private static NavigableMap<Long, NavigableMap<Slot.Key, Slot>> retainActiveIterations(
             Service service, Collection<Task> all, Plan.Builder plan) {
-        Optional<Overlap> overlap = service.spec().extensions().schedule().map(Schedule::whileItRuns);
+        Optional<Overlap> overlap = service.spec().extensions().schedule().map(Schedule::overlapPolicy);
         boolean isAllowed = overlap.filter(Overlap.ALLOW::equals).isPresent();
         NavigableMap<Long, List<Task>> ongoing = new TreeMap<>();
         ongoing.put(iteration(service), new ArrayList<>());
@@ -169,9 +169,9 @@ final class Jobs {
                     .add(task);
         }
         if (overlap.isPresent()) {
-            giveUp(previous, plan);
+            stopLiveTasks(previous, plan);
         } else {
-            ReplicatedOrchestrator.close(previous, plan);
+            ReplicatedOrchestrator.removeTasks(previous, plan);
         }
         NavigableMap<Long, NavigableMap<Slot.Key, Slot>> slots = new TreeMap<>();
         ongoing.forEach((iteration, tasks) -> slots.put(iteration, Slot.of(tasks)));
@@ -179,7 +179,7 @@ final class Jobs {
     }
 
     /// Stops running tasks. Tasks that have ended stay as the history of a job with a schedule.
-    private static void giveUp(List<Task> previous, Plan.Builder plan) {
+    private static void stopLiveTasks(List<Task> previous, Plan.Builder plan) {
         for (Task task : previous) {
             if (task.isLive() && plan.hasRoom()) {
                 if (task.isAssigned()) {

@@ -52,11 +52,11 @@ public final class OutdatedTasks {
         this.current = view.revisions().require(service.revision());
 
         this.networks = Attachments.desiredBy(service, view);
-        this.renewed = Dependencies.renewed(service, view);
+        this.renewed = Dependencies.findRestartCutoff(service, view);
     }
 
-    public boolean is(Task task) {
-        return isOfAnotherSpec(task)
+    public boolean isOutdated(Task task) {
+        return hasOutdatedSpec(task)
                 || isOnOtherNetworks(task)
                 || (!leaving.isEmpty() && leaving.contains(task.id()))
                 || renewed.filter(since -> task.pace()
@@ -67,7 +67,7 @@ public final class OutdatedTasks {
     }
 
     /// Changed constraints alone do not make a task outdated if its node meets them (swarmkit, `IsTaskDirty`).
-    private boolean isOfAnotherSpec(Task task) {
+    private boolean hasOutdatedSpec(Task task) {
         if (task.origin().revision().equals(service.revision())) {
             return false;
         }
@@ -76,7 +76,7 @@ public final class OutdatedTasks {
                 .filter(revision -> (sameSpecs.computeIfAbsent(
                                         revision.id(),
                                         _ -> withoutPlacement(revision.spec()).equals(withoutPlacement(current.spec())))
-                                || isOnlyPinned(task, revision))
+                                || differsOnlyByDigest(task, revision))
                         && revision.hostPorts().equals(current.hostPorts())
                         && revision.extensions().equals(current.extensions()))
                 .isEmpty();
@@ -89,11 +89,11 @@ public final class OutdatedTasks {
     }
 
     /// Whether the service has only got the digest of the image that this task runs by its tag.
-    private boolean isOnlyPinned(Task task, Revision revision) {
+    private boolean differsOnlyByDigest(Task task, Revision revision) {
         String digest = task.status().imageDigest();
         return !digest.isEmpty()
                 && ImageNames.full(current.imageName())
-                        .equals(ImageNames.full(ImageNames.tagged(revision.imageName())) + "@" + digest)
+                        .equals(ImageNames.full(ImageNames.withDefaultTag(revision.imageName())) + "@" + digest)
                 && withoutImage(revision.spec()).equals(withoutImage(current.spec()));
     }
 

@@ -35,23 +35,23 @@ final class Placement {
         if (task.hasExtendedLease()
                 && node.filter(host -> host.isDown() || host.isInPlannedStop()).isPresent()) {
             // Only the daemon is stopped, and the task keeps serving.
-            return mustFollow(task);
+            return mustFollowVolume(task);
         }
         return node.isEmpty()
                 || node.get().status().state() == Node.State.DOWN
-                || mustFollow(task)
-                || (node.get().spec().availability() == Node.Availability.DRAIN && !isBeingCopied(task))
+                || mustFollowVolume(task)
+                || (node.get().spec().availability() == Node.Availability.DRAIN && !hasVolumeInTransfer(task))
                 || !Constraint.allMatch(constraintsOf(task.origin().revision()), node.get());
     }
 
     /// Whether a volume of the task is no longer on its node, or is about to leave it.
-    boolean mustFollow(Task task) {
+    boolean mustFollowVolume(Task task) {
         return task.isAssigned()
                 && VolumeClaims.of(task, view).stream()
                         .anyMatch(volume -> volume.isHeld() || !volume.owner().equals(task.nodeId()));
     }
 
-    private boolean isBeingCopied(Task task) {
+    private boolean hasVolumeInTransfer(Task task) {
         return VolumeClaims.of(task, view).stream()
                 .anyMatch(volume -> volume.transfer().isPresent());
     }

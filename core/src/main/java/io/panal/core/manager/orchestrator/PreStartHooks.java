@@ -33,13 +33,13 @@ public final class PreStartHooks {
     }
 
     /// Why a task must not get a node yet; empty if it may.
-    Optional<String> awaited(Task task) {
-        return firsts.computeIfAbsent(task.origin(), this::first)
+    Optional<String> findWaitReason(Task task) {
+        return firsts.computeIfAbsent(task.origin(), this::chooseFirstTask)
                 .filter(first -> !first.equals(task.id()))
                 .map(_ -> REASON);
     }
 
-    private static boolean isDue(Revision revision) {
+    private static boolean hasPendingHooks(Revision revision) {
         return !revision.isPrepared()
                 && revision.extensions().stream()
                         .flatMap(settings -> settings.hooks().preStart().stream())
@@ -48,22 +48,22 @@ public final class PreStartHooks {
 
     /// Notes in the revision that its commands have run and its [Dependencies] were met, before the tasks that
     /// show this are deleted.
-    static void remember(Service service, View view, Plan.Builder plan) {
+    static void markRevisionPrepared(Service service, View view, Plan.Builder plan) {
         Revision revision = view.revisions().require(service.revision());
         boolean hasWaited = !revision.isPrepared()
                 && !service.spec().extensions().dependsOn().isEmpty()
                 && service.spec().scalePolicy().isPresent();
-        if ((isDue(revision) || hasWaited)
+        if ((hasPendingHooks(revision) || hasWaited)
                 && plan.hasRoom()
                 && view.tasksFrom(revision.id()).stream()
                         .anyMatch(task -> task.pace().runningSince().isPresent())) {
-            plan.put(revision.prepared());
+            plan.put(revision.markPrepared());
         }
     }
 
     /// The only task that may start; empty if all may.
-    private Optional<Id<Task>> first(Task.Origin run) {
-        if (!isDue(view.revisions().require(run.revision()))) {
+    private Optional<Id<Task>> chooseFirstTask(Task.Origin run) {
+        if (!hasPendingHooks(view.revisions().require(run.revision()))) {
             return Optional.empty();
         }
         List<Task> all = view.tasksFrom(run.revision()).stream()
@@ -75,17 +75,17 @@ public final class PreStartHooks {
                         .filter(Task::isLive)
                         // If there is no suitable node for a task, another one may be the first.
                         .min(Comparator.comparing((Task task) -> !task.isAssigned())
-                                .thenComparing(task -> !task.status().err().isEmpty() && !Dependencies.isTold(task))
+                                .thenComparing(task -> !task.status().err().isEmpty() && !Dependencies.isWaitingForDependency(task))
                                 .thenComparing(Task::id))
                         .map(Task::id);
     }
 
     /// The settings for a task's node, without the commands that another task of the revision has already run.
-    public Optional<TaskExtensions> of(Task task) {
+    public Optional<TaskExtensions> extensionsFor(Task task) {
         return view.revisionOf(task).extensions().map(extensions -> {
             boolean isAny = extensions.hooks().preStart().stream().anyMatch(hook -> !hook.perReplica());
             return isAny && (view.revisionOf(task).isPrepared() || !isFirst(task))
-                    ? new TaskExtensions(ofEach(extensions.hooks()), extensions.host())
+                    ? new TaskExtensions(keepPerReplicaPreStart(extensions.hooks()), extensions.host())
                     : extensions;
         });
     }
@@ -101,8 +101,8 @@ public final class PreStartHooks {
         return !earliest.isBefore(task.pace().runningSince().orElse(Instant.MAX));
     }
 
-    private static Hooks ofEach(Hooks hooks) {
-        return hooks.startingWith(
+    private static Hooks keepPerReplicaPreStart(Hooks hooks) {
+        return hooks.withPreStart(
                 hooks.preStart().stream().filter(Hook::perReplica).toList());
     }
 }

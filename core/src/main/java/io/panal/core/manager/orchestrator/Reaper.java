@@ -27,7 +27,7 @@ final class Reaper {
 
     static Plan reconcile(Id<Service> service, Collection<Task> tasks, Collection<Slot> slots, Turn turn) {
         View view = turn.view();
-        Plan.Builder plan = turn.plan();
+        Plan.Builder plan = turn.newPlan();
         for (Task task : tasks) {
             if (task.desiredState().compareTo(TaskState.REMOVE) >= 0
                     && (task.isEnded() || !task.isAssigned())
@@ -47,7 +47,7 @@ final class Reaper {
         kept = lacksMemory && kept != 0 ? 1 : kept;
         if (kept >= 0) {
             Optional<Instant> updating = view.services().find(service).flatMap(Reaper::replacingSince);
-            NavigableSet<Long> over = iterationsOver(service, kept, view);
+            NavigableSet<Long> over = findExpiredIterations(service, kept, view);
             for (Slot slot : slots) {
                 if (over.contains(slot.key().iteration())) {
                     for (Task task : slot.tasks()) {
@@ -56,11 +56,11 @@ final class Reaper {
                         }
                     }
                 } else {
-                    forget(slot, kept, updating, plan, view);
+                    pruneSlotHistory(slot, kept, updating, plan, view);
                 }
             }
         }
-        return plan.plan();
+        return plan.build();
     }
 
     /// The start of an update or a rebalance that has not ended.
@@ -72,7 +72,7 @@ final class Reaper {
     }
 
     /// For a job with a schedule, the history limit also limits the number of iterations.
-    private static NavigableSet<Long> iterationsOver(Id<Service> service, long kept, View view) {
+    private static NavigableSet<Long> findExpiredIterations(Id<Service> service, long kept, View view) {
         if (view.services()
                 .find(service)
                 .flatMap(stored -> stored.spec().extensions().schedule())
@@ -92,18 +92,18 @@ final class Reaper {
         return known;
     }
 
-    private static void forget(Slot slot, long kept, Optional<Instant> updating, Plan.Builder plan, View view) {
+    private static void pruneSlotHistory(Slot slot, long kept, Optional<Instant> updating, Plan.Builder plan, View view) {
         if (slot.tasks().size() == 1 && slot.desired().size() == 1) {
             return;
         }
         List<Task> past = new ArrayList<>();
         for (Task task : slot.tasks()) {
             boolean isOver = !task.isDesired() && (task.isEnded() || !task.isAssigned());
-            if (isOver && !tellsProgress(slot, task, updating)) {
+            if (isOver && !isNeededForUpdateProgress(slot, task, updating)) {
                 past.add(task);
             }
         }
-        boolean isHomeless = slot.key().isNode()
+        boolean isHomeless = slot.key().isGlobal()
                 && view.nodes().find(new Id<>(slot.key().node())).isEmpty();
         // A finished slot keeps its last task, which shows that the slot is done.
         boolean isFinished = slot.desired().isEmpty() && !isHomeless;
@@ -116,7 +116,7 @@ final class Reaper {
     }
 
     /// An update needs the last task before its start and the first one after it to measure its progress.
-    private static boolean tellsProgress(Slot slot, Task task, Optional<Instant> updating) {
+    private static boolean isNeededForUpdateProgress(Slot slot, Task task, Optional<Instant> updating) {
         if (updating.isEmpty()) {
             return false;
         }
@@ -130,9 +130,9 @@ final class Reaper {
     }
 
     /// Must run after tasks were deleted.
-    static Plan revisions(Id<Service> service, Turn turn) {
+    static Plan deleteUnusedRevisions(Id<Service> service, Turn turn) {
         View view = turn.view();
-        Plan.Builder plan = turn.plan();
+        Plan.Builder plan = turn.newPlan();
         for (Revision revision : view.revisionsOf(service)) {
             boolean isKept = view.services()
                     .find(service)
@@ -142,6 +142,6 @@ final class Reaper {
                 plan.delete(Kind.REVISION, revision.id());
             }
         }
-        return plan.plan();
+        return plan.build();
     }
 }

@@ -63,7 +63,7 @@ public final class Rebalancer {
         this.rebalance = rebalance;
         this.view = turn.view();
         this.turn = turn;
-        this.plan = turn.plan();
+        this.plan = turn.newPlan();
         for (Rebalance.Move move : rebalance.moves()) {
             moves.put(move.slot(), move);
             leaving.add(move.task());
@@ -81,23 +81,23 @@ public final class Rebalancer {
                 continue;
             }
             Optional<String> obstacle =
-                    isReplicated ? obstacle(service, view) : Optional.of("only replicated services move");
+                    isReplicated ? findBlocker(service, view) : Optional.of("only replicated services move");
             if (obstacle.isPresent()) {
                 staying.put(service.id(), obstacle.get());
                 continue;
             }
             Map<Boolean, List<Task>> byPin =
-                    settled(service, view).collect(Collectors.partitioningBy(task -> isPinned(task, view)));
+                    steadyTasks(service, view).collect(Collectors.partitioningBy(task -> isPinned(task, view)));
             movable.put(service.id(), byPin.getOrDefault(false, List.of()));
             if (!byPin.getOrDefault(true, List.of()).isEmpty()) {
                 staying.put(
                         service.id(), "it is pinned to its volumes; `panal volume move` moves a volume with its tasks");
             }
         }
-        return new Proposal(RebalancePlanner.of(movable, view), staying);
+        return new Proposal(RebalancePlanner.plan(movable, view), staying);
     }
 
-    private static Stream<Task> settled(Service service, View view) {
+    private static Stream<Task> steadyTasks(Service service, View view) {
         return Slot.of(view.tasksOf(service.id())).values().stream()
                 .filter(slot -> slot.desired().size() == 1 && slot.isRunning())
                 .map(slot -> slot.desired().getFirst());
@@ -116,8 +116,8 @@ public final class Rebalancer {
         }
         VolumeClaims.Group group = VolumeClaims.group(volumes.getFirst().name(), view);
         return group.services().size() > 1
-                || !VolumeClaims.desired(task, view).stream().allMatch(VolumeUse::isOfSlot)
-                || Transfers.leftBehind(group, volumes.getFirst()).isPresent();
+                || !VolumeClaims.pinningUses(task, view).stream().allMatch(VolumeUse::isOfSlot)
+                || Transfers.checkWritableBindMounts(group, volumes.getFirst()).isPresent();
     }
 
     /// Begins a rebalance of a service with a disruption budget, when all members are well and some share a node
@@ -127,48 +127,48 @@ public final class Rebalancer {
         if (service.spec().maxUnavailable().isEmpty()
                 || view.countOf(service.id()).running() < service.spec().replicas()
                 || view.loads().shares(service.id()).size() >= service.spec().replicas()
-                || obstacle(service, view).isPresent()) {
+                || findBlocker(service, view).isPresent()) {
             return Plan.NOTHING;
         }
-        List<Task> tasks = settled(service, view).toList();
+        List<Task> tasks = steadyTasks(service, view).toList();
         List<Task> movable =
-                tasks.stream().filter(task -> movesUnasked(task, view)).toList();
-        List<Rebalance.Move> moves = RebalancePlanner.spreading(service, movable, view).stream()
-                .filter(move -> !wasTried(move.to(), service, turn))
+                tasks.stream().filter(task -> canMoveAutomatically(task, view)).toList();
+        List<Rebalance.Move> moves = RebalancePlanner.planSpread(service, movable, view).stream()
+                .filter(move -> !isInRetryDelay(move.to(), service, turn))
                 .toList();
-        if (moves.isEmpty() || tasks.stream().anyMatch(task -> isMoving(task, view))) {
+        if (moves.isEmpty() || tasks.stream().anyMatch(task -> hasVolumeInTransfer(task, view))) {
             return Plan.NOTHING;
         }
-        Plan.Builder plan = turn.plan();
-        if (DisruptionBudget.of(service, turn).isComplete() && plan.hasRoom()) {
-            plan.put(service.rebalancing(Rebalance.started(moves, turn.now())));
+        Plan.Builder plan = turn.newPlan();
+        if (DisruptionBudget.of(service, turn).areAllAvailable() && plan.hasRoom()) {
+            plan.put(service.withRebalance(Rebalance.start(moves, turn.now())));
             turn.decide(new Decision.RebalanceStart(service, moves.size(), Decision.Initiator.LEADER));
         }
-        plan.askAt(DisruptionBudget.retryAt(turn));
-        return plan.plan();
+        plan.recheckAt(DisruptionBudget.retryAt(turn));
+        return plan.build();
     }
 
     /// A volume that is not pinned, or a directory of the node, would be empty elsewhere.
-    private static boolean movesUnasked(Task task, View view) {
+    private static boolean canMoveAutomatically(Task task, View view) {
         List<Volume> volumes = VolumeClaims.of(task, view);
         long written = view.revisionOf(task).spec().mounts().stream()
-                .filter(mount -> !mount.readOnly() && !mount.source().isEmpty() && !SystemPaths.contain(mount.source()))
+                .filter(mount -> !mount.readOnly() && !mount.source().isEmpty() && !SystemPaths.isSystemPath(mount.source()))
                 .count();
         return !isPinned(task, view)
-                && written <= VolumeClaims.desired(task, view).size()
+                && written <= VolumeClaims.pinningUses(task, view).size()
                 && volumes.stream().allMatch(volume -> VolumeSettings.of(volume).movesAtDrain());
     }
 
-    private static boolean isMoving(Task task, View view) {
+    private static boolean hasVolumeInTransfer(Task task, View view) {
         return VolumeClaims.of(task, view).stream()
                 .anyMatch(volume -> volume.transfer().isPresent());
     }
 
-    private static boolean wasTried(Id<Node> target, Service service, Turn turn) {
+    private static boolean isInRetryDelay(Id<Node> target, Service service, Turn turn) {
         Meta changed = turn.view().nodes().require(target).meta();
         return service.rebalance()
-                .filter(last -> turn.dated(last.startedAt()).plus(RETRY_DELAY).isAfter(turn.now()))
-                .filter(last -> hasCostTask(last, service, turn.view())
+                .filter(last -> turn.adjustForClockJumps(last.startedAt()).plus(RETRY_DELAY).isAfter(turn.now()))
+                .filter(last -> causedTaskFailure(last, service, turn.view())
                         || (changed.updatedAt().isBefore(last.startedAt())
                                 && last.moves().stream()
                                         .anyMatch(move -> move.to().equals(target))))
@@ -176,12 +176,12 @@ public final class Rebalancer {
     }
 
     /// Then all nodes wait, changed or not: two on which members fail would take turns without a pause.
-    private static boolean hasCostTask(Rebalance last, Service service, View view) {
+    private static boolean causedTaskFailure(Rebalance last, Service service, View view) {
         return !last.message().isEmpty()
-                && view.failuresOf(service.revision()).stream().anyMatch(last::isLater);
+                && view.failuresOf(service.revision()).stream().anyMatch(last::isCreatedSinceStart);
     }
 
-    private static Optional<String> obstacle(Service service, View view) {
+    private static Optional<String> findBlocker(Service service, View view) {
         if (service.rebalanceUnderWay().isPresent()) {
             return Optional.of("an earlier rebalance still moves its tasks");
         }
@@ -190,7 +190,7 @@ public final class Rebalancer {
                 .isPresent()) {
             return Optional.of("its update has not completed");
         }
-        return Dependencies.awaited(service, view)
+        return Dependencies.findUnmet(service, view)
                 .map(Dependencies.UnmetDependency::sentence)
                 .map(reason -> "new tasks would not start: " + reason);
     }
@@ -199,7 +199,7 @@ public final class Rebalancer {
     public static void begin(List<Id<Service>> named, Turn turn) {
         propose(named, turn.view()).moves().byService().forEach((id, moves) -> {
             Service service = turn.view().services().require(id);
-            turn.put(service.rebalancing(Rebalance.started(moves, turn.now())));
+            turn.put(service.withRebalance(Rebalance.start(moves, turn.now())));
             turn.decide(new Decision.RebalanceStart(service, moves.size(), Decision.Initiator.USER));
         });
     }
@@ -218,12 +218,12 @@ public final class Rebalancer {
         } else {
             rebalancer.advance(moving);
         }
-        return rebalancer.plan.plan();
+        return rebalancer.plan.build();
     }
 
     private void advance(List<Slot> slots) {
         UpdateConfig rules = service.spec().updateConfig().orElse(ServiceSpec.DEFAULT_UPDATE);
-        Duration monitor = Updater.monitor(rules);
+        Duration monitor = Updater.monitorPeriod(rules);
         List<Updater.SlotProgress> tried = new ArrayList<>();
         List<Slot> left = new ArrayList<>();
         for (Slot slot : slots) {
@@ -242,23 +242,23 @@ public final class Rebalancer {
                                 task.status().err().isEmpty()
                                         ? task.status().message()
                                         : task.status().err()))
-                .or(() -> slots.stream().flatMap(this::failedMoves).findFirst())
+                .or(() -> slots.stream().flatMap(this::volumeMoveErrors).findFirst())
                 .or(() -> left.isEmpty()
                         ? Optional.empty()
-                        : Dependencies.awaited(service, view).map(Dependencies.UnmetDependency::sentence));
-        if (failure.isPresent() || (left.isEmpty() && updater.busy(tried, monitor) == 0)) {
+                        : Dependencies.findUnmet(service, view).map(Dependencies.UnmetDependency::sentence));
+        if (failure.isPresent() || (left.isEmpty() && updater.countBusySlots(tried, monitor) == 0)) {
             end(
                     slots,
                     failure.orElse(
                             tried.size() < slots.size() ? "tasks or nodes have changed since the plan was made" : ""));
             return;
         }
-        slots.stream().filter(slot -> slot.desired().size() > 1).forEach(this::attend);
+        slots.stream().filter(slot -> slot.desired().size() > 1).forEach(this::finishStartFirst);
         long atOnce = rules.parallelism() == 0 ? Long.MAX_VALUE : rules.parallelism();
-        long free = atOnce - updater.busy(tried, rules.delay().orElse(Duration.ZERO));
+        long free = atOnce - updater.countBusySlots(tried, rules.delay().orElse(Duration.ZERO));
         if (left.stream().anyMatch(slot -> !VolumeClaims.of(slot.newest(), view).isEmpty())) {
             // A transfer would outlive a failed rebalance, so the previous member must first prove itself.
-            free = Math.min(free, 1 - updater.busy(tried, monitor));
+            free = Math.min(free, 1 - updater.countBusySlots(tried, monitor));
         }
         for (int i = 0; i < left.size() && i < free && plan.hasRoom(); i++) {
             move(left.get(i), rules.order());
@@ -270,14 +270,14 @@ public final class Rebalancer {
         if (volumes.isEmpty()) {
             if (updater.replace(slot, order)) {
                 // The next turn shows whether the new task has got a node.
-                plan.askAt(turn.now());
+                plan.recheckAt(turn.now());
             }
-        } else if (canLeave(volumes)) {
+        } else if (canTransfer(volumes)) {
             transfer(
                     volumes,
                     Objects.requireNonNull(moves.get(slot.key().number())).to());
         } else {
-            plan.askAt(DisruptionBudget.retryAt(turn));
+            plan.recheckAt(DisruptionBudget.retryAt(turn));
         }
     }
 
@@ -286,25 +286,25 @@ public final class Rebalancer {
         Rebalance.Move move = Objects.requireNonNull(moves.get(failed.origin().slot()));
         List<Volume> volumes = VolumeClaims.of(failed, view);
         if (volumes.stream().allMatch(volume -> volume.isOwnedBy(move.to()))
-                && canLeave(volumes)
+                && canTransfer(volumes)
                 && fitsOn(move.from())
                 && plan.hasRoom()) {
             transfer(volumes, move.from());
         }
     }
 
-    private boolean canLeave(List<Volume> volumes) {
+    private boolean canTransfer(List<Volume> volumes) {
         return !volumes.isEmpty()
                 && volumes.stream()
                         .allMatch(volume -> Transfers.obstacle(volume, view).isEmpty());
     }
 
     private void transfer(List<Volume> volumes, Id<Node> target) {
-        var transfer = Volume.Transfer.begun(turn.newId().value(), target, Optional.empty());
+        var transfer = Volume.Transfer.start(turn.newId().value(), target, Optional.empty());
         volumes.forEach(volume -> plan.put(volume.withTransfer(transfer)));
     }
 
-    private Stream<String> failedMoves(Slot slot) {
+    private Stream<String> volumeMoveErrors(Slot slot) {
         return VolumeClaims.of(slot.newest(), view).stream()
                 .flatMap(volume -> volume
                         .transfers()
@@ -328,16 +328,16 @@ public final class Rebalancer {
     }
 
     /// In start-first order, stops the old task when the new one runs, or the new one if no node takes it.
-    private void attend(Slot slot) {
+    private void finishStartFirst(Slot slot) {
         Task fresh = slot.desired().getLast();
         boolean isRefused = fresh.status().state() == TaskState.PENDING
                 && (!fresh.status().err().isEmpty() || service.spec().isFenced());
         if ((isRefused || fresh.status().state() == TaskState.RUNNING) && plan.hasRoom()) {
-            keepOne(slot);
+            stopSpareTask(slot);
         }
     }
 
-    private void keepOne(Slot slot) {
+    private void stopSpareTask(Slot slot) {
         Task fresh = slot.desired().getLast();
         Task spare = fresh.status().isReady() ? slot.desired().getFirst() : fresh;
         plan.put(spare.withDesiredState(TaskState.SHUTDOWN));
@@ -348,11 +348,11 @@ public final class Rebalancer {
             if (slot.desired().size() > 1
                     && leaving.contains(slot.desired().getFirst().id())
                     && plan.hasRoom()) {
-                keepOne(slot);
+                stopSpareTask(slot);
             }
         }
         if (plan.hasRoom()) {
-            plan.put(service.rebalancing(rebalance.ended(reason)));
+            plan.put(service.withRebalance(rebalance.finish(reason)));
         }
     }
 }

@@ -64,7 +64,7 @@ public final class ReleaseVerdicts {
         Set<String> ended = examined.stream()
                 .flatMap(id -> view.services().find(id).stream())
                 .filter(service ->
-                        turn.draft().changes(service) && service.updateStatus().isPresent())
+                        turn.draft().hasChangeFor(service) && service.updateStatus().isPresent())
                 .filter(service -> service.isRolledBack() || !Updater.isUnderWay(service))
                 .map(service -> Stacks.of(service, view))
                 .collect(Collectors.toCollection(TreeSet::new));
@@ -75,7 +75,7 @@ public final class ReleaseVerdicts {
             String stack = release.origin().stack();
             if ((isDue && !turn.isFull()) || ended.contains(stack)) {
                 if (ended.contains(stack) || view.inStack(Kind.USER, stack).isEmpty()) {
-                    judge(release, view, turn);
+                    updateVerdict(release, view, turn);
                 } else {
                     deferred.add(stack, carrier.id());
                 }
@@ -91,29 +91,29 @@ public final class ReleaseVerdicts {
                         .find(carrier)
                         .flatMap(Revision::release)
                         .filter(release -> release.judgement().isOpen())
-                        .ifPresent(release -> judge(release, turn.view(), turn)));
+                        .ifPresent(release -> updateVerdict(release, turn.view(), turn)));
         if (isDue) {
             due = turn.now().plus(POLL_INTERVAL.multipliedBy(1 + tasks / TASKS_PER_INTERVAL));
         }
     }
 
-    private static void judge(StackRelease release, View view, Turn turn) {
+    private static void updateVerdict(StackRelease release, View view, Turn turn) {
         var writer = new HistoryWriter(release.origin().stack(), turn);
         if (view.servicesOfStack(writer.stack()).isEmpty()
-                && hasLasted(release.origin().at(), START_TIMEOUT, turn)) {
+                && hasElapsed(release.origin().at(), START_TIMEOUT, turn)) {
             writer.erase();
             return;
         }
-        Outcome next = of(release, view, turn);
-        if (next.verdict() == Verdict.FAILED && hasLasted(release.origin().at(), RECOVERY_TIMEOUT, turn)) {
-            next = next.closed();
+        Outcome next = evaluate(release, view, turn);
+        if (next.verdict() == Verdict.FAILED && hasElapsed(release.origin().at(), RECOVERY_TIMEOUT, turn)) {
+            next = next.asFinal();
         }
         if (next.verdict() != release.judgement().verdict() || !next.isOpen()) {
-            writer.put(release.withJudgement(next));
+            writer.put(release.withOutcome(next));
         }
     }
 
-    static Outcome of(StackRelease release, View view, Turn turn) {
+    static Outcome evaluate(StackRelease release, View view, Turn turn) {
         Optional<Turn.Suspect> suspect = turn.suspect();
         var history = new StackHistory(release.origin().stack(), view);
         List<Outcome> all = new ArrayList<>();
@@ -121,24 +121,24 @@ public final class ReleaseVerdicts {
         release.services()
                 .forEach((name, id) -> all.add(view.serviceNamed(name)
                         .filter(service -> Stacks.of(service, view).equals(history.stack()))
-                        .flatMap(service -> of(service, history.find(id, Member.class), release, view, turn))
-                        .orElseGet(() -> overtaken(release, name))));
-        suspect.ifPresentOrElse(turn::worksFor, turn::worksForAll);
+                        .flatMap(service -> evaluateService(service, history.find(id, Member.class), release, view, turn))
+                        .orElseGet(() -> supersededVerdict(release, name))));
+        suspect.ifPresentOrElse(turn::setSuspect, turn::clearSuspect);
         return all.stream().min(Comparator.comparing(Outcome::verdict)).orElse(Outcome.PENDING);
     }
 
     /// A repair by hand does not make a release good.
-    private static Outcome overtaken(StackRelease release, String service) {
+    private static Outcome supersededVerdict(StackRelease release, String service) {
         return release.judgement().verdict() == Verdict.FAILED
-                ? release.judgement().closed()
+                ? release.judgement().asFinal()
                 : new Outcome(Verdict.SUPERSEDED, service, "somebody has changed it meanwhile", false);
     }
 
     /// @return empty if the service is no longer that of the release
-    private static Optional<Outcome> of(
+    private static Optional<Outcome> evaluateService(
             Service service, Optional<Member> member, StackRelease release, View view, Turn turn) {
         String name = service.spec().name();
-        if (!turn.attends(service.id())) {
+        if (!turn.tryWorkOn(service.id())) {
             return Optional.of(failure(name, "it is set aside"));
         }
         boolean isUndone = service.isRolledBack()
@@ -147,44 +147,44 @@ public final class ReleaseVerdicts {
                         .filter(at -> !at.isBefore(release.origin().at()))
                         .isPresent();
         if (isUndone) {
-            return Optional.of(new Outcome(Verdict.ROLLED_BACK, name, reason(service, view), false));
+            return Optional.of(new Outcome(Verdict.ROLLED_BACK, name, updateFailureReason(service, view), false));
         }
         if (member.filter(recorded ->
                         !recorded.spec().taskTemplate().equals(service.spec().taskTemplate()))
                 .isPresent()) {
             return Optional.empty();
         }
-        return Optional.of(service.isPaused() ? failure(name, reason(service, view)) : ofTasks(service, view, turn));
+        return Optional.of(service.isPaused() ? failure(name, updateFailureReason(service, view)) : evaluateTasks(service, view, turn));
     }
 
-    private static Outcome ofTasks(Service service, View view, Turn turn) {
+    private static Outcome evaluateTasks(Service service, View view, Turn turn) {
         if (service.spec().extensions().schedule().isPresent()) {
             return SUCCESS;
         }
         var outdated = new OutdatedTasks(view, service);
         List<Task> tasks = view.tasksOf(service.id()).stream()
                 .filter(task -> task.origin().jobIteration() == Jobs.iteration(service))
-                .filter(task -> Jobs.isJob(service) || !outdated.is(task))
+                .filter(task -> Jobs.isJob(service) || !outdated.isOutdated(task))
                 .toList();
         List<Outcome> slots = Slot.of(tasks).values().stream()
-                .map(slot -> ofSlot(service, slot, turn))
+                .map(slot -> evaluateSlot(service, slot, turn))
                 .toList();
         long desired = service.spec().mode() instanceof ServiceSpec.Mode.Global
-                ? GlobalOrchestrator.eligible(service, view.nodes().all(), view).size()
+                ? GlobalOrchestrator.eligibleNodes(service, view.nodes().all(), view).size()
                 : DependencyProgress.of(service, view).desired();
         if (!Updater.isUnderWay(service)
                 && slots.stream().filter(SUCCESS::equals).count() >= desired) {
             return SUCCESS;
         }
         boolean isStuck = view.countOf(service.id()).live() == 0
-                && hasLasted(service.meta().updatedAt(), START_TIMEOUT, turn);
+                && hasElapsed(service.meta().updatedAt(), START_TIMEOUT, turn);
         return slots.stream()
                 .filter(slot -> slot.verdict() == Verdict.FAILED)
                 .findFirst()
                 .orElse(isStuck ? failure(service.spec().name(), "it has no task") : Outcome.PENDING);
     }
 
-    private static Outcome ofSlot(Service service, Slot slot, Turn turn) {
+    private static Outcome evaluateSlot(Service service, Slot slot, Turn turn) {
         Task task = slot.newest();
         TaskState state = task.status().state();
         Optional<Task> ended = slot.tasks().stream().filter(Task::isEnded).reduce((_, last) -> last);
@@ -198,30 +198,30 @@ public final class ReleaseVerdicts {
                         .filter(delay -> delay.toSeconds() > 5)
                         .isPresent();
         // A client that has waited for the monitoring period must find the verdict.
-        Duration monitor = Updater.monitor(service.spec().updateConfig().orElse(ServiceSpec.DEFAULT_UPDATE))
+        Duration monitor = Updater.monitorPeriod(service.spec().updateConfig().orElse(ServiceSpec.DEFAULT_UPDATE))
                 .minus(POLL_INTERVAL);
         boolean isStable = state == TaskState.RUNNING
                 && task.isDesired()
                 && !Jobs.isJob(service)
                 && task.pace()
                         .runningSince()
-                        .filter(since -> hasLasted(since, monitor, turn))
+                        .filter(since -> hasElapsed(since, monitor, turn))
                         .isPresent();
         if (isStable || isPeriodic || state == TaskState.COMPLETE) {
             return SUCCESS;
         }
         String name = service.spec().name();
         if (task.pace().crashes() >= CRASH_LOOP || state == TaskState.FAILED || state == TaskState.REJECTED) {
-            return failure(name, "its tasks end" + ended.map(ReleaseVerdicts::error).orElse(""));
+            return failure(name, "its tasks end" + ended.map(ReleaseVerdicts::errorSuffix).orElse(""));
         }
         return task.isDesired()
                         && state != TaskState.RUNNING
-                        && hasLasted(task.meta().createdAt(), START_TIMEOUT, turn)
-                ? failure(name, "a task has not started in ten minutes" + error(task))
+                        && hasElapsed(task.meta().createdAt(), START_TIMEOUT, turn)
+                ? failure(name, "a task has not started in ten minutes" + errorSuffix(task))
                 : Outcome.PENDING;
     }
 
-    private static String reason(Service service, View view) {
+    private static String updateFailureReason(Service service, View view) {
         return failureOfUpdate(service, view)
                 .orElse(service.updateStatus().orElseThrow().message());
     }
@@ -236,10 +236,10 @@ public final class ReleaseVerdicts {
                         || task.status().state() == TaskState.REJECTED)
                 .filter(task -> !task.meta().updatedAt().isBefore(since))
                 .max(Comparator.comparing(task -> task.meta().createdAt()))
-                .map(task -> "a new task has failed" + error(task));
+                .map(task -> "a new task has failed" + errorSuffix(task));
     }
 
-    private static String error(Task task) {
+    private static String errorSuffix(Task task) {
         return task.status().err().isEmpty() ? "" : ": " + task.status().err();
     }
 
@@ -247,7 +247,7 @@ public final class ReleaseVerdicts {
         return new Outcome(Verdict.FAILED, service, cause, true);
     }
 
-    private static boolean hasLasted(Instant stamp, Duration time, Turn turn) {
-        return !turn.dated(stamp).plus(time).isAfter(turn.now());
+    private static boolean hasElapsed(Instant stamp, Duration time, Turn turn) {
+        return !turn.adjustForClockJumps(stamp).plus(time).isAfter(turn.now());
     }
 }

@@ -17,50 +17,50 @@ import java.util.TreeMap;
 
 /// Keeps as many slots as a service has replicas.
 final class ReplicatedOrchestrator {
-    private record RankedSlot(Slot slot, boolean idle, int copy) {}
+    private record RankedSlot(Slot slot, boolean idle, int indexOnNode) {}
 
     /// The last tasks in this order are removed first: those that are not running, then those on nodes with many
     /// tasks of the service.
     private static final Comparator<RankedSlot> BY_WORTH = Comparator.comparing(RankedSlot::idle)
-            .thenComparingInt(RankedSlot::copy)
+            .thenComparingInt(RankedSlot::indexOnNode)
             .thenComparing(ranked -> ranked.slot().key());
 
     private ReplicatedOrchestrator() {}
 
     static Plan reconcile(Service service, long replicas, Turn turn) {
-        Plan.Builder plan = turn.plan();
+        Plan.Builder plan = turn.newPlan();
         UsedNumbers taken = turn.view().countOf(service.id()).taken();
         if (taken.count() < replicas) {
-            open(service, replicas - taken.count(), taken, turn, plan);
+            addSlots(service, replicas - taken.count(), taken, turn, plan);
         } else if (taken.count() > replicas) {
             Collection<Slot> slots = Slot.of(turn.view().tasksOf(service.id())).values();
             boolean ownVolumes = VolumeUse.of(service, service.spec().taskTemplate(), 1).stream()
                     .anyMatch(use -> use.isOfSlot() || use.isExclusive());
             // Slots with data of their own are removed from the end, so that no load decides whose data stays in use.
-            List<Slot> surplus = ownVolumes ? slots.stream().skip(replicas).toList() : surplus(slots, replicas);
-            PreStartHooks.remember(service, turn.view(), plan);
-            surplus.forEach(slot -> close(slot.tasks(), plan));
+            List<Slot> surplus = ownVolumes ? slots.stream().skip(replicas).toList() : chooseSlotsToRemove(slots, replicas);
+            PreStartHooks.markRevisionPrepared(service, turn.view(), plan);
+            surplus.forEach(slot -> removeTasks(slot.tasks(), plan));
         }
-        return plan.plan();
+        return plan.build();
     }
 
     /// Uses the lowest free slot numbers first, like Swarm.
-    private static void open(Service service, long missing, UsedNumbers taken, Turn turn, Plan.Builder plan) {
+    private static void addSlots(Service service, long missing, UsedNumbers taken, Turn turn, Plan.Builder plan) {
         long number = 0;
         for (int opened = 0; opened < missing && plan.hasRoom(); opened++) {
-            number = taken.free(number + 1, Integer.MAX_VALUE).orElseThrow();
+            number = taken.firstFree(number + 1, Integer.MAX_VALUE).orElseThrow();
             plan.put(Tasks.inSlot(turn, service, Slot.Key.of(Math.toIntExact(number)), TaskState.RUNNING));
         }
     }
 
-    private static List<Slot> surplus(Collection<Slot> slots, long replicas) {
+    private static List<Slot> chooseSlotsToRemove(Collection<Slot> slots, long replicas) {
         NavigableMap<String, Integer> copies = new TreeMap<>();
         List<RankedSlot> ranked = new ArrayList<>();
         List<Slot> runningFirst = slots.stream()
                 .sorted(Comparator.comparing(slot -> !slot.isRunning()))
                 .toList();
         for (Slot slot : runningFirst) {
-            int copy = slot.place()
+            int copy = slot.nodeId()
                     .map(node -> copies.merge(node.value(), 1, Integer::sum))
                     .orElse(Integer.MAX_VALUE);
             ranked.add(new RankedSlot(slot, !slot.isRunning(), copy));
@@ -69,7 +69,7 @@ final class ReplicatedOrchestrator {
     }
 
     /// Stops tasks permanently. Deletes tasks without a node immediately.
-    static void close(Collection<Task> tasks, Plan.Builder plan) {
+    static void removeTasks(Collection<Task> tasks, Plan.Builder plan) {
         for (Task task : tasks) {
             if (!plan.hasRoom()) {
                 return;

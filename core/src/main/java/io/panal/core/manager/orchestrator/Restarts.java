@@ -52,10 +52,10 @@ final class Restarts {
 
     /// Stops the tasks of a slot that have ended or may not stay, and creates a replacement if the restart policy
     /// allows it.
-    void settle(Service service, Slot slot, DisruptionBudget budget, Plan.Builder plan) {
+    void replaceEndedTasks(Service service, Slot slot, DisruptionBudget budget, Plan.Builder plan) {
         List<Task> over = new ArrayList<>();
         for (Task task : slot.desired()) {
-            if (!isDone(service, task) && (mustLeave(task, budget, plan) || isOver(task, plan))) {
+            if (!isCompletedJobTask(service, task) && (mustLeave(task, budget, plan) || isDueForReplacement(task, plan))) {
                 over.add(task);
             }
         }
@@ -66,7 +66,7 @@ final class Restarts {
         List<Task> left =
                 slot.desired().stream().filter(task -> !over.contains(task)).toList();
         Task last = over.getLast();
-        if (left.isEmpty() || isBehind(service, last, left)) {
+        if (left.isEmpty() || leavesOnlyOldTasks(service, last, left)) {
             replace(service, slot, last, plan);
         }
     }
@@ -77,9 +77,9 @@ final class Restarts {
             return false;
         }
         boolean yields = budget.protects(task) && isSiblingMoving(task);
-        boolean mayGo = (!yields && budget.take(task)) || placement.mustFollow(task);
+        boolean mayGo = (!yields && budget.tryDisrupt(task)) || placement.mustFollowVolume(task);
         if (!mayGo) {
-            plan.askAt(DisruptionBudget.retryAt(turn));
+            plan.recheckAt(DisruptionBudget.retryAt(turn));
         }
         return mayGo;
     }
@@ -96,57 +96,57 @@ final class Restarts {
     }
 
     /// Whether a job's task has succeeded.
-    private static boolean isDone(Service service, Task task) {
+    private static boolean isCompletedJobTask(Service service, Task task) {
         return Jobs.isJob(service) && task.status().state() == TaskState.COMPLETE;
     }
 
     /// If a replacement ends before its delay is over, it keeps its slot until then. Otherwise a task that fails
     /// during its preparation would be replaced again and again without delay.
-    private boolean isOver(Task task, Plan.Builder plan) {
-        Instant start = startOf(task);
+    private boolean isDueForReplacement(Task task, Plan.Builder plan) {
+        Instant start = earliestStart(task);
         if (task.isEnded() && start.isAfter(turn.now())) {
-            plan.askAt(start);
+            plan.recheckAt(start);
             return false;
         }
         return task.isEnded();
     }
 
-    private Instant startOf(Task task) {
+    private Instant earliestStart(Task task) {
         Instant made = task.meta().createdAt();
         Duration delay = Duration.between(made, task.pace().startAfter().orElse(made));
-        return turn.dated(made).plus(delay);
+        return turn.adjustForClockJumps(made).plus(delay);
     }
 
     /// Whether the lost task was the new one of a start-first update, so that only old tasks are left.
-    private static boolean isBehind(Service service, Task lost, List<Task> left) {
+    private static boolean leavesOnlyOldTasks(Service service, Task lost, List<Task> left) {
         Id<Revision> current = service.revision();
         return lost.origin().revision().equals(current)
                 && left.stream().noneMatch(task -> task.origin().revision().equals(current));
     }
 
     private void replace(Service service, Slot slot, Task lost, Plan.Builder plan) {
-        boolean isHomeless = slot.key().isNode() && placement.isMisplaced(lost);
+        boolean isHomeless = slot.key().isGlobal() && placement.isMisplaced(lost);
         // A task that stops for its volume has not ended by itself, so the restart policy does not apply.
-        boolean follows = !lost.isEnded() && placement.mustFollow(lost);
-        if (isHomeless || !(follows || allows(lost))) {
+        boolean follows = !lost.isEnded() && placement.mustFollowVolume(lost);
+        if (isHomeless || !(follows || allowsRestart(lost))) {
             return;
         }
         // Failures on the node that a volume leaves say nothing about its next one.
-        boolean startsAnew = placement.mustFollow(lost) && !isPeriodic(lost);
-        int crashes = startsAnew ? 0 : crashes(service, lost);
+        boolean startsAnew = placement.mustFollowVolume(lost) && !isPeriodic(lost);
+        int crashes = startsAnew ? 0 : countConsecutiveCrashes(service, lost);
         // The delay applies only after a failure. A task that lost its node has not failed.
-        Instant start = hasFailed(lost) && !startsAnew
-                ? turn.now().plus(delay(policyOf(lost), isPeriodic(lost) ? 0 : crashes))
+        Instant start = hasExitedByItself(lost) && !startsAnew
+                ? turn.now().plus(restartDelay(policyOf(lost), isPeriodic(lost) ? 0 : crashes))
                 : turn.now();
         if (lost.status().state() == TaskState.FAILED && !startsAnew && mayNeedQuorum(service)) {
-            start = startWithOthers(
-                    service, turn.now().plus(delay(policyOf(lost), Math.min(crashes, MEMBER_CRASHES_MAX))));
+            start = alignStartWithPeers(
+                    service, turn.now().plus(restartDelay(policyOf(lost), Math.min(crashes, MEMBER_CRASHES_MAX))));
         }
         Task replacement = UpdatePrePulls.keepsRevision(lost, service, view)
-                ? Tasks.like(lost, turn)
+                ? Tasks.replacementWithSameRevision(lost, turn)
                 : Tasks.inSlot(turn, service, slot.key(), TaskState.READY);
-        plan.put(replacement.startingAfter(start).restartedAt(history(service, lost), crashes));
-        plan.askAt(start);
+        plan.put(replacement.withStartAfter(start).withRestartHistory(restartTimes(service, lost), crashes));
+        plan.recheckAt(start);
         turn.decide(explainReplacement(service, lost));
     }
 
@@ -160,7 +160,7 @@ final class Restarts {
     }
 
     private ReplacementReason findReason(Task lost, Optional<Node> node) {
-        if (hasFailed(lost)) {
+        if (hasExitedByItself(lost)) {
             return switch (lost.status().state()) {
                 case COMPLETE -> ReplacementReason.COMPLETED;
                 case REJECTED -> ReplacementReason.REJECTED;
@@ -179,38 +179,38 @@ final class Restarts {
         if (lost.isEnded()) {
             return ReplacementReason.STOPPED;
         }
-        return placement.mustFollow(lost) ? ReplacementReason.VOLUME : ReplacementReason.UNSUITABLE_NODE;
+        return placement.mustFollowVolume(lost) ? ReplacementReason.VOLUME : ReplacementReason.UNSUITABLE_NODE;
     }
 
     private static boolean mayNeedQuorum(Service service) {
         return service.spec().maxUnavailable().isPresent()
                 || service.spec().taskTemplate().containerSpec().stream()
-                        .anyMatch(container -> container.namesSlots()
+                        .anyMatch(container -> container.hasSlotHostname()
                                 && container.healthcheck().isPresent());
     }
 
     /// Members that fail without each other could take turns for ever, so one starts with the next that waits.
-    private Instant startWithOthers(Service service, Instant latest) {
+    private Instant alignStartWithPeers(Service service, Instant latest) {
         return view.tasksOf(service.id()).stream()
                 .limit(MEMBER_TASKS_MAX)
                 .filter(task -> task.desiredState() == TaskState.READY && task.isAssigned() && !task.isEnded())
-                .map(this::startOf)
+                .map(this::earliestStart)
                 .filter(start -> start.isAfter(turn.now()) && start.isBefore(latest))
                 .min(Comparator.naturalOrder())
                 .orElse(latest);
     }
 
     /// The length of the slot's crash loop after a task is lost. A stable run or an update ends the loop.
-    private int crashes(Service service, Task lost) {
-        Instant end = lost.isEnded() ? turn.dated(lost.status().timestamp()) : turn.now();
+    private int countConsecutiveCrashes(Service service, Task lost) {
+        Instant end = lost.isEnded() ? turn.adjustForClockJumps(lost.status().timestamp()) : turn.now();
         boolean wasStable = lost.pace()
                 .runningSince()
-                .filter(begin -> !turn.dated(begin).plus(Task.Timing.STABLE_RUN).isAfter(end))
+                .filter(begin -> !turn.adjustForClockJumps(begin).plus(Task.Timing.STABLE_RUN).isAfter(end))
                 .isPresent();
         if (wasStable || !lost.origin().revision().equals(service.revision())) {
             return 0;
         }
-        return lost.pace().crashes() + (hasFailed(lost) && !awaitsStandby(lost) ? 1 : 0);
+        return lost.pace().crashes() + (hasExitedByItself(lost) && !awaitsStandby(lost) ? 1 : 0);
     }
 
     /// People repeat a command by a restart delay, and rely on its period.
@@ -221,7 +221,7 @@ final class Restarts {
 
     /// The policy's delay, or the backoff if that is longer. A policy that counts attempts in a window gets no
     /// backoff, because slower attempts would never reach its limit.
-    private static Duration delay(RestartPolicy policy, int crashes) {
+    private static Duration restartDelay(RestartPolicy policy, int crashes) {
         Duration least = policy.delay().orElse(DEFAULT_DELAY);
         boolean hasWindow = policy.maxAttempts().orElse(0L) > 0
                 && policy.window().filter(Duration::isPositive).isPresent();
@@ -233,7 +233,7 @@ final class Restarts {
     }
 
     /// Whether the task ended by itself, and neither lost its node nor went down with its host.
-    private static boolean hasFailed(Task task) {
+    private static boolean hasExitedByItself(Task task) {
         return task.isEnded()
                 && task.status().state() != TaskState.ORPHANED
                 && task.status().state() != TaskState.SHUTDOWN;
@@ -255,13 +255,13 @@ final class Restarts {
         return view.revisionOf(task).spec().restart();
     }
 
-    private List<Instant> history(Service service, Task lost) {
+    private List<Instant> restartTimes(Service service, Task lost) {
         long counted = policyOf(lost).maxAttempts().orElse(0L);
         if (counted <= 0 || !lost.origin().revision().equals(service.revision())) {
             return List.of();
         }
         List<Instant> times = new ArrayList<>(lost.pace().restarts());
-        if (hasFailed(lost) && !awaitsStandby(lost)) {
+        if (hasExitedByItself(lost) && !awaitsStandby(lost)) {
             times.add(turn.now());
         }
         int kept = (int) Math.min(counted, turn.limits().restartsRemembered());
@@ -269,7 +269,7 @@ final class Restarts {
     }
 
     /// Whether the restart policy allows a replacement for a task that has ended.
-    boolean allows(Task lost) {
+    boolean allowsRestart(Task lost) {
         RestartPolicy policy = policyOf(lost);
         boolean desired = switch (policy.condition().orElse(Condition.ANY)) {
             case ANY -> true;
@@ -277,13 +277,13 @@ final class Restarts {
             case NONE -> false;
         };
         long most = policy.maxAttempts().orElse(0L);
-        if (!desired || most <= 0 || !hasFailed(lost) || awaitsStandby(lost)) {
+        if (!desired || most <= 0 || !hasExitedByItself(lost) || awaitsStandby(lost)) {
             return desired;
         }
         Duration window = policy.window().orElse(Duration.ZERO);
         Instant since = window.isZero() ? Instant.EPOCH : turn.now().minus(window);
         long attempts = lost.pace().restarts().stream()
-                .filter(time -> !turn.dated(time).isBefore(since))
+                .filter(time -> !turn.adjustForClockJumps(time).isBefore(since))
                 .count();
         return attempts < Math.min(most, turn.limits().restartsRemembered());
     }
@@ -295,17 +295,17 @@ final class Restarts {
             if (task.desiredState() != TaskState.READY) {
                 continue;
             }
-            Instant start = hasVolumeMovedSince(task) ? turn.now() : startOf(task);
-            Optional<Duration> grace = graceOfOthers(slot, task);
-            Instant timeout = turn.dated(task.meta().createdAt())
+            Instant start = hasVolumeMovedSince(task) ? turn.now() : earliestStart(task);
+            Optional<Duration> grace = predecessorStopGrace(slot, task);
+            Instant timeout = turn.adjustForClockJumps(task.meta().createdAt())
                     .plus(turn.limits().oldTaskWait())
                     .plus(grace.orElse(Duration.ZERO));
             if (start.isAfter(turn.now())) {
-                plan.askAt(start);
+                plan.recheckAt(start);
             } else if (grace.isPresent() && timeout.isAfter(turn.now())) {
-                plan.askAt(timeout);
+                plan.recheckAt(timeout);
             } else if (plan.hasRoom()) {
-                plan.put(task.withDesiredState(Jobs.goal(service)));
+                plan.put(task.withDesiredState(Jobs.desiredTaskState(service)));
             }
         }
     }
@@ -321,7 +321,7 @@ final class Restarts {
 
     /// How long to wait for other tasks in the slot to end; empty if there are none. Two running tasks could write
     /// to the same volume.
-    private Optional<Duration> graceOfOthers(Slot slot, Task successor) {
+    private Optional<Duration> predecessorStopGrace(Slot slot, Task successor) {
         return slot.tasks().stream()
                 .filter(task -> !task.id().equals(successor.id())
                         && !task.isDesired()

@@ -27,7 +27,7 @@ public final class Revisions {
     public static Choice forSpec(Id<Service> service, ServiceSpec spec, ImageAccess access, Turn turn) {
         View view = turn.view();
         Optional<Revision> known = view.revisionsOf(service).stream()
-                .filter(revision -> revision.serves(spec))
+                .filter(revision -> revision.matches(spec))
                 .findFirst();
         Optional<Revision> present =
                 view.services().find(service).flatMap(found -> view.revisions().find(found.revision()));
@@ -37,7 +37,7 @@ public final class Revisions {
                 service,
                 spec.taskTemplate(),
                 spec.hostPorts(),
-                spec.extensions().ofTask(),
+                spec.extensions().taskExtensions(),
                 "",
                 "",
                 false,
@@ -49,13 +49,13 @@ public final class Revisions {
         Optional<Revision> ofSameRegistry = present.filter(revision ->
                         ImageNames.domain(revision.imageName()).equals(ImageNames.domain(plain.imageName())))
                 .or(() -> known);
-        Revision chosen = plain.authorised(firstOf(access.registryAuth(), ofSameRegistry.map(Revision::registryAuth)))
-                .withManagerDigest(firstOf(
+        Revision chosen = plain.withRegistryAuth(sentOrStored(access.registryAuth(), ofSameRegistry.map(Revision::registryAuth)))
+                .withManagerDigest(sentOrStored(
                         access.managerDigest(), known.or(() -> ofSameTag).map(Revision::managerDigest)));
         return new Choice(chosen.id(), known.equals(Optional.of(chosen)) ? Optional.empty() : Optional.of(chosen));
     }
 
-    private static String firstOf(String sent, Optional<String> stored) {
+    private static String sentOrStored(String sent, Optional<String> stored) {
         return sent.isEmpty() ? stored.orElse("") : sent;
     }
 }

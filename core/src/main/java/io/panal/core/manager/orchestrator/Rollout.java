@@ -30,7 +30,7 @@ final class Rollout {
     private final NavigableMap<Instant, Integer> starts = new TreeMap<>();
 
     /// Takes a slot out, because its tasks or its node have changed.
-    void take(Slot.Key slot) {
+    void remove(Slot.Key slot) {
         left.remove(slot);
         watched.remove(slot);
         Optional.ofNullable(settled.remove(slot))
@@ -48,16 +48,16 @@ final class Rollout {
         return next;
     }
 
-    void leave(Slot.Key slot) {
+    void addPending(Slot.Key slot) {
         left.add(slot);
     }
 
-    void watch(Slot.Key slot) {
+    void addWatched(Slot.Key slot) {
         watched.add(slot);
     }
 
     /// @param since when its new task began to run
-    void settle(Slot.Key slot, boolean wasServed, Instant since) {
+    void addUpdated(Slot.Key slot, boolean wasServed, Instant since) {
         settled.put(slot, since);
         if (!wasServed) {
             unserved.add(slot);
@@ -70,11 +70,11 @@ final class Rollout {
         return left.size() + settled.size();
     }
 
-    int unserved() {
+    int countPreviouslyDown() {
         return unserved.size();
     }
 
-    Instant lastSettled() {
+    Instant lastUpdatedAt() {
         return starts.isEmpty() ? Instant.EPOCH : starts.lastKey();
     }
 }

@@ -11,7 +11,7 @@ public final class Rollouts {
     private final NavigableMap<Id<Service>, Rollout> known = new TreeMap<>();
 
     /// The next examination of each service reads all of its slots.
-    public void forget() {
+    public void clear() {
         known.clear();
     }
 
@@ -20,7 +20,7 @@ public final class Rollouts {
         return Optional.ofNullable(known.remove(service));
     }
 
-    void keep(Id<Service> service, Rollout rollout) {
+    void put(Id<Service> service, Rollout rollout) {
         known.put(service, rollout);
     }
 }

@@ -36,8 +36,8 @@ final class Schedules {
             return Plan.NOTHING;
         }
         Cron cron = times.get();
-        Plan.Builder plan = turn.plan();
-        Instant shown = turn.shown();
+        Plan.Builder plan = turn.newPlan();
+        Instant shown = turn.wallTime();
         JobStatus status = service.jobStatus().get();
         Instant settled = status.settledUntil()
                 .filter(until -> !until.isAfter(shown.plus(CLOCK_CORRECTION)))
@@ -49,18 +49,18 @@ final class Schedules {
                     .filter(time -> !time.isAfter(shown))
                     .isEmpty();
             boolean begins = isDue && !isSkipped(schedule.get(), isLate, service, turn);
-            JobStatus next = status.settled(shown);
-            plan.put(service.iterated(begins ? next.again(turn.now()) : next));
+            JobStatus next = status.withSettledUntil(shown);
+            plan.put(service.withJobStatus(begins ? next.withNextIteration(turn.now()) : next));
         }
-        cron.next(shown).ifPresent(time -> plan.askAt(turn.before(time)));
-        return plan.plan();
+        cron.next(shown).ifPresent(time -> plan.recheckAt(turn.wakeTimeFor(time)));
+        return plan.build();
     }
 
     private static boolean isSkipped(Schedule schedule, boolean isLate, Service service, Turn turn) {
-        if (isLate && schedule.afterItWasMissed() == Missed.SKIP) {
+        if (isLate && schedule.missedRunPolicy() == Missed.SKIP) {
             return true;
         }
-        return switch (schedule.whileItRuns()) {
+        return switch (schedule.overlapPolicy()) {
             case REPLACE -> false;
             case FORBID -> Jobs.isUnderWay(service, turn.view());
             case ALLOW ->

@@ -52,11 +52,11 @@ public final class ServiceReconciler {
         // Tasks that follow another service become outdated without a change of their own.
         var taken = rollouts.take(id);
         boolean continues =
-                taken.isPresent() && isInParts && Updater.isUnderWay(service) && !Dependencies.follows(service);
+                taken.isPresent() && isInParts && Updater.isUnderWay(service) && !Dependencies.restartsWithDependency(service);
         this.rollout = continues ? taken : Optional.empty();
-        this.look = isInParts && (rollout.isPresent() || !Updater.isUnderWay(service)) ? look : look.widened();
+        this.look = isInParts && (rollout.isPresent() || !Updater.isUnderWay(service)) ? look : look.withAllSlots();
         this.sorted = turn.view();
-        this.tasks = tasks(this.look, sorted);
+        this.tasks = tasksInScope(this.look, sorted);
         this.slots = Slot.of(tasks);
     }
 
@@ -64,108 +64,108 @@ public final class ServiceReconciler {
         Id<Service> id = look.service();
         if (turn.view().services().find(id).isEmpty()) {
             var _ = rollouts.take(id);
-            turn.apply(orphaned(tasks(look, turn.view()), turn));
-            Plan.Builder end = turn.plan();
-            ReplicatedOrchestrator.close(tasks(look, turn.view()), end);
-            Plan ending = end.plan();
+            turn.apply(orphanTasksOfDeletedNodes(tasksInScope(look, turn.view()), turn));
+            Plan.Builder end = turn.newPlan();
+            ReplicatedOrchestrator.removeTasks(tasksInScope(look, turn.view()), end);
+            Plan ending = end.build();
             turn.apply(ending);
             ending.askAgain().ifPresent(at -> {
-                agenda.note(id);
-                agenda.askAgain(id, at);
+                agenda.markDirty(id);
+                agenda.recheckAt(id, at);
             });
-            turn.apply(Reaper.revisions(id, turn));
+            turn.apply(Reaper.deleteUnusedRevisions(id, turn));
             return;
         }
-        new ServiceReconciler(look, turn, agenda, rollouts).reconciled();
+        new ServiceReconciler(look, turn, agenda, rollouts).runSteps();
     }
 
     private interface Step {
         Plan reconcile(Service service, NavigableMap<Slot.Key, Slot> slots);
     }
 
-    private void reconciled() {
-        step((_, _) -> again(orphaned(tasks, turn)));
-        step((service, _) -> again(FencedSlots.reconcile(service, tasks, turn)));
-        step((service, _) -> Schedules.reconcile(service, turn));
-        step((service, present) -> {
+    private void runSteps() {
+        runStep((_, _) -> retainScopeForRecheck(orphanTasksOfDeletedNodes(tasks, turn)));
+        runStep((service, _) -> retainScopeForRecheck(FencedSlots.reconcile(service, tasks, turn)));
+        runStep((service, _) -> Schedules.reconcile(service, turn));
+        runStep((service, present) -> {
             var budget = DisruptionBudget.of(service, turn);
-            return each(present, (restarts, slot, plan) -> restarts.settle(service, slot, budget, plan));
+            return planEachSlot(present, (restarts, slot, plan) -> restarts.replaceEndedTasks(service, slot, budget, plan));
         });
-        step(this::counted);
-        widen();
+        runStep(this::reconcileTaskCount);
+        widenScopeIfUpdateDue();
         if (isRebalancing) {
-            step((service, present) -> again(Rebalancer.reconcile(service, present.values(), turn)));
+            runStep((service, present) -> retainScopeForRecheck(Rebalancer.reconcile(service, present.values(), turn)));
         }
-        step(this::updated);
-        step((service, _) -> Rebalancer.spreadMembers(service, turn));
-        Dependencies.followers(turn.view().services().require(id), turn).forEach(agenda::wake);
-        step((service, present) -> each(present, (restarts, slot, plan) -> restarts.promote(service, slot, plan)));
-        step((service, now) -> again(Reaper.reconcile(service.id(), tasks, now.values(), turn)));
-        step((service, _) -> Reaper.revisions(service.id(), turn));
+        runStep(this::reconcileUpdate);
+        runStep((service, _) -> Rebalancer.spreadMembers(service, turn));
+        Dependencies.dependentsToRestart(turn.view().services().require(id), turn).forEach(agenda::wake);
+        runStep((service, present) -> planEachSlot(present, (restarts, slot, plan) -> restarts.promote(service, slot, plan)));
+        runStep((service, now) -> retainScopeForRecheck(Reaper.reconcile(service.id(), tasks, now.values(), turn)));
+        runStep((service, _) -> Reaper.deleteUnusedRevisions(service.id(), turn));
     }
 
     /// The tasks of a deleted node for which the turn of its deletion had no room.
-    private static Plan orphaned(List<Task> tasks, Turn turn) {
-        Plan.Builder plan = turn.plan();
+    private static Plan orphanTasksOfDeletedNodes(List<Task> tasks, Turn turn) {
+        Plan.Builder plan = turn.newPlan();
         Table<Node> nodes = turn.view().nodes();
         for (Task task : tasks) {
             if (!task.isEnded()
                     && !task.isLeased()
                     && task.nodeId().filter(node -> nodes.find(node).isEmpty()).isPresent()
                     && plan.hasRoom()) {
-                plan.put(task.orphaned(turn.now()));
+                plan.put(task.markOrphaned(turn.now()));
             }
         }
-        return plan.plan();
+        return plan.build();
     }
 
-    private void step(Step step) {
+    private void runStep(Step step) {
         if (sorted != turn.view()) {
-            sort();
+            regroupSlots();
         }
         Plan plan = step.reconcile(turn.view().services().require(id), slots);
         if (rollout.isPresent()) {
-            plan.changes().forEach(this::include);
+            plan.changes().forEach(this::extendScope);
         }
         turn.apply(plan);
-        plan.askAgain().ifPresent(at -> agenda.askAgain(id, at));
+        plan.askAgain().ifPresent(at -> agenda.recheckAt(id, at));
     }
 
     /// Later steps of an update see what earlier ones have changed, and all slots if the update has ended.
-    private void include(Change change) {
+    private void extendScope(Change change) {
         if (change instanceof Change.Put(Task task)) {
             look.add(task);
         } else if (change instanceof Change.Put(Service _)) {
-            look = look.widened();
+            look = look.withAllSlots();
         } else if (change instanceof Change.Delete(String kind, String gone)
                 && sorted.find(kind, gone).orElse(null) instanceof Task task) {
             look.add(task);
         }
     }
 
-    private void sort() {
+    private void regroupSlots() {
         sorted = turn.view();
-        tasks = tasks(look, sorted);
+        tasks = tasksInScope(look, sorted);
         slots = Slot.of(tasks);
     }
 
-    private static List<Task> tasks(Agenda.Scope look, View view) {
+    private static List<Task> tasksInScope(Agenda.Scope look, View view) {
         if (look.whole()) {
             return List.copyOf(view.tasksOf(look.service()));
         }
         List<Task> tasks = new ArrayList<>();
-        keys(look).forEach(key -> tasks.addAll(view.tasksIn(look.service(), key.number(), key.node())));
+        slotKeysInScope(look).forEach(key -> tasks.addAll(view.tasksIn(look.service(), key.number(), key.node())));
         return tasks;
     }
 
-    private static Stream<Slot.Key> keys(Agenda.Scope look) {
+    private static Stream<Slot.Key> slotKeysInScope(Agenda.Scope look) {
         return Stream.concat(
                 look.nodes().stream().map(node -> new Slot.Key(Task.Origin.GLOBAL, node.value(), 0)),
                 look.slots().stream().map(Slot.Key::of));
     }
 
     /// The nodes for which a global service is examined, in the order of their ids.
-    private Collection<Node> nodes() {
+    private Collection<Node> nodesInScope() {
         Table<Node> all = turn.view().nodes();
         return look.whole()
                 ? all.all()
@@ -173,80 +173,80 @@ public final class ServiceReconciler {
     }
 
     /// If one slot is outdated, an update starts, which needs all slots.
-    private void widen() {
+    private void widenScopeIfUpdateDue() {
         Service service = turn.view().services().require(id);
-        if (!look.whole() && !Jobs.isJob(service) && Updater.isDue(service, updatable(service, slots), turn)) {
-            look = look.widened();
-            sort();
+        if (!look.whole() && !Jobs.isJob(service) && Updater.isDue(service, updatableSlots(service, slots), turn)) {
+            look = look.withAllSlots();
+            regroupSlots();
         }
     }
 
     private interface SlotAction {
-        void take(Restarts restarts, Slot slot, Plan.Builder plan);
+        void apply(Restarts restarts, Slot slot, Plan.Builder plan);
     }
 
     /// If one slot must be examined again later, the others need not be.
-    private Plan each(NavigableMap<Slot.Key, Slot> present, SlotAction care) {
-        Plan.Builder plan = turn.plan();
+    private Plan planEachSlot(NavigableMap<Slot.Key, Slot> present, SlotAction care) {
+        Plan.Builder plan = turn.newPlan();
         Restarts restarts = new Restarts(turn.view(), turn);
         for (Slot slot : present.values()) {
-            int asked = plan.asked();
-            care.take(restarts, slot, plan);
-            if (plan.asked() > asked) {
-                agenda.note(slot.newest());
+            int asked = plan.recheckCount();
+            care.apply(restarts, slot, plan);
+            if (plan.recheckCount() > asked) {
+                agenda.markDirty(slot.newest());
             }
         }
-        return plan.plan();
+        return plan.build();
     }
 
     /// If a plan must be computed again later, all slots that it used must be examined again.
-    private Plan again(Plan plan) {
+    private Plan retainScopeForRecheck(Plan plan) {
         if (plan.askAgain().isPresent()) {
-            agenda.note(look);
+            agenda.markDirty(look);
         }
         return plan;
     }
 
-    private Plan counted(Service service, NavigableMap<Slot.Key, Slot> present) {
+    private Plan reconcileTaskCount(Service service, NavigableMap<Slot.Key, Slot> present) {
         return switch (service.spec().mode()) {
             case Mode.Replicated replicated -> ReplicatedOrchestrator.reconcile(service, replicated.count(), turn);
-            case Mode.Global _ -> again(GlobalOrchestrator.reconcile(service, present, nodes(), turn));
+            case Mode.Global _ -> retainScopeForRecheck(GlobalOrchestrator.reconcile(service, present, nodesInScope(), turn));
             case Mode.ReplicatedJob job ->
-                again(look.whole() ? Jobs.replicated(service, job, turn) : Jobs.continued(service, job, turn));
-            case Mode.GlobalJob _ -> again(Jobs.global(service, tasks, nodes(), turn));
+                retainScopeForRecheck(look.whole() ? Jobs.reconcileReplicated(service, job, turn) : Jobs.reconcileReplicatedByCounts(service, job, turn));
+            case Mode.GlobalJob _ -> retainScopeForRecheck(Jobs.reconcileGlobal(service, tasks, nodesInScope(), turn));
         };
     }
 
-    private Plan updated(Service service, NavigableMap<Slot.Key, Slot> present) {
+    private Plan reconcileUpdate(Service service, NavigableMap<Slot.Key, Slot> present) {
         // Jobs are not updated; they run again.
         if (Jobs.isJob(service)) {
             return Plan.NOTHING;
         }
         if (!Updater.isUnderWay(service)) {
-            return again(Updater.reconcile(service, updatable(service, present), new Rollout(), turn));
+            return retainScopeForRecheck(Updater.reconcile(service, updatableSlots(service, present), new Rollout(), turn));
         }
         Rollout others = rollout.orElseGet(Rollout::new);
         if (rollout.isPresent()) {
-            keys(look).forEach(others::take);
-            others.takeNext(Updater.reach(service, turn)).forEach(this::include);
-            sort();
+            slotKeysInScope(look).forEach(others::remove);
+            others.takeNext(Updater.pendingSlotsToRead(service, turn)).forEach(this::extendScope);
+            regroupSlots();
         }
-        Plan plan = Updater.reconcile(service, updatable(service, slots), others, turn);
-        rollouts.keep(id, others);
+        Plan plan = Updater.reconcile(service, updatableSlots(service, slots), others, turn);
+        rollouts.put(id, others);
         return plan;
     }
 
-    private void include(Slot.Key key) {
-        if (key.isNode()) {
+    private void extendScope(Slot.Key key) {
+        if (key.isGlobal()) {
             look.nodes().add(new Id<>(key.node()));
         } else {
             look.slots().add(key.number());
         }
     }
 
-    private Collection<Slot> updatable(Service service, NavigableMap<Slot.Key, Slot> present) {
+    private Collection<Slot> updatableSlots(Service service, NavigableMap<Slot.Key, Slot> present) {
         return service.spec().mode() instanceof Mode.Global
-                ? GlobalOrchestrator.open(service, present, nodes(), turn.view())
+                ? GlobalOrchestrator.updatableSlots(service, present, nodesInScope(), turn.view())
                 : present.values();
     }
 }

@@ -37,7 +37,7 @@ record Slot(Key key, List<Task> tasks, List<Task> desired) {
         }
 
         /// Whether the slot belongs to a global service.
-        boolean isNode() {
+        boolean isGlobal() {
             return number == Task.Origin.GLOBAL;
         }
 
@@ -94,7 +94,7 @@ record Slot(Key key, List<Task> tasks, List<Task> desired) {
     }
 
     /// The node of the slot's wanted task.
-    Optional<Id<Node>> place() {
+    Optional<Id<Node>> nodeId() {
         return desired.stream().findFirst().flatMap(Task::nodeId);
     }
 }

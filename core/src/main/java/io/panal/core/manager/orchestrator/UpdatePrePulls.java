@@ -29,7 +29,7 @@ public final class UpdatePrePulls {
     private UpdatePrePulls() {}
 
     /// What the task's node must pull before the task stops; empty if the update does not wait for that.
-    public static Optional<Assignment.Pull> requested(Task task, Service service, View view) {
+    public static Optional<Assignment.Pull> findRequiredPull(Task task, Service service, View view) {
         boolean isAsked = Updater.isUnderWay(service)
                 && task.isLive()
                 && !task.origin().revision().equals(service.revision())
@@ -54,23 +54,23 @@ public final class UpdatePrePulls {
     }
 
     /// Whether the update waits for the node of a running task, which has reported no result yet.
-    public static boolean isAwaited(Task task, Service service, View view) {
-        return holds(task, service, view) && result(task, service).isEmpty();
+    public static boolean isPending(Task task, Service service, View view) {
+        return requiresPull(task, service, view) && findReportedResult(task, service).isEmpty();
     }
 
     /// The failure that keeps a running task from being replaced.
-    static Optional<TaskStatus.Pull> failure(Task task, Service service, View view) {
-        return holds(task, service, view)
-                ? result(task, service).filter(pull -> pull.failure().isPresent())
+    static Optional<TaskStatus.Pull> findFailure(Task task, Service service, View view) {
+        return requiresPull(task, service, view)
+                ? findReportedResult(task, service).filter(pull -> pull.failure().isPresent())
                 : Optional.empty();
     }
 
-    private static boolean holds(Task task, Service service, View view) {
+    private static boolean requiresPull(Task task, Service service, View view) {
         return task.status().state() == TaskState.RUNNING
-                && requested(task, service, view).isPresent();
+                && findRequiredPull(task, service, view).isPresent();
     }
 
-    private static Optional<TaskStatus.Pull> result(Task task, Service service) {
+    private static Optional<TaskStatus.Pull> findReportedResult(Task task, Service service) {
         return task.status().pull().filter(pull -> pull.id().equals(service.updateId()));
     }
 
@@ -83,11 +83,11 @@ public final class UpdatePrePulls {
     }
 
     /// The task that Docker would show after this failure.
-    static Task rejection(Task old, TaskStatus.Pull failure, Service service, Turn turn) {
+    static Task createRejectedTask(Task old, TaskStatus.Pull failure, Service service, Turn turn) {
         return Tasks.inSlot(turn, service, Slot.Key.of(old), TaskState.SHUTDOWN)
                 .assignedTo(old.nodeId().orElseThrow(), turn.now())
-                .seen(TaskStatus.of(turn.now(), TaskState.REJECTED, "preparing")
-                        .because(TaskStatus.Reason.IMAGE_UNAVAILABLE, failure.error())
+                .withReportedStatus(TaskStatus.of(turn.now(), TaskState.REJECTED, "preparing")
+                        .withError(TaskStatus.Reason.IMAGE_UNAVAILABLE, failure.error())
                         .withPull(Optional.of(failure)));
     }
 
@@ -96,7 +96,7 @@ public final class UpdatePrePulls {
         TaskSpec spec = service.spec().taskTemplate();
         return node.membership().report().filter(Membership.Report::pullsEarly).isPresent()
                 && Constraint.allMatch(Constraint.of(spec), node)
-                && Filters.runsOn(spec, node);
+                && Filters.supportsPlatform(spec, node);
     }
 
     private static List<TaskImage> images(Service service, Revision revision) {

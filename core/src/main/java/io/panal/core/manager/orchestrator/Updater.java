@@ -55,13 +55,13 @@ final class Updater {
     /// @param attempt the first task that the update created in the slot; empty before that
     record SlotProgress(Slot slot, boolean dirty, boolean served, Optional<Task> attempt) {
         /// Whether the slot's task waits for a node.
-        boolean isOpen() {
+        boolean isUnscheduled() {
             return !slot.desired().isEmpty() && slot.desired().stream().noneMatch(Task::isAssigned);
         }
     }
 
     private Updater(Service service, Turn turn) {
-        this(service, turn, new OutdatedTasks(turn.view(), service), turn.plan());
+        this(service, turn, new OutdatedTasks(turn.view(), service), turn.newPlan());
     }
 
     /// The [Rebalancer] uses the same rules for the tasks that it moves.
@@ -78,19 +78,19 @@ final class Updater {
     static Plan reconcile(Service service, Collection<Slot> slots, Rollout others, Turn turn) {
         Updater updater = new Updater(service, turn);
         updater.others = others;
-        return updater.reconciled(slots);
+        return updater.planStep(slots);
     }
 
     /// How many of the slots that wait for their turn a step must read: one more than it can replace.
-    static long reach(Service service, Turn turn) {
-        long atOnce = configuration(service, stage(service), turn.view()).parallelism();
+    static long pendingSlotsToRead(Service service, Turn turn) {
+        long atOnce = effectiveConfig(service, updateState(service), turn.view()).parallelism();
         int most = turn.limits().batchChanges();
         return 1 + (atOnce <= 0 ? most : Math.min(atOnce, most));
     }
 
     /// Whether an update is in progress, and not paused.
     static boolean isUnderWay(Service service) {
-        return switch (stage(service)) {
+        return switch (updateState(service)) {
             case UPDATING, ROLLBACK_STARTED -> true;
             case PAUSED, ROLLBACK_PAUSED, COMPLETED, ROLLBACK_COMPLETED -> false;
         };
@@ -98,100 +98,100 @@ final class Updater {
 
     /// A fence, a volume or a port of the host may overrule the order start-first.
     static boolean mayStopFirst(Task old, Service service, View view) {
-        return configuration(service, stage(service), view).order() != Order.START_FIRST
+        return effectiveConfig(service, updateState(service), view).order() != Order.START_FIRST
                 || service.spec().isFenced()
                 || !service.spec().hostPorts().isEmpty()
-                || VolumeClaims.desired(old, view).stream().anyMatch(VolumeUse::isExclusive);
+                || VolumeClaims.pinningUses(old, view).stream().anyMatch(VolumeUse::isExclusive);
     }
 
     /// Whether some of the service's slots need an update.
     static boolean isDue(Service service, Collection<Slot> slots, Turn turn) {
-        return switch (stage(service)) {
+        return switch (updateState(service)) {
             case UPDATING, ROLLBACK_STARTED, PAUSED, ROLLBACK_PAUSED -> false;
             case COMPLETED, ROLLBACK_COMPLETED -> {
                 Updater updater = new Updater(service, turn);
-                yield slots.stream().anyMatch(updater::isDirty);
+                yield slots.stream().anyMatch(updater::needsUpdate);
             }
         };
     }
 
-    private Plan reconciled(Collection<Slot> slots) {
+    private Plan planStep(Collection<Slot> slots) {
         for (Slot slot : slots) {
             if (slot.desired().size() > 1) {
-                handOver(slot);
-                makeRoom(slot);
+                stopOldTaskIfReplaced(slot);
+                stopOldTaskIfBlocking(slot);
             }
         }
-        switch (stage(service)) {
+        switch (updateState(service)) {
             case PAUSED, ROLLBACK_PAUSED -> {}
-            case UPDATING, ROLLBACK_STARTED -> advance(slots, statusNow());
+            case UPDATING, ROLLBACK_STARTED -> advance(slots, requireUpdateStatus());
             case COMPLETED, ROLLBACK_COMPLETED -> {
-                if (slots.stream().anyMatch(this::isDirty)) {
-                    begin(slots);
+                if (slots.stream().anyMatch(this::needsUpdate)) {
+                    beginUpdate(slots);
                 }
             }
         }
-        return plan.plan();
+        return plan.build();
     }
 
-    private static UpdateState stage(Service service) {
+    private static UpdateState updateState(Service service) {
         return service.updateStatus().map(UpdateStatus::state).orElse(UpdateState.COMPLETED);
     }
 
-    private void begin(Collection<Slot> slots) {
+    private void beginUpdate(Collection<Slot> slots) {
         UpdateStatus status =
                 new UpdateStatus(UpdateState.UPDATING, Optional.of(turn.now()), Optional.empty(), "update in progress");
-        plan.put(service.updating(status));
+        plan.put(service.withUpdateStatus(status));
         advance(slots, status);
     }
 
-    private UpdateStatus statusNow() {
+    private UpdateStatus requireUpdateStatus() {
         return service.updateStatus().orElseThrow(() -> new IllegalStateException("no update of " + service.id()));
     }
 
-    private static UpdateConfig configuration(Service service, UpdateState state, View view) {
+    private static UpdateConfig effectiveConfig(Service service, UpdateState state, View view) {
         ServiceSpec spec = service.spec();
         boolean back = state == UpdateState.ROLLBACK_STARTED;
         UpdateConfig given = (back ? spec.rollbackConfig() : spec.updateConfig()).orElse(ServiceSpec.DEFAULT_UPDATE);
-        return back ? given : ErrorGate.slowed(given, service, view);
+        return back ? given : ErrorGate.withMinimumMonitorTime(given, service, view);
     }
 
     /// In start-first order, stops the old task when the new one is running.
-    private void handOver(Slot slot) {
+    private void stopOldTaskIfReplaced(Slot slot) {
         List<Task> desired = slot.desired();
-        boolean isServed = desired.stream().anyMatch(task -> task.status().isReady() && !outdated.is(task));
+        boolean isServed = desired.stream().anyMatch(task -> task.status().isReady() && !outdated.isOutdated(task));
         if (!isServed || !plan.hasRoom()) {
             return;
         }
-        desired.stream().filter(outdated::is).forEach(task -> plan.put(task.withDesiredState(TaskState.SHUTDOWN)));
+        desired.stream().filter(outdated::isOutdated).forEach(task -> plan.put(task.withDesiredState(TaskState.SHUTDOWN)));
     }
 
     /// Stops the old task even in start-first order if the new one fits only on the same node and both need the
     /// same port there.
-    private void makeRoom(Slot slot) {
+    private void stopOldTaskIfBlocking(Slot slot) {
         // The service was scaled down during a start-first update.
-        if (slot.desired().stream().allMatch(this::mustBeAlone) && plan.hasRoom()) {
-            slot.desired().stream().filter(outdated::is).forEach(this::stop);
+        if (slot.desired().stream().allMatch(this::requiresStopFirst) && plan.hasRoom()) {
+            slot.desired().stream().filter(outdated::isOutdated).forEach(this::stopWithinBudget);
         }
         Optional<Task> refused = slot.desired().stream()
-                .filter(task -> !outdated.is(task)
+                .filter(task -> !outdated.isOutdated(task)
                         && task.status().state() == TaskState.PENDING
                         && !task.status().err().isEmpty()
-                        && !Dependencies.isTold(task))
+                        && !Dependencies.isWaitingForDependency(task))
                 .findFirst();
         if (refused.isPresent() && plan.hasRoom()) {
             slot.desired().stream()
-                    .filter(outdated::is)
+                    .filter(outdated::isOutdated)
                     .filter(old -> PredecessorPlacement.needsPlaceOf(old, refused.get(), view))
-                    .forEach(this::stop);
+                    .forEach(this::stopWithinBudget);
         }
     }
 
-    private void stop(Task old) {
-        if (budget.take(old)) {
+    private void stopWithinBudget(Task old) {
+        if (budget.tryDisrupt(old)) {
             plan.put(old.withDesiredState(TaskState.SHUTDOWN));
         } else {
-            plan.askAt(DisruptionBudget.retryAt(turn));
+            plan.recheckAt(DisruptionBudget.retryAt(turn));
         }
     }
 
@@ -203,22 +203,22 @@ final class Updater {
 
     /// A pinned volume has one writer unless its label says otherwise, so such a slot is updated stop-first,
     /// like a fenced one.
-    private boolean mustBeAlone(Task task) {
+    private boolean requiresStopFirst(Task task) {
         return service.spec().isFenced()
-                || VolumeClaims.desired(task, view).stream()
+                || VolumeClaims.pinningUses(task, view).stream()
                         .anyMatch(use -> use.isExclusive()
                                 && view.volumeNamed(use.name()).isPresent());
     }
 
     /// Whether the slot's task is outdated, or was when the slot finished.
-    private boolean isDirty(Slot slot) {
+    private boolean needsUpdate(Slot slot) {
         List<Task> desired = slot.desired();
         if (desired.size() < 2) {
-            return outdated.is(desired.isEmpty() ? slot.newest() : desired.getFirst());
+            return outdated.isOutdated(desired.isEmpty() ? slot.newest() : desired.getFirst());
         }
-        return desired.stream().anyMatch(outdated::is)
+        return desired.stream().anyMatch(outdated::isOutdated)
                 && desired.stream()
-                        .noneMatch(task -> !outdated.is(task) && task.status().state() == TaskState.RUNNING);
+                        .noneMatch(task -> !outdated.isOutdated(task) && task.status().state() == TaskState.RUNNING);
     }
 
     SlotProgress progressOf(Slot slot, Instant since) {
@@ -230,9 +230,9 @@ final class Updater {
                 .isPresent();
         boolean isServed = false;
         for (Task task : slot.tasks()) {
-            if (task.status().isFailedPull() && !isStillRefused(slot, task)) {
+            if (task.status().isFailedPull() && !isPullStillFailing(slot, task)) {
                 isBehind = true;
-            } else if (outdated.is(task)) {
+            } else if (outdated.isOutdated(task)) {
                 isBehind = true;
                 isServed = task.isAssigned() && task.pace().runningSince().isPresent();
             } else if (isBehind && !task.meta().createdAt().isBefore(since)) {
@@ -240,19 +240,19 @@ final class Updater {
                 break;
             }
         }
-        return new SlotProgress(slot, isDirty(slot), isServed, attempt);
+        return new SlotProgress(slot, needsUpdate(slot), isServed, attempt);
     }
 
     /// A node repeats a failed pull while the update goes on. If that succeeds, the slot gets another turn.
-    private boolean isStillRefused(Slot slot, Task rejection) {
+    private boolean isPullStillFailing(Slot slot, Task rejection) {
         return rejection.origin().revision().equals(service.revision())
                 && slot.desired().stream()
-                        .anyMatch(old -> UpdatePrePulls.failure(old, service, view).isPresent());
+                        .anyMatch(old -> UpdatePrePulls.findFailure(old, service, view).isPresent());
     }
 
     private void advance(Collection<Slot> slots, UpdateStatus status) {
         Instant since = status.startedAt().orElse(Instant.EPOCH);
-        UpdateConfig configuration = configuration(service, status.state(), view);
+        UpdateConfig configuration = effectiveConfig(service, status.state(), view);
         List<SlotProgress> tried = new ArrayList<>();
         List<SlotProgress> left = new ArrayList<>();
         List<SlotProgress> all = slots.stream().map(slot -> progressOf(slot, since)).toList();
@@ -264,61 +264,61 @@ final class Updater {
             }
         }
         Optional<Task> failed = decisiveFailure(configuration, tried, tried.size() + left.size() + others.size());
-        if (failed.isPresent() && isUnseen(failed.get())) {
-            all.forEach(progress -> file(progress, configuration));
+        if (failed.isPresent() && shouldDelayFailureAction(failed.get())) {
+            all.forEach(progress -> cacheSlot(progress, configuration));
             return;
         }
-        Optional<String> reason = failed.map(task -> "failure or early termination of task " + named(task))
+        Optional<String> reason = failed.map(task -> "failure or early termination of task " + describeFailedTask(task))
                 .or(() -> turn.errorGate().failure(service));
         if (reason.isPresent() && configuration.failureAction() != ServiceSpec.FailureAction.CONTINUE) {
             // The reason already quotes the error of a failed pull.
             String error = failed.filter(task -> !task.status().isFailedPull())
                     .map(task -> task.status().err())
                     .orElse("");
-            giveUp(configuration.failureAction(), status, reason.get(), error);
+            applyFailureAction(configuration.failureAction(), status, reason.get(), error);
             return;
         }
-        proceed(configuration, status, tried, left);
+        replaceNextSlots(configuration, status, tried, left);
         if (left.isEmpty()) {
-            finish(status, tried, monitor(configuration));
+            completeIfStable(status, tried, monitorPeriod(configuration));
         }
-        all.forEach(progress -> file(progress, configuration));
+        all.forEach(progress -> cacheSlot(progress, configuration));
     }
 
     /// After a failed pull a rollback has nothing to do, so clients that poll would never see the task's error.
-    private boolean isUnseen(Task failed) {
-        Instant seen = settledAt(failed).plus(POLL_INTERVAL);
+    private boolean shouldDelayFailureAction(Task failed) {
+        Instant seen = startOrStatusTime(failed).plus(POLL_INTERVAL);
         boolean isUnseen = failed.status().isFailedPull() && seen.isAfter(turn.now());
         if (isUnseen) {
-            plan.askAt(seen);
+            plan.recheckAt(seen);
         }
         return isUnseen;
     }
 
-    private void file(SlotProgress progress, UpdateConfig configuration) {
+    private void cacheSlot(SlotProgress progress, UpdateConfig configuration) {
         Slot.Key key = progress.slot().key();
         if (progress.slot().desired().size() > 1) {
-            others.watch(key);
+            others.addWatched(key);
         } else if (progress.attempt().isPresent()) {
             Task attempt = progress.attempt().get();
             boolean isSettled = attempt.status().state() == TaskState.RUNNING
                     && !progress.dirty()
-                    && !settledAt(attempt)
+                    && !startOrStatusTime(attempt)
                             .plus(configuration.delay().orElse(Duration.ZERO))
                             .isAfter(turn.now());
             if (isSettled) {
-                others.settle(key, progress.served(), settledAt(attempt));
+                others.addUpdated(key, progress.served(), startOrStatusTime(attempt));
             } else {
-                others.watch(key);
+                others.addWatched(key);
             }
-        } else if (progress.dirty() && (progress.isOpen() || isMissingMember(progress))) {
-            others.watch(key);
+        } else if (progress.dirty() && (progress.isUnscheduled() || isMissingMember(progress))) {
+            others.addWatched(key);
         } else if (progress.dirty()) {
-            others.leave(key);
+            others.addPending(key);
         }
     }
 
-    static Duration monitor(UpdateConfig configuration) {
+    static Duration monitorPeriod(UpdateConfig configuration) {
         return configuration.monitor().orElse(Duration.ofSeconds(5));
     }
 
@@ -326,7 +326,7 @@ final class Updater {
     ///
     /// @param total the slots that have been or will be tried
     Optional<Task> decisiveFailure(UpdateConfig configuration, List<SlotProgress> tried, int total) {
-        Duration monitor = monitor(configuration);
+        Duration monitor = monitorPeriod(configuration);
         List<Task> failed = tried.stream()
                 .flatMap(progress -> progress.attempt().stream())
                 .filter(task -> hasFailed(task, monitor))
@@ -347,32 +347,32 @@ final class Updater {
         return endedByItself
                 && task.pace()
                         .runningSince()
-                        .filter(begin -> turn.dated(task.status().timestamp())
-                                .isAfter(turn.dated(begin).plus(monitor)))
+                        .filter(begin -> turn.adjustForClockJumps(task.status().timestamp())
+                                .isAfter(turn.adjustForClockJumps(begin).plus(monitor)))
                         .isEmpty();
     }
 
-    private void proceed(UpdateConfig configuration, UpdateStatus status, List<SlotProgress> tried, List<SlotProgress> left) {
+    private void replaceNextSlots(UpdateConfig configuration, UpdateStatus status, List<SlotProgress> tried, List<SlotProgress> left) {
         long atOnce = configuration.parallelism() == 0 ? Long.MAX_VALUE : configuration.parallelism();
         Duration delay = configuration.delay().orElse(Duration.ZERO);
-        long busy = busy(tried, delay);
+        long busy = countBusySlots(tried, delay);
         // Slots whose old tasks wait for a node come first. Otherwise these old tasks would take the place of new
         // ones.
-        left.sort(Comparator.comparing(SlotProgress::isOpen)
+        left.sort(Comparator.comparing(SlotProgress::isUnscheduled)
                 .thenComparing(this::isMissingMember)
                 .reversed());
-        boolean isHeld = !left.isEmpty() && isHeld(status);
+        boolean isHeld = !left.isEmpty() && holdForDependencies(status);
         for (SlotProgress progress : left) {
-            if (!plan.hasRoom() || (busy >= atOnce && !isMissingMember(progress)) || (isHeld && !progress.isOpen())) {
+            if (!plan.hasRoom() || (busy >= atOnce && !isMissingMember(progress)) || (isHeld && !progress.isUnscheduled())) {
                 return;
             }
-            if (lacksImages(progress.slot(), service.updating(status))) {
+            if (lacksImages(progress.slot(), service.withUpdateStatus(status))) {
                 return;
             }
             busy += replace(progress.slot(), configuration.order()) ? 1 : 0;
-            if (progress.isOpen()) {
+            if (progress.isUnscheduled()) {
                 // The next turn shows whether the new task has got a node.
-                plan.askAt(turn.now());
+                plan.recheckAt(turn.now());
             }
         }
     }
@@ -380,39 +380,39 @@ final class Updater {
     /// Whether the slot's old task must go on for now. A failed pull becomes the slot's attempt.
     private boolean lacksImages(Slot slot, Service updating) {
         for (Task old : slot.desired()) {
-            Optional<TaskStatus.Pull> failure = UpdatePrePulls.failure(old, updating, view);
+            Optional<TaskStatus.Pull> failure = UpdatePrePulls.findFailure(old, updating, view);
             if (failure.isPresent()) {
-                plan.put(UpdatePrePulls.rejection(old, failure.get(), updating, turn));
-                plan.askAt(turn.now());
+                plan.put(UpdatePrePulls.createRejectedTask(old, failure.get(), updating, turn));
+                plan.recheckAt(turn.now());
                 return true;
             }
         }
-        return slot.desired().stream().anyMatch(old -> UpdatePrePulls.isAwaited(old, updating, view));
+        return slot.desired().stream().anyMatch(old -> UpdatePrePulls.isPending(old, updating, view));
     }
 
     /// Whether new tasks would have to wait for other services. The old tasks then continue, and the update's
     /// message says why.
-    private boolean isHeld(UpdateStatus status) {
-        Optional<String> awaited = Dependencies.awaited(service, view).map(Dependencies.UnmetDependency::sentence);
+    private boolean holdForDependencies(UpdateStatus status) {
+        Optional<String> awaited = Dependencies.findUnmet(service, view).map(Dependencies.UnmetDependency::sentence);
         String said = awaited.orElse(status.isHeld() ? "update in progress" : status.message());
         if (!said.equals(status.message()) || status.isHeld() != awaited.isPresent()) {
-            plan.put(service.updating(new UpdateStatus(
+            plan.put(service.withUpdateStatus(new UpdateStatus(
                     status.state(), status.startedAt(), status.completedAt(), said, awaited.isPresent())));
         }
-        awaited.ifPresent(_ -> plan.askAt(turn.now().plus(POLL_INTERVAL)));
+        awaited.ifPresent(_ -> plan.recheckAt(turn.now().plus(POLL_INTERVAL)));
         return awaited.isPresent();
     }
 
     /// How many slots count against the parallelism. If the cluster has no room for all replicas, as many tasks
     /// may wait for a node as before the update.
-    long busy(List<SlotProgress> tried, Duration delay) {
+    long countBusySlots(List<SlotProgress> tried, Duration delay) {
         long waiting = 0;
-        long waitedBefore = others.unserved();
+        long waitedBefore = others.countPreviouslyDown();
         long starting = 0;
         for (SlotProgress progress : tried) {
             Task attempt = progress.attempt().orElseThrow();
             waitedBefore += progress.served() ? 0 : 1;
-            if (isWaiting(attempt)) {
+            if (isWaitingForNode(attempt)) {
                 waiting++;
             } else if (isBusy(attempt, delay)) {
                 starting++;
@@ -421,7 +421,7 @@ final class Updater {
         return starting + Math.max(0, waiting - waitedBefore);
     }
 
-    private static boolean isWaiting(Task attempt) {
+    private static boolean isWaitingForNode(Task attempt) {
         return attempt.isDesired() && !attempt.isAssigned();
     }
 
@@ -431,61 +431,61 @@ final class Updater {
         if (!attempt.isEnded() && attempt.status().state() != TaskState.RUNNING) {
             return attempt.isDesired();
         }
-        Instant free = settledAt(attempt).plus(delay);
+        Instant free = startOrStatusTime(attempt).plus(delay);
         if (free.isAfter(turn.now())) {
-            plan.askAt(free);
+            plan.recheckAt(free);
             return true;
         }
         return false;
     }
 
-    private Instant settledAt(Task attempt) {
-        return turn.dated(attempt.pace().runningSince().orElse(attempt.status().timestamp()));
+    private Instant startOrStatusTime(Task attempt) {
+        return turn.adjustForClockJumps(attempt.pace().runningSince().orElse(attempt.status().timestamp()));
     }
 
     /// @return false if the slot must wait for other members
     boolean replace(Slot slot, Order order) {
         List<Task> desiredTasks = slot.desired();
-        if (!desiredTasks.stream().allMatch(budget::take)) {
+        if (!desiredTasks.stream().allMatch(budget::tryDisrupt)) {
             // With the failed task of an earlier update, this slot would count as missing for ever.
-            desiredTasks.stream().filter(outdated::is).forEach(this::stop);
+            desiredTasks.stream().filter(outdated::isOutdated).forEach(this::stopWithinBudget);
             return false;
         }
-        boolean isFilled = desiredTasks.stream().anyMatch(task -> !outdated.is(task));
+        boolean isFilled = desiredTasks.stream().anyMatch(task -> !outdated.isOutdated(task));
         boolean startFirst = order == Order.START_FIRST
                 && desiredTasks.stream().anyMatch(Task::isAssigned)
-                && desiredTasks.stream().noneMatch(this::mustBeAlone);
+                && desiredTasks.stream().noneMatch(this::requiresStopFirst);
         if (!isFilled) {
             TaskState desired = startFirst ? TaskState.RUNNING : TaskState.READY;
-            plan.put(Tasks.inSlot(turn, service, slot.key(), desired).startingAfter(turn.now()));
+            plan.put(Tasks.inSlot(turn, service, slot.key(), desired).withStartAfter(turn.now()));
             if (startFirst && !service.spec().hostPorts().isEmpty()) {
                 // The next turn shows whether there is another node than the old task's.
-                plan.askAt(turn.now());
+                plan.recheckAt(turn.now());
             }
         }
         // New tasks of an earlier update that never ran are stopped in both orders.
         Optional<Task> serving = desiredTasks.stream()
-                .filter(outdated::is)
+                .filter(outdated::isOutdated)
                 .max(Comparator.comparing(task -> task.status().state() == TaskState.RUNNING));
         desiredTasks.stream()
-                .filter(outdated::is)
+                .filter(outdated::isOutdated)
                 .filter(task -> !startFirst || serving.filter(task::equals).isEmpty())
                 .forEach(task -> plan.put(task.withDesiredState(TaskState.SHUTDOWN)));
         return true;
     }
 
-    private void finish(UpdateStatus status, List<SlotProgress> tried, Duration monitor) {
-        Instant monitored = others.lastSettled().plus(monitor);
+    private void completeIfStable(UpdateStatus status, List<SlotProgress> tried, Duration monitor) {
+        Instant monitored = others.lastUpdatedAt().plus(monitor);
         if (monitored.isAfter(turn.now())) {
-            plan.askAt(monitored);
+            plan.recheckAt(monitored);
         }
-        boolean isUnderWay = busy(tried, monitor) > 0 || monitored.isAfter(turn.now()) || isRoomAwaited(tried);
+        boolean isUnderWay = countBusySlots(tried, monitor) > 0 || monitored.isAfter(turn.now()) || isRoomAwaited(tried);
         // If a new task failed and will be replaced, the slot is still outdated only in start-first order.
-        if (isUnderWay || tried.stream().anyMatch(progress -> progress.dirty() && isAwaited(progress))) {
+        if (isUnderWay || tried.stream().anyMatch(progress -> progress.dirty() && mayStillBeUpdated(progress))) {
             return;
         }
         boolean back = status.state() == UpdateState.ROLLBACK_STARTED;
-        plan.put(service.updating(new UpdateStatus(
+        plan.put(service.withUpdateStatus(new UpdateStatus(
                 back ? UpdateState.ROLLBACK_COMPLETED : UpdateState.COMPLETED,
                 status.startedAt(),
                 Optional.of(turn.now()),
@@ -497,39 +497,39 @@ final class Updater {
     private boolean isRoomAwaited(List<SlotProgress> tried) {
         return service.spec().hostPorts().isEmpty()
                 && tried.stream()
-                        .anyMatch(progress -> isWaiting(progress.attempt().orElseThrow()));
+                        .anyMatch(progress -> isWaitingForNode(progress.attempt().orElseThrow()));
     }
 
-    private boolean isAwaited(SlotProgress progress) {
+    private boolean mayStillBeUpdated(SlotProgress progress) {
         return progress.attempt().orElseThrow().status().isFailedPull()
-                || progress.slot().desired().stream().anyMatch(task -> !outdated.is(task));
+                || progress.slot().desired().stream().anyMatch(task -> !outdated.isOutdated(task));
     }
 
     /// An administrator may have withdrawn what the former tasks had of their hosts.
-    private boolean isAllowed(ServiceSpec previous) {
+    private boolean areHostOptionsAllowed(ServiceSpec previous) {
         NavigableSet<String> allowed = view.cluster()
                 .map(Cluster::spec)
-                .map(Cluster.ClusterSpec::allowed)
+                .map(Cluster.ClusterSpec::allowedHostAccess)
                 .orElse(new TreeSet<>());
         return previous.extensions()
-                .ofTask()
+                .taskExtensions()
                 .flatMap(wishes -> wishes.refusal(allowed))
                 .isEmpty();
     }
 
-    private void giveUp(ServiceSpec.FailureAction action, UpdateStatus status, String reason, String error) {
+    private void applyFailureAction(ServiceSpec.FailureAction action, UpdateStatus status, String reason, String error) {
         boolean back = status.state() == UpdateState.ROLLBACK_STARTED;
         Optional<Service> target = action == ServiceSpec.FailureAction.ROLLBACK && !back
                 ? service.previousSpec()
-                        .filter(this::isAllowed)
-                        .map(spec -> service.respecified(spec, service.revision()))
+                        .filter(this::areHostOptionsAllowed)
+                        .map(spec -> service.withUpdatedSpec(spec, service.revision()))
                 : Optional.empty();
         Optional<String> refusal = target.flatMap(earlier -> RollbackChecks.refusal(earlier, view, turn.unclaimed()));
         if (target.isPresent() && refusal.isEmpty()) {
             ServiceSpec previous = service.previousSpec().orElseThrow();
             Revisions.Choice choice = Revisions.forSpec(service.id(), previous, Revisions.ImageAccess.UNCHANGED, turn);
             choice.fresh().ifPresent(plan::put);
-            plan.put(service.rolledBack(
+            plan.put(service.withAutomaticRollback(
                     previous,
                     choice.id(),
                     new UpdateStatus(
@@ -538,10 +538,10 @@ final class Updater {
                             Optional.empty(),
                             "update rolled back due to " + reason + rollbackWarnings(target.get()))));
             turn.decide(new Decision.Rollback(service, reason, error, Decision.Initiator.LEADER));
-            plan.askAt(turn.now());
+            plan.recheckAt(turn.now());
             return;
         }
-        plan.put(service.updating(new UpdateStatus(
+        plan.put(service.withUpdateStatus(new UpdateStatus(
                 back ? UpdateState.ROLLBACK_PAUSED : UpdateState.PAUSED,
                 status.startedAt(),
                 Optional.empty(),
@@ -559,7 +559,7 @@ final class Updater {
                 .collect(Collectors.joining());
     }
 
-    private static String named(Task failed) {
+    private static String describeFailedTask(Task failed) {
         return failed.id()
                 + (failed.status().isFailedPull() ? ": " + failed.status().err() : "");
     }

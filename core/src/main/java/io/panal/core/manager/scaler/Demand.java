@@ -11,26 +11,26 @@ import java.util.Optional;
 ///
 /// @param load the mean of the last seconds
 /// @param peak the highest mean within the cooldown; empty until this leader has watched for so long
-/// @param quiet the time since the last request, or since this leader has watched
+/// @param idleTime the time since the last request, or since this leader has watched
 /// @param mayShrink false while the load may be higher than it looks
-record Demand(double load, Optional<Double> peak, Duration quiet, boolean mayShrink) {
+record Demand(double load, Optional<Double> peak, Duration idleTime, boolean mayShrink) {
     /// One task fewer must have room to spare, or a load at the border would take it back at once.
     private static final double MARGIN = 0.9;
 
     /// @param count the replica count of an awake service
     /// @return empty if the count stays
-    Optional<Scaling.Step> step(ScalePolicy policy, long count, Instant now) {
-        long up = Math.min(policy.needed(load), policy.max());
+    Optional<Scaling.Step> nextStep(ScalePolicy policy, long count, Instant now) {
+        long up = Math.min(policy.tasksForLoad(load), policy.max());
         if (up > count) {
             return Optional.of(new Scaling.Step(
                     now,
                     up,
-                    "%s: %d%s".formatted(policy.describe(load), up, up < policy.needed(load) ? ", the maximum" : "")));
+                    "%s: %d%s".formatted(policy.describe(load), up, up < policy.tasksForLoad(load) ? ", the maximum" : "")));
         }
         if (!mayShrink) {
             return Optional.empty();
         }
-        if (policy.maySleep() && quiet.compareTo(policy.idle()) >= 0) {
+        if (policy.maySleep() && idleTime.compareTo(policy.idle()) >= 0) {
             return Optional.of(new Scaling.Step(
                     now,
                     0,
@@ -40,7 +40,7 @@ record Demand(double load, Optional<Double> peak, Duration quiet, boolean mayShr
         long least = Math.max(1, policy.min());
         return peak.filter(most -> count > least && most <= MARGIN * (count - 1) * policy.target())
                 .map(most -> {
-                    long down = Math.max(least, policy.needed(most));
+                    long down = Math.max(least, policy.tasksForLoad(most));
                     return new Scaling.Step(
                             now,
                             down,

@@ -22,7 +22,7 @@ public record LoadHistory(long step, List<Point> points, double load, String hol
     }
 
     /// The steps in between count as asleep, because nothing is measured then.
-    LoadHistory with(Point point, String reason, Instant now) {
+    LoadHistory withSample(Point point, String reason, Instant now) {
         long next = Math.max(step, now.getEpochSecond() / STEP.toSeconds());
         List<Point> all = new ArrayList<>(points);
         all.addAll(Collections.nCopies(points.isEmpty() ? 1 : (int) Math.min(STEPS, next - step), Point.ASLEEP));
@@ -34,6 +34,6 @@ public record LoadHistory(long step, List<Point> points, double load, String hol
 
     /// The history of a service that has slept since the last point.
     public LoadHistory asleepUntil(Instant now) {
-        return with(Point.ASLEEP, "", now);
+        return withSample(Point.ASLEEP, "", now);
     }
 }

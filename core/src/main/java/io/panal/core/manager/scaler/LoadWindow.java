@@ -38,12 +38,12 @@ final class LoadWindow {
         return policy;
     }
 
-    void used(Instant now) {
+    void markActive(Instant now) {
         used = now;
     }
 
     /// A part of the load is unknown now, so the cooldown begins again.
-    void interrupted(Instant now) {
+    void restartObservation(Instant now) {
         began = now;
         used = now;
     }
@@ -57,7 +57,7 @@ final class LoadWindow {
         Instant from = now.minus(policy.cooldown());
         peaks.removeIf(peak -> peak.load() <= mean || peak.at().isBefore(from));
         peaks.add(new Peak(now, mean));
-        if (isBeyond != (policy.needed(mean) > policy.max())) {
+        if (isBeyond != (policy.tasksForLoad(mean) > policy.max())) {
             isBeyond = !isBeyond;
             crossed = now;
         }
@@ -71,11 +71,11 @@ final class LoadWindow {
     }
 
     /// The next value of [Scaling#overload].
-    Optional<Scaling.Step> overload(Optional<Scaling.Step> known, double load, Instant now) {
+    Optional<Scaling.Step> nextOverload(Optional<Scaling.Step> known, double load, Instant now) {
         if (known.isPresent() == isBeyond || crossed.plus(REPORT_DELAY).isAfter(now)) {
             return known;
         }
-        long needed = policy.needed(load);
+        long needed = policy.tasksForLoad(load);
         return isBeyond
                 ? Optional.of(new Scaling.Step(crossed, needed, policy.describe(load) + ": " + needed))
                 : Optional.empty();

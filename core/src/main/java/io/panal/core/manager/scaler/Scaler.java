@@ -46,18 +46,18 @@ public final class Scaler {
     private Instant tickAt = Instant.EPOCH;
 
     /// After a jump of the clock, it knows as little as a new leader.
-    public void beginAnew() {
+    public void reset() {
         heard.clear();
         windows.clear();
         histories.clear();
         tickAt = Instant.EPOCH;
     }
 
-    public void reported(Id<Node> node, LoadReport report, View view, Instant now) {
+    public void onLoadReported(Id<Node> node, LoadReport report, View view, Instant now) {
         heard.put(node, new ReceivedReport(report, now));
         for (String name : report.requests().keySet()) {
             Id<Service> id = new Id<>(name);
-            Optional.ofNullable(windows.get(id)).ifPresent(window -> window.used(now));
+            Optional.ofNullable(windows.get(id)).ifPresent(window -> window.markActive(now));
             if (view.services().find(id).filter(Service::isAsleep).isPresent()) {
                 called.add(id);
             }
@@ -69,7 +69,7 @@ public final class Scaler {
         if (!called.isEmpty()) {
             return Optional.of(Instant.EPOCH);
         }
-        return windows.isEmpty() && view.servicesScaling().isEmpty() ? Optional.empty() : Optional.of(tickAt);
+        return windows.isEmpty() && view.activeAutoscaledServices().isEmpty() ? Optional.empty() : Optional.of(tickAt);
     }
 
     /// @return the histories of all services, if they have changed
@@ -83,7 +83,7 @@ public final class Scaler {
             view.services()
                     .find(id)
                     .filter(Service::isAsleep)
-                    .ifPresent(service -> take(new Scaling.Step(turn.now(), 1, "a request waits: 1"), service, turn));
+                    .ifPresent(service -> applyStep(new Scaling.Step(turn.now(), 1, "a request waits: 1"), service, turn));
         }
         called.clear();
         if (tickAt.isAfter(turn.now())) {
@@ -91,7 +91,7 @@ public final class Scaler {
         }
         tickAt = turn.now().plus(TICK);
         tick(view, turn);
-        turn.worksForAll();
+        turn.clearSuspect();
         return Optional.of(Collections.unmodifiableMap(new LinkedHashMap<>(histories)));
     }
 
@@ -119,40 +119,40 @@ public final class Scaler {
                 .flatMap(latest -> Stream.concat(
                         latest.report().requests().keySet().stream(), latest.report().millicores().keySet().stream()))
                 .flatMap(service -> Stream.ofNullable(windows.get(new Id<Service>(service))))
-                .forEach(window -> window.interrupted(turn.now()));
+                .forEach(window -> window.restartObservation(turn.now()));
         Map<String, Map<Id<Node>, Integer>> requests = byService(LoadReport::requests);
         Map<String, Map<Id<Node>, Integer>> millicores = byService(LoadReport::millicores);
-        Optional<String> silentProxy = silent(
+        Optional<String> silentProxy = describeUnreportingNode(
                 view.ingress().stream().flatMap(ingress -> view.nodesIn(ingress.id()).stream()), view, turn.now());
-        for (Service service : view.servicesScaling()) {
-            if (!turn.attends(service.id())) {
+        for (Service service : view.activeAutoscaledServices()) {
+            if (!turn.tryWorkOn(service.id())) {
                 continue;
             }
             LoadWindow window = windows.computeIfAbsent(
                     service.id(),
                     _ -> new LoadWindow(service.spec().scalePolicy().orElseThrow(), turn.now()));
-            Optional<String> unsettled = unsettled(service, view);
+            Optional<String> unsettled = findScaleDownBlocker(service, view);
             boolean staysAwake = window.policy().maySleep() && hasAnonymousFiles(service, view);
             if (staysAwake || unsettled.isPresent()) {
-                window.used(turn.now());
+                window.markActive(turn.now());
             }
             Optional<String> hold = unsettled.or(() ->
-                    window.policy().countsRequests() ? silentProxy : silent(hosts(service, view), view, turn.now()));
+                    window.policy().countsRequests() ? silentProxy : describeUnreportingNode(nodesRunning(service, view), view, turn.now()));
             double load = switch (window.policy().measure()) {
-                case REQUESTS -> requests(requests.getOrDefault(service.id().value(), Map.of()), service, view);
-                case CPU -> cores(millicores.getOrDefault(service.id().value(), Map.of()), service, view);
+                case REQUESTS -> requestLoad(requests.getOrDefault(service.id().value(), Map.of()), service, view);
+                case CPU -> cpuLoad(millicores.getOrDefault(service.id().value(), Map.of()), service, view);
             };
             Demand demand = window.add(load, hold.isEmpty(), turn.now());
-            follow(service, window, demand, turn);
+            applyDemand(service, window, demand, turn);
             histories.put(
                     service.id(),
                     histories
                             .getOrDefault(service.id(), LoadHistory.NONE)
-                            .with(
+                            .withSample(
                                     new LoadHistory.Point(
                                             demand.load(), service.spec().replicas()),
                                     hold.orElse(staysAwake && service.spec().replicas() == 1 ? ANONYMOUS_FILES : ""),
-                                    turn.shown()));
+                                    turn.wallTime()));
         }
     }
 
@@ -165,18 +165,18 @@ public final class Scaler {
     }
 
     /// Only managers, and workers that run the service, are believed.
-    private static double cores(Map<Id<Node>, Integer> millicores, Service service, View view) {
-        return believed(millicores, service, view) / 1000;
+    private static double cpuLoad(Map<Id<Node>, Integer> millicores, Service service, View view) {
+        return sumTrustedLoads(millicores, service, view) / 1000;
     }
 
     /// Any node's proxy may get all requests. Other workers count as far as the tasks have connections.
-    private double requests(Map<Id<Node>, Integer> open, Service service, View view) {
+    private double requestLoad(Map<Id<Node>, Integer> open, Service service, View view) {
         double all = open.values().stream().mapToDouble(Integer::doubleValue).sum();
-        double believed = believed(open, service, view);
+        double believed = sumTrustedLoads(open, service, view);
         if (believed == all) {
             return all;
         }
-        double connections = hosts(service, view)
+        double connections = nodesRunning(service, view)
                 .map(Node::id)
                 .distinct()
                 .flatMap(node -> Stream.ofNullable(heard.get(node)))
@@ -186,7 +186,7 @@ public final class Scaler {
         return Math.clamp(Math.max(1, connections), believed, all);
     }
 
-    private static double believed(Map<Id<Node>, Integer> loads, Service service, View view) {
+    private static double sumTrustedLoads(Map<Id<Node>, Integer> loads, Service service, View view) {
         if (loads.isEmpty()) {
             return 0;
         }
@@ -200,28 +200,28 @@ public final class Scaler {
     }
 
     /// A service that cannot start stays awake, because asleep it would look healthy.
-    private static Optional<String> unsettled(Service service, View view) {
+    private static Optional<String> findScaleDownBlocker(Service service, View view) {
         return switch (service.updateStatus().map(Service.UpdateStatus::state).orElse(Service.UpdateState.COMPLETED)) {
             case UPDATING, PAUSED, ROLLBACK_STARTED, ROLLBACK_PAUSED -> Optional.of("an update has not ended");
             case COMPLETED, ROLLBACK_COMPLETED ->
-                hosts(service, view).findAny().isEmpty() ? Optional.of("no task runs") : Optional.empty();
+                nodesRunning(service, view).findAny().isEmpty() ? Optional.of("no task runs") : Optional.empty();
         };
     }
 
     private boolean hasAnonymousFiles(Service service, View view) {
-        return hosts(service, view)
+        return nodesRunning(service, view)
                 .flatMap(node -> Stream.ofNullable(heard.get(node.id())))
                 .anyMatch(last ->
                         last.report().withAnonymousFiles().contains(service.id().value()));
     }
 
-    private static Stream<Node> hosts(Service service, View view) {
+    private static Stream<Node> nodesRunning(Service service, View view) {
         return view.tasksOf(service.id()).stream()
                 .filter(task -> task.isDesired() && task.status().state() == TaskState.RUNNING)
                 .flatMap(task -> task.nodeId().flatMap(view.nodes()::find).stream());
     }
 
-    private Optional<String> silent(Stream<Node> nodes, View view, Instant now) {
+    private Optional<String> describeUnreportingNode(Stream<Node> nodes, View view, Instant now) {
 
         return nodes.filter(node -> !node.isDown()
                         && Optional.ofNullable(heard.get(node.id()))
@@ -231,29 +231,29 @@ public final class Scaler {
                 .map(node -> "node %s does not report its load".formatted(node.hostname()));
     }
 
-    private static void follow(Service service, LoadWindow window, Demand demand, Turn turn) {
+    private static void applyDemand(Service service, LoadWindow window, Demand demand, Turn turn) {
         Scaling known = service.scaling().orElse(Scaling.NONE);
         long count = service.spec().replicas();
-        demand.step(window.policy(), count, turn.now())
+        demand.nextStep(window.policy(), count, turn.now())
                 .ifPresentOrElse(
-                        step -> take(step, service, turn),
+                        step -> applyStep(step, service, turn),
                         () -> store(
                                 service,
                                 count,
-                                known.withOverload(window.overload(known.overload(), demand.load(), turn.now())),
+                                known.withOverload(window.nextOverload(known.overload(), demand.load(), turn.now())),
                                 turn));
     }
 
-    private static void take(Scaling.Step step, Service service, Turn turn) {
-        store(service, step.count(), service.scaling().orElse(Scaling.NONE).stepped(step), turn);
+    private static void applyStep(Scaling.Step step, Service service, Turn turn) {
+        store(service, step.count(), service.scaling().orElse(Scaling.NONE).withStep(step), turn);
     }
 
     /// A service that a user changes in this turn waits for the next tick: it has no final version yet.
     private static void store(Service service, long count, Scaling next, Turn turn) {
         if (!next.equals(service.scaling().orElse(Scaling.NONE))
                 && !turn.isFull()
-                && !turn.draft().changes(service)) {
-            turn.put(service.scaled(count, next));
+                && !turn.draft().hasChangeFor(service)) {
+            turn.put(service.withAutoscaledCount(count, next));
         }
     }
 }

@@ -36,7 +36,7 @@ final class Candidate {
     }
 
     static Candidate of(Node node, PlacementRequirements need, View view) {
-        return new Candidate(node, view.loads().of(node.id()), 0, view.loads().share(need.service(), node.id()));
+        return new Candidate(node, view.loads().of(node.id()), 0, view.loads().taskCount(need.service(), node.id()));
     }
 
     Id<Node> id() {
@@ -49,12 +49,12 @@ final class Candidate {
 
     void place(PlacementRequirements need) {
         replicas++;
-        load = load.moved(need.reserved(), 1, 1);
+        load = load.adjust(need.reserved(), 1, 1);
     }
 
     /// The first reason why the node cannot accept a task; empty if it can.
     Optional<NodeRejection> refusal(PlacementRequirements need) {
-        if (!Filters.takesTasks(node)) {
+        if (!Filters.acceptsTasks(node)) {
             return Optional.of(NodeRejection.NOT_AVAILABLE);
         }
         if (!hasRoom(need.reserved())) {
@@ -66,10 +66,10 @@ final class Candidate {
         if (!Constraint.allMatch(need.constraints(), node)) {
             return Optional.of(NodeRejection.CONSTRAINTS);
         }
-        if (!Filters.runsOn(need.revision().spec(), node)) {
+        if (!Filters.supportsPlatform(need.revision().spec(), node)) {
             return Optional.of(NodeRejection.PLATFORM);
         }
-        if (!load.ports().isEmpty() && need.reserved().needsPortOf(load.ports().keySet())) {
+        if (!load.ports().isEmpty() && need.reserved().hasPortConflictWith(load.ports().keySet())) {
             return Optional.of(NodeRejection.HOST_PORT);
         }
         if (need.maxReplicas() > 0 && replicas >= need.maxReplicas()) {
@@ -89,7 +89,7 @@ final class Candidate {
         if (requested.generic().isEmpty()) {
             return true;
         }
-        Map<String, Long> things = Reservation.counted(capacity.genericResources());
+        Map<String, Long> things = Reservation.countByKind(capacity.genericResources());
         return requested.generic().entrySet().stream()
                 .allMatch(each -> each.getValue()
                         <= things.getOrDefault(each.getKey(), 0L)

@@ -15,10 +15,10 @@ final class CandidateQueue {
     CandidateQueue(PlacementRequirements need, Iterator<Candidate> others) {
         this.need = need;
         this.others = others;
-        draw();
+        advanceLookahead();
     }
 
-    private void draw() {
+    private void advanceLookahead() {
         next = others.hasNext() ? Optional.of(others.next()) : Optional.empty();
     }
 
@@ -27,8 +27,8 @@ final class CandidateQueue {
     }
 
     /// Assigns a task to the best node that has room for it, and returns the node.
-    Optional<Candidate> take() {
-        for (Optional<Candidate> best = poll(); best.isPresent(); best = poll()) {
+    Optional<Candidate> placeTask() {
+        for (Optional<Candidate> best = pollBest(); best.isPresent(); best = pollBest()) {
             // A full node stays full, because a turn only adds tasks.
             if (best.get().refusal(need).isEmpty()) {
                 best.get().place(need);
@@ -39,13 +39,13 @@ final class CandidateQueue {
         return Optional.empty();
     }
 
-    private Optional<Candidate> poll() {
+    private Optional<Candidate> pollBest() {
         Optional<Candidate> stranger =
                 next.filter(other -> known.isEmpty() || Candidate.BEST.compare(other, known.element()) < 0);
         if (stranger.isEmpty()) {
             return Optional.ofNullable(known.poll());
         }
-        draw();
+        advanceLookahead();
         return stranger;
     }
 }

@@ -76,21 +76,21 @@ public record Constraint(String key, boolean equal, String value) {
     public boolean isMetBy(Node node) {
         String lower = key.toLowerCase(Locale.ROOT);
         if (lower.startsWith(NODE_LABEL)) {
-            return holds(label(node.spec().labels(), NODE_LABEL));
+            return matchesValue(label(node.spec().labels(), NODE_LABEL));
         }
         if (lower.startsWith(ENGINE_LABEL)) {
-            return holds(
+            return matchesValue(
                     label(node.description().map(said -> said.engine().labels()).orElse(Map.of()), ENGINE_LABEL));
         }
         Optional<TaskSpec.Platform> platform = node.description().map(Node.Description::platform);
         return switch (lower) {
-            case "node.id" -> holds(node.id().value());
-            case "node.hostname" -> holds(node.hostname());
-            case "node.role" -> holds(node.spec().role().word());
-            case "node.ip" -> isAt(node.status().addr()) == equal;
-            case "node.platform.os" -> holds(platform.map(TaskSpec.Platform::os).orElse(""));
+            case "node.id" -> matchesValue(node.id().value());
+            case "node.hostname" -> matchesValue(node.hostname());
+            case "node.role" -> matchesValue(node.spec().role().word());
+            case "node.ip" -> containsAddress(node.status().addr()) == equal;
+            case "node.platform.os" -> matchesValue(platform.map(TaskSpec.Platform::os).orElse(""));
             case "node.platform.arch" ->
-                holds(platform.map(TaskSpec.Platform::architecture).orElse(""));
+                matchesValue(platform.map(TaskSpec.Platform::architecture).orElse(""));
             // No node matches an unknown key, as in Docker.
             case String _ -> false;
         };
@@ -101,13 +101,13 @@ public record Constraint(String key, boolean equal, String value) {
     }
 
     /// The value is an address or a subnet.
-    private boolean isAt(String address) {
+    private boolean containsAddress(String address) {
         return Subnet.parse(value)
-                .flatMap(range -> Subnet.address(address).map(range::contains))
+                .flatMap(range -> Subnet.parseAddress(address).map(range::contains))
                 .orElse(false);
     }
 
-    private boolean holds(String actual) {
+    private boolean matchesValue(String actual) {
         return value.equalsIgnoreCase(actual) == equal;
     }
 }

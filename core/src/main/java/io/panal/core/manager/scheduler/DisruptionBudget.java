@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 
 /// Decides whether the leader may take a task of a service away now; see `Label.MAX_UNAVAILABLE`.
 ///
-/// It describes one state, and what [#take] has granted since. Create a new instance for each step.
+/// It describes one state, and what [#tryDisrupt] has granted since. Create a new instance for each step.
 public final class DisruptionBudget {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
@@ -30,7 +30,7 @@ public final class DisruptionBudget {
     private final View view;
     private final Predicate<Id<Node>> isHeard;
     private final Predicate<Instant> isMonitored;
-    /// By [Task#place]. Filled at the first question, because that reads all tasks of the service.
+    /// By [Task#slotName]. Filled at the first question, because that reads all tasks of the service.
     private final Map<String, UnavailableMember> missing = new TreeMap<>();
 
     private boolean isCounted;
@@ -38,9 +38,9 @@ public final class DisruptionBudget {
     /// A member that does not count.
     ///
     /// @param phrase its name and the reason: `etcd.3, whose node two is down`
-    /// @param isPassing whether it should end with nobody's help
+    /// @param isTransient whether it should end with nobody's help
     /// @param node where the member is or belongs
-    public record UnavailableMember(String phrase, Instant since, boolean isPassing, Optional<Node> node) {}
+    public record UnavailableMember(String phrase, Instant since, boolean isTransient, Optional<Node> node) {}
 
     private DisruptionBudget(Service service, View view, Predicate<Id<Node>> isHeard, Predicate<Instant> isMonitored) {
         this.service = service;
@@ -53,8 +53,8 @@ public final class DisruptionBudget {
         return new DisruptionBudget(
                 service,
                 turn.view(),
-                turn::hears,
-                start -> turn.dated(start).plus(monitor(service)).isAfter(turn.now()));
+                turn::isReachable,
+                start -> turn.adjustForClockJumps(start).plus(monitorPeriod(service)).isAfter(turn.now()));
     }
 
     /// For readers of the state.
@@ -62,7 +62,7 @@ public final class DisruptionBudget {
     /// @param now by the state's time stamps
     public static DisruptionBudget at(Instant now, Service service, View view) {
         return new DisruptionBudget(
-                service, view, _ -> true, start -> start.plus(monitor(service)).isAfter(now));
+                service, view, _ -> true, start -> start.plus(monitorPeriod(service)).isAfter(now));
     }
 
     /// When to ask again after a refusal.
@@ -72,7 +72,7 @@ public final class DisruptionBudget {
 
     /// For how long a new task must have been ready before it counts. A rollback's own period can only be longer,
     /// because Docker's clients fill in their default there.
-    public static Duration monitor(Service service) {
+    public static Duration monitorPeriod(Service service) {
         boolean isRollback = service.updateStatus()
                 .filter(status -> status.state() == Service.UpdateState.ROLLBACK_STARTED)
                 .isPresent();
@@ -96,39 +96,39 @@ public final class DisruptionBudget {
     }
 
     /// The member for which a task must wait; empty if it may go.
-    public Optional<UnavailableMember> obstacle(Task task) {
+    public Optional<UnavailableMember> findBlockingMember(Task task) {
         if (!protects(task)) {
             return Optional.empty();
         }
-        int others = missing().size() - (missing().containsKey(task.place()) ? 1 : 0);
+        int others = unavailableMembers().size() - (unavailableMembers().containsKey(task.slotName()) ? 1 : 0);
         return others < service.spec().maxUnavailable().orElseThrow()
                 ? Optional.empty()
-                : missing().entrySet().stream()
-                        .filter(member -> !member.getKey().equals(task.place()))
+                : unavailableMembers().entrySet().stream()
+                        .filter(member -> !member.getKey().equals(task.slotName()))
                         .map(Map.Entry::getValue)
-                        .min(Comparator.comparing(UnavailableMember::isPassing));
+                        .min(Comparator.comparing(UnavailableMember::isTransient));
     }
 
     /// Counts a task as missing from now on, if it may go.
-    public boolean take(Task task) {
-        if (obstacle(task).isPresent()) {
+    public boolean tryDisrupt(Task task) {
+        if (findBlockingMember(task).isPresent()) {
             return false;
         }
         if (protects(task)) {
-            missing().put(task.place(), absence(task, "which would have to stop with it", false));
+            unavailableMembers().put(task.slotName(), unavailableMember(task, "which would have to stop with it", false));
         }
         return true;
     }
 
-    public boolean isComplete() {
-        return missing().isEmpty();
+    public boolean areAllAvailable() {
+        return unavailableMembers().isEmpty();
     }
 
-    private Map<String, UnavailableMember> missing() {
+    private Map<String, UnavailableMember> unavailableMembers() {
         if (!isCounted) {
             isCounted = true;
             Map<String, Task> members = Members.of(service, view);
-            members.forEach((place, task) -> absence(task).ifPresent(found -> missing.put(place, found)));
+            members.forEach((place, task) -> findUnavailability(task).ifPresent(found -> missing.put(place, found)));
             long unborn = Math.min(
                     service.spec().replicas() - members.size(),
                     service.spec().maxUnavailable().orElse(0));
@@ -139,15 +139,15 @@ public final class DisruptionBudget {
         return missing;
     }
 
-    private Optional<UnavailableMember> absence(Task task) {
+    private Optional<UnavailableMember> findUnavailability(Task task) {
         if (!protects(task)) {
-            return Optional.of(unready(task));
+            return Optional.of(explainUnready(task));
         }
         if (!isHeard.test(task.nodeId().orElseThrow())) {
-            return Optional.of(absence(task, "whose node does not respond", true));
+            return Optional.of(unavailableMember(task, "whose node does not respond", true));
         }
         for (VolumeUse use : VolumeClaims.uses(task, view)) {
-            Optional<UnavailableMember> busy = view.volumeNamed(use.name()).flatMap(volume -> forVolume(task, volume));
+            Optional<UnavailableMember> busy = view.volumeNamed(use.name()).flatMap(volume -> findVolumeDisruption(task, volume));
             if (busy.isPresent()) {
                 return busy;
             }
@@ -155,59 +155,59 @@ public final class DisruptionBudget {
         return task.pace()
                 .runningSince()
                 .filter(isMonitored)
-                .map(_ -> absence(
+                .map(_ -> unavailableMember(
                         task,
                         "which must first be ready for %d s"
-                                .formatted(monitor(service).toSeconds()),
+                                .formatted(monitorPeriod(service).toSeconds()),
                         true));
     }
 
-    private Optional<UnavailableMember> forVolume(Task task, Volume volume) {
+    private Optional<UnavailableMember> findVolumeDisruption(Task task, Volume volume) {
         boolean isHere = volume.owner().equals(task.nodeId());
         if ((volume.isHeld() || !isHere) && VolumeClaims.of(task, view).contains(volume)) {
-            return Optional.of(absence(task, "which stops for its volume", true));
+            return Optional.of(unavailableMember(task, "which stops for its volume", true));
         }
         if (!isHere || !volume.mayPause()) {
             return Optional.empty();
         }
         Optional<Instant> round = volume.runningRound().map(Standby.Round::startedAt);
-        UnavailableMember paused = absence(task, "which a %s may pause".formatted(round.isEmpty() ? "backup" : "standby"), true);
+        UnavailableMember paused = unavailableMember(task, "which a %s may pause".formatted(round.isEmpty() ? "backup" : "standby"), true);
         return round.or(() -> volume.backups().current().map(Volume.Run::startedAt))
                 .map(since -> new UnavailableMember(paused.phrase(), since, true, paused.node()));
     }
 
-    private UnavailableMember unready(Task task) {
-        Optional<Node> away = nodeOf(task).filter(node -> !Filters.takesTasks(node));
+    private UnavailableMember explainUnready(Task task) {
+        Optional<Node> away = nodeOf(task).filter(node -> !Filters.acceptsTasks(node));
         if (away.isPresent()) {
-            String state = NodeSuitability.unavailable(away.get());
-            return absence(task, "whose node %s %s".formatted(away.get().hostname(), state), false);
+            String state = NodeSuitability.unavailabilityClause(away.get());
+            return unavailableMember(task, "whose node %s %s".formatted(away.get().hostname(), state), false);
         }
         if (task.pace().crashes() > 1 || !task.isDesired()) {
-            return new UnavailableMember(name(task) + ", which has failed", Instant.EPOCH, false, nodeOf(task));
+            return new UnavailableMember(memberName(task) + ", which has failed", Instant.EPOCH, false, nodeOf(task));
         }
         boolean isFollowing =
-                view.tasksIn(service.id(), task.origin().slot(), task.isGlobal() ? task.place() : "").stream()
+                view.tasksIn(service.id(), task.origin().slot(), task.isGlobal() ? task.slotName() : "").stream()
                         .anyMatch(old -> !old.isDesired()
                                 && !old.isReleased()
                                 && nodeOf(old).filter(Node::isDown).isEmpty());
         return task.isAssigned()
                         || isFollowing
                         || VolumeClaims.of(task, view).stream().anyMatch(Volume::isHeld)
-                ? absence(task, "which is not ready yet", true)
-                : absence(task, "which has no node", false);
+                ? unavailableMember(task, "which is not ready yet", true)
+                : unavailableMember(task, "which has no node", false);
     }
 
-    private UnavailableMember absence(Task task, String clause, boolean isPassing) {
-        return new UnavailableMember(name(task) + ", " + clause, task.meta().updatedAt(), isPassing, nodeOf(task));
+    private UnavailableMember unavailableMember(Task task, String clause, boolean isPassing) {
+        return new UnavailableMember(memberName(task) + ", " + clause, task.meta().updatedAt(), isPassing, nodeOf(task));
     }
 
     /// Such as `etcd.3`, or `etcd.server-2` for a global service.
-    public String name(Task task) {
+    public String memberName(Task task) {
         return service.spec().name() + "."
-                + (task.isGlobal() ? nodeOf(task).map(Node::hostname).orElse("") : task.place());
+                + (task.isGlobal() ? nodeOf(task).map(Node::hostname).orElse("") : task.slotName());
     }
 
     private Optional<Node> nodeOf(Task task) {
-        return Members.home(task, view).flatMap(view.nodes()::find);
+        return Members.homeNode(task, view).flatMap(view.nodes()::find);
     }
 }

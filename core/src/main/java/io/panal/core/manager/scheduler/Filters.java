@@ -11,12 +11,12 @@ public final class Filters {
     private Filters() {}
 
     /// Whether a node accepts new tasks at all.
-    public static boolean takesTasks(Node node) {
+    public static boolean acceptsTasks(Node node) {
         return node.status().state() == Node.State.READY && node.spec().availability() == Node.Availability.ACTIVE;
     }
 
     /// Whether the image supports the node's platform. A spec without platforms fits everywhere.
-    public static boolean runsOn(TaskSpec spec, Node node) {
+    public static boolean supportsPlatform(TaskSpec spec, Node node) {
         List<TaskSpec.Platform> platforms =
                 spec.placement().map(TaskSpec.Placement::platforms).orElse(List.of());
         return platforms.isEmpty()
@@ -31,7 +31,7 @@ public final class Filters {
         if (spec.logDriver().isEmpty() && spec.mounts().isEmpty()) {
             return true;
         }
-        return required(spec).allMatch(requested -> {
+        return requiredPlugins(spec).allMatch(requested -> {
             List<String> installed = node.description().map(Node.Description::engine).stream()
                     .flatMap(engine -> engine.plugins().stream())
                     .filter(plugin -> plugin.type().equals(requested.type()))
@@ -41,7 +41,7 @@ public final class Filters {
         });
     }
 
-    private static Stream<Node.Plugin> required(TaskSpec spec) {
+    private static Stream<Node.Plugin> requiredPlugins(TaskSpec spec) {
         Stream<Node.Plugin> volumes = spec.mounts().stream()
                 .flatMap(mount -> mount.volumeOptions().stream())
                 .flatMap(options -> options.driverConfig().stream())
@@ -55,7 +55,7 @@ public final class Filters {
 
     private static boolean fits(TaskSpec.Platform requested, TaskSpec.Platform actual) {
         return fits(requested.os(), actual.os())
-                && fits(Architectures.inGo(requested.architecture()), Architectures.inGo(actual.architecture()));
+                && fits(Architectures.toGoName(requested.architecture()), Architectures.toGoName(actual.architecture()));
     }
 
     private static boolean fits(String requested, String actual) {

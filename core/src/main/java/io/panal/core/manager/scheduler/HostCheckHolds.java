@@ -26,15 +26,15 @@ public final class HostCheckHolds {
     private HostCheckHolds() {}
 
     /// Returns the tasks that must not get a node in this turn.
-    public static List<Id<Task>> of(Turn turn, BiConsumer<Id<Service>, Instant> askAgain) {
+    public static List<Id<Task>> findHeldTasks(Turn turn, BiConsumer<Id<Service>, Instant> askAgain) {
         View view = turn.view();
         Map<Id<Service>, Boolean> isPending = new TreeMap<>();
         List<Id<Task>> held = new ArrayList<>();
-        for (Task task : turn.waiting()) {
-            if (!turn.attends(task.serviceId()) || !pinsVolume(task, view)) {
+        for (Task task : turn.pendingTasks()) {
+            if (!turn.tryWorkOn(task.serviceId()) || !pinsVolume(task, view)) {
                 continue;
             }
-            Instant deadline = turn.dated(task.meta().createdAt()).plus(RESULT_TIMEOUT);
+            Instant deadline = turn.adjustForClockJumps(task.meta().createdAt()).plus(RESULT_TIMEOUT);
             if (deadline.isAfter(turn.now())
                     && isPending.computeIfAbsent(
                             task.serviceId(),
@@ -47,7 +47,7 @@ public final class HostCheckHolds {
     }
 
     private static boolean pinsVolume(Task task, View view) {
-        List<VolumeUse> uses = VolumeClaims.desired(task, view);
+        List<VolumeUse> uses = VolumeClaims.pinningUses(task, view);
         return !uses.isEmpty()
                 && uses.stream()
                         .allMatch(use -> view.volumeNamed(use.name())
@@ -59,7 +59,7 @@ public final class HostCheckHolds {
         NodeSuitability suitability = NodeSuitability.forService(service, view);
         return HostRequirements.of(service, view).isPresent()
                 && view.nodes().all().stream()
-                        .anyMatch(node -> Filters.takesTasks(node)
+                        .anyMatch(node -> Filters.acceptsTasks(node)
                                 && suitability.pendingCheck(node).isPresent());
     }
 }

@@ -70,7 +70,7 @@ public record HostRequirements(
                                     ? new HostRequirement.BindSource(path)
                                     : new HostRequirement.VolumeDirectory(mount.source(), path)));
         }
-        ServiceHostOptions host = spec.extensions().ofTask().map(TaskExtensions::host).orElse(ServiceHostOptions.NONE);
+        ServiceHostOptions host = spec.extensions().taskExtensions().map(TaskExtensions::host).orElse(ServiceHostOptions.NONE);
         host.devices().forEach(device -> requirements.add(new HostRequirement.Device(device.pathOnHost())));
         host.deviceRequests().forEach(request -> requirements.add(new HostRequirement.VendorDevices(request)));
         for (PortConfig port : spec.hostPorts()) {
@@ -79,8 +79,8 @@ public record HostRequirements(
             }
         }
         for (TaskSpec.NetworkTarget target : spec.desiredNetworks()) {
-            Attachments.resolved(target.target(), view)
-                    .filter(Network::isOfNode)
+            Attachments.resolve(target.target(), view)
+                    .filter(Network::isNodeLocal)
                     .flatMap(network -> network.spec().configFrom())
                     .map(Network.Model::network)
                     .filter(name -> !name.isEmpty())
@@ -116,7 +116,7 @@ public record HostRequirements(
     }
 
     /// Returns what one node must have, without the paths that differ between the service's tasks.
-    public List<HostRequirement> on(Node node) {
+    public List<HostRequirement> forNode(Node node) {
         return Constraint.allMatch(constraints, node)
                 ? requirements.stream()
                         .flatMap(requirement -> expand(requirement, node).stream())

@@ -38,11 +38,11 @@ record LocalData(Node node, List<String> paths) {
 
     private static List<String> paths(Task task, View view) {
         return view.revisionOf(task).spec().mounts().stream()
-                .flatMap(mount -> VolumeUse.boundData(mount).stream())
+                .flatMap(mount -> VolumeUse.writableBindDirectory(mount).stream())
                 .toList();
     }
 
-    String refusal() {
+    String unschedulableMessage() {
         return "its data in %s is on the disk of %s, which cannot take it now; the volume's label %s=false lets it start without"
                 .formatted(String.join(", ", paths), node.hostname(), Label.VOLUME_PIN);
     }

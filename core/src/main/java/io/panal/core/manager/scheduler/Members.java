@@ -24,8 +24,8 @@ public final class Members {
 
     private Members() {}
 
-    /// The newest task of each slot, by [Task#place]. A node stays a member of a global service while it is down
-    /// or drained, until it is removed or the constraints exclude it.
+    /// The newest task of each slot, by [Task#slotName]. A node stays a member of a global service while it is
+    /// down or drained, until it is removed or the constraints exclude it.
     public static Map<String, Task> of(Service service, View view) {
         List<Constraint> constraints = Constraint.of(service.spec().taskTemplate());
         Map<String, Task> members = new TreeMap<>();
@@ -37,14 +37,14 @@ public final class Members {
                                     Constraint.allMatch(constraints, node) || !(task.isReleased() || node.isDown()))
                             .isPresent();
             if (isMember && task.desiredState().compareTo(TaskState.REMOVE) < 0) {
-                members.merge(task.place(), task, BinaryOperator.maxBy(BY_RELEVANCE));
+                members.merge(task.slotName(), task, BinaryOperator.maxBy(BY_RELEVANCE));
             }
         }
         return members;
     }
 
     /// The task's node, or that of the volume for which it waits.
-    static Optional<Id<Node>> home(Task task, View view) {
+    static Optional<Id<Node>> homeNode(Task task, View view) {
         return task.nodeId()
                 .or(() -> VolumeClaims.of(task, view).stream()
                         .flatMap(volume -> volume.owner().stream())
@@ -52,14 +52,14 @@ public final class Members {
     }
 
     /// How many members each node has once the moves that are under way have ended.
-    public static Map<Id<Node>, Integer> byNode(Service service, View view) {
+    public static Map<Id<Node>, Integer> countByNode(Service service, View view) {
         Map<Id<Node>, Integer> counts = new TreeMap<>();
         for (Task task : of(service, view).values()) {
             VolumeClaims.of(task, view).stream()
                     .flatMap(volume -> volume.transfer().stream())
                     .map(Volume.Transfer::target)
                     .findFirst()
-                    .or(() -> task.isDesired() ? home(task, view) : Optional.empty())
+                    .or(() -> task.isDesired() ? homeNode(task, view) : Optional.empty())
                     .ifPresent(node -> counts.merge(node, 1, Integer::sum));
         }
         return counts;
@@ -72,10 +72,10 @@ public final class Members {
             return false;
         }
         List<Constraint> constraints = Constraint.of(service.spec().taskTemplate());
-        Map<Id<Node>, Integer> counts = byNode(service, view);
+        Map<Id<Node>, Integer> counts = countByNode(service, view);
         long nodes = view.nodes().all().stream()
                 .filter(node -> Constraint.allMatch(constraints, node))
-                .filter(node -> Filters.takesTasks(node) || counts.containsKey(node.id()))
+                .filter(node -> Filters.acceptsTasks(node) || counts.containsKey(node.id()))
                 .count();
         long share = Math.ceilDiv(service.spec().replicas(), Math.max(1, nodes));
         return counts.getOrDefault(target.id(), 0)

@@ -23,12 +23,12 @@ enum NodeRejection {
         this.words = words;
     }
 
-    private String on(int nodes) {
+    private String formatMessage(int nodes) {
         return words.formatted(nodes, nodes == 1 ? "node" : "nodes");
     }
 
     /// Returns `no suitable node (insufficient resources on 2 nodes)`, with the most frequent reason first.
-    static String explained(NavigableMap<NodeRejection, Integer> counts) {
+    static String summarize(NavigableMap<NodeRejection, Integer> counts) {
         List<Map.Entry<NodeRejection, Integer>> sorted = counts.entrySet().stream()
                 .sorted(Comparator.comparingInt((Map.Entry<NodeRejection, Integer> entry) -> -entry.getValue())
                         .thenComparing(Map.Entry::getKey))
@@ -36,7 +36,7 @@ enum NodeRejection {
         return sorted.isEmpty()
                 ? "no suitable node"
                 : sorted.stream()
-                        .map(entry -> entry.getKey().on(entry.getValue()))
+                        .map(entry -> entry.getKey().formatMessage(entry.getValue()))
                         .collect(Collectors.joining("; ", "no suitable node (", ")"));
     }
 }

@@ -50,16 +50,16 @@ public final class NodeSuitability {
     public static List<NodeVerdict> of(Service service, View view) {
         NodeSuitability suitability = forService(service, view);
         return view.nodes().all().stream()
-                .map(node -> new NodeVerdict(node.id(), suitability.reason(node)))
+                .map(node -> new NodeVerdict(node.id(), suitability.findRejectionReason(node)))
                 .toList();
     }
 
     /// What would give a node to a task that has found none.
-    public static String cure(Task waiting, View view) {
+    public static String suggestRemedy(Task waiting, View view) {
         PlacementRequirements need = PlacementRequirements.of(view.revisionOf(waiting));
         String service = view.services().require(waiting.serviceId()).spec().name();
         List<Node> open =
-                view.nodes().all().stream().filter(Filters::takesTasks).toList();
+                view.nodes().all().stream().filter(Filters::acceptsTasks).toList();
         NodeRejection nearest = open.stream()
                 .filter(node -> Constraint.allMatch(need.constraints(), node))
                 .flatMap(node -> Candidate.of(node, need, view).refusal(need).stream())
@@ -87,14 +87,14 @@ public final class NodeSuitability {
     }
 
     /// Why a node refuses a task, as a clause that can follow "which"; empty if it accepts the task.
-    static Optional<String> clause(PlacementRequirements need, Node node, Candidate candidate, View view) {
+    static Optional<String> rejectionClause(PlacementRequirements need, Node node, Candidate candidate, View view) {
         var suitability = new NodeSuitability(view, need);
         return candidate.refusal(need).map(refusal -> switch (refusal) {
-            case NOT_AVAILABLE -> unavailable(node);
+            case NOT_AVAILABLE -> unavailabilityClause(node);
             case RESOURCES, HOST_PORT ->
-                "has no room for the task (%s)".formatted(suitability.told(refusal, node, candidate));
+                "has no room for the task (%s)".formatted(suitability.describeRejection(refusal, node, candidate));
             case PLUGIN, CONSTRAINTS, PLATFORM, MAX_REPLICAS, DAEMON_MEMORY ->
-                suitability.told(refusal, node, candidate);
+                suitability.describeRejection(refusal, node, candidate);
         });
     }
 
@@ -128,7 +128,7 @@ public final class NodeSuitability {
             return Optional.empty();
         }
         HostCheckResults results = node.hostChecks().get();
-        return requirements.get().on(node).stream()
+        return requirements.get().forNode(node).stream()
                 .filter(requirement -> condition.test(results, requirement))
                 .findFirst()
                 .map(HostRequirement::describe);
@@ -150,32 +150,32 @@ public final class NodeSuitability {
     }
 
     /// For a node that takes no tasks.
-    static String unavailable(Node node) {
+    static String unavailabilityClause(Node node) {
         if (node.status().state() != Node.State.READY) {
             return "is down";
         }
         return node.spec().availability() == Node.Availability.DRAIN ? "is drained" : "is paused";
     }
 
-    private Optional<String> reason(Node node) {
+    private Optional<String> findRejectionReason(Node node) {
         Candidate candidate = Candidate.of(node, need, view);
         return candidate
                 .refusal(need)
-                .map(refusal -> told(refusal, node, candidate))
+                .map(refusal -> describeRejection(refusal, node, candidate))
                 .or(() -> hostObstacle(node));
     }
 
-    private String told(NodeRejection refusal, Node node, Candidate candidate) {
+    private String describeRejection(NodeRejection refusal, Node node, Candidate candidate) {
         return switch (refusal) {
-            case NOT_AVAILABLE -> availability(node);
+            case NOT_AVAILABLE -> describeAvailability(node);
             case RESOURCES ->
-                ResourceShortage.of(need.reserved(), node, view.loads().of(node.id()))
-                        .map(NodeSuitability::told)
+                ResourceShortage.find(need.reserved(), node, view.loads().of(node.id()))
+                        .map(NodeSuitability::describeShortage)
                         .orElse("has too few free resources");
             case PLUGIN -> "lacks a volume or log driver";
-            case CONSTRAINTS -> constraint(node);
-            case PLATFORM -> platform(node);
-            case HOST_PORT -> port(node);
+            case CONSTRAINTS -> describeUnmetConstraint(node);
+            case PLATFORM -> describePlatformMismatch(node);
+            case HOST_PORT -> describePortConflict(node);
             case DAEMON_MEMORY -> "has no daemon memory for more secrets, configs and specs";
             case MAX_REPLICAS ->
                 "has %d of the service's tasks, and the limit for a node is %d"
@@ -183,7 +183,7 @@ public final class NodeSuitability {
         };
     }
 
-    private static String availability(Node node) {
+    private static String describeAvailability(Node node) {
         if (node.status().state() != Node.State.READY) {
             String message = node.status().message();
             return "is " + node.status().state().word() + (message.isEmpty() ? "" : ": " + message);
@@ -192,35 +192,35 @@ public final class NodeSuitability {
                 + node.spec().availability().word();
     }
 
-    private static String told(ResourceShortage lack) {
+    private static String describeShortage(ResourceShortage lack) {
         long free = Math.max(0, lack.free());
         return switch (lack.kind()) {
             case ResourceShortage.CPU ->
-                "needs %s CPU, has %s of %s free".formatted(cpus(lack.requested()), cpus(free), cpus(lack.all()));
+                "needs %s CPU, has %s of %s free".formatted(formatCpus(lack.requested()), formatCpus(free), formatCpus(lack.capacity()));
             case ResourceShortage.MEMORY ->
                 "needs %s of memory, has %s of %s free"
-                        .formatted(memory(lack.requested()), memory(free), memory(lack.all()));
-            case String kind -> "needs %d %s, has %d of %d free".formatted(lack.requested(), kind, free, lack.all());
+                        .formatted(formatMemory(lack.requested()), formatMemory(free), formatMemory(lack.capacity()));
+            case String kind -> "needs %d %s, has %d of %d free".formatted(lack.requested(), kind, free, lack.capacity());
         };
     }
 
-    private static String cpus(long billionths) {
-        return decimal(billionths, 1_000_000_000L);
+    private static String formatCpus(long billionths) {
+        return formatQuotient(billionths, 1_000_000_000L);
     }
 
-    private static String memory(long bytes) {
-        return bytes >= GIB ? decimal(bytes, GIB) + " GiB" : decimal(bytes, MIB) + " MiB";
+    private static String formatMemory(long bytes) {
+        return bytes >= GIB ? formatQuotient(bytes, GIB) + " GiB" : formatQuotient(bytes, MIB) + " MiB";
     }
 
     /// Rounded down, so that free resources never look sufficient.
-    private static String decimal(long count, long unit) {
+    private static String formatQuotient(long count, long unit) {
         return BigDecimal.valueOf(count)
                 .divide(BigDecimal.valueOf(unit), 2, RoundingMode.DOWN)
                 .stripTrailingZeros()
                 .toPlainString();
     }
 
-    private String constraint(Node node) {
+    private String describeUnmetConstraint(Node node) {
         return need.constraints().stream()
                 .filter(constraint -> !constraint.isMetBy(node))
                 .findFirst()
@@ -229,23 +229,23 @@ public final class NodeSuitability {
                 .orElse("does not meet the constraints");
     }
 
-    private String platform(Node node) {
-        String platform = node.description().map(said -> told(said.platform())).orElse("of an unknown platform");
+    private String describePlatformMismatch(Node node) {
+        String platform = node.description().map(said -> formatPlatform(said.platform())).orElse("of an unknown platform");
         String requested =
                 need.revision().spec().placement().map(TaskSpec.Placement::platforms).orElse(List.of()).stream()
-                        .map(NodeSuitability::told)
+                        .map(NodeSuitability::formatPlatform)
                         .collect(Collectors.joining(", "));
         return "is %s, and the image is for %s".formatted(platform, requested);
     }
 
-    private static String told(TaskSpec.Platform platform) {
+    private static String formatPlatform(TaskSpec.Platform platform) {
         return platform.os() + "/" + platform.architecture();
     }
 
-    private String port(Node node) {
+    private String describePortConflict(Node node) {
         for (Task task : view.tasksOn(node.id())) {
             Optional<PortConfig> taken =
-                    task.isAssigned() && !task.isEnded() ? shared(hostPorts(task)) : Optional.empty();
+                    task.isAssigned() && !task.isEnded() ? findConflictingPort(hostPorts(task)) : Optional.empty();
             if (taken.isPresent()) {
                 return "port %d/%s is taken by %s"
                         .formatted(
@@ -264,7 +264,7 @@ public final class NodeSuitability {
         return view.revisions().require(task.origin().revision()).hostPorts();
     }
 
-    private Optional<PortConfig> shared(List<PortConfig> ports) {
+    private Optional<PortConfig> findConflictingPort(List<PortConfig> ports) {
         return ports.stream()
                 .filter(port -> need.revision().hostPorts().stream().anyMatch(port::overlaps))
                 .findFirst();

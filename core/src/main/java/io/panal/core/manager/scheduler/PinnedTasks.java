@@ -31,9 +31,9 @@ final class PinnedTasks {
     }
 
     /// The names of the volumes that decide a task's node; empty if it may run anywhere.
-    List<String> names(Task task, View view) {
+    List<String> bindingVolumeNames(Task task, View view) {
         Set<String> names = new LinkedHashSet<>();
-        for (VolumeUse use : VolumeClaims.desired(task, view)) {
+        for (VolumeUse use : VolumeClaims.pinningUses(task, view)) {
             if (!names.contains(use.name())
                     && (!unclaimed.isShared(use.name(), view)
                             || view.volumeNamed(use.name()).isPresent())) {
@@ -48,7 +48,7 @@ final class PinnedTasks {
         for (String name : names) {
             if (view.volumeNamed(name).isPresent()
                     || unclaimed.isKnown(name)
-                    || !unclaimed.inDocker(name, view).isEmpty()
+                    || !unclaimed.nodesWithDockerCopy(name, view).isEmpty()
                     || !isOnlyUser(task, view.mounts().usersOf(name))) {
                 return false;
             }
@@ -68,8 +68,8 @@ final class PinnedTasks {
 
     /// Pins the volumes of such a task. Does not read the draft, which would store each change by itself.
     void pinUnbound(Task task, Id<Node> node, View view) {
-        for (String name : names(task, view)) {
-            turn.put(Volume.named(turn.newId(), name, VolumeClaims.labels(name, view))
+        for (String name : bindingVolumeNames(task, view)) {
+            turn.put(Volume.create(turn.newId(), name, VolumeClaims.labels(name, view))
                     .pinnedTo(view.nodes().require(node)));
         }
     }
@@ -77,16 +77,16 @@ final class PinnedTasks {
     /// @param anywhere chooses a node for a task whose volumes have none
     /// @return false if nothing binds the task, and no node suits it
     boolean place(Task task, PlacementRequirements need, Supplier<Optional<Id<Node>>> anywhere) {
-        List<String> names = names(task, turn.view());
+        List<String> names = bindingVolumeNames(task, turn.view());
         Optional<Volume> bound =
-                volumes(names).stream().filter(PinnedTasks::isBound).findFirst();
-        Optional<String> unsettled = uncarried(task).or(() -> bound.isEmpty() ? ambiguous(names) : Optional.empty());
+                volumes(names).stream().filter(PinnedTasks::hasOwnerOrTransfer).findFirst();
+        Optional<String> unsettled = checkCarriedFromDocker(task).or(() -> bound.isEmpty() ? checkAmbiguousCopies(names) : Optional.empty());
         if (unsettled.isPresent()) {
-            refuse(task, unsettled.get());
+            recordWaitReason(task, unsettled.get());
             return true;
         }
         Optional<Node> node = bound.isEmpty()
-                ? first(names, anywhere)
+                ? chooseInitialNode(names, anywhere)
                 : bound.flatMap(Volume::owner).flatMap(turn.view().nodes()::find);
         if (bound.isEmpty() && node.isEmpty()) {
             return false;
@@ -94,7 +94,7 @@ final class PinnedTasks {
         // A new volume waits for a node that is down, because the others may be restored elsewhere.
         node.filter(owner -> bound.isEmpty() || !owner.isDown()).ifPresent(owner -> pin(names, owner));
         List<Volume> volumes =
-                volumes(names).stream().filter(PinnedTasks::isBound).toList();
+                volumes(names).stream().filter(PinnedTasks::hasOwnerOrTransfer).toList();
         Optional<String> reason = obstacle(volumes, need, turn.view());
         if (reason.isEmpty()) {
             turn.put(task.assignedTo(volumes.getFirst().owner().orElseThrow(), turn.now()));
@@ -102,34 +102,34 @@ final class PinnedTasks {
                     .filter(volume -> volume.standbys().lastWriteAt().isPresent())
                     .forEach(volume -> turn.put(volume.withLastWriteAt(Optional.empty())));
         } else {
-            refuse(task, reason.get());
+            recordWaitReason(task, reason.get());
         }
         return true;
     }
 
-    private void refuse(Task task, String reason) {
+    private void recordWaitReason(Task task, String reason) {
         if (!task.status().err().equals(reason)) {
-            turn.put(task.waitingBecause(Reason.VOLUME_UNAVAILABLE, reason, turn.now()));
+            turn.put(task.withWaitReason(Reason.VOLUME_UNAVAILABLE, reason, turn.now()));
         }
     }
 
-    private Optional<String> uncarried(Task task) {
+    private Optional<String> checkCarriedFromDocker(Task task) {
         View view = turn.view();
-        return VolumeClaims.desired(task, view).stream()
+        return VolumeClaims.pinningUses(task, view).stream()
                 .flatMap(use -> UncarriedVolumes.refusal(use, _ -> true, unclaimed, view).stream())
                 .findFirst();
     }
 
     /// Only a user knows which of several copies has the right data.
-    private Optional<String> ambiguous(List<String> names) {
+    private Optional<String> checkAmbiguousCopies(List<String> names) {
         return names.stream()
                 .flatMap(name -> Stream.of(unclaimed.holders(List.of(name), Volume.Content.FILLED, turn.view()))
                         .filter(nodes -> nodes.size() > 1)
-                        .map(nodes -> VolumeWaits.ambiguous(name, nodes)))
+                        .map(nodes -> VolumeWaits.explainAmbiguousCopies(name, nodes)))
                 .findFirst();
     }
 
-    private static boolean isBound(Volume volume) {
+    private static boolean hasOwnerOrTransfer(Volume volume) {
         return volume.owner().isPresent() || volume.transfer().isPresent();
     }
 
@@ -142,12 +142,12 @@ final class PinnedTasks {
     private Optional<String> obstacle(List<Volume> volumes, PlacementRequirements need, View view) {
         for (Volume volume : volumes) {
             Optional<String> lost =
-                    VolumeWaits.unreachable(volume, view).or(() -> VolumeWaits.explainFailedDisk(volume, view));
+                    VolumeWaits.explainUnreachable(volume, view).or(() -> VolumeWaits.explainFailedDisk(volume, view));
             if (volume.isHeld() || (lost.isPresent() && volume.transfer().isPresent())) {
-                return Optional.of(VolumeWaits.underWay(volume, view));
+                return Optional.of(VolumeWaits.describeTransfer(volume, view));
             }
             if (lost.isPresent()) {
-                return lost.map(reason -> reason + elsewhere(volume, view));
+                return lost.map(reason -> reason + hintAtOtherCopy(volume, view));
             }
         }
         Volume first = volumes.getFirst();
@@ -155,13 +155,13 @@ final class PinnedTasks {
         return volumes.stream()
                 .filter(other -> !other.isOwnedBy(owner.id()))
                 .findFirst()
-                .map(other -> VolumeWaits.apart(first, other))
-                .or(() -> NodeSuitability.clause(need, owner, Candidate.of(owner, need, view), view)
-                        .map(reason -> VolumeWaits.unsuitable(first, reason, view)));
+                .map(other -> VolumeWaits.explainDifferentOwners(first, other))
+                .or(() -> NodeSuitability.rejectionClause(need, owner, Candidate.of(owner, need, view), view)
+                        .map(reason -> VolumeWaits.explainUnsuitableOwner(first, reason, view)));
     }
 
     /// A host that has left the swarm and joined it again is a new node, with the volumes of the old one.
-    private String elsewhere(Volume volume, View view) {
+    private String hintAtOtherCopy(Volume volume, View view) {
         return unclaimed.holders(List.of(volume.name()), Volume.Content.FILLED, view).stream()
                 .findFirst()
                 .map(node -> "; the task then uses the volume of this name that %s has".formatted(node.hostname()))
@@ -170,17 +170,17 @@ final class PinnedTasks {
 
     /// The first node of volumes: where other volumes of their services are, or where files of such a name are,
     /// even if the task cannot run there; otherwise a node that suits all their services.
-    private Optional<Node> first(List<String> names, Supplier<Optional<Id<Node>>> anywhere) {
+    private Optional<Node> chooseInitialNode(List<String> names, Supplier<Optional<Id<Node>>> anywhere) {
         View view = turn.view();
         VolumeClaims.Group group = VolumeClaims.group(names.getFirst(), view);
         List<Node> filled = unclaimed.holders(names, Volume.Content.FILLED, view);
         if (!filled.isEmpty()) {
-            return VolumeDestinations.among(filled, group, "", view).or(() -> Optional.of(filled.getFirst()));
+            return VolumeDestinations.chooseAmong(filled, group, "", view).or(() -> Optional.of(filled.getFirst()));
         }
         return group.volumes(view).stream()
                 .flatMap(volume -> volume.owner().flatMap(view.nodes()::find).stream())
                 .findFirst()
-                .or(() -> VolumeDestinations.among(unclaimed.holders(names, Volume.Content.EMPTY, view), group, "", view))
+                .or(() -> VolumeDestinations.chooseAmong(unclaimed.holders(names, Volume.Content.EMPTY, view), group, "", view))
                 .or(() -> group.services().size() > 1 ? VolumeDestinations.forGroup(group, "", view) : Optional.empty())
                 .or(() -> anywhere.get().flatMap(view.nodes()::find));
     }
@@ -190,7 +190,7 @@ final class PinnedTasks {
         View view = turn.view();
         for (String name : names) {
             Volume volume = view.volumeNamed(name)
-                    .orElseGet(() -> Volume.named(turn.newId(), name, VolumeClaims.labels(name, view)));
+                    .orElseGet(() -> Volume.create(turn.newId(), name, VolumeClaims.labels(name, view)));
             if (volume.owner().isEmpty() && volume.transfer().isEmpty()) {
                 List<Node> filled = unclaimed.holders(List.of(name), Volume.Content.FILLED, view);
                 turn.put(volume.pinnedTo(filled.isEmpty() || filled.contains(node) ? node : filled.getFirst()));

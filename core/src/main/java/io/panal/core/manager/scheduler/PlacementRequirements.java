@@ -46,9 +46,9 @@ record PlacementRequirements(
 
     /// Checks the requirements that do not depend on the node's other tasks.
     boolean suits(Node node) {
-        return Filters.takesTasks(node)
+        return Filters.acceptsTasks(node)
                 && Constraint.allMatch(constraints, node)
                 && Filters.hasPlugins(revision.spec(), node)
-                && Filters.runsOn(revision.spec(), node);
+                && Filters.supportsPlatform(revision.spec(), node);
     }
 }

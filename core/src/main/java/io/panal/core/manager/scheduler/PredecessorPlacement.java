@@ -21,7 +21,7 @@ public final class PredecessorPlacement {
     public static boolean needsPlaceOf(Task predecessor, Task waiting, View view) {
         PlacementRequirements need = PlacementRequirements.of(view.revisionOf(waiting));
         return need.reserved()
-                        .needsPortOf(
+                        .hasPortConflictWith(
                                 Reservation.of(view.revisionOf(predecessor)).ports())
                 && fitsAfter(predecessor, need, view);
     }
@@ -35,17 +35,17 @@ public final class PredecessorPlacement {
             return false;
         }
         Load load = view.loads().of(node.get().id());
-        int replicas = view.loads().share(need.service(), node.get().id());
+        int replicas = view.loads().taskCount(need.service(), node.get().id());
         boolean isThere = predecessor.isAssigned() && !predecessor.isEnded();
         int desired = isThere && predecessor.isDesired() ? 1 : 0;
-        Load without = isThere ? load.moved(held, -1, -desired) : load;
+        Load without = isThere ? load.adjust(held, -1, -desired) : load;
         return new Candidate(node.get(), without, 0, replicas - desired)
                 .refusal(need)
                 .isEmpty();
     }
 
     /// The stopping or stopped task whose node has pulled the images for a service's only task.
-    static Optional<Task> pulledBy(Task waiting, View view) {
+    static Optional<Task> findPrePullingPredecessor(Task waiting, View view) {
         Optional<Service> service = view.services()
                 .find(waiting.serviceId())
                 .filter(found -> found.spec().replicas() == 1);

@@ -52,7 +52,7 @@ public final class RebalancePlanner {
         private final boolean hasVolumes;
         private final Map<Id<Node>, Deque<Task>> movable = new TreeMap<>();
 
-        /// The number of tasks in each branch, by [#branch].
+        /// The number of tasks in each branch, by [#branchKey].
         private final Map<String, Integer> replicas = new TreeMap<>();
 
         ServiceLayout(Service service, List<Task> tasks) {
@@ -63,7 +63,7 @@ public final class RebalancePlanner {
                     .toList();
             hasVolumes = !volumes.isEmpty();
             copyNodes = hasVolumes ? CopyNodes.of(volumes, view) : new CopyNodes(List.of());
-            labels = Spread.labels(need.revision().spec());
+            labels = Spread.preferenceLabels(need.revision().spec());
             tasks.forEach(task -> movable.computeIfAbsent(task.nodeId().orElseThrow(), _ -> new ArrayDeque<>())
                     .add(task));
             view.loads()
@@ -73,50 +73,50 @@ public final class RebalancePlanner {
 
         /// Names the nodes that have the same values as this one for the labels up to a level; below the last
         /// label, each node is a branch.
-        String branch(Node node, int level) {
+        String branchKey(Node node, int level) {
             return level == labels.size()
                     ? node.id().value()
                     : labels.subList(0, level + 1).stream()
-                            .map(label -> "\0" + Spread.value(node, label))
+                            .map(label -> "\0" + Spread.labelValue(node, label))
                             .collect(Collectors.joining());
         }
 
-        int replicas(Node node, int level) {
-            return replicas.getOrDefault(branch(node, level), 0);
+        int replicasInBranch(Node node, int level) {
+            return replicas.getOrDefault(branchKey(node, level), 0);
         }
 
         void add(Node node, int more) {
             for (int level = 0; level <= labels.size(); level++) {
-                replicas.merge(branch(node, level), more, Integer::sum);
+                replicas.merge(branchKey(node, level), more, Integer::sum);
             }
         }
 
-        boolean canGive(Node node) {
+        boolean hasMovableTask(Node node) {
             Deque<Task> tasks = movable.get(node.id());
             return tasks != null && !tasks.isEmpty();
         }
 
-        boolean canTake(Node node) {
+        boolean canAcceptTask(Node node) {
             return !node.isImpaired()
                     && copyNodes.allows(node)
                     && suitability.hostObstacle(node).isEmpty()
-                    && new Candidate(node, load(node.id()), 0, replicas(node, labels.size()))
+                    && new Candidate(node, load(node.id()), 0, replicasInBranch(node, labels.size()))
                             .refusal(need)
                             .isEmpty();
         }
 
         /// Nodes in emptier branches come first, from a level downwards.
-        Comparator<Node> emptiest(int level) {
-            Comparator<Node> order = Comparator.comparingInt(node -> replicas(node, level));
+        Comparator<Node> emptiestFirst(int level) {
+            Comparator<Node> order = Comparator.comparingInt(node -> replicasInBranch(node, level));
             return level < labels.size()
-                    ? order.thenComparing(emptiest(level + 1))
+                    ? order.thenComparing(emptiestFirst(level + 1))
                     : order.thenComparingInt(node -> load(node.id()).tasks());
         }
 
         boolean staysSpread(Node from, Node to) {
             return IntStream.rangeClosed(0, labels.size())
-                    .allMatch(level -> branch(from, level).equals(branch(to, level))
-                            || replicas(from, level) > replicas(to, level));
+                    .allMatch(level -> branchKey(from, level).equals(branchKey(to, level))
+                            || replicasInBranch(from, level) > replicasInBranch(to, level));
         }
     }
 
@@ -125,11 +125,11 @@ public final class RebalancePlanner {
     }
 
     /// @param movable the tasks that may move, by their service
-    public static Moves of(NavigableMap<Id<Service>, List<Task>> movable, View view) {
+    public static Moves plan(NavigableMap<Id<Service>, List<Task>> movable, View view) {
         var balance = new RebalancePlanner(view);
-        view.services().all().forEach(balance::expect);
+        view.services().all().forEach(balance::includePendingMoves);
         List<Node> nodes =
-                view.nodes().all().stream().filter(Filters::takesTasks).toList();
+                view.nodes().all().stream().filter(Filters::acceptsTasks).toList();
         List<ServiceLayout> layouts = new ArrayList<>();
         movable.forEach(
                 (id, tasks) -> layouts.add(balance.new ServiceLayout(view.services().require(id), tasks)));
@@ -139,40 +139,40 @@ public final class RebalancePlanner {
         layouts.stream()
                 .filter(layout -> view.countOf(layout.need.service()).live() > 1)
                 .forEach(layout -> balance.spread(layout, nodes, 0));
-        balance.even(layouts.stream().filter(layout -> !layout.hasVolumes).toList(), nodes);
+        balance.equalizeTaskCounts(layouts.stream().filter(layout -> !layout.hasVolumes).toList(), nodes);
         return new Moves(balance.moves, balance.isFull());
     }
 
     /// Only spreads one service, whatever else the nodes run.
-    public static List<Rebalance.Move> spreading(Service service, List<Task> movable, View view) {
+    public static List<Rebalance.Move> planSpread(Service service, List<Task> movable, View view) {
         var balance = new RebalancePlanner(view);
         balance.spread(
                 balance.new ServiceLayout(service, movable),
-                view.nodes().all().stream().filter(Filters::takesTasks).toList(),
+                view.nodes().all().stream().filter(Filters::acceptsTasks).toList(),
                 0);
         return balance.moves.getOrDefault(service.id(), List.of());
     }
 
     /// The node that a waiting task was planned for, if it is the first new task of a slot that moves.
-    static Optional<Node> destination(Task task, Rebalance rebalance, View view) {
+    static Optional<Node> findPlannedNode(Task task, Rebalance rebalance, View view) {
         int slot = task.origin().slot();
         Optional<Rebalance.Move> planned =
                 rebalance.moves().stream().filter(move -> move.slot() == slot).findFirst();
         boolean isFirstTry = planned.isPresent()
                 && view.tasksIn(task.serviceId(), slot, "").stream()
                         .noneMatch(
-                                other -> rebalance.isLater(other) && !other.id().equals(task.id()));
+                                other -> rebalance.isCreatedSinceStart(other) && !other.id().equals(task.id()));
         return isFirstTry ? view.nodes().find(planned.get().to()) : Optional.empty();
     }
 
     /// Counts the moves of an earlier rebalance that have not begun.
-    private void expect(Service service) {
+    private void includePendingMoves(Service service) {
         service.rebalanceUnderWay()
                 .ifPresent(rebalance -> rebalance.moves().stream()
                         .filter(move -> view.tasksIn(service.id(), move.slot(), "").stream()
-                                .noneMatch(rebalance::isLater))
+                                .noneMatch(rebalance::isCreatedSinceStart))
                         .forEach(move ->
-                                shift(move, Reservation.of(view.revisions().require(service.revision())))));
+                                applyToLoads(move, Reservation.of(view.revisions().require(service.revision())))));
     }
 
     private boolean isFull() {
@@ -186,11 +186,11 @@ public final class RebalancePlanner {
     /// Evens out the branches of a level, and then the branches inside each.
     private void spread(ServiceLayout layout, List<Node> nodes, int level) {
         while (!isFull()) {
-            Optional<Node> from = nodes.stream().filter(layout::canGive).max(layout.emptiest(level));
-            Optional<Node> to = nodes.stream().filter(layout::canTake).min(layout.emptiest(level));
+            Optional<Node> from = nodes.stream().filter(layout::hasMovableTask).max(layout.emptiestFirst(level));
+            Optional<Node> to = nodes.stream().filter(layout::canAcceptTask).min(layout.emptiestFirst(level));
             if (from.isEmpty()
                     || to.isEmpty()
-                    || layout.replicas(from.get(), level) - layout.replicas(to.get(), level) < 2) {
+                    || layout.replicasInBranch(from.get(), level) - layout.replicasInBranch(to.get(), level) < 2) {
                 break;
             }
             move(layout, from.get(), to.get());
@@ -198,13 +198,13 @@ public final class RebalancePlanner {
         if (level < layout.labels.size()) {
             nodes.stream()
                     .collect(Collectors.groupingBy(
-                            node -> layout.branch(node, level), TreeMap::new, Collectors.toList()))
+                            node -> layout.branchKey(node, level), TreeMap::new, Collectors.toList()))
                     .values()
                     .forEach(part -> spread(layout, part, level + 1));
         }
     }
 
-    private void even(List<ServiceLayout> layouts, List<Node> nodes) {
+    private void equalizeTaskCounts(List<ServiceLayout> layouts, List<Node> nodes) {
         Comparator<Node> byTasks =
                 Comparator.comparingInt(node -> load(node.id()).tasks());
         List<Node> givers = new ArrayList<>(nodes);
@@ -212,7 +212,7 @@ public final class RebalancePlanner {
         while (!givers.isEmpty() && !isFull()) {
             givers.sort(byTasks);
             takers.sort(byTasks);
-            if (!relieve(givers.getLast(), takers, layouts)) {
+            if (!tryMoveFrom(givers.getLast(), takers, layouts)) {
                 givers.removeLast();
             }
         }
@@ -222,13 +222,13 @@ public final class RebalancePlanner {
     ///
     /// @param takers the emptiest first
     /// @return whether there is such a move
-    private boolean relieve(Node from, List<Node> takers, List<ServiceLayout> layouts) {
+    private boolean tryMoveFrom(Node from, List<Node> takers, List<ServiceLayout> layouts) {
         for (Node to : takers) {
             if (load(from.id()).tasks() - load(to.id()).tasks() < 2) {
                 break;
             }
             for (ServiceLayout layout : layouts) {
-                if (layout.canGive(from) && layout.staysSpread(from, to) && layout.canTake(to)) {
+                if (layout.hasMovableTask(from) && layout.staysSpread(from, to) && layout.canAcceptTask(to)) {
                     move(layout, from, to);
                     return true;
                 }
@@ -242,13 +242,13 @@ public final class RebalancePlanner {
         var move = new Rebalance.Move(task.origin().slot(), task.id(), from.id(), to.id());
         layout.add(from, -1);
         layout.add(to, 1);
-        shift(move, layout.need.reserved());
+        applyToLoads(move, layout.need.reserved());
         moves.computeIfAbsent(task.serviceId(), _ -> new ArrayList<>()).add(move);
         count++;
     }
 
-    private void shift(Rebalance.Move move, Reservation reserved) {
-        loads.put(move.from(), load(move.from()).moved(reserved, 0, -1));
-        loads.put(move.to(), load(move.to()).moved(reserved, 1, 1));
+    private void applyToLoads(Rebalance.Move move, Reservation reserved) {
+        loads.put(move.from(), load(move.from()).adjust(reserved, 0, -1));
+        loads.put(move.to(), load(move.to()).adjust(reserved, 1, 1));
     }
 }

@@ -10,21 +10,21 @@ import java.util.Optional;
 /// A resource of which a node has too little left for a task.
 ///
 /// @param kind [#CPU] in billionths of a core, [#MEMORY] in bytes, or the name of a generic resource
-/// @param all the node's total amount
-record ResourceShortage(String kind, long requested, long free, long all) {
+/// @param capacity the node's total amount
+record ResourceShortage(String kind, long requested, long free, long capacity) {
     static final String CPU = "cpu";
     static final String MEMORY = "memory";
 
     /// The first resource that does not suffice; empty if all suffice.
-    static Optional<ResourceShortage> of(Reservation requested, Node node, Load load) {
+    static Optional<ResourceShortage> find(Reservation requested, Node node, Load load) {
         TaskSpec.Resources capacity =
                 node.description().map(Node.Description::resources).orElse(TaskSpec.Resources.NONE);
-        return lack(CPU, requested.nanoCpus(), load.nanoCpus(), capacity.nanoCpus())
-                .or(() -> lack(MEMORY, requested.memoryBytes(), load.memoryBytes(), capacity.memoryBytes()))
+        return checkResource(CPU, requested.nanoCpus(), load.nanoCpus(), capacity.nanoCpus())
+                .or(() -> checkResource(MEMORY, requested.memoryBytes(), load.memoryBytes(), capacity.memoryBytes()))
                 .or(() -> {
-                    Map<String, Long> things = Reservation.counted(capacity.genericResources());
+                    Map<String, Long> things = Reservation.countByKind(capacity.genericResources());
                     return requested.generic().entrySet().stream()
-                            .flatMap(each -> lack(
+                            .flatMap(each -> checkResource(
                                     each.getKey(),
                                     each.getValue(),
                                     load.generic().getOrDefault(each.getKey(), 0L),
@@ -34,7 +34,7 @@ record ResourceShortage(String kind, long requested, long free, long all) {
                 });
     }
 
-    private static Optional<ResourceShortage> lack(String kind, long requested, long used, long all) {
+    private static Optional<ResourceShortage> checkResource(String kind, long requested, long used, long all) {
         return requested > Math.max(0, all - used)
                 ? Optional.of(new ResourceShortage(kind, requested, all - used, all))
                 : Optional.empty();

@@ -38,11 +38,11 @@ public final class Scheduler {
     /// @param held tasks that must not get a node yet
     public static void reconcile(Turn turn, NavigableSet<Id<Task>> held, UnclaimedVolumes unclaimed) {
         NavigableMap<Id<Revision>, List<Task>> waiting = new TreeMap<>();
-        for (Task task : turn.waiting()) {
-            if (!turn.attends(task.serviceId())) {
+        for (Task task : turn.pendingTasks()) {
+            if (!turn.tryWorkOn(task.serviceId())) {
                 continue;
             }
-            if (task.status().state() == TaskState.PENDING && !held.contains(task.id()) && turn.takes(task)) {
+            if (task.status().state() == TaskState.PENDING && !held.contains(task.id()) && turn.hasRoomFor(task)) {
                 waiting.computeIfAbsent(task.origin().revision(), _ -> new ArrayList<>())
                         .add(task);
             }
@@ -53,12 +53,12 @@ public final class Scheduler {
     }
 
     /// Whether a task that has found no node would find one now, or be refused for other reasons.
-    public static boolean respondsOtherwise(Task refused, View view) {
-        NavigableMap<NodeRejection, Integer> counts = refusals(
+    public static boolean wouldRetryDiffer(Task refused, View view) {
+        NavigableMap<NodeRejection, Integer> counts = countRejections(
                 PlacementRequirements.forScheduling(view.revisionOf(refused), view), view.nodes().all(), view);
         return counts.values().stream().mapToInt(Integer::intValue).sum()
                         < view.nodes().size()
-                || !NodeRejection.explained(counts).equals(refused.status().err());
+                || !NodeRejection.summarize(counts).equals(refused.status().err());
     }
 
     /// Whether one of the nodes accepts a task of the revision.
@@ -70,16 +70,16 @@ public final class Scheduler {
 
     private void schedule(NavigableMap<Id<Revision>, List<Task>> waiting) {
         for (var group : waiting.entrySet()) {
-            turn.worksFor(new Turn.Suspect.OfService(group.getValue().getFirst().serviceId()));
+            turn.setSuspect(new Turn.Suspect.OfService(group.getValue().getFirst().serviceId()));
             PlacementRequirements need = PlacementRequirements.forScheduling(turn.view().revisions().require(group.getKey()), turn.view());
             group.getValue().stream()
                     .filter(task -> task.nodeId().isPresent())
-                    .forEach(task -> confirm(task, task.nodeId(), need));
+                    .forEach(task -> assignToFixedNode(task, task.nodeId(), need));
             List<Task> homeless = group.getValue().stream()
                     .filter(task -> task.nodeId().isEmpty())
                     .toList();
-            List<Task> free = move(withoutPinned(homeless, need), need);
-            if (!free.isEmpty() && !(free.size() == 1 && staysWithImage(free.getFirst(), need))) {
+            List<Task> free = placeRebalancedTasks(placeTasksWithVolumes(homeless, need), need);
+            if (!free.isEmpty() && !(free.size() == 1 && tryPlaceOnPrePulledNode(free.getFirst(), need))) {
                 spread(free, need, (_, _) -> {});
             }
         }
@@ -87,21 +87,21 @@ public final class Scheduler {
 
     /// Gives a service's only task the node that has pulled for it, because nothing would serve during another
     /// pull.
-    private boolean staysWithImage(Task task, PlacementRequirements need) {
+    private boolean tryPlaceOnPrePulledNode(Task task, PlacementRequirements need) {
         View view = turn.view();
-        Optional<Node> node = PredecessorPlacement.pulledBy(task, view)
+        Optional<Node> node = PredecessorPlacement.findPrePullingPredecessor(task, view)
                 .filter(predecessor -> PredecessorPlacement.fitsAfter(predecessor, need, view))
                 .flatMap(Task::nodeId)
                 .flatMap(view.nodes()::find)
                 .filter(found -> !found.isImpaired())
                 .filter(found ->
                         new NodeSuitability(view, need).hostObstacle(found).isEmpty());
-        node.ifPresent(found -> confirm(task, Optional.of(found.id()), need));
+        node.ifPresent(found -> assignToFixedNode(task, Optional.of(found.id()), need));
         return node.isPresent();
     }
 
     /// Places the tasks whose volumes decide their node, and returns the others.
-    private List<Task> withoutPinned(List<Task> tasks, PlacementRequirements need) {
+    private List<Task> placeTasksWithVolumes(List<Task> tasks, PlacementRequirements need) {
         if (need.revision().spec().mounts().isEmpty()) {
             return tasks;
         }
@@ -109,15 +109,15 @@ public final class Scheduler {
         List<Task> free = new ArrayList<>();
         List<Task> unbound = new ArrayList<>();
         for (Task task : tasks) {
-            List<String> names = pinned.names(task, view);
+            List<String> names = pinned.bindingVolumeNames(task, view);
             if (names.isEmpty()) {
-                LocalData.of(task, view).ifPresentOrElse(data -> placeAt(data, task, need), () -> free.add(task));
+                LocalData.of(task, view).ifPresentOrElse(data -> placeOnDataNode(data, task, need), () -> free.add(task));
             } else if (pinned.isUnbound(task, names, view)) {
                 unbound.add(task);
-            } else if (turn.takes(task) && !pinned.place(task, need, () -> best(need))) {
-                refuse(
+            } else if (turn.hasRoomFor(task) && !pinned.place(task, need, () -> findBestNode(need))) {
+                recordUnschedulable(
                         task,
-                        NodeRejection.explained(refusals(need, turn.view().nodes().all(), turn.view())));
+                        NodeRejection.summarize(countRejections(need, turn.view().nodes().all(), turn.view())));
             }
         }
         if (!unbound.isEmpty()) {
@@ -126,29 +126,29 @@ public final class Scheduler {
         return free;
     }
 
-    private void placeAt(LocalData data, Task task, PlacementRequirements need) {
-        if (!turn.takes(task)) {
+    private void placeOnDataNode(LocalData data, Task task, PlacementRequirements need) {
+        if (!turn.hasRoomFor(task)) {
             return;
         }
         if (Candidate.of(data.node(), need, turn.view()).refusal(need).isEmpty()) {
             turn.put(task.assignedTo(data.node().id(), turn.now()));
         } else {
-            refuse(task, data.refusal());
+            recordUnschedulable(task, data.unschedulableMessage());
         }
     }
 
-    private Optional<Id<Node>> best(PlacementRequirements need) {
-        return new Spread(need, turn.view(), failures(need.revision().id()))
-                .take()
+    private Optional<Id<Node>> findBestNode(PlacementRequirements need) {
+        return new Spread(need, turn.view(), recentFailuresByNode(need.revision().id()))
+                .placeTask()
                 .map(Candidate::id);
     }
 
     /// The nodes on which a revision has failed too often recently, or is expected to, with the number of failures.
-    private NavigableMap<Id<Node>, Integer> failures(Id<Revision> revision) {
+    private NavigableMap<Id<Node>, Integer> recentFailuresByNode(Id<Revision> revision) {
         Instant recent = turn.now().minus(turn.limits().failureWindow());
         NavigableMap<Id<Node>, Integer> failures = new TreeMap<>();
         for (Task task : turn.view().failuresOf(revision)) {
-            if (turn.dated(task.status().timestamp()).isAfter(recent)) {
+            if (turn.adjustForClockJumps(task.status().timestamp()).isAfter(recent)) {
                 // A node that lacks the source of a bind mount would reject the next task too.
                 int weight = isRejectedWithBind(task) ? turn.limits().failuresTolerated() : 1;
                 task.nodeId().ifPresent(node -> failures.merge(node, weight, Integer::sum));
@@ -166,10 +166,10 @@ public final class Scheduler {
     }
 
     /// A task whose node is decided, as in a global service, only waits for room there.
-    private void confirm(Task task, Optional<Id<Node>> place, PlacementRequirements need) {
+    private void assignToFixedNode(Task task, Optional<Id<Node>> place, PlacementRequirements need) {
         Optional<Candidate> assigned =
                 place.flatMap(at -> turn.view().nodes().find(at)).map(node -> Candidate.of(node, need, turn.view()));
-        if (assigned.isEmpty() || !turn.takes(task)) {
+        if (assigned.isEmpty() || !turn.hasRoomFor(task)) {
             return;
         }
         Optional<NodeRejection> refusal = assigned.get().refusal(need);
@@ -178,14 +178,14 @@ public final class Scheduler {
         } else {
             NavigableMap<NodeRejection, Integer> counts = new TreeMap<>();
             counts.put(refusal.get(), 1);
-            refuse(task, NodeRejection.explained(counts));
+            recordUnschedulable(task, NodeRejection.summarize(counts));
         }
     }
 
     /// Assigns tasks to the nodes that a rebalance has planned for them, where these still have room.
     ///
     /// @return the other tasks
-    private List<Task> move(List<Task> tasks, PlacementRequirements need) {
+    private List<Task> placeRebalancedTasks(List<Task> tasks, PlacementRequirements need) {
         Optional<Rebalance> rebalance =
                 turn.view().services().find(need.service()).flatMap(Service::rebalanceUnderWay);
         if (rebalance.isEmpty()) {
@@ -193,10 +193,10 @@ public final class Scheduler {
         }
         List<Task> others = new ArrayList<>();
         for (Task task : tasks) {
-            Optional<Node> planned = RebalancePlanner.destination(task, rebalance.get(), turn.view())
+            Optional<Node> planned = RebalancePlanner.findPlannedNode(task, rebalance.get(), turn.view())
                     .filter(node ->
                             Candidate.of(node, need, turn.view()).refusal(need).isEmpty());
-            if (planned.isPresent() && turn.takes(task)) {
+            if (planned.isPresent() && turn.hasRoomFor(task)) {
                 turn.put(task.assignedTo(planned.get().id(), turn.now()));
             } else {
                 others.add(task);
@@ -206,26 +206,26 @@ public final class Scheduler {
     }
 
     private void spread(List<Task> tasks, PlacementRequirements need, BiConsumer<Task, Id<Node>> placed) {
-        Spread spread = new Spread(need, turn.view(), failures(need.revision().id()));
+        Spread spread = new Spread(need, turn.view(), recentFailuresByNode(need.revision().id()));
         Optional<String> reason = Optional.empty();
         for (Task task : tasks) {
-            if (!turn.takes(task)) {
+            if (!turn.hasRoomFor(task)) {
                 continue;
             }
-            Optional<Candidate> taken = reason.isEmpty() ? spread.take() : Optional.empty();
+            Optional<Candidate> taken = reason.isEmpty() ? spread.placeTask() : Optional.empty();
             if (taken.isPresent()) {
                 turn.put(task.assignedTo(taken.get().id(), turn.now()));
                 placed.accept(task, taken.get().id());
             } else {
                 reason = reason.or(() -> Optional.of(
-                        NodeRejection.explained(refusals(need, turn.view().nodes().all(), turn.view()))));
-                refuse(task, reason.get());
+                        NodeRejection.summarize(countRejections(need, turn.view().nodes().all(), turn.view()))));
+                recordUnschedulable(task, reason.get());
             }
         }
     }
 
     /// How many of the nodes refuse a task, for each reason.
-    private static NavigableMap<NodeRejection, Integer> refusals(PlacementRequirements need, Collection<Node> nodes, View view) {
+    private static NavigableMap<NodeRejection, Integer> countRejections(PlacementRequirements need, Collection<Node> nodes, View view) {
         NavigableMap<NodeRejection, Integer> counts = new TreeMap<>();
         for (Node node : nodes) {
             Candidate.of(node, need, view).refusal(need).ifPresent(refusal -> counts.merge(refusal, 1, Integer::sum));
@@ -233,9 +233,9 @@ public final class Scheduler {
         return counts;
     }
 
-    private void refuse(Task task, String reason) {
+    private void recordUnschedulable(Task task, String reason) {
         if (!task.status().err().equals(reason)) {
-            turn.put(task.waitingBecause(Reason.NO_SUITABLE_NODE, reason, turn.now()));
+            turn.put(task.withWaitReason(Reason.NO_SUITABLE_NODE, reason, turn.now()));
         }
     }
 }

@@ -51,7 +51,7 @@ final class Spread {
         this.failures = failures;
         this.suitability = new NodeSuitability(view, need);
         this.impaired = new CandidateQueue(need, Collections.emptyIterator());
-        this.labels = labels(need.revision().spec());
+        this.labels = preferenceLabels(need.revision().spec());
         Map<Id<Node>, Integer> shares = new LinkedHashMap<>();
         view.loads().shares(need.service()).forEach(share -> shares.put(share.node(), share.tasks()));
         if (labels.isEmpty()) {
@@ -64,7 +64,7 @@ final class Spread {
             // Of the nodes with no task of the service, or the fewest, the queue reads only as many as it needs.
             this.root = new Branch(new CandidateQueue(
                     need,
-                    Stream.concat(ranked(0, shares, apart), ranked(least, shares, apart))
+                    Stream.concat(candidatesWithReplicaCount(0, shares, apart), candidatesWithReplicaCount(least, shares, apart))
                             .iterator()));
             Stream.concat(
                             apart.stream(),
@@ -84,7 +84,7 @@ final class Spread {
     }
 
     /// The suitable nodes with so many tasks of the service, best first.
-    private Stream<Candidate> ranked(int replicas, Map<Id<Node>, Integer> shares, Set<Id<Node>> apart) {
+    private Stream<Candidate> candidatesWithReplicaCount(int replicas, Map<Id<Node>, Integer> shares, Set<Id<Node>> apart) {
         return view.loads().ranking().stream()
                 .filter(load -> shares.getOrDefault(load.node(), 0) == replicas && !apart.contains(load.node()))
                 .flatMap(load -> view.nodes().find(load.node()).stream()
@@ -92,7 +92,7 @@ final class Spread {
                         .map(node -> candidate(node, load, replicas)));
     }
 
-    static List<String> labels(TaskSpec spec) {
+    static List<String> preferenceLabels(TaskSpec spec) {
         return spec.placement().map(TaskSpec.Placement::preferences).orElse(List.of()).stream()
                 .flatMap(preference -> preference.spread().stream())
                 .map(TaskSpec.Placement.Spread::spreadDescriptor)
@@ -105,7 +105,7 @@ final class Spread {
         branch.replicas += replicas;
         for (String label : labels) {
             branch = branch.parts.computeIfAbsent(
-                    value(node, label), _ -> new Branch(new CandidateQueue(need, Collections.emptyIterator())));
+                    labelValue(node, label), _ -> new Branch(new CandidateQueue(need, Collections.emptyIterator())));
             branch.replicas += replicas;
         }
         if (suits(node)) {
@@ -114,7 +114,7 @@ final class Spread {
         }
     }
 
-    static String value(Node node, String label) {
+    static String labelValue(Node node, String label) {
         String lower = label.toLowerCase(Locale.ROOT);
         Map<String, String> nodeLabels = node.spec().labels();
         Map<String, String> engineLabels =
@@ -128,15 +128,15 @@ final class Spread {
     }
 
     /// Assigns a task to the best node, and returns the node.
-    Optional<Candidate> take() {
-        return take(root).or(impaired::take).or(this::takeLacking);
+    Optional<Candidate> placeTask() {
+        return placeInBranch(root).or(impaired::placeTask).or(this::placeDespiteUnmetRequirements);
     }
 
     private boolean suits(Node node) {
         return need.suits(node) && suitability.hostObstacle(node).isEmpty();
     }
 
-    private Optional<Candidate> takeLacking() {
+    private Optional<Candidate> placeDespiteUnmetRequirements() {
         if (lacking.isEmpty()) {
             lacking = Optional.of(new CandidateQueue(
                     need,
@@ -145,24 +145,24 @@ final class Spread {
                             .map(node -> candidate(
                                     node,
                                     view.loads().of(node.id()),
-                                    view.loads().share(need.service(), node.id())))
+                                    view.loads().taskCount(need.service(), node.id())))
                             .sorted(Candidate.BEST)
                             .iterator()));
         }
-        return lacking.get().take();
+        return lacking.get().placeTask();
     }
 
-    private Optional<Candidate> take(Branch branch) {
-        Optional<Candidate> taken = branch.parts.isEmpty() ? branch.nodes.take() : takePart(branch);
+    private Optional<Candidate> placeInBranch(Branch branch) {
+        Optional<Candidate> taken = branch.parts.isEmpty() ? branch.nodes.placeTask() : placeInEmptiestChild(branch);
         taken.ifPresent(_ -> branch.replicas++);
         return taken;
     }
 
-    private Optional<Candidate> takePart(Branch branch) {
+    private Optional<Candidate> placeInEmptiestChild(Branch branch) {
         List<Branch> byNeed = new ArrayList<>(branch.parts.values());
         byNeed.sort(Comparator.comparingInt(part -> part.replicas));
         for (Branch part : byNeed) {
-            Optional<Candidate> taken = take(part);
+            Optional<Candidate> taken = placeInBranch(part);
             if (taken.isPresent()) {
                 return taken;
             }

@@ -20,9 +20,9 @@ public final class VolumeDestinations {
     private VolumeDestinations() {}
 
     /// Why the group's services cannot run on a node; empty if they can.
-    public static Optional<String> refusal(VolumeClaims.Group group, Node node, View view) {
+    public static Optional<String> validateTarget(VolumeClaims.Group group, Node node, View view) {
         String cure =
-                Filters.takesTasks(node) ? ": choose another node, or change the service" : ": choose another node";
+                Filters.acceptsTasks(node) ? ": choose another node, or change the service" : ": choose another node";
         return obstacle(group, node, view).map(reason -> reason + cure);
     }
 
@@ -65,8 +65,8 @@ public final class VolumeDestinations {
     }
 
     private static Optional<String> schedulingObstacle(VolumeClaims.Group group, Node node, View view) {
-        if (!Filters.takesTasks(node)) {
-            return Optional.of("node %s %s".formatted(node.hostname(), NodeSuitability.unavailable(node)));
+        if (!Filters.acceptsTasks(node)) {
+            return Optional.of("node %s %s".formatted(node.hostname(), NodeSuitability.unavailabilityClause(node)));
         }
         if (node.diskFault().isPresent()) {
             return Optional.of("the disk of node %s takes no writes".formatted(node.hostname()));
@@ -74,12 +74,12 @@ public final class VolumeDestinations {
         Load load = view.loads().of(node.id());
         for (Service service : group.services()) {
             PlacementRequirements need = PlacementRequirements.of(view.revisions().require(service.revision()));
-            Optional<String> reason = NodeSuitability.clause(
-                    need, node, new Candidate(node, load, 0, view.loads().share(service.id(), node.id())), view);
+            Optional<String> reason = NodeSuitability.rejectionClause(
+                    need, node, new Candidate(node, load, 0, view.loads().taskCount(service.id(), node.id())), view);
             if (reason.isPresent()) {
                 return Optional.of(describe(service, node, reason.get()));
             }
-            load = load.moved(need.reserved(), 1, 1);
+            load = load.adjust(need.reserved(), 1, 1);
         }
         return Optional.empty();
     }
@@ -90,23 +90,23 @@ public final class VolumeDestinations {
     /// @param avoided the id of a node to choose only if there is no other
     /// @return empty if no node suits all its services
     public static Optional<Node> forGroup(VolumeClaims.Group group, String avoided, View view) {
-        return among(view.nodes().all(), group, avoided, view);
+        return chooseAmong(view.nodes().all(), group, avoided, view);
     }
 
     /// Returns the best node for a move that the leader starts by itself, among the [CopyNodes].
     public static Optional<Node> forEvacuation(VolumeClaims.Group group, String avoided, View view) {
         CopyNodes allowed = CopyNodes.of(group.volumes(view), view);
-        return among(view.nodes().all().stream().filter(allowed::allows).toList(), group, avoided, view);
+        return chooseAmong(view.nodes().all().stream().filter(allowed::allows).toList(), group, avoided, view);
     }
 
     /// The best node for a group's standby: one that has few volumes and standbys, and runs few tasks.
     ///
     /// @return empty if no admitted node suits all its services
     public static Optional<Node> forStandby(VolumeClaims.Group group, Predicate<Id<Node>> isAdmitted, View view) {
-        Map<Id<Node>, Integer> members = members(group, view);
+        Map<Id<Node>, Integer> members = countMembersByNode(group, view);
         return view.nodes().all().stream()
                 .filter(node ->
-                        isAdmitted.test(node.id()) && refusal(group, node, view).isEmpty())
+                        isAdmitted.test(node.id()) && validateTarget(group, node, view).isEmpty())
                 .min(Comparator.comparing(Node::isImpaired)
                         .thenComparing(node -> pendingCheck(group, node, view).isPresent())
                         .thenComparing(node -> members.getOrDefault(node.id(), 0))
@@ -114,29 +114,29 @@ public final class VolumeDestinations {
                         .thenComparingInt(node -> view.loads().of(node.id()).tasks()));
     }
 
-    private static Map<Id<Node>, Integer> members(VolumeClaims.Group group, View view) {
+    private static Map<Id<Node>, Integer> countMembersByNode(VolumeClaims.Group group, View view) {
         Map<Id<Node>, Integer> members = new TreeMap<>();
         group.services().stream()
                 .filter(service -> service.spec().maxUnavailable().isPresent())
-                .forEach(service -> Members.byNode(service, view)
+                .forEach(service -> Members.countByNode(service, view)
                         .forEach((node, count) -> members.merge(node, count, Integer::sum)));
         return members;
     }
 
-    static Optional<Node> among(Collection<Node> nodes, VolumeClaims.Group group, String avoided, View view) {
+    static Optional<Node> chooseAmong(Collection<Node> nodes, VolumeClaims.Group group, String avoided, View view) {
         List<Volume> volumes = group.volumes(view);
-        Map<Id<Node>, Integer> members = members(group, view);
+        Map<Id<Node>, Integer> members = countMembersByNode(group, view);
         return nodes.stream()
-                .filter(node -> refusal(group, node, view).isEmpty())
+                .filter(node -> validateTarget(group, node, view).isEmpty())
                 .min(Comparator.comparing(
                                 (Node node) -> volumes.stream().noneMatch(volume -> volume.isOwnedBy(node.id())))
                         .thenComparing(node -> members.getOrDefault(node.id(), 0))
                         .thenComparing(Node::isImpaired)
                         .thenComparing(node -> node.id().value().equals(avoided))
-                        .thenComparingLong(node -> view.loads().of(node.id()).tasks() + arriving(node, view)));
+                        .thenComparingLong(node -> view.loads().of(node.id()).tasks() + countIncomingVolumes(node, view)));
     }
 
-    private static long arriving(Node node, View view) {
+    private static long countIncomingVolumes(Node node, View view) {
         return view.volumesOn(node.id()).stream()
                 .filter(volume -> volume.transfer().map(Volume.Transfer::target).equals(Optional.of(node.id())))
                 .count();

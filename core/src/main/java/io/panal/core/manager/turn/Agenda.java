@@ -34,7 +34,7 @@ public final class Agenda {
         }
 
         /// Changes this to the whole service.
-        public Scope widened() {
+        public Scope withAllSlots() {
             return new Scope(service, true);
         }
 
@@ -73,50 +73,50 @@ public final class Agenda {
 
     /// Examines the whole service in this turn.
     public void wake(Id<Service> service) {
-        note(service);
+        markDirty(service);
         awake.add(service);
     }
 
     /// Examines a task's slot in this turn.
     public void wake(Task task) {
-        note(task);
+        markDirty(task);
         awake.add(task.serviceId());
     }
 
     /// Examines in this turn what a global service has, or should have, on a node.
     public void wake(Id<Service> service, Id<Node> node) {
-        look(service).nodes().add(node);
+        scopeOf(service).nodes().add(node);
         awake.add(service);
     }
 
     /// Includes the whole service when it is examined the next time.
-    public void note(Id<Service> service) {
+    public void markDirty(Id<Service> service) {
         looks.put(service, new Scope(service, true));
     }
 
     /// Includes a task's slot when its service is examined the next time.
-    public void note(Task task) {
-        Scope look = look(task.serviceId());
+    public void markDirty(Task task) {
+        Scope look = scopeOf(task.serviceId());
         if (!look.whole()) {
             look.add(task);
         }
     }
 
     /// Includes these slots when their service is examined the next time.
-    public void note(Scope more) {
+    public void markDirty(Scope more) {
         if (more.whole()) {
-            note(more.service());
+            markDirty(more.service());
         }
-        look(more.service()).slots().addAll(more.slots());
-        look(more.service()).nodes().addAll(more.nodes());
+        scopeOf(more.service()).slots().addAll(more.slots());
+        scopeOf(more.service()).nodes().addAll(more.nodes());
     }
 
-    private Scope look(Id<Service> service) {
+    private Scope scopeOf(Id<Service> service) {
         return looks.computeIfAbsent(service, id -> new Scope(id, false));
     }
 
     /// Examines a service at a certain time. Of several times, the earliest counts.
-    public void askAgain(Id<Service> service, Instant at) {
+    public void recheckAt(Id<Service> service, Instant at) {
         Instant known = times.get(service);
         if (known != null && !known.isAfter(at)) {
             return;

@@ -67,8 +67,8 @@ public final class DeferredWork<T> {
     public Instant wakeAt() {
         return isEmpty()
                 ? Instant.MAX
-                : pacer.delay(byStack.keySet().stream()
-                        .map(this::paidAt)
+                : pacer.earliestStart(byStack.keySet().stream()
+                        .map(this::creditAt)
                         .min(Comparator.naturalOrder())
                         .orElseThrow());
     }
@@ -86,21 +86,21 @@ public final class DeferredWork<T> {
                 stack = findNextStack(now)) {
             T piece = takeFirst(stack.get());
             Duration price = slice.run(() -> work.accept(piece)).multipliedBy(PARTS_OF_STACK);
-            Instant next = later(paidAt(stack.get()), now.minus(BURST)).plus(price);
+            Instant next = later(creditAt(stack.get()), now.minus(BURST)).plus(price);
             paidAt.put(stack.get(), Collections.min(List.of(next, now.plus(DELAY_MAX))));
         }
         pacer.pauseAfter(slice, now);
     }
 
-    private Instant paidAt(String stack) {
+    private Instant creditAt(String stack) {
         return paidAt.getOrDefault(stack, Instant.EPOCH);
     }
 
     /// Returns the stack with the most credit, if any has some.
     private Optional<String> findNextStack(Instant now) {
         return byStack.keySet().stream()
-                .min(Comparator.comparing(this::paidAt))
-                .filter(stack -> !paidAt(stack).isAfter(now));
+                .min(Comparator.comparing(this::creditAt))
+                .filter(stack -> !creditAt(stack).isAfter(now));
     }
 
     private T takeFirst(String stack) {

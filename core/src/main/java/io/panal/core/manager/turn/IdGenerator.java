@@ -17,7 +17,7 @@ public final class IdGenerator {
     public <T> Id<T> next() {
         StringBuilder name = new StringBuilder(LENGTH);
         while (name.length() < LENGTH) {
-            long bits = mixed();
+            long bits = nextLong();
             // 12 digits of base 36 use 62.04 of the 64 bits; the lost values do not matter.
             for (int i = 0; i < 12 && name.length() < LENGTH; i++) {
                 name.append(DIGITS.charAt((int) Long.remainderUnsigned(bits, 36)));
@@ -28,7 +28,7 @@ public final class IdGenerator {
     }
 
     /// SplitMix64 (Steele, Lea, Flood 2014).
-    private long mixed() {
+    private long nextLong() {
         state += GOLDEN_GAMMA;
         long z = state;
         z = (z ^ (z >>> 30)) * 0xBF58476D1CE4E5B9L;

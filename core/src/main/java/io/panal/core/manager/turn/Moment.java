@@ -15,19 +15,19 @@ public record Moment(Instant now, ClockJumps jumps, Duration ahead) {
     }
 
     /// Converts an old time stamp to the present clock, so that waits that began with it keep their length.
-    public Instant dated(Instant stamp) {
-        return jumps.dated(stamp);
+    public Instant adjustForClockJumps(Instant stamp) {
+        return jumps.toCurrentClock(stamp);
     }
 
     /// What the clock shows.
-    Instant shown() {
+    Instant wallTime() {
         return now.minus(ahead);
     }
 
     /// The earliest time at which the clock may show `shown`. It may be slightly too early, because this time runs
     /// an eighth slower while it is ahead.
-    Instant before(Instant shown) {
-        Duration left = Duration.between(shown(), shown);
+    Instant wakeTimeFor(Instant shown) {
+        Duration left = Duration.between(wallTime(), shown);
         return now.plus(ahead.isZero() ? left : left.minus(left.dividedBy(8)));
     }
 }

@@ -37,7 +37,7 @@ public record Plan(List<Change> changes, Optional<Instant> askAgain) {
         /// Whether the turn has room for more changes. If not, the step runs again in the next turn.
         public boolean hasRoom() {
             if (changes.size() >= room) {
-                askAt(now);
+                recheckAt(now);
                 return false;
             }
             return true;
@@ -52,19 +52,19 @@ public record Plan(List<Change> changes, Optional<Instant> askAgain) {
         }
 
         /// Of several times, the earliest counts.
-        public void askAt(Instant when) {
+        public void recheckAt(Instant when) {
             asked++;
             if (askAgain.filter(known -> !known.isAfter(when)).isEmpty()) {
                 askAgain = Optional.of(when);
             }
         }
 
-        /// How often [#askAt] was called.
-        public int asked() {
+        /// How often [#recheckAt] was called.
+        public int recheckCount() {
             return asked;
         }
 
-        public Plan plan() {
+        public Plan build() {
             return new Plan(changes, askAgain);
         }
     }

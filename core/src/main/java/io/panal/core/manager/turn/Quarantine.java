@@ -33,11 +33,11 @@ public final class Quarantine {
 
     public void add(Id<Service> service, Throwable cause) {
         if (reasons.putIfAbsent(service, Printable.line(cause.toString(), 300)) == null) {
-            note("service=" + service, cause);
+            recordFault("service=" + service, cause);
         }
     }
 
-    public void note(String subject, Throwable cause) {
+    public void recordFault(String subject, Throwable cause) {
         faults.add(new Fault(subject, cause));
     }
 

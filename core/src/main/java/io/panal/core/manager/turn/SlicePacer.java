@@ -20,7 +20,7 @@ public final class SlicePacer {
     private Optional<Instant> yieldingSince = Optional.empty();
 
     /// Returns the first time from `due` on at which a slice may begin.
-    public Instant delay(Instant due) {
+    public Instant earliestStart(Instant due) {
         return due.isAfter(pausedUntil) ? due : pausedUntil;
     }
 

@@ -88,13 +88,13 @@ public final class Turn {
         return draft.view();
     }
 
-    /// Includes these revisions' tasks in [#waiting] even if they have found no address or no node before.
+    /// Includes these revisions' tasks in [#pendingTasks] even if they have found no address or no node before.
     public void retry(Collection<Id<Revision>> revisions) {
         retried = revisions;
     }
 
     /// The tasks for which this turn seeks addresses and nodes, in the order of their ids.
-    public Collection<Task> waiting() {
+    public Collection<Task> pendingTasks() {
         if (waitingService.isPresent()) {
             return view().tasksOf(waitingService.get()).stream()
                     .filter(task -> task.isDesired() && task.status().state().compareTo(TaskState.ASSIGNED) < 0)
@@ -109,12 +109,12 @@ public final class Turn {
                         .toList();
     }
 
-    /// Leaves the tasks of these services out of [#waiting].
+    /// Leaves the tasks of these services out of [#pendingTasks].
     public void deferTasksOf(Set<Id<Service>> services) {
         deferredServices = services;
     }
 
-    /// Runs some steps for which [#waiting] has only the tasks of one service.
+    /// Runs some steps for which [#pendingTasks] has only the tasks of one service.
     public void runForTasksOf(Id<Service> service, Runnable steps) {
         waitingService = Optional.of(service);
         steps.run();
@@ -155,21 +155,21 @@ public final class Turn {
     }
 
     /// Each step asks this before it works for a service, and passes over one that is set aside.
-    public boolean attends(Id<Service> service) {
+    public boolean tryWorkOn(Id<Service> service) {
         boolean isAttended = !quarantine.contains(service) && isConcerned.test(service);
         suspect = isAttended ? Optional.of(new Suspect.OfService(service)) : Optional.empty();
         return isAttended;
     }
 
-    public void attendsOnly(Predicate<Id<Service>> services) {
+    public void restrictToServices(Predicate<Id<Service>> services) {
         isConcerned = services;
     }
 
-    public void worksFor(Suspect next) {
+    public void setSuspect(Suspect next) {
         suspect = Optional.of(next);
     }
 
-    public void worksForAll() {
+    public void clearSuspect() {
         suspect = Optional.empty();
     }
 
@@ -186,12 +186,12 @@ public final class Turn {
         return stallEndedAt;
     }
 
-    public void hearsOnly(Predicate<Id<Node>> nodes) {
+    public void setReachableNodes(Predicate<Id<Node>> nodes) {
         isHeard = nodes;
     }
 
     /// Whether the leader is in touch with a node. The state calls a dead node ready for some more seconds.
-    public boolean hears(Id<Node> node) {
+    public boolean isReachable(Id<Node> node) {
         return isHeard.test(node);
     }
 
@@ -218,18 +218,18 @@ public final class Turn {
 
     /// Converts an old time stamp of the state to the present clock, so that waits that began with it keep their
     /// length.
-    public Instant dated(Instant stamp) {
-        return moment.dated(stamp);
+    public Instant adjustForClockJumps(Instant stamp) {
+        return moment.adjustForClockJumps(stamp);
     }
 
     /// What the leader's clock shows, for events at a time of day.
-    public Instant shown() {
-        return moment.shown();
+    public Instant wallTime() {
+        return moment.wallTime();
     }
 
     /// When to run again for an event at the clock's time `shown`. The result may be slightly too early.
-    public Instant before(Instant shown) {
-        return moment.before(shown);
+    public Instant wakeTimeFor(Instant shown) {
+        return moment.wakeTimeFor(shown);
     }
 
     public Limits limits() {
@@ -264,14 +264,14 @@ public final class Turn {
         }
     }
 
-    public Plan.Builder plan() {
+    public Plan.Builder newPlan() {
         return new Plan.Builder(Math.max(0, limits.batchChanges() - draft.size() - weight), now());
     }
 
     /// Counts a large object like several changes.
     ///
     /// @param bytes the size of its data; each whole KiB counts as one change
-    public void weigh(long bytes) {
+    public void countPayload(long bytes) {
         weight += (int) Math.min(limits.batchChanges(), bytes >> 10);
     }
 
@@ -281,13 +281,13 @@ public final class Turn {
     }
 
     /// Whether the turn may still change an object. If not, the next turn follows immediately.
-    public boolean takes(Stored<?> object) {
-        boolean taken = !isFull() || draft.changes(object);
+    public boolean hasRoomFor(Stored<?> object) {
+        boolean taken = !isFull() || draft.hasChangeFor(object);
         postponed |= !taken;
         return taken;
     }
 
-    public boolean isPostponed() {
+    public boolean hasPostponedWork() {
         return postponed;
     }
 }

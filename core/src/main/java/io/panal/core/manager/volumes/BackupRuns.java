@@ -39,20 +39,20 @@ public final class BackupRuns {
     public record RunRequest(String id, String repository, Optional<String> check, boolean acceptsSize) {}
 
     /// @param asked the secret's name; if empty, that in the volume's labels
-    public static Optional<Secret> repository(String asked, Volume volume, View view) {
+    public static Optional<Secret> findRepository(String asked, Volume volume, View view) {
         return view.repositoryNamed(asked.isEmpty() ? VolumeSettings.of(volume).repository() : asked, volume.labels());
     }
 
-    /// Why [#repository] has found none.
-    public static String lacking(String asked, Volume volume, String option) {
+    /// Why [#findRepository] has found none.
+    public static String missingRepositoryMessage(String asked, Volume volume, String option) {
         String name = asked.isEmpty() ? VolumeSettings.of(volume).repository() : asked;
         return name.isEmpty()
                 ? "volume %s names no repository: give its secret with %s, or in the label %s"
                         .formatted(volume.name(), option, Label.BACKUP_TO)
-                : lacking(name);
+                : missingRepositoryMessage(name);
     }
 
-    public static String lacking(String secret) {
+    public static String missingRepositoryMessage(String secret) {
         return "secret %1$s, the repository for backups, does not exist, or is a deployer's: create it with `docker secret create %1$s FILE`"
                 .formatted(secret);
     }
@@ -61,25 +61,25 @@ public final class BackupRuns {
     ///
     /// @return why nothing has begun
     public static Optional<String> begin(Volume volume, RunRequest asked, Turn turn) {
-        return begin(volume, companions(volume, asked, turn.view()), asked, turn);
+        return begin(volume, volumesInRun(volume, asked, turn.view()), asked, turn);
     }
 
     private static Optional<String> begin(Volume volume, List<Volume> all, RunRequest asked, Turn turn) {
         View view = turn.view();
-        Optional<Secret> secret = repository(asked.repository(), volume, view);
+        Optional<Secret> secret = findRepository(asked.repository(), volume, view);
         Optional<String> reason = secret.isEmpty()
-                ? Optional.of(lacking(asked.repository(), volume, "--to"))
+                ? Optional.of(missingRepositoryMessage(asked.repository(), volume, "--to"))
                 : all.stream()
                         .flatMap(each -> obstacle(each, view).stream())
                         .findFirst()
-                        .or(() -> asked.check().flatMap(_ -> uncheckable(volume, view)));
+                        .or(() -> asked.check().flatMap(_ -> validateCheck(volume, view)));
         if (reason.isPresent()) {
             return reason;
         }
         Optional<TrialServices> trial = asked.check().map(command -> TrialServices.choose(volume, command, view));
         for (Volume each : all) {
             Optional<Volume.Check> check = trial.map(services -> services.toCheck(each));
-            Id<Secret> repositoryId = repository(asked.repository(), each, view)
+            Id<Secret> repositoryId = findRepository(asked.repository(), each, view)
                     .or(() -> secret)
                     .orElseThrow()
                     .id();
@@ -92,13 +92,13 @@ public final class BackupRuns {
                     asked.acceptsSize(),
                     check.isEmpty() && VolumeDisruptions.hasBudget(each, view));
             turn.put(each.withBackups(
-                    (asked.repository().isEmpty() ? settled(each, asked, turn) : each.backups()).running(run)));
+                    (asked.repository().isEmpty() ? markScheduleHandled(each, asked, turn) : each.backups()).withRun(run)));
         }
         return Optional.empty();
     }
 
     /// Whether a node may get a service that its check needs. Constraints keep secrets and data from some workers.
-    public static boolean mayTry(Id<Node> node, Service partner, View view) {
+    public static boolean mayRunPartnerOn(Id<Node> node, Service partner, View view) {
         return partner.spec().settings().value(Label.BACKUP_CHECK_ANYWHERE)
                 || view.nodes()
                         .find(node)
@@ -108,38 +108,38 @@ public final class BackupRuns {
                         .isPresent();
     }
 
-    private static List<Volume> companions(Volume volume, RunRequest asked, View view) {
+    private static List<Volume> volumesInRun(Volume volume, RunRequest asked, View view) {
         return (asked.check().isEmpty() ? AffectedVolumes.ofBackup(volume, view) : AffectedVolumes.ofCheck(volume, view))
                 .volumes(view);
     }
 
     /// Returns the volumes of a scheduled run. A deployer's schedule does not reach those of other stacks.
-    private static List<Volume> scheduledCompanions(Volume volume, RunRequest asked, View view) {
+    private static List<Volume> volumesInScheduledRun(Volume volume, RunRequest asked, View view) {
         boolean isOfDeployer = view.servicesMounting(volume.name()).stream().anyMatch(Service::isConfined);
         List<String> stacks = List.of("", Stacks.of(volume, view));
-        return companions(volume, asked, view).stream()
+        return volumesInRun(volume, asked, view).stream()
                 .filter(other -> !isOfDeployer || stacks.contains(Stacks.of(other, view)))
                 .toList();
     }
 
     /// The run also stands for one that is due for this volume.
-    private static Volume.Backups settled(Volume volume, RunRequest asked, Turn turn) {
+    private static Volume.Backups markScheduleHandled(Volume volume, RunRequest asked, Turn turn) {
         Volume.Backups backups = volume.backups();
         VolumeSettings settings = VolumeSettings.of(volume);
         if (asked.check().isPresent()) {
             return isDue(settings.verification(), backups.checks().flatMap(Volume.Checks::settledUntil), turn)
-                    ? backups.checksSettled(Optional.of(turn.shown()))
+                    ? backups.withChecksSettledUntil(Optional.of(turn.wallTime()))
                     : backups;
         }
         return isDue(settings.schedule(), backups.settledUntil(), turn)
-                ? backups.settled(Optional.of(turn.shown()))
+                ? backups.withSettledUntil(Optional.of(turn.wallTime()))
                 : backups;
     }
 
     private static Optional<String> obstacle(Volume volume, View view) {
-        return VolumeWaits.unreachable(volume, view)
-                .or(() -> Transfers.unfinished(volume))
-                .or(() -> volume.transfer().map(_ -> VolumeWaits.underWay(volume, view) + ": try again afterwards"))
+        return VolumeWaits.explainUnreachable(volume, view)
+                .or(() -> Transfers.explainNotReady(volume))
+                .or(() -> volume.transfer().map(_ -> VolumeWaits.describeTransfer(volume, view) + ": try again afterwards"))
                 .or(() -> volume.backups()
                         .current()
                         .map(run ->
@@ -148,7 +148,7 @@ public final class BackupRuns {
                                                 volume.name(), run.check().isEmpty() ? "running" : "being checked")));
     }
 
-    private static Optional<String> uncheckable(Volume volume, View view) {
+    private static Optional<String> validateCheck(Volume volume, View view) {
         if (volume.backups().lastGood().isEmpty()) {
             return Optional.of(
                     "volume %1$s has no backup yet: run `panal volume backup %1$s`".formatted(volume.name()));
@@ -162,24 +162,24 @@ public final class BackupRuns {
     /// Ends the current run of a volume and of its companions.
     public static void abort(Volume volume, Volume.Outcome outcome, Turn turn) {
         for (Volume each : AffectedVolumes.ofRun(volume, outcome.id(), turn.view()).volumes(turn.view())) {
-            turn.put(each.withBackups(each.backups().ended(outcome)));
+            turn.put(each.withBackups(each.backups().withRunEnded(outcome)));
         }
     }
 
     /// Follows the schedules of a volume, as the turn has it now.
-    static void follow(Volume volume, Turn turn) {
+    static void reconcile(Volume volume, Turn turn) {
         if (volume.backups().current().isPresent()) {
             String id = volume.backups().current().get().id();
-            VolumeWaits.unreachable(volume, turn.view())
+            VolumeWaits.explainUnreachable(volume, turn.view())
                     .ifPresent(reason -> abort(volume, new Volume.Outcome(id, turn.now(), reason, ""), turn));
             return;
         }
         VolumeSettings settings = VolumeSettings.of(volume);
         boolean isUsed = !turn.view().mounts().usersOf(volume.name()).isEmpty();
         Volume.Backups known = volume.backups();
-        Volume.Backups next = known.settled(
-                        kept(isUsed ? settings.schedule() : Optional.empty(), known.settledUntil(), turn))
-                .checksSettled(kept(
+        Volume.Backups next = known.withSettledUntil(
+                        normalizeHandledUntil(isUsed ? settings.schedule() : Optional.empty(), known.settledUntil(), turn))
+                .withChecksSettledUntil(normalizeHandledUntil(
                         isUsed ? settings.verification() : Optional.empty(),
                         known.checks().flatMap(Volume.Checks::settledUntil),
                         turn));
@@ -187,41 +187,41 @@ public final class BackupRuns {
             turn.put(volume.withBackups(next));
         }
         if (isDue(settings.schedule(), next.settledUntil(), turn) || isRetryDue(next, turn)) {
-            if (!settings.isDump() || isServed(volume, turn.view())) {
-                start(volume.withBackups(next), Optional.empty(), turn);
+            if (!settings.isDump() || hasRunningTask(volume, turn.view())) {
+                startScheduledRun(volume.withBackups(next), Optional.empty(), turn);
             }
         } else if (next.lastGood().isPresent()
                 && isDue(settings.verification(), next.checks().flatMap(Volume.Checks::settledUntil), turn)) {
-            start(volume.withBackups(next), Optional.of(""), turn);
+            startScheduledRun(volume.withBackups(next), Optional.of(""), turn);
         }
     }
 
     /// A dump waits for its task, for example after a restore.
-    private static boolean isServed(Volume volume, View view) {
-        return VolumeClaims.mounting(volume, view).stream()
+    private static boolean hasRunningTask(Volume volume, View view) {
+        return VolumeClaims.tasksMounting(volume, view).stream()
                 .anyMatch(task -> task.status().state() == TaskState.RUNNING);
     }
 
-    private static void start(Volume volume, Optional<String> check, Turn turn) {
+    private static void startScheduledRun(Volume volume, Optional<String> check, Turn turn) {
         var asked = new RunRequest(turn.newId().value(), "", check, false);
-        if (repository("", volume, turn.view()).isPresent()) {
-            Optional<String> _ = begin(volume, scheduledCompanions(volume, asked, turn.view()), asked, turn);
+        if (findRepository("", volume, turn.view()).isPresent()) {
+            Optional<String> _ = begin(volume, volumesInScheduledRun(volume, asked, turn.view()), asked, turn);
         } else {
-            var failure = new Volume.Outcome(asked.id(), turn.now(), lacking("", volume, "--to"), "");
-            Volume.Backups settled = settled(volume, asked, turn);
-            turn.put(volume.withBackups(check.isEmpty() ? settled.ended(failure) : settled.checked(failure)));
+            var failure = new Volume.Outcome(asked.id(), turn.now(), missingRepositoryMessage("", volume, "--to"), "");
+            Volume.Backups settled = markScheduleHandled(volume, asked, turn);
+            turn.put(volume.withBackups(check.isEmpty() ? settled.withRunEnded(failure) : settled.withCheckEnded(failure)));
         }
     }
 
-    private static Optional<Instant> kept(Optional<Cron> schedule, Optional<Instant> settled, Turn turn) {
+    private static Optional<Instant> normalizeHandledUntil(Optional<Cron> schedule, Optional<Instant> settled, Turn turn) {
         return schedule.map(
-                _ -> settled.filter(until -> !until.isAfter(turn.shown().plus(CLOCK_CORRECTION)))
-                        .orElse(turn.shown()));
+                _ -> settled.filter(until -> !until.isAfter(turn.wallTime().plus(CLOCK_CORRECTION)))
+                        .orElse(turn.wallTime()));
     }
 
     private static boolean isDue(Optional<Cron> schedule, Optional<Instant> settled, Turn turn) {
         return schedule.flatMap(cron -> settled.flatMap(cron::next))
-                .filter(time -> !time.isAfter(turn.shown()))
+                .filter(time -> !time.isAfter(turn.wallTime()))
                 .isPresent();
     }
 
@@ -231,8 +231,8 @@ public final class BackupRuns {
         if (failed.isEmpty() || backups.settledUntil().isEmpty()) {
             return false;
         }
-        Duration age = Duration.between(turn.dated(failed.get().at()), turn.now());
-        long tried = Duration.between(backups.settledUntil().get(), turn.shown())
+        Duration age = Duration.between(turn.adjustForClockJumps(failed.get().at()), turn.now());
+        long tried = Duration.between(backups.settledUntil().get(), turn.wallTime())
                 .minus(age)
                 .toSeconds();
         return age.toSeconds() >= Math.clamp(tried, FIRST_RETRY.toSeconds(), LONGEST_RETRY.toSeconds());

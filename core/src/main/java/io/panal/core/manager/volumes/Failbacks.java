@@ -42,8 +42,8 @@ final class Failbacks {
             end(volumes, Optional.empty(), turn);
         } else if (previous.get().isDown()) {
             end(volumes, Optional.of(new Standbys.Failback(previous.get().id(), false)), turn);
-        } else if (volumes.stream().allMatch(other -> other.transfer().isEmpty() && isOffered(other))) {
-            consider(volumes, previous.get(), turn);
+        } else if (volumes.stream().allMatch(other -> other.transfer().isEmpty() && isOfferedByPreviousOwner(other))) {
+            decideFailback(volumes, previous.get(), turn);
         }
     }
 
@@ -54,22 +54,22 @@ final class Failbacks {
                 .toList();
     }
 
-    private static boolean isOffered(Volume volume) {
+    private static boolean isOfferedByPreviousOwner(Volume volume) {
         return volume.standbys().failback().filter(Standbys.Failback::isOffered).isPresent();
     }
 
-    private static void consider(List<Volume> volumes, Node previous, Turn turn) {
+    private static void decideFailback(List<Volume> volumes, Node previous, Turn turn) {
         View view = turn.view();
         Volume first = volumes.getFirst();
-        Volume.Transfer transfer = Volume.Transfer.begun(turn.newId().value(), previous.id(), Optional.empty())
-                .withHandover(Handover.begun(Handover.Cause.FAILBACK, turn.now()));
-        boolean isSuitable = Transfers.change(volumes, transfer, view).isEmpty();
-        boolean isServed = VolumeClaims.mounting(volumes, view).stream()
+        Volume.Transfer transfer = Volume.Transfer.start(turn.newId().value(), previous.id(), Optional.empty())
+                .withHandover(Handover.start(Handover.Cause.FAILBACK, turn.now()));
+        boolean isSuitable = Transfers.revalidateMove(volumes, transfer, view).isEmpty();
+        boolean isServed = VolumeClaims.tasksMounting(volumes, view).stream()
                 .anyMatch(task -> task.status().isReady() && task.pace().crashes() == 0);
         boolean hasMoreWrites =
                 first.standbys().takeover().filter(Standby.Failover::isLossless).isEmpty();
         if (!Transfers.isUp(first.owner(), view)) {
-            if (isSuitable && turn.hears(previous.id())) {
+            if (isSuitable && turn.isReachable(previous.id())) {
                 StandbyGroup.of(first, view).ifPresent(group -> failOverAgain(group, transfer, turn));
             }
         } else if (isServed && !(isSuitable && hasMoreWrites)) {
@@ -85,7 +85,7 @@ final class Failbacks {
         Optional<Standby.Failover> takeover = group.origin().standbys().takeover();
         boolean graceIsOver = view.nodes().find(group.owner()).stream()
                 .allMatch(owner -> !owner.isInPlannedStop()
-                        && !turn.dated(owner.meta().updatedAt())
+                        && !turn.adjustForClockJumps(owner.meta().updatedAt())
                                 .plus(Fences.LEASE)
                                 .isAfter(turn.now()));
         if (takeover.isEmpty()
@@ -96,11 +96,11 @@ final class Failbacks {
         }
         Duration loss = group.lossSince(takeover.get().at(), turn.now());
         if (group.writers(view).isEmpty()
-                && Failovers.isAwaited(group, view)
+                && Failovers.isNeededByTask(group, view)
                 && loss.compareTo(group.acceptedLoss()) <= 0) {
             Node target = view.nodes().require(transfer.target());
             for (Volume volume : group.volumes()) {
-                turn.put(volume.failedBack(target, transfer.id(), turn.now()));
+                turn.put(volume.failBackTo(target, transfer.id(), turn.now()));
                 turn.decide(new Decision.Failover(
                         volume,
                         volume.home().hostname(),
@@ -121,23 +121,23 @@ final class Failbacks {
                 .allMatch(volume -> volume.transfer().orElseThrow().progress().isDone());
         boolean bothNodesAreUp =
                 Transfers.isUp(first.owner(), view) && Transfers.isUp(Optional.of(transfer.target()), view);
-        boolean allAreOffered = findCompanions(first, view).stream().allMatch(Failbacks::isOffered);
+        boolean allAreOffered = findCompanions(first, view).stream().allMatch(Failbacks::isOfferedByPreviousOwner);
         if (!bothNodesAreUp
                 || !allAreOffered
-                || Transfers.change(volumes, transfer, view).isPresent()) {
+                || Transfers.revalidateMove(volumes, transfer, view).isPresent()) {
             volumes.forEach(
-                    volume -> turn.put(volume.failbackEnded(volume.standbys().failback())));
+                    volume -> turn.put(volume.withFailbackEnded(volume.standbys().failback())));
             return;
         }
         switch (transfer.phase()) {
             case COPYING -> {
-                if (isUnchanged && new VolumeDisruptions(turn).take(volumes)) {
-                    Transfers.enter(volumes, Volume.Phase.STOPPING, turn);
+                if (isUnchanged && new VolumeDisruptions(turn).tryDisrupt(volumes)) {
+                    Transfers.enterPhase(volumes, Volume.Phase.STOPPING, turn);
                 }
             }
             case STOPPING -> {
                 if (volumes.stream().allMatch(volume -> Transfers.isStopped(volume, view))) {
-                    Transfers.enter(volumes, Volume.Phase.FINISHING, turn);
+                    Transfers.enterPhase(volumes, Volume.Phase.FINISHING, turn);
                 }
             }
             case FINISHING -> {
@@ -151,7 +151,7 @@ final class Failbacks {
     private static void commit(List<Volume> volumes, Volume.Transfer transfer, Turn turn) {
         Node target = turn.view().nodes().require(transfer.target());
         for (Volume volume : volumes) {
-            turn.put(volume.failedBack(target, transfer.id(), turn.now()));
+            turn.put(volume.failBackTo(target, transfer.id(), turn.now()));
             turn.decide(new Decision.FailoverUndone(
                     volume, volume.home().hostname(), target.hostname(), VolumeReason.OWNER_RETURNED));
         }
@@ -159,8 +159,8 @@ final class Failbacks {
 
     private static void end(List<Volume> volumes, Optional<Standbys.Failback> next, Turn turn) {
         for (Volume volume : volumes) {
-            if (!volume.failbackEnded(next).equals(volume)) {
-                turn.put(volume.failbackEnded(next));
+            if (!volume.withFailbackEnded(next).equals(volume)) {
+                turn.put(volume.withFailbackEnded(next));
             }
         }
     }

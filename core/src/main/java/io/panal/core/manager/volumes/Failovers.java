@@ -66,8 +66,8 @@ public final class Failovers {
             return Optional.of("it lacks the label %s=auto".formatted(Label.VOLUME_TAKEOVER));
         }
         return obstacle(group, view)
-                .or(() -> unfenced(group, view))
-                .or(() -> withoutImage(group))
+                .or(() -> findUnfencedWriter(group, view))
+                .or(() -> findImagePullFailure(group))
                 .or(() -> VolumeDestinations.pendingCheck(
                         group.group(),
                         view.nodes().require(group.standby().orElseThrow().node()),
@@ -77,14 +77,14 @@ public final class Failovers {
 
     /// The service would lose rows, and then not even start when its node returns. A user may still take over,
     /// because no round brings the news that the image has arrived.
-    private static Optional<String> withoutImage(StandbyGroup group) {
+    private static Optional<String> findImagePullFailure(StandbyGroup group) {
         return group.copy()
                 .flatMap(Standby.Copy::imagePullFailure)
                 .map(notice -> notice.replace("`", ""));
     }
 
     /// Names a writer that would go on if its node were only cut off.
-    public static Optional<String> unfenced(StandbyGroup group, View view) {
+    public static Optional<String> findUnfencedWriter(StandbyGroup group, View view) {
         return group.writers(view).stream()
                 .filter(task -> !task.isLeased())
                 .flatMap(task -> view.services().find(task.serviceId()).stream())
@@ -111,7 +111,7 @@ public final class Failovers {
 
     /// Returns whether the standby could take over without a loss if the owner sent a last round.
     static boolean canHandOver(StandbyGroup group, View view) {
-        return obstacle(group, view).or(() -> withoutImage(group)).isEmpty()
+        return obstacle(group, view).or(() -> findImagePullFailure(group)).isEmpty()
                 && VolumeDestinations.pendingCheck(
                                 group.group(),
                                 view.nodes()
@@ -136,7 +136,7 @@ public final class Failovers {
         }
         Standby.Fault fault = outage.get().fault();
         boolean mayAct = isGraceOver(group, outage.get(), turn)
-                && turn.hears(group.standby().orElseThrow().node());
+                && turn.isReachable(group.standby().orElseThrow().node());
         if (mayAct && isRescueDue(group, fault, turn)) {
             Handovers.begin(
                     group,
@@ -150,7 +150,7 @@ public final class Failovers {
             commit(group, "", group.loss(turn.now()), turn);
             return true;
         }
-        if (group.isLost(view) && isAwaited(group, view)) {
+        if (group.isLost(view) && isNeededByTask(group, view)) {
             recordPostponement(group, turn);
         }
         return false;
@@ -161,7 +161,7 @@ public final class Failovers {
         // While a fenced task may write, the loss grows with each turn.
         Optional<String> obstacle = group.lastWriteAt().isPresent()
                 ? obstacleToAuto(group, view, turn.now())
-                : obstacle(group, view).or(() -> unfenced(group, view));
+                : obstacle(group, view).or(() -> findUnfencedWriter(group, view));
         Optional<String> reason = isOwnerInPlannedStop(group, view)
                 ? Optional.of("the node announced its stop, and has all writes")
                 : obstacle;
@@ -181,12 +181,12 @@ public final class Failovers {
     }
 
     private static boolean isGraceOver(StandbyGroup group, Standby.Outage outage, Turn turn) {
-        boolean hasLasted = !turn.dated(outage.since()).plus(graceOf(outage)).isAfter(turn.now());
+        boolean hasLasted = !turn.adjustForClockJumps(outage.since()).plus(graceOf(outage)).isAfter(turn.now());
         // A lease counts from the last contact, so its end shows a long silence before the outage's age does.
         boolean leaseHasExpired = outage.fault() == Standby.Fault.DOWN
                 && !outage.followsBlackout()
                 && turn.view().tasksOn(group.owner()).stream()
-                        .anyMatch(task -> task.status().is(TaskStatus.Reason.LEASE_ENDED)
+                        .anyMatch(task -> task.status().hasReason(TaskStatus.Reason.LEASE_ENDED)
                                 && !task.status()
                                         .timestamp()
                                         .isBefore(outage.since().minus(DETECTION_LAG)));
@@ -198,30 +198,30 @@ public final class Failovers {
         return switch (fault) {
             case DOWN, FILES_MISSING -> false;
             case DISK_FAILED, DISK_STALLED ->
-                canHandOver(group, view) && !hasFailedWithin(HANDOVER_RETRY_DELAY, group, turn);
+                canHandOver(group, view) && !hasTransferFailedWithin(HANDOVER_RETRY_DELAY, group, turn);
             case IMPAIRED -> {
-                if (!canHandOver(group, view) || !isAwaited(group, view)) {
+                if (!canHandOver(group, view) || !isNeededByTask(group, view)) {
                     yield false;
                 }
                 boolean standbyIsHealthy = !view.nodes().require(group.standby().orElseThrow().node()).isImpaired();
                 boolean volumesCanMove = group.volumes().stream().allMatch(volume -> Transfers.obstacle(volume, view).isEmpty());
-                Duration retryDelay = isServed(group, view) ? EVACUATION_RETRY_DELAY : HANDOVER_RETRY_DELAY;
+                Duration retryDelay = hasReadyTask(group, view) ? EVACUATION_RETRY_DELAY : HANDOVER_RETRY_DELAY;
                 // The last term takes from the disruption budget.
-                yield standbyIsHealthy && volumesCanMove && !hasFailedWithin(retryDelay, group, turn) && new VolumeDisruptions(turn).take(group.volumes());
+                yield standbyIsHealthy && volumesCanMove && !hasTransferFailedWithin(retryDelay, group, turn) && new VolumeDisruptions(turn).tryDisrupt(group.volumes());
             }
 };
     }
 
-    private static boolean isServed(StandbyGroup group, View view) {
+    private static boolean hasReadyTask(StandbyGroup group, View view) {
         return group.desiredTasks(view).anyMatch(task -> task.status().isReady());
     }
 
-    private static boolean hasFailedWithin(Duration period, StandbyGroup group, Turn turn) {
+    private static boolean hasTransferFailedWithin(Duration period, StandbyGroup group, Turn turn) {
         return group.origin()
                 .transfers()
                 .last()
                 .filter(last ->
-                        !last.isGood() && turn.dated(last.at()).plus(period).isAfter(turn.now()))
+                        !last.isGood() && turn.adjustForClockJumps(last.at()).plus(period).isAfter(turn.now()))
                 .isPresent();
     }
 
@@ -231,17 +231,17 @@ public final class Failovers {
         boolean lossIsAccepted = obstacleToAuto(group, view, turn.now()).isEmpty();
         Collection<Task> fenced = group.isOwnerAway(view) ? view.tasksOn(group.owner()) : group.writers(view);
         boolean noFencedTaskRuns = fenced.stream().allMatch(task -> task.isEnded() || !task.isLeased());
-        return group.isLost(view) && lossIsAccepted && noFencedTaskRuns && isAwaited(group, view);
+        return group.isLost(view) && lossIsAccepted && noFencedTaskRuns && isNeededByTask(group, view);
     }
 
     /// Returns whether a task needs the volumes. Otherwise nobody gains by a failover.
-    static boolean isAwaited(StandbyGroup group, View view) {
+    static boolean isNeededByTask(StandbyGroup group, View view) {
         // A rejected task stays desired until its backoff is over.
         return group.desiredTasks(view).anyMatch(task -> task.status().state() != TaskState.COMPLETE);
     }
 
     /// Why a user may not let a volume's standby take over now; empty if they may.
-    public static Optional<String> refusal(Volume volume, View view) {
+    public static Optional<String> validateManualFailover(Volume volume, View view) {
         String name = volume.name();
         Optional<StandbyGroup> group = StandbyGroup.of(volume, view);
         if (group.isEmpty()) {
@@ -267,7 +267,7 @@ public final class Failovers {
     /// Fails over for a user. From a disk that takes no writes, it first tries to read the last ones.
     ///
     /// @param request the id of the user's request
-    public static void request(StandbyGroup group, String request, Turn turn) {
+    public static void startManualFailover(StandbyGroup group, String request, Turn turn) {
         View view = turn.view();
         boolean mayBeReadable = group.volumes().stream()
                 .anyMatch(volume -> VolumeWaits.findDiskFault(volume, view).isPresent());
@@ -280,7 +280,7 @@ public final class Failovers {
 
     /// Makes the standby the volume.
     ///
-    /// @param request see [Volume#takenOver]
+    /// @param request see [Volume#failOverTo]
     static void commit(StandbyGroup group, String request, Duration loss, Turn turn) {
         View view = turn.view();
         Node target = view.nodes().require(group.standby().orElseThrow().node());
@@ -295,7 +295,7 @@ public final class Failovers {
                 ? Optional.of(new Standbys.Failback(group.owner(), false))
                 : Optional.empty();
         for (Volume volume : group.volumes()) {
-            Volume next = volume.takenOver(target, request, loss, turn.now());
+            Volume next = volume.failOverTo(target, request, loss, turn.now());
             turn.put(next.withStandbys(next.standbys().withFailback(failback)));
             turn.decide(new Decision.Failover(volume, volume.home().hostname(), target.hostname(), reason, loss, by));
         }

@@ -55,12 +55,12 @@ final class Handovers {
     ///
     /// @param id the id of the transfer
     static void begin(StandbyGroup group, String id, Handover.Cause cause, Turn turn) {
-        Handover handover = Handover.begun(cause, turn.now());
-        Volume.Transfer transfer = Volume.Transfer.begun(
+        Handover handover = Handover.start(cause, turn.now());
+        Volume.Transfer transfer = Volume.Transfer.start(
                         id, group.standby().orElseThrow().node(), Optional.empty())
                 .withHandover(handover);
         if (handover.isRescue()) {
-            store(group, transfer.in(Volume.Phase.STOPPING), Standby::cancelled, turn);
+            store(group, transfer.withPhase(Volume.Phase.STOPPING), Standby::withRoundCancelled, turn);
         } else {
             store(group, transfer, UnaryOperator.identity(), turn);
         }
@@ -92,7 +92,7 @@ final class Handovers {
 
     private void advance() {
         boolean isOwnerImpaired = turn.view().nodes().require(group.owner()).isImpaired();
-        if (!handover.isRescue() && isOwnerImpaired && new VolumeDisruptions(turn).take(group.volumes())) {
+        if (!handover.isRescue() && isOwnerImpaired && new VolumeDisruptions(turn).tryDisrupt(group.volumes())) {
             // Such a node may neither make a regular round nor stop a task.
             begin(group, transfer.id(), Handover.Cause.IMPAIRMENT, turn);
             return;
@@ -113,18 +113,18 @@ final class Handovers {
         boolean awaitsRetry = handover.rounds() > 0
                 && freshCopy().isEmpty()
                 && standby.round().startedAt().plus(CATCH_UP_RETRY_DELAY).isAfter(turn.now());
-        if (group.isRunning() || awaitsRetry || !new VolumeDisruptions(turn).take(group.volumes())) {
+        if (group.isRunning() || awaitsRetry || !new VolumeDisruptions(turn).tryDisrupt(group.volumes())) {
             return;
         }
         boolean hasRoundsLeft = handover.rounds() < ROUNDS_MAX;
         Optional<Standby.Copy> copy = freshCopy();
         if (copy.isEmpty() && !hasRoundsLeft) {
-            fail(roundFailure());
+            fail(roundFailureMessage());
         } else if (copy.isEmpty() || (hasRoundsLeft && copy.get().took().compareTo(SHORT_ROUND) > 0)) {
             beginRound(transfer, handover);
         } else if (group.volumes().stream()
                 .allMatch(volume -> volume.backups().current().isEmpty())) {
-            store(group, transfer.in(Volume.Phase.STOPPING).withHandover(nextPhase()), Standby::cancelled, turn);
+            store(group, transfer.withPhase(Volume.Phase.STOPPING).withHandover(newPhaseProgress()), Standby::withRoundCancelled, turn);
         }
     }
 
@@ -133,7 +133,7 @@ final class Handovers {
         if (group.writers(view).isEmpty()
                 && group.volumes().stream().allMatch(volume -> Transfers.isStopped(volume, view))) {
             findLastingReadFailure()
-                    .ifPresentOrElse(this::fail, () -> beginRound(transfer.in(Volume.Phase.FINISHING), nextPhase()));
+                    .ifPresentOrElse(this::fail, () -> beginRound(transfer.withPhase(Volume.Phase.FINISHING), newPhaseProgress()));
         } else if (handover.isRescue() && hasLasted(RESCUE_TIMEOUT)) {
             fail("its tasks do not stop");
         }
@@ -149,7 +149,7 @@ final class Handovers {
                 && hasLasted(RESCUE_TIMEOUT.plusSeconds(group.sizeBytes() / SLOWEST_BYTES_PER_SECOND))) {
             fail("its last round does not end");
         } else if (!group.isRunning() && handover.rounds() >= ROUNDS_MAX && hasLasted(RETRY_PERIOD)) {
-            fail(roundFailure());
+            fail(roundFailureMessage());
         } else if (!group.isRunning()
                 && !standby.round().startedAt().plus(RETRY_DELAY).isAfter(turn.now())) {
             beginRound(transfer, handover);
@@ -162,7 +162,7 @@ final class Handovers {
             return Optional.empty();
         }
         return group.volumes().stream()
-                .flatMap(volume -> Transfers.unfinished(volume).stream())
+                .flatMap(volume -> Transfers.explainNotReady(volume).stream())
                 .findFirst();
     }
 
@@ -177,24 +177,24 @@ final class Handovers {
         return isFresh ? group.copy() : Optional.empty();
     }
 
-    private String roundFailure() {
+    private String roundFailureMessage() {
         return "the rounds of its standby fail"
                 + standby.failure().map(failure -> ": " + failure.reason()).orElse("");
     }
 
     /// Returns whether the phase has had this much time. A stalled leader must not cost the owner its last round.
     private boolean hasLasted(Duration period) {
-        return !turn.dated(handover.since()).plus(period).isAfter(turn.now())
+        return !turn.adjustForClockJumps(handover.since()).plus(period).isAfter(turn.now())
                 && !turn.stallEndedAt().plus(period).isAfter(turn.now());
     }
 
-    private Handover nextPhase() {
-        return Handover.begun(handover.cause(), turn.now());
+    private Handover newPhaseProgress() {
+        return Handover.start(handover.cause(), turn.now());
     }
 
     private void beginRound(Volume.Transfer next, Handover progress) {
         long number = StandbySteps.nextRoundNumber(group, turn);
-        store(group, next.withHandover(progress.withNextRound()), known -> known.begun(number, turn.now()), turn);
+        store(group, next.withHandover(progress.withNextRound()), known -> known.withRoundStarted(number, turn.now()), turn);
     }
 
     private void commit() {
@@ -206,7 +206,7 @@ final class Handovers {
         Node target = turn.view().nodes().require(transfer.target());
         VolumeReason reason = cause == Handover.Cause.DRAIN ? VolumeReason.DRAIN : VolumeReason.NODE_IMPAIRED;
         for (Volume volume : group.volumes()) {
-            turn.put(volume.movedToStandby(target, turn.now()));
+            turn.put(volume.completeHandover(target, turn.now()));
             turn.decide(new Decision.Move(volume, volume.home().hostname(), target.hostname(), reason));
         }
     }
@@ -215,7 +215,7 @@ final class Handovers {
         boolean discardsWrites = switch (handover.cause()) {
             case USER -> true;
             case DISK ->
-                turn.hears(transfer.target())
+                turn.isReachable(transfer.target())
                         && !Failovers.isOwnerInPlannedStop(group, turn.view())
                         && Failovers.mayDiscardWrites(group, turn);
             case DRAIN, IMPAIRMENT, FAILBACK -> false;

@@ -17,28 +17,28 @@ final class LastWrites {
 
     /// Returns the group with its present [StandbyGroup#lastWriteAt].
     static StandbyGroup update(StandbyGroup group, Turn turn) {
-        Optional<Instant> lastWriteAt = find(group, turn);
+        Optional<Instant> lastWriteAt = findLastWrite(group, turn);
         return group.withVolumes(group.volumes().stream()
                 .map(volume -> volume.withLastWriteAt(lastWriteAt))
                 .toList());
     }
 
-    private static Optional<Instant> find(StandbyGroup group, Turn turn) {
+    private static Optional<Instant> findLastWrite(StandbyGroup group, Turn turn) {
         View view = turn.view();
-        if (group.writers(view).stream().anyMatch(task -> expiryOf(task).isEmpty())) {
+        if (group.writers(view).stream().anyMatch(task -> leaseExpiryOf(task).isEmpty())) {
             return Optional.empty();
         }
         return group.writers(turn.draft().base()).stream()
                 .map(task -> view.tasks()
                         .find(task.id())
-                        .flatMap(LastWrites::expiryOf)
+                        .flatMap(LastWrites::leaseExpiryOf)
                         .orElse(turn.now()))
                 .max(Comparator.naturalOrder())
                 .or(group::lastWriteAt)
                 .or(() -> Optional.of(turn.now()));
     }
 
-    private static Optional<Instant> expiryOf(Task task) {
+    private static Optional<Instant> leaseExpiryOf(Task task) {
         return task.fence().flatMap(Task.Fence::expiredAt);
     }
 }

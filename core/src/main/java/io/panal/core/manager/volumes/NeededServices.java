@@ -45,16 +45,16 @@ final class NeededServices {
         view.servicesMounting(volume).stream()
                 .filter(service -> stack.isEmpty() || stack.equals(Stacks.of(service, view)))
                 .limit(SERVICES_MAX)
-                .forEach(search::visit);
+                .forEach(search::collectDependencies);
         return search.found;
     }
 
-    private void visit(Service asker) {
-        Set<String> names = addresses(asker);
+    private void collectDependencies(Service asker) {
+        Set<String> names = referencedHostNames(asker);
         for (Id<Network> id : Attachments.namedBy(asker.spec(), view)) {
             Network network = view.networks().require(id);
             for (Service other : view.servicesIn(network)) {
-                boolean isNeeded = !network.isOfNode()
+                boolean isNeeded = !network.isNodeLocal()
                         && !other.id().equals(asker.id())
                         && other.jobStatus().isEmpty()
                         && Stacks.of(other, view).equals(Stacks.of(asker, view))
@@ -62,20 +62,20 @@ final class NeededServices {
                                 || Attachments.aliases(other.spec(), network).stream()
                                         .anyMatch(names::contains));
                 if (isNeeded && visited.size() < SERVICES_MAX && visited.add(other.id())) {
-                    visit(other);
+                    collectDependencies(other);
                     found.add(other);
                 }
             }
         }
     }
 
-    private Set<String> addresses(Service service) {
+    private Set<String> referencedHostNames(Service service) {
         Set<String> names =
                 new TreeSet<>(service.spec().extensions().dependsOn().keySet());
         Matcher address = ADDRESS.matcher(service.spec()
                 .taskTemplate()
                 .containerSpec()
-                .map(this::settings)
+                .map(this::searchableText)
                 .orElse(""));
         while (address.find()) {
             names.add(address.group(address.start(1) < 0 ? 2 : 1).replaceFirst("^tasks\\.", ""));
@@ -83,7 +83,7 @@ final class NeededServices {
         return names;
     }
 
-    private String settings(ContainerSpec spec) {
+    private String searchableText(ContainerSpec spec) {
         var text = new StringBuilder(String.join("\n", spec.env()));
         List<String> check =
                 spec.healthcheck().map(ContainerSpec.HealthConfig::test).orElse(List.of());

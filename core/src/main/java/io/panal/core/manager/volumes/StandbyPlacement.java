@@ -26,19 +26,19 @@ final class StandbyPlacement {
     private StandbyPlacement() {}
 
     /// The group's volumes with their standby.
-    static List<Volume> placed(StandbyGroup stored, Turn turn, UnclaimedVolumes disks) {
+    static List<Volume> assignStandby(StandbyGroup stored, Turn turn, UnclaimedVolumes disks) {
         View view = turn.view();
         // While the owner is lost, a standby may be the only copy.
         StandbyGroup group = stored.isLost(view) ? stored : withdrawForbidden(stored, view);
         Optional<Standby> present = group.standby();
         if (group.isLost(view)) {
-            return fallback(group, view)
-                    .orElseGet(() -> present.isEmpty() ? group.volumes() : joined(group, present, turn));
+            return fallBackToPreviousStandby(group, view)
+                    .orElseGet(() -> present.isEmpty() ? group.volumes() : applyCommonStandby(group, present, turn));
         }
         boolean stays = present.isPresent()
                 && present.flatMap(Standby::unfitSince).stream()
-                        .allMatch(since -> turn.dated(since).plus(UNFIT_TIMEOUT).isAfter(turn.now()));
-        return joined(group, stays ? present : chosen(group, turn, disks).or(() -> present), turn);
+                        .allMatch(since -> turn.adjustForClockJumps(since).plus(UNFIT_TIMEOUT).isAfter(turn.now()));
+        return applyCommonStandby(group, stays ? present : chooseNewStandby(group, turn, disks).or(() -> present), turn);
     }
 
     /// Retires the standbys on nodes that may no longer have a copy. These nodes then delete them.
@@ -49,13 +49,13 @@ final class StandbyPlacement {
         }
         return group.withVolumes(group.volumes().stream()
                 .map(volume -> volume.withStandbys(
-                        volume.standbys().retired(standby -> !allowed.allows(standby.node(), view))))
+                        volume.standbys().retire(standby -> !allowed.allows(standby.node(), view))))
                 .toList());
     }
 
-    private static Optional<Standby> chosen(StandbyGroup group, Turn turn, UnclaimedVolumes disks) {
+    private static Optional<Standby> chooseNewStandby(StandbyGroup group, Turn turn, UnclaimedVolumes disks) {
         View view = turn.view();
-        if (!view.nodes().all().stream().allMatch(Fences::isKnownTo)) {
+        if (!view.nodes().all().stream().allMatch(Fences::isSupportedBy)) {
             return Optional.empty();
         }
         Optional<Id<Node>> unfit = group.standby().map(Standby::node);
@@ -67,12 +67,12 @@ final class StandbyPlacement {
                                 && allowed.allows(node, view)
                                 && disks.hasRoom(node, group.sizeBytes()),
                         view)
-                .map(node -> Standby.on(
+                .map(node -> Standby.create(
                         node.id(), turn.newId().value(), group.origin().name(), turn.now()));
     }
 
     /// Returns to a previous standby if the owner was lost before the present one was whole.
-    private static Optional<List<Volume>> fallback(StandbyGroup group, View view) {
+    private static Optional<List<Volume>> fallBackToPreviousStandby(StandbyGroup group, View view) {
         if (group.copy().isPresent()) {
             return Optional.empty();
         }
@@ -92,11 +92,11 @@ final class StandbyPlacement {
         return Optional.empty();
     }
 
-    private static List<Volume> joined(StandbyGroup group, Optional<Standby> common, Turn turn) {
+    private static List<Volume> applyCommonStandby(StandbyGroup group, Optional<Standby> common, Turn turn) {
         if (common.isEmpty()) {
             // What they have belongs to volumes from which they have parted.
             return group.volumes().stream()
-                    .map(volume -> volume.withStandbys(volume.standbys().retired(_ -> true)))
+                    .map(volume -> volume.withStandbys(volume.standbys().retire(_ -> true)))
                     .toList();
         }
         View view = turn.view();
@@ -107,16 +107,16 @@ final class StandbyPlacement {
                         .filter(node ->
                                 VolumeDestinations.obstacle(group.group(), node, view).isEmpty())
                         .isPresent();
-        Optional<Standby.Outage> outage = outage(group, turn);
+        Optional<Standby.Outage> outage = detectOwnerOutage(group, turn);
         return group.volumes().stream()
                 .map(volume -> volume.withStandby(volume.standby()
                         .filter(known -> known.id().equals(standby.id()))
-                        .orElseGet(standby::invalidated)
-                        .observed(isFit, outage, turn.now())))
+                        .orElseGet(standby::withoutCopy)
+                        .withNodeHealth(isFit, outage, turn.now())))
                 .toList();
     }
 
-    private static Optional<Standby.Outage> outage(StandbyGroup group, Turn turn) {
+    private static Optional<Standby.Outage> detectOwnerOutage(StandbyGroup group, Turn turn) {
         View view = turn.view();
         return group.findFault(view)
                 .or(() -> isImpaired(group, view) ? Optional.of(Standby.Fault.IMPAIRED) : Optional.empty())

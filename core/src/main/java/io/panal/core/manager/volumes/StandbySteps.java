@@ -41,7 +41,7 @@ final class StandbySteps {
     /// The origins of the groups whose round is due, or runs under a disruption budget.
     private final NavigableSet<String> asking = new TreeSet<>();
 
-    /// The volumes whose standbys [#examineNoted] has yet to examine.
+    /// The volumes whose standbys [#examineQueued] has yet to examine.
     private final NavigableSet<String> noted = new TreeSet<>();
 
     private record Recheck(Instant at, String volume) {}
@@ -54,7 +54,7 @@ final class StandbySteps {
     }
 
     /// Takes the volumes whose time has come.
-    List<String> due(Instant now) {
+    List<String> takeDue(Instant now) {
         List<String> names = new ArrayList<>();
         while (!byTime.isEmpty() && !byTime.first().at().isAfter(now)) {
             names.add(byTime.removeFirst().volume());
@@ -63,22 +63,22 @@ final class StandbySteps {
         return names;
     }
 
-    private void askAgain(StandbyGroup group, Instant at) {
+    private void recheckAt(StandbyGroup group, Instant at) {
         String name = group.origin().name();
         Optional.ofNullable(looks.put(name, at)).ifPresent(previous -> byTime.remove(new Recheck(previous, name)));
         byTime.add(new Recheck(at, name));
     }
 
-    void note(String volume) {
+    void enqueue(String volume) {
         noted.add(volume);
     }
 
     /// Examines the standbys of the noted volumes, once for each group.
-    void examineNoted(Turn turn, UnclaimedVolumes disks) {
+    void examineQueued(Turn turn, UnclaimedVolumes disks) {
         while (!noted.isEmpty() && !turn.isFull()) {
             String name = noted.removeFirst();
-            turn.worksForAll();
-            if (turn.view().mounts().usersOf(name).stream().allMatch(user -> turn.attends(user.service()))) {
+            turn.clearSuspect();
+            if (turn.view().mounts().usersOf(name).stream().allMatch(user -> turn.tryWorkOn(user.service()))) {
                 turn.view().volumeNamed(name).ifPresent(volume -> examine(volume, turn, disks));
             }
         }
@@ -89,43 +89,43 @@ final class StandbySteps {
         found.ifPresent(group -> group.volumes().forEach(member -> noted.remove(member.name())));
         if (found.isEmpty()) {
             // While the owner is lost, the standby may be the only copy.
-            if (VolumeWaits.unreachable(volume, turn.view()).isEmpty()) {
-                store(
-                        List.of(volume.withStandbys(volume.standbys().retired(_ -> true))
+            if (VolumeWaits.explainUnreachable(volume, turn.view()).isEmpty()) {
+                storeIfStandbysChanged(
+                        List.of(volume.withStandbys(volume.standbys().retire(_ -> true))
                                 .withLastWriteAt(Optional.empty())),
                         turn);
             }
             return;
         }
         StandbyGroup group =
-                LastWrites.update(found.get().withVolumes(StandbyPlacement.placed(found.get(), turn, disks)), turn);
-        store(group.volumes(), turn);
+                LastWrites.update(found.get().withVolumes(StandbyPlacement.assignStandby(found.get(), turn, disks)), turn);
+        storeIfStandbysChanged(group.volumes(), turn);
         if (group.volumes().stream().anyMatch(member -> member.handover().isPresent())
                 || Failovers.reconcile(group, turn)) {
-            askAgain(group, turn.now().plus(POLL_INTERVAL));
-        } else if (!canCopy(group, turn.view())) {
-            change(group, Standby::cancelled, turn);
+            recheckAt(group, turn.now().plus(POLL_INTERVAL));
+        } else if (!canReplicate(group, turn.view())) {
+            updateStandbys(group, Standby::withRoundCancelled, turn);
             boolean isNear = group.isLost(turn.view())
                     && Failovers.obstacleToAuto(group, turn.view(), turn.now()).isEmpty();
-            askAgain(group, turn.now().plus(isNear ? POLL_INTERVAL : RETRY_DELAY));
+            recheckAt(group, turn.now().plus(isNear ? POLL_INTERVAL : RETRY_DELAY));
         } else if (hasPrematureCopy(group, turn.view())) {
-            change(group, Standby::invalidated, turn);
-            askAgain(group, turn.now());
+            updateStandbys(group, Standby::withoutCopy, turn);
+            recheckAt(group, turn.now());
         } else if (group.isDormant() || outlivesServices(group)) {
-            change(group, Standby::cancelled, turn);
-            askAgain(group, turn.now().plus(RETRY_DELAY));
+            updateStandbys(group, Standby::withRoundCancelled, turn);
+            recheckAt(group, turn.now().plus(RETRY_DELAY));
         } else if (isPartial(group)) {
-            change(group, Standby::cancelled, turn);
-            askAgain(group, turn.now());
+            updateStandbys(group, Standby::withRoundCancelled, turn);
+            recheckAt(group, turn.now());
         } else if (awaitsStart(group, turn)) {
-            askAgain(group, turn.now().plus(POLL_INTERVAL));
+            recheckAt(group, turn.now().plus(POLL_INTERVAL));
         } else if (!group.isRunning() && dueAt(group, turn.view()).isAfter(turn.now())) {
             boolean mayLeave = group.standby().flatMap(Standby::outage).isPresent()
                     || turn.view().nodes().require(group.owner()).spec().availability() == Node.Availability.DRAIN;
-            askAgain(group, mayLeave ? turn.now().plus(POLL_INTERVAL) : dueAt(group, turn.view()));
-        } else if (!group.isRunning() || hasBudget(group, turn.view())) {
+            recheckAt(group, mayLeave ? turn.now().plus(POLL_INTERVAL) : dueAt(group, turn.view()));
+        } else if (!group.isRunning() || hasDisruptionBudget(group, turn.view())) {
             asking.add(group.origin().name());
-            askAgain(group, DisruptionBudget.retryAt(turn));
+            recheckAt(group, DisruptionBudget.retryAt(turn));
         }
     }
 
@@ -202,13 +202,13 @@ final class StandbySteps {
                         .anyMatch(volume -> volume.runningRound().isEmpty());
     }
 
-    private static boolean hasBudget(StandbyGroup group, View view) {
+    private static boolean hasDisruptionBudget(StandbyGroup group, View view) {
         return group.volumes().stream().anyMatch(volume -> VolumeDisruptions.hasBudget(volume, view));
     }
 
-    private static boolean canCopy(StandbyGroup group, View view) {
+    private static boolean canReplicate(StandbyGroup group, View view) {
         boolean standbyIsUp = group.standby().map(Standby::node).flatMap(view.nodes()::find).filter(node -> !node.isDown()).isPresent();
-boolean volumesAreIdle = group.volumes().stream().allMatch(volume -> !volume.isHeld() && volume.handover().isEmpty() && Transfers.unfinished(volume).isEmpty());
+boolean volumesAreIdle = group.volumes().stream().allMatch(volume -> !volume.isHeld() && volume.handover().isEmpty() && Transfers.explainNotReady(volume).isEmpty());
 return !group.isLost(view) && standbyIsUp && volumesAreIdle;
 }
 
@@ -231,15 +231,15 @@ return !group.isLost(view) && standbyIsUp && volumesAreIdle;
     }
 
     /// Begins the rounds that are due, the longest waiting first, and ends those that a budget no longer allows.
-    void admit(Turn turn) {
+    void admitRounds(Turn turn) {
         if (asking.isEmpty()) {
             return;
         }
-        turn.worksForAll();
+        turn.clearSuspect();
         View view = turn.view();
         List<StandbyGroup> groups = asking.stream()
                 .flatMap(name -> view.volumeNamed(name).flatMap(volume -> StandbyGroup.of(volume, view)).stream())
-                .filter(group -> canCopy(group, view) && isJoined(group))
+                .filter(group -> canReplicate(group, view) && hasCommonStandby(group))
                 .distinct()
                 .sorted(Comparator.comparing((StandbyGroup group) -> !group.isRunning())
                         .thenComparing(StandbySteps::nextRoundAt))
@@ -248,12 +248,12 @@ return !group.isLost(view) && standbyIsUp && volumesAreIdle;
         var budgets = new VolumeDisruptions(turn);
         for (StandbyGroup group : groups) {
             if (turn.isFull()) {
-                askAgain(group, turn.now());
-            } else if (hasBudget(group, view) && !budgets.take(group.volumes())) {
-                change(group, Standby::cancelled, turn);
+                recheckAt(group, turn.now());
+            } else if (hasDisruptionBudget(group, view) && !budgets.tryDisrupt(group.volumes())) {
+                updateStandbys(group, Standby::withRoundCancelled, turn);
             } else if (!group.isRunning()) {
                 long number = nextRoundNumber(group, turn);
-                change(group, standby -> standby.begun(number, turn.now()), turn);
+                updateStandbys(group, standby -> standby.withRoundStarted(number, turn.now()), turn);
             }
         }
     }
@@ -264,7 +264,7 @@ return !group.isLost(view) && standbyIsUp && volumesAreIdle;
                 group.standby().orElseThrow().round().number() + 1, turn.now().toEpochMilli());
     }
 
-    private static boolean isJoined(StandbyGroup group) {
+    private static boolean hasCommonStandby(StandbyGroup group) {
         return group.volumes().stream()
                         .map(volume -> volume.standby().map(Standby::id))
                         .distinct()
@@ -272,8 +272,8 @@ return !group.isLost(view) && standbyIsUp && volumesAreIdle;
                 == 1;
     }
 
-    private static void change(StandbyGroup group, UnaryOperator<Standby> change, Turn turn) {
-        store(
+    private static void updateStandbys(StandbyGroup group, UnaryOperator<Standby> change, Turn turn) {
+        storeIfStandbysChanged(
                 group.volumes().stream()
                         .map(volume -> volume.standby()
                                 .map(change)
@@ -283,12 +283,12 @@ return !group.isLost(view) && standbyIsUp && volumesAreIdle;
                 turn);
     }
 
-    private static void store(List<Volume> volumes, Turn turn) {
+    private static void storeIfStandbysChanged(List<Volume> volumes, Turn turn) {
         View view = turn.view();
         for (Volume volume : volumes) {
             if (!view.volumes().require(volume.id()).standbys().equals(volume.standbys())) {
                 turn.put(volume);
-                turn.weigh(VolumeSteps.CHANGE_BYTES);
+                turn.countPayload(VolumeSteps.CHANGE_BYTES);
             }
         }
     }

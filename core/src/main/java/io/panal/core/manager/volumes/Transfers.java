@@ -37,7 +37,7 @@ public final class Transfers {
     private Transfers() {}
 
     /// The volumes that must move to a node so that all of a group are there.
-    public static List<Volume> away(VolumeClaims.Group group, Id<Node> target, View view) {
+    public static List<Volume> volumesToMove(VolumeClaims.Group group, Id<Node> target, View view) {
         return AffectedVolumes.ofMove(group).volumes(view).stream()
                 .filter(volume -> volume.owner().isPresent() && !volume.isOwnedBy(target))
                 .toList();
@@ -47,11 +47,11 @@ public final class Transfers {
     public static Optional<String> obstacle(Volume volume, View view) {
         if (volume.transfer().isPresent()) {
             return Optional.of("%s: wait for that, or end it with `panal volume cancel %s`"
-                    .formatted(VolumeWaits.underWay(volume, view), volume.name()));
+                    .formatted(VolumeWaits.describeTransfer(volume, view), volume.name()));
         }
-        return VolumeWaits.unreachable(volume, view)
-                .or(() -> unfinished(volume))
-                .or(() -> VolumeClaims.mounting(volume, view).stream()
+        return VolumeWaits.explainUnreachable(volume, view)
+                .or(() -> explainNotReady(volume))
+                .or(() -> VolumeClaims.tasksMounting(volume, view).stream()
                         .filter(task -> task.isDesired() && !VolumeClaims.claims(task, volume, view))
                         .findFirst()
                         .map(task ->
@@ -66,7 +66,7 @@ public final class Transfers {
     }
 
     /// Why the owner's copy is not whole yet; empty if it is.
-    public static Optional<String> unfinished(Volume volume) {
+    public static Optional<String> explainNotReady(Volume volume) {
         Volume.Condition condition = volume.condition();
         return condition.state() == Volume.State.PRESENT && condition.notice().isEmpty()
                 ? Optional.empty()
@@ -90,7 +90,7 @@ public final class Transfers {
         boolean hasFailedDisk = VolumeWaits.findDiskFault(volume, view).equals(Optional.of(Volume.DiskFault.FAILED));
         if (!(isDrained || hasFailedDisk)
                 || volume.transfer().isPresent()
-                || unfinished(volume).isPresent()) {
+                || explainNotReady(volume).isPresent()) {
             return;
         }
         Optional<StandbyGroup> standby = StandbyGroup.of(volume, view);
@@ -121,27 +121,27 @@ public final class Transfers {
         if (isBetterLeft(group, target, view)) {
             return;
         }
-        List<Volume> moving = target.map(node -> away(group, node.id(), view)).orElse(List.of());
+        List<Volume> moving = target.map(node -> volumesToMove(group, node.id(), view)).orElse(List.of());
         Optional<String> refusal =
                 target.isEmpty()
                         ? Optional.of(explainNoTarget(volume, group, view))
                         : moving.stream()
                                 .flatMap(each -> obstacle(each, view)
-                                        .or(() -> standby.isPresent() ? Optional.empty() : unwilling(each, volume))
+                                        .or(() -> standby.isPresent() ? Optional.empty() : checkCompanionMovesAtDrain(each, volume))
                                         .stream())
                                 .findFirst()
                                 // The label that allows a failover has accepted that bind mounts stay behind.
-                                .or(() -> isAutomatic ? Optional.empty() : leftBehind(group, volume));
+                                .or(() -> isAutomatic ? Optional.empty() : checkWritableBindMounts(group, volume));
         if (refusal.isEmpty() && ofStandby.isPresent()) {
             Handovers.begin(standby.orElseThrow(), turn.newId().value(), Handover.Cause.DRAIN, turn);
         } else if (refusal.isEmpty()) {
             begin(
                     moving,
-                    Volume.Transfer.begun(
+                    Volume.Transfer.start(
                             turn.newId().value(), target.orElseThrow().id(), Optional.empty()),
                     turn);
         } else if (!failed.map(Volume.Outcome::error).equals(refusal)) {
-            turn.put(volume.transferEnded(new Volume.Outcome(turn.newId().value(), turn.now(), refusal.get(), "")));
+            turn.put(volume.withTransferEnded(new Volume.Outcome(turn.newId().value(), turn.now(), refusal.get(), "")));
         }
     }
 
@@ -158,14 +158,14 @@ public final class Transfers {
     /// Returns when an evacuation may follow one that has failed or was cancelled. Its tasks stop meanwhile.
     private static Instant retryAt(Volume volume, Volume.Outcome last, Turn turn) {
         View view = turn.view();
-        Instant end = turn.dated(last.at());
+        Instant end = turn.adjustForClockJumps(last.at());
         if (last.result().isEmpty()) {
             return end;
         }
         if (volume.transfers().standbys().isEmpty() || !last.isFailed()) {
             return end.plus(RETRY_DELAY);
         }
-        boolean hasJustReturned = VolumeClaims.mounting(volume, view).stream().anyMatch(Task::hasExtendedLease);
+        boolean hasJustReturned = VolumeClaims.tasksMounting(volume, view).stream().anyMatch(Task::hasExtendedLease);
         boolean targetIsUnfit = view.nodes().find(new Id<>(last.result())).stream()
                 .allMatch(target -> VolumeDestinations.obstacle(VolumeClaims.group(volume.name(), view), target, view)
                         .isPresent());
@@ -187,7 +187,7 @@ public final class Transfers {
                 .anyMatch(service -> target.isEmpty() || Members.wouldCrowd(service, target.get(), view));
     }
 
-    private static Optional<String> unwilling(Volume companion, Volume volume) {
+    private static Optional<String> checkCompanionMovesAtDrain(Volume companion, Volume volume) {
         return VolumeSettings.of(companion).movesAtDrain()
                 ? Optional.empty()
                 : Optional.of("volume %s must move together with %s, and lacks the label %s=drain"
@@ -198,13 +198,13 @@ public final class Transfers {
         volumes.forEach(volume -> turn.put(volume.withTransfer(transfer)));
     }
 
-    static void enter(List<Volume> volumes, Volume.Phase phase, Turn turn) {
+    static void enterPhase(List<Volume> volumes, Volume.Phase phase, Turn turn) {
         volumes.forEach(volume ->
-                turn.put(volume.withTransfer(volume.transfer().orElseThrow().in(phase))));
+                turn.put(volume.withTransfer(volume.transfer().orElseThrow().withPhase(phase))));
     }
 
     /// The directory of the present node that a service of the group would lose by a move; empty if there is none.
-    public static Optional<String> leftBehind(VolumeClaims.Group group, Volume volume) {
+    public static Optional<String> checkWritableBindMounts(VolumeClaims.Group group, Volume volume) {
         return group.services().stream()
                 .flatMap(service -> writtenPaths(service)
                         .map(path ->
@@ -220,25 +220,25 @@ public final class Transfers {
     /// The directories of its host in which a service may keep data.
     public static Stream<String> writtenPaths(Service service) {
         return service.spec().mounts().stream()
-                .filter(mount -> mount.isBind() && !mount.readOnly() && !SystemPaths.contain(mount.source()))
+                .filter(mount -> mount.isBind() && !mount.readOnly() && !SystemPaths.isSystemPath(mount.source()))
                 .map(ContainerSpec.Mount::source);
     }
 
     /// Ends a transfer of all its volumes. Their owners stay, and their tasks start there again.
     public static void abort(Volume.Outcome outcome, Turn turn) {
-        for (Volume volume : List.copyOf(turn.view().volumesIn(outcome.id()))) {
+        for (Volume volume : List.copyOf(turn.view().volumesInTransfer(outcome.id()))) {
             // A last round relies on stopped tasks, so it ends with its handover.
             Volume ended = volume.handover().isPresent() && volume.standby().isPresent()
-                    ? volume.withStandby(volume.standby().get().cancelled())
+                    ? volume.withStandby(volume.standby().get().withRoundCancelled())
                     : volume;
-            turn.put(ended.transferEnded(outcome));
+            turn.put(ended.withTransferEnded(outcome));
         }
     }
 
     /// Takes a transfer to its next phase if the present one is over.
     static void advance(String id, Turn turn) {
         View view = turn.view();
-        List<Volume> volumes = List.copyOf(view.volumesIn(id));
+        List<Volume> volumes = List.copyOf(view.volumesInTransfer(id));
         if (volumes.isEmpty()) {
             return;
         }
@@ -251,7 +251,7 @@ public final class Transfers {
             Handovers.advance(volumes, turn);
             return;
         }
-        List<String> together = together(transfer);
+        List<String> together = jointlyRestoredNames(transfer);
         List<Volume> all = together.isEmpty()
                 ? volumes
                 : together.stream()
@@ -259,19 +259,19 @@ public final class Transfers {
                         .toList();
         Optional<Volume> left = all.stream()
                 .filter(volume -> volume.transfer()
-                        .filter(other -> together(other).equals(together))
+                        .filter(other -> jointlyRestoredNames(other).equals(together))
                         .isEmpty())
                 .findFirst();
         if (left.isPresent() || all.size() < together.size()) {
-            abort(outcomeWithout(left, transfer, turn), turn);
+            abort(outcomeAfterCompanionEnded(left, transfer, turn), turn);
             return;
         }
         boolean isDone = all.stream()
                 .allMatch(volume -> volume.transfer().orElseThrow().progress().isDone());
         Optional<String> failure = all.stream()
-                .flatMap(volume -> failure(volume, view).stream())
+                .flatMap(volume -> findNodeFailure(volume, view).stream())
                 .findFirst()
-                .or(() -> isDone ? change(volumes, transfer, view) : Optional.empty());
+                .or(() -> isDone ? revalidateMove(volumes, transfer, view) : Optional.empty());
         if (failure.isPresent()) {
             abort(
                     new Volume.Outcome(
@@ -285,14 +285,14 @@ public final class Transfers {
                         && all.stream()
                                 .allMatch(volume -> volume.backups().current().isEmpty())
                         // A restore must work when the other members are lost.
-                        && (transfer.backup().isPresent() || new VolumeDisruptions(turn).take(all))) {
-                    enter(all, Volume.Phase.STOPPING, turn);
+                        && (transfer.backup().isPresent() || new VolumeDisruptions(turn).tryDisrupt(all))) {
+                    enterPhase(all, Volume.Phase.STOPPING, turn);
                     advance(id, turn);
                 }
             }
             case STOPPING -> {
                 if (all.stream().allMatch(volume -> isStopped(volume, view))) {
-                    stopped(all, transfer, turn);
+                    onTasksStopped(all, transfer, turn);
                 }
             }
             case FINISHING -> {
@@ -303,17 +303,17 @@ public final class Transfers {
         }
     }
 
-    private static List<String> together(Volume.Transfer transfer) {
+    private static List<String> jointlyRestoredNames(Volume.Transfer transfer) {
         return transfer.backup().map(Volume.RestoreSource::together).orElse(List.of());
     }
 
     /// The end of a restore after that of another volume which was to be restored with it.
-    private static Volume.Outcome outcomeWithout(Optional<Volume> left, Volume.Transfer transfer, Turn turn) {
+    private static Volume.Outcome outcomeAfterCompanionEnded(Optional<Volume> left, Volume.Transfer transfer, Turn turn) {
         Optional<Volume.Outcome> cause =
                 left.flatMap(volume -> volume.transfers().last());
         String target = transfer.target().value();
         if (cause.filter(last -> last.ending() == Volume.Ending.CANCELLED).isPresent()) {
-            return Volume.Outcome.cancelled(transfer.id(), turn.now(), target);
+            return Volume.Outcome.ofCancellation(transfer.id(), turn.now(), target);
         }
         String error = "%s could not be restored with it: %s"
                 .formatted(
@@ -327,22 +327,22 @@ public final class Transfers {
     /// A restore does not wait for a node that is lost: the user has decided that its data no longer counts.
     static boolean isStopped(Volume volume, View view) {
         return !isUp(volume.owner(), view)
-                || VolumeClaims.mounting(volume, view).stream()
+                || VolumeClaims.tasksMounting(volume, view).stream()
                         .noneMatch(task -> VolumeClaims.claims(task, volume, view));
     }
 
-    private static void stopped(List<Volume> volumes, Volume.Transfer transfer, Turn turn) {
+    private static void onTasksStopped(List<Volume> volumes, Volume.Transfer transfer, Turn turn) {
         if (transfer.backup().isPresent()) {
             commit(volumes, turn);
         } else {
-            enter(volumes, Volume.Phase.FINISHING, turn);
+            enterPhase(volumes, Volume.Phase.FINISHING, turn);
         }
     }
 
     private static void commit(List<Volume> volumes, Turn turn) {
         View view = turn.view();
         for (Volume volume : volumes) {
-            turn.put(volume.handedOver(
+            turn.put(volume.completeTransfer(
                     view.nodes().require(volume.transfer().orElseThrow().target()), turn.now()));
             MoveDecisions.explain(volume, view).ifPresent(turn::decide);
         }
@@ -352,7 +352,7 @@ public final class Transfers {
         return node.flatMap(view.nodes()::find).filter(found -> !found.isDown()).isPresent();
     }
 
-    private static Optional<String> failure(Volume volume, View view) {
+    private static Optional<String> findNodeFailure(Volume volume, View view) {
         Volume.Transfer transfer = volume.transfer().orElseThrow();
         if (!isUp(Optional.of(transfer.target()), view)) {
             return Optional.of("the target %s went down: try again when it is back, or choose another node"
@@ -366,7 +366,7 @@ public final class Transfers {
     }
 
     /// What has changed since the move began, so that its services could not run on the target.
-    static Optional<String> change(List<Volume> volumes, Volume.Transfer transfer, View view) {
+    static Optional<String> revalidateMove(List<Volume> volumes, Volume.Transfer transfer, View view) {
         if (transfer.backup().isPresent()) {
             return Optional.empty();
         }
@@ -379,7 +379,7 @@ public final class Transfers {
             }
             VolumeClaims.Group group = VolumeClaims.group(volume.name(), view);
             checked.addAll(group.names());
-            Optional<String> reason = away(group, target.id(), view).stream()
+            Optional<String> reason = volumesToMove(group, target.id(), view).stream()
                     .filter(other -> !moving.contains(other.id()))
                     .findFirst()
                     // The viewers of this volume may not see another stack's names.
@@ -387,7 +387,7 @@ public final class Transfers {
                             ? "volume " + other.name()
                             : "another stack's volume")
                     .map(other -> "%s must now move together with %s: try again".formatted(other, volume.name()))
-                    .or(() -> VolumeDestinations.refusal(group, target, view));
+                    .or(() -> VolumeDestinations.validateTarget(group, target, view));
             if (reason.isPresent()) {
                 return reason;
             }

@@ -42,7 +42,7 @@ public final class TrialServices {
     ///
     /// @param requested the user's command; empty for that in the labels, or else for the health checks
     public static TrialServices choose(Volume volume, String requested, View view) {
-        String labelled = requested.isEmpty() ? VolumeSettings.of(volume).text(Label.BACKUP_CHECK) : "";
+        String labelled = requested.isEmpty() ? VolumeSettings.of(volume).stringValue(Label.BACKUP_CHECK) : "";
         var trial = new TrialServices(volume, requested.isEmpty() ? labelled : requested, view);
         // A command is meant for the services of this volume, and not for those of its companions.
         AffectedVolumes reach =
@@ -75,13 +75,13 @@ public final class TrialServices {
 
     /// Returns whether the service writes to the checked volume, and may load its dump.
     private boolean isWriter(Service service) {
-        String load = VolumeSettings.of(volume).text(Label.BACKUP_LOAD);
+        String load = VolumeSettings.of(volume).stringValue(Label.BACKUP_LOAD);
         return view.mounts().bySlot(service.id()).stream()
                 .flatMap(List::stream)
                 .filter(VolumeUse::isWritable)
                 .anyMatch(use -> use.name().equals(volume.name())
                         && VolumeSettings.of(use.labels())
-                                .text(Label.BACKUP_LOAD)
+                                .stringValue(Label.BACKUP_LOAD)
                                 .equals(load));
     }
 
@@ -90,12 +90,12 @@ public final class TrialServices {
         if (exposed.isEmpty()) {
             mounting.add(service);
         } else if (isWriter(service)) {
-            recordGap(service, exposed.get());
+            recordOmission(service, exposed.get());
         }
     }
 
     private void addPartner(Service service) {
-        findExposed(service).ifPresentOrElse(exposed -> recordGap(service, exposed), () -> partners.add(service));
+        findExposed(service).ifPresentOrElse(exposed -> recordOmission(service, exposed), () -> partners.add(service));
     }
 
     /// Returns the service that a deployer's code would reach without the right to, if the candidate joined.
@@ -111,7 +111,7 @@ public final class TrialServices {
                 .findFirst();
     }
 
-    private void recordGap(Service omitted, Service exposed) {
+    private void recordOmission(Service omitted, Service exposed) {
         gaps.add(
                 "%s did not run, because a deployer's code would reach %s: an administrator can allow that with its label %s=true"
                         .formatted(describe(omitted), describe(exposed), Label.BACKUP_CHECK_WITH_DEPLOYERS));

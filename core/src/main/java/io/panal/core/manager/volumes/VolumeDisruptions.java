@@ -32,10 +32,10 @@ final class VolumeDisruptions {
     }
 
     /// Counts the volumes' tasks as missing from now on, if all of them may go.
-    boolean take(List<Volume> volumes) {
+    boolean tryDisrupt(List<Volume> volumes) {
         boolean hasTaken = false;
-        for (Task task : VolumeClaims.mounting(volumes, turn.view())) {
-            if (!budgetOf(task).take(task)) {
+        for (Task task : VolumeClaims.tasksMounting(volumes, turn.view())) {
+            if (!budgetOf(task).tryDisrupt(task)) {
                 if (hasTaken) {
                     budgets.clear();
                 }
@@ -56,25 +56,25 @@ final class VolumeDisruptions {
     /// Volumes that are paused together get the same answer.
     ///
     /// @param volumes each with a current run
-    void admit(List<Volume> volumes) {
+    void admitBackupPauses(List<Volume> volumes) {
         Map<String, List<Volume>> byRun = volumes.stream()
-                .sorted(Comparator.comparing((Volume volume) -> run(volume).awaitsBudget())
-                        .thenComparing(volume -> run(volume).startedAt()))
-                .collect(Collectors.groupingBy(volume -> run(volume).id(), LinkedHashMap::new, Collectors.toList()));
+                .sorted(Comparator.comparing((Volume volume) -> currentRun(volume).awaitsBudget())
+                        .thenComparing(volume -> currentRun(volume).startedAt()))
+                .collect(Collectors.groupingBy(volume -> currentRun(volume).id(), LinkedHashMap::new, Collectors.toList()));
         for (List<Volume> together : byRun.values()) {
-            boolean awaits = !take(together.stream()
+            boolean awaits = !tryDisrupt(together.stream()
                     .filter(volume -> volume.pausingBackup().isPresent())
                     .toList());
             for (Volume volume : together) {
-                if (run(volume).awaitsBudget() != awaits && turn.takes(volume)) {
+                if (currentRun(volume).awaitsBudget() != awaits && turn.hasRoomFor(volume)) {
                     turn.put(volume.withBackups(
-                            volume.backups().running(run(volume).withAwaitsBudget(awaits))));
+                            volume.backups().withRun(currentRun(volume).withAwaitsBudget(awaits))));
                 }
             }
         }
     }
 
-    private static Volume.Run run(Volume volume) {
+    private static Volume.Run currentRun(Volume volume) {
         return volume.backups().current().orElseThrow();
     }
 }

@@ -33,34 +33,34 @@ public final class VolumeHolds {
     private VolumeHolds() {}
 
     /// @param askAgain gets the time at which a service's tasks stop waiting
-    public static List<Id<Task>> of(Turn turn, BiConsumer<Id<Service>, Instant> askAgain) {
+    public static List<Id<Task>> findHeldTasks(Turn turn, BiConsumer<Id<Service>, Instant> askAgain) {
         View view = turn.view();
         if (view.volumesMounted().findAny().isEmpty()) {
             return List.of();
         }
         List<Id<Task>> held = new ArrayList<>();
         Map<Id<Service>, Instant> ends = new TreeMap<>();
-        for (Task task : turn.waiting()) {
-            if (!turn.attends(task.serviceId())) {
+        for (Task task : turn.pendingTasks()) {
+            if (!turn.tryWorkOn(task.serviceId())) {
                 continue;
             }
             if (task.status().state() != TaskState.PENDING
                     || view.mounts().bySlot(task.serviceId()).isEmpty()) {
                 continue;
             }
-            Optional<String> rival = VolumeWriters.awaited(task, view);
+            Optional<String> rival = VolumeWriters.findSchedulingConflict(task, view);
             if (rival.isPresent()) {
                 held.add(task.id());
-                rival.filter(reason -> !task.status().err().equals(reason) && turn.takes(task))
-                        .ifPresent(reason -> turn.put(task.waitingBecause(Reason.VOLUME_IN_USE, reason, turn.now())));
-            } else if (hasSilentOwner(task, turn)) {
+                rival.filter(reason -> !task.status().err().equals(reason) && turn.hasRoomFor(task))
+                        .ifPresent(reason -> turn.put(task.withWaitReason(Reason.VOLUME_IN_USE, reason, turn.now())));
+            } else if (hasUnreachableOwner(task, turn)) {
                 held.add(task.id());
                 askAgain.accept(task.serviceId(), turn.now().plus(POLL_INTERVAL));
             } else if (ends.computeIfAbsent(
                                     task.serviceId(),
-                                    id -> endOfFile(view.services().require(id), view, turn.now()))
+                                    id -> expectedDeploymentEnd(view.services().require(id), view, turn.now()))
                             .isAfter(turn.now())
-                    && VolumeClaims.desired(task, view).stream()
+                    && VolumeClaims.pinningUses(task, view).stream()
                             .anyMatch(use -> view.volumeNamed(use.name()).isEmpty())) {
                 held.add(task.id());
             }
@@ -75,16 +75,16 @@ public final class VolumeHolds {
 
     /// Returns whether a volume with a standby is on a node that counts as ready, but has no session. A task there
     /// would count as a writer, and so add to the delay and to the stated loss of a failover.
-    private static boolean hasSilentOwner(Task task, Turn turn) {
+    private static boolean hasUnreachableOwner(Task task, Turn turn) {
         return VolumeClaims.of(task, turn.view()).stream()
                 .filter(volume -> volume.standby().isPresent())
                 .flatMap(volume -> volume.owner().flatMap(turn.view().nodes()::find).stream())
-                .anyMatch(owner -> !owner.isDown() && !turn.hears(owner.id()));
+                .anyMatch(owner -> !owner.isDown() && !turn.isReachable(owner.id()));
     }
 
     /// A new volume gets its node when all services of the file are known, because a later one may need it beside
     /// other volumes.
-    private static Instant endOfFile(Service service, View view, Instant now) {
+    private static Instant expectedDeploymentEnd(Service service, View view, Instant now) {
         Instant latest = createdAt(service, now).plus(WHOLE_FILE_WAIT);
         Optional<Deployment> deployment =
                 service.deployment().filter(known -> !known.id().isEmpty() && latest.isAfter(now));

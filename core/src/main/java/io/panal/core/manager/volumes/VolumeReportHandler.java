@@ -36,11 +36,11 @@ public final class VolumeReportHandler {
                     .find(report.volume())
                     .map(known -> changed.getOrDefault(known.id(), known))
                     .ifPresent(volume -> {
-                        Volume next = told(volume, node, report, turn);
+                        Volume next = applyReport(volume, node, report, turn);
                         if (!next.equals(volume)) {
                             changed.put(next.id(), next);
                             turn.put(next);
-                            turn.weigh(VolumeSteps.CHANGE_BYTES);
+                            turn.countPayload(VolumeSteps.CHANGE_BYTES);
                         }
                     });
         }
@@ -48,7 +48,7 @@ public final class VolumeReportHandler {
     }
 
     /// Only after a restore of the swarm's state may a node know better than the log who the owner is.
-    private static Volume told(Volume volume, Id<Node> node, VolumeReports.Report report, Turn turn) {
+    private static Volume applyReport(Volume volume, Id<Node> node, VolumeReports.Report report, Turn turn) {
         long ahead = report.epoch() - volume.home().epoch();
         if (report.news() instanceof VolumeReports.Unordered
                 && volume.home().isRestored()
@@ -56,17 +56,17 @@ public final class VolumeReportHandler {
                 && ahead < EPOCHS_AHEAD_MAX) {
             Volume still = volume.transfer().isEmpty()
                     ? volume
-                    : volume.transferEnded("another node has newer data of the volume", turn.now());
+                    : volume.withTransferEnded("another node has newer data of the volume", turn.now());
             return turn.view()
                     .nodes()
                     .find(node)
-                    .map(owner -> still.foundOn(owner, report.epoch()))
+                    .map(owner -> still.withNewerCopyOn(owner, report.epoch()))
                     .orElse(volume);
         }
         if (ahead != 0) {
             return volume;
         }
-        Volume next = told(volume, node, report.news(), turn.now());
+        Volume next = applyEvent(volume, node, report.news(), turn.now());
         boolean isAboutCopy = report.news() instanceof VolumeReports.Kept
                 || report.news() instanceof VolumeReports.Waiting
                 || report.news() instanceof VolumeReports.Missing;
@@ -82,13 +82,13 @@ public final class VolumeReportHandler {
         return next;
     }
 
-    private static Volume told(Volume volume, Id<Node> node, VolumeReports.OrderStatus news, Instant now) {
+    private static Volume applyEvent(Volume volume, Id<Node> node, VolumeReports.OrderStatus news, Instant now) {
         Optional<Volume.Transfer> received = volume.transfer()
                 .filter(transfer -> transfer.isFailback()
                         ? volume.isOwnedBy(node)
                         : transfer.target().equals(node));
         return switch (news) {
-            case VolumeReports.Released _ -> volume.releasedBy(node);
+            case VolumeReports.Released _ -> volume.withoutPreviousOwner(node);
             case VolumeReports.Copied copied ->
                 received.filter(transfer ->
                                 transfer.id().equals(copied.transfer()) && transfer.phase() == copied.phase())
@@ -96,21 +96,21 @@ public final class VolumeReportHandler {
                         .orElse(volume);
             case VolumeReports.Failed(String work, String reason)
             when received.filter(transfer -> transfer.id().equals(work)).isPresent() ->
-                volume.transferEnded(reason, now);
+                volume.withTransferEnded(reason, now);
             case VolumeReports.RoundDone done ->
                 standbyOn(node, done.standby(), volume)
-                        .filter(standby -> standby.isIn(done.round()))
+                        .filter(standby -> standby.isRunningRound(done.round()))
                         .map(standby -> volume.withStandby(
-                                standby.renewed(done.capturedAfter(), done.pause(), done.notice(), now)
+                                standby.withRoundSucceeded(done.capturedAfter(), done.pause(), done.notice(), now)
                                         .withEmptyCopy(done.isEmpty())))
                         .orElse(volume);
             case VolumeReports.RoundFailed failed ->
                 standbyOn(node, failed.standby(), volume)
-                        .filter(standby -> standby.isIn(failed.round()))
-                        .map(standby -> volume.withStandby(standby.failed(failed.reason(), failed.isFull())))
+                        .filter(standby -> standby.isRunningRound(failed.round()))
+                        .map(standby -> volume.withStandby(standby.withRoundFailed(failed.reason(), failed.isFull())))
                         .orElse(volume);
-            case VolumeReports.NoStandby(String id) -> withoutStandby(node, id, volume);
-            case VolumeReports.OrderStatus other -> volume.isOwnedBy(node) ? toldByOwner(volume, node, other, now) : volume;
+            case VolumeReports.NoStandby(String id) -> applyMissingStandby(node, id, volume);
+            case VolumeReports.OrderStatus other -> volume.isOwnedBy(node) ? applyOwnerEvent(volume, node, other, now) : volume;
         };
     }
 
@@ -119,7 +119,7 @@ public final class VolumeReportHandler {
                 .filter(standby -> standby.node().equals(node) && standby.id().equals(id));
     }
 
-    private static Volume withoutStandby(Id<Node> node, String id, Volume volume) {
+    private static Volume applyMissingStandby(Id<Node> node, String id, Volume volume) {
         Optional<Standby> current = standbyOn(node, id, volume);
         if (current.isEmpty()) {
             return volume.withStandbys(volume.standbys()
@@ -128,17 +128,17 @@ public final class VolumeReportHandler {
         }
         return current.get().copy().isEmpty()
                 ? volume
-                : volume.withStandby(current.get().invalidated());
+                : volume.withStandby(current.get().withoutCopy());
     }
 
-    private static Volume toldByOwner(Volume volume, Id<Node> node, VolumeReports.OrderStatus news, Instant now) {
+    private static Volume applyOwnerEvent(Volume volume, Id<Node> node, VolumeReports.OrderStatus news, Instant now) {
         Volume.Condition known = volume.condition();
         boolean isRemoving = known.state() == Volume.State.REMOVING;
         return switch (news) {
             case VolumeReports.Kept(long epoch, long bytes, String notice) ->
                 isRemoving || epoch > volume.home().epoch() + EPOCHS_AHEAD_MAX
                         ? volume
-                        : volume.caughtUp(epoch)
+                        : volume.withEpochAtLeast(epoch)
                                 .withCondition(new Volume.Condition(
                                         Volume.State.PRESENT, bytes < 0 ? known.sizeBytes() : bytes, notice));
             case VolumeReports.Waiting(String reason) ->
@@ -147,10 +147,10 @@ public final class VolumeReportHandler {
                 isRemoving
                         ? volume
                         : volume.withCondition(new Volume.Condition(Volume.State.MISSING, known.sizeBytes(), ""));
-            case VolumeReports.Gone _ -> volume.givenUp().releasedBy(node);
-            case VolumeReports.Saved saved -> ended(volume, outcome(volume, saved, now));
+            case VolumeReports.Gone _ -> volume.withoutOwner().withoutPreviousOwner(node);
+            case VolumeReports.Saved saved -> endMatchingBackupRun(volume, backupOutcome(volume, saved, now));
             case VolumeReports.Failed(String run, String reason) ->
-                ended(volume, new Volume.Outcome(run, now, reason, ""));
+                endMatchingBackupRun(volume, new Volume.Outcome(run, now, reason, ""));
             case VolumeReports.Released _,
                     VolumeReports.Copied _,
                     VolumeReports.Unordered _,
@@ -160,7 +160,7 @@ public final class VolumeReportHandler {
         };
     }
 
-    private static Volume.Outcome outcome(Volume volume, VolumeReports.Saved saved, Instant now) {
+    private static Volume.Outcome backupOutcome(Volume volume, VolumeReports.Saved saved, Instant now) {
         boolean isDump = VolumeSettings.of(volume).isDump();
         long plausible = volume.backups().plausibleBytes();
         boolean isMeant = !VolumeSettings.of(volume).repository().isEmpty()
@@ -172,12 +172,12 @@ public final class VolumeReportHandler {
         return new Volume.Outcome(saved.run(), now, Volume.Ending.GOOD, "", saved.snapshot(), saved.warning(), size);
     }
 
-    private static Volume ended(Volume volume, Volume.Outcome outcome) {
+    private static Volume endMatchingBackupRun(Volume volume, Volume.Outcome outcome) {
         return volume.backups()
                         .current()
                         .filter(run -> run.id().equals(outcome.id()))
                         .isPresent()
-                ? volume.withBackups(volume.backups().ended(outcome))
+                ? volume.withBackups(volume.backups().withRunEnded(outcome))
                 : volume;
     }
 }

@@ -60,7 +60,7 @@ public final class VolumeSteps {
     }
 
     /// Examines all volumes in the next turn, because the changes of the last one may be lost.
-    public void beginAnew() {
+    public void scheduleFullSweep() {
         sweepAt = Instant.EPOCH;
     }
 
@@ -82,9 +82,9 @@ public final class VolumeSteps {
         if (!sweepAt.isAfter(turn.now())) {
             turn.view().volumes().all().forEach(volume -> open.add(volume.name()));
             turn.view().volumesMounted().forEach(open::add);
-            sweepAt = turn.before(turn.shown().truncatedTo(ChronoUnit.MINUTES).plus(Duration.ofMinutes(1)));
+            sweepAt = turn.wakeTimeFor(turn.wallTime().truncatedTo(ChronoUnit.MINUTES).plus(Duration.ofMinutes(1)));
         }
-        open.addAll(standbys.due(turn.now()));
+        open.addAll(standbys.takeDue(turn.now()));
         if (open.isEmpty()
                 && standbys.wakeAt().isAfter(turn.now())
                 && deferred.isEmpty()
@@ -94,13 +94,13 @@ public final class VolumeSteps {
             return;
         }
         for (Change change : turn.draft().changes()) {
-            note(change, turn);
+            enqueueAffected(change, turn);
         }
         advanceTransfers(turn);
-        examineOpen(turn, unclaimed);
+        examineQueued(turn, unclaimed);
         // A schedule also begins the backups of other volumes than the examined one.
         for (Change change : turn.draft().changes()) {
-            if (change instanceof Change.Put(Volume volume) && isDisrupting(volume.name(), turn.view())) {
+            if (change instanceof Change.Put(Volume volume) && needsDisruptionBudget(volume.name(), turn.view())) {
                 disrupting.add(volume.name());
             }
         }
@@ -109,7 +109,7 @@ public final class VolumeSteps {
     private void advanceTransfers(Turn turn) {
         boolean mayHaveNews = !turn.draft().isEmpty() || deferredTransfers.isEmpty();
         for (String transfer : turn.view().transfers().toList()) {
-            Optional<String> stack = turn.view().volumesIn(transfer).stream()
+            Optional<String> stack = turn.view().volumesInTransfer(transfer).stream()
                     .findFirst()
                     .flatMap(volume -> findDeployersStack(volume.name(), turn.view()));
             if (stack.isEmpty() && !turn.isFull()) {
@@ -123,54 +123,54 @@ public final class VolumeSteps {
 
     private void advanceTransfer(String transfer, Turn turn) {
         List<String> names =
-                turn.view().volumesIn(transfer).stream().map(Volume::name).toList();
+                turn.view().volumesInTransfer(transfer).stream().map(Volume::name).toList();
         if (!names.isEmpty()) {
             Transfers.advance(transfer, turn);
         }
-        if (turn.view().volumesIn(transfer).isEmpty()) {
+        if (turn.view().volumesInTransfer(transfer).isEmpty()) {
             // A drain may find another target before the services stop its tasks.
             open.addAll(names);
         }
     }
 
-    private void examineOpen(Turn turn, UnclaimedVolumes unclaimed) {
+    private void examineQueued(Turn turn, UnclaimedVolumes unclaimed) {
 
         while (!open.isEmpty() && !turn.isFull()) {
             String name = open.removeFirst();
             if (!deferred.contains(name)) {
                 findDeployersStack(name, turn.view())
-                        .ifPresentOrElse(stack -> deferred.add(stack, name), () -> attend(name, turn, unclaimed));
+                        .ifPresentOrElse(stack -> deferred.add(stack, name), () -> examineUnlessQuarantined(name, turn, unclaimed));
             }
         }
-        standbys.examineNoted(turn, unclaimed);
-        deferred.run(turn, name -> attendGroup(name, turn, unclaimed));
+        standbys.examineQueued(turn, unclaimed);
+        deferred.run(turn, name -> examineGroup(name, turn, unclaimed));
     }
 
     /// Examines a deployer's volume with the waiting volumes of its group, so that their standby is examined once.
-    private void attendGroup(String name, Turn turn, UnclaimedVolumes unclaimed) {
-        attend(name, turn, unclaimed);
-        for (String other : findGroup(name, turn.view())) {
+    private void examineGroup(String name, Turn turn, UnclaimedVolumes unclaimed) {
+        examineUnlessQuarantined(name, turn, unclaimed);
+        for (String other : findStandbyGroupNames(name, turn.view())) {
             if (!turn.isFull() && deferred.remove(other)) {
-                attend(other, turn, unclaimed);
+                examineUnlessQuarantined(other, turn, unclaimed);
             }
         }
-        standbys.examineNoted(turn, unclaimed);
+        standbys.examineQueued(turn, unclaimed);
     }
 
-    private static Set<String> findGroup(String name, View view) {
+    private static Set<String> findStandbyGroupNames(String name, View view) {
         return view.volumeNamed(name)
                 .flatMap(volume -> StandbyGroup.of(volume, view))
                 .<Set<String>>map(group -> group.group().names())
                 .orElse(Set.of());
     }
 
-    private void attend(String name, Turn turn, UnclaimedVolumes unclaimed) {
-        turn.worksForAll();
-        if (turn.view().mounts().usersOf(name).stream().allMatch(user -> turn.attends(user.service()))) {
+    private void examineUnlessQuarantined(String name, Turn turn, UnclaimedVolumes unclaimed) {
+        turn.clearSuspect();
+        if (turn.view().mounts().usersOf(name).stream().allMatch(user -> turn.tryWorkOn(user.service()))) {
             examine(name, turn, unclaimed);
             budgetsAt = Instant.EPOCH;
         }
-        if (isDisrupting(name, turn.view())) {
+        if (needsDisruptionBudget(name, turn.view())) {
             disrupting.add(name);
         }
     }
@@ -205,7 +205,7 @@ public final class VolumeSteps {
                         .anyMatch(node -> node.spec().availability() == Node.Availability.DRAIN);
     }
 
-    private static boolean isDisrupting(String name, View view) {
+    private static boolean needsDisruptionBudget(String name, View view) {
         return view.volumeNamed(name)
                 .filter(volume -> volume.transfer().isPresent()
                         || volume.backups().current().isPresent())
@@ -220,25 +220,25 @@ public final class VolumeSteps {
     /// Runs after the services were examined, so that a row of pauses cannot hold an update back for ever.
     public void admitPauses(Turn turn) {
         admitBackups(turn);
-        standbys.admit(turn);
+        standbys.admitRounds(turn);
     }
 
     private void admitBackups(Turn turn) {
         if (disrupting.isEmpty() || budgetsAt.isAfter(turn.now())) {
             return;
         }
-        turn.worksForAll();
+        turn.clearSuspect();
         budgetsAt = DisruptionBudget.retryAt(turn);
         View view = turn.view();
-        disrupting.removeIf(name -> !isDisrupting(name, view));
+        disrupting.removeIf(name -> !needsDisruptionBudget(name, view));
         new VolumeDisruptions(turn)
-                .admit(disrupting.stream()
+                .admitBackupPauses(disrupting.stream()
                         .flatMap(name -> view.volumeNamed(name).stream())
                         .filter(volume -> volume.backups().current().isPresent())
                         .toList());
     }
 
-    private void note(Change change, Turn turn) {
+    private void enqueueAffected(Change change, Turn turn) {
         View before = turn.draft().base();
         switch (change) {
             case Change.Put(Volume volume) -> {
@@ -249,25 +249,25 @@ public final class VolumeSteps {
             case Change.Put(Task task) -> {
                 if (!before.mounts().bySlot(task.serviceId()).isEmpty()
                         || task.fence().isPresent()) {
-                    noteWriter(task, turn.view());
+                    enqueueStandbyVolumes(task, turn.view());
                 }
             }
             case Change.Put(Cluster _) -> {
                 if (!CopyNodes.of(List.of(), before).equals(CopyNodes.of(List.of(), turn.view()))) {
-                    beginAnew();
+                    scheduleFullSweep();
                 }
             }
             case Change.Put(Stored<?> object) -> {
-                note(object, object instanceof Service ? turn.view() : before);
-                before.find(Kind.of(object).name(), object.id().value()).ifPresent(previous -> note(previous, before));
+                enqueueVolumesOf(object, object instanceof Service ? turn.view() : before);
+                before.find(Kind.of(object).name(), object.id().value()).ifPresent(previous -> enqueueVolumesOf(previous, before));
             }
             case Change.Delete(String kind, String id) ->
-                before.find(kind, id).ifPresent(previous -> note(previous, before));
+                before.find(kind, id).ifPresent(previous -> enqueueVolumesOf(previous, before));
         }
     }
 
     /// Examines the standbys of a task's volumes, which count lost writes up to the task's end.
-    private void noteWriter(Task task, View view) {
+    private void enqueueStandbyVolumes(Task task, View view) {
         Collection<Volume> volumes = view.services().find(task.serviceId()).isPresent()
                 ? VolumeClaims.of(task, view)
                 : task.nodeId().map(view::volumesOn).orElse(List.of());
@@ -276,7 +276,7 @@ public final class VolumeSteps {
                 .forEach(volume -> open.add(volume.name()));
     }
 
-    private void note(Stored<?> object, View view) {
+    private void enqueueVolumesOf(Stored<?> object, View view) {
         if (object instanceof Node node) {
             view.volumesOn(node.id()).forEach(volume -> open.add(volume.name()));
         } else if (object instanceof Service service) {
@@ -290,7 +290,7 @@ public final class VolumeSteps {
     public void pinRunning(Turn turn, UnclaimedVolumes unclaimed) {
         if (turn.view().volumesMounted().findAny().isPresent()) {
             for (Change change : turn.draft().changes()) {
-                if (change instanceof Change.Put(Service service) && turn.attends(service.id())) {
+                if (change instanceof Change.Put(Service service) && turn.tryWorkOn(service.id())) {
                     turn.view().mounts().namesOf(service.id()).distinct().forEach(name -> pin(name, turn, unclaimed));
                 }
             }
@@ -313,7 +313,7 @@ public final class VolumeSteps {
             Optional<Node> node =
                     live.size() == 1 ? live.getFirst().nodeId().flatMap(view.nodes()::find) : Optional.empty();
             if (node.isPresent() && !unclaimed.isShared(name, view)) {
-                turn.put(Volume.named(turn.newId(), name, VolumeClaims.labels(name, view))
+                turn.put(Volume.create(turn.newId(), name, VolumeClaims.labels(name, view))
                         .pinnedTo(node.get()));
                 return;
             }
@@ -329,14 +329,14 @@ public final class VolumeSteps {
         }
         Volume next = found.get();
         for (Volume.PreviousOwner previous : next.home().former()) {
-            next = view.nodes().find(previous.node()).isEmpty() ? next.releasedBy(previous.node()) : next;
+            next = view.nodes().find(previous.node()).isEmpty() ? next.withoutPreviousOwner(previous.node()) : next;
         }
         if (next.transfers().standbys().isPresent()) {
             next = next.withStandbys(next.standbys()
                     .without(standby -> view.nodes().find(standby.node()).isEmpty()));
         }
         boolean isUsed = !view.mounts().usersOf(name).isEmpty();
-        if (next.nodes().isEmpty() && isForgettable(next, turn, unclaimed)) {
+        if (next.nodes().isEmpty() && canDeleteRecord(next, turn, unclaimed)) {
             turn.delete(Kind.VOLUME, next.id());
             return;
         }
@@ -350,23 +350,23 @@ public final class VolumeSteps {
         if (next.backups().current().isPresent()
                 || next.backups().settledUntil().isPresent()
                 || next.labels().containsKey(Label.BACKUP_TO.key())) {
-            BackupRuns.follow(next, turn);
+            BackupRuns.reconcile(next, turn);
             next = turn.view().volumes().require(next.id());
         }
         Failbacks.reconcile(next, turn);
         Transfers.evacuate(turn.view().volumes().require(next.id()), turn);
         if (next.transfers().standbys().isPresent() || next.labels().containsKey(Label.VOLUME_STANDBY.key())) {
-            standbys.note(name);
+            standbys.enqueue(name);
         }
     }
 
     /// A volume without an owner stays while services wait for one, and for a while after a restore has failed, so
     /// that its client can read why.
-    private static boolean isForgettable(Volume volume, Turn turn, UnclaimedVolumes unclaimed) {
+    private static boolean canDeleteRecord(Volume volume, Turn turn, UnclaimedVolumes unclaimed) {
         boolean hasJustFailed = volume.transfers()
                 .last()
                 .filter(last -> !last.isGood()
-                        && turn.dated(last.at()).plus(Duration.ofMinutes(1)).isAfter(turn.now()))
+                        && turn.adjustForClockJumps(last.at()).plus(Duration.ofMinutes(1)).isAfter(turn.now()))
                 .isPresent();
         return unclaimed.isShared(volume.name(), turn.view())
                 || (VolumeClaims.users(volume.name(), turn.view()).isEmpty() && !hasJustFailed);

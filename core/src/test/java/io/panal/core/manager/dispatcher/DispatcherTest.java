@@ -24,7 +24,7 @@ class DispatcherTest {
 
     private final Dispatcher dispatcher = new Dispatcher(Limits.DEFAULT, NOW);
 
-    private void open(Id<Node> node) {
+    private void openSession(Id<Node> node) {
         var description = new Node.Description(
                 node.value(),
                 new TaskSpec.Platform("x86_64", "linux"),
@@ -32,39 +32,39 @@ class DispatcherTest {
                 new Node.Engine("", Map.of(), List.of()),
                 new Node.TlsInfo("", "", ""),
                 List.of());
-        dispatcher.opened(new SessionOpened(node, "of " + node, description, "192.168.0.1"), NOW);
+        dispatcher.onSessionOpened(new SessionOpened(node, "of " + node, description, "192.168.0.1"), NOW);
     }
 
     private void report(Id<Node> node, int count) {
         var report = new Report(new Id<>("task"), TaskStatus.of(NOW, TaskState.RUNNING, "started"));
-        dispatcher.reported(new Reported(node, "of " + node, Collections.nCopies(count, report)), NOW);
+        dispatcher.onTasksReported(new Reported(node, "of " + node, Collections.nCopies(count, report)), NOW);
     }
 
     /// Reports wait as long as a commit takes, and these few would take 64 MB.
     @Test
-    void aNodeWithFewButLargeReportsIsSentAwayToo() {
-        open(LOUD);
-        open(OTHER);
+    void aNodeWithFewButLargeReportsIsDisconnected() {
+        openSession(LOUD);
+        openSession(OTHER);
         var large = new Report(new Id<>("a".repeat(1 << 20)), TaskStatus.of(NOW, TaskState.RUNNING, "started"));
 
         report(OTHER, 1_000);
-        dispatcher.reported(new Reported(LOUD, "of loud", Collections.nCopies(32, large)), NOW);
+        dispatcher.onTasksReported(new Reported(LOUD, "of loud", Collections.nCopies(32, large)), NOW);
         report(OTHER, 1);
 
-        assertThat(dispatcher.heartbeatReceived(OTHER, "of other", NOW)).isTrue();
-        assertThat(dispatcher.heartbeatReceived(LOUD, "of loud", NOW)).isFalse();
+        assertThat(dispatcher.onHeartbeat(OTHER, "of other", NOW)).isTrue();
+        assertThat(dispatcher.onHeartbeat(LOUD, "of loud", NOW)).isFalse();
     }
 
     @Test
-    void aNodeThatReportsTooMuchIsSentAwayAndKeepsNoOtherOut() {
-        open(LOUD);
-        open(OTHER);
+    void aNodeWithTooManyReportsIsDisconnectedWithoutAffectingOthers() {
+        openSession(LOUD);
+        openSession(OTHER);
 
         report(OTHER, 1);
         report(LOUD, Limits.DEFAULT.waitingReports());
         report(OTHER, 1);
 
-        assertThat(dispatcher.heartbeatReceived(OTHER, "of other", NOW)).isTrue();
-        assertThat(dispatcher.heartbeatReceived(LOUD, "of loud", NOW)).isFalse();
+        assertThat(dispatcher.onHeartbeat(OTHER, "of other", NOW)).isTrue();
+        assertThat(dispatcher.onHeartbeat(LOUD, "of loud", NOW)).isFalse();
     }
 }

@@ -16,15 +16,15 @@ class OrderQueueTest {
     private final OrderQueue queue = new OrderQueue();
 
     @Test
-    void aNodeIsDueOnceAtItsLastTime() {
+    void aNodeIsDueOnceAtItsMostRecentlySetTime() {
         queue.put(new Id<>("a"), Optional.of(NOW.plusSeconds(1)));
         queue.put(new Id<>("b"), Optional.of(NOW.plusSeconds(2)));
         queue.put(new Id<>("c"), Optional.of(NOW));
         queue.put(new Id<>("a"), Optional.of(NOW));
         queue.put(new Id<>("c"), Optional.empty());
 
-        assertThat(queue.take(NOW)).map(Id::value).containsExactly("a");
-        assertThat(queue.firstAt()).contains(NOW.plusSeconds(2));
+        assertThat(queue.takeDue(NOW)).map(Id::value).containsExactly("a");
+        assertThat(queue.earliestDueAt()).contains(NOW.plusSeconds(2));
     }
 
     @ParameterizedTest(name = "{1} orders to {0} nodes: {2} ms")
@@ -32,7 +32,7 @@ class OrderQueueTest {
     void ordersWaitLongerOnlyWhileManyNodesGetThem(int nodes, int orders, int millis) {
         Instant next = NOW;
         for (int i = 0; i < orders; i++) {
-            next = queue.sent(NOW, Duration.ofMillis(20), nodes);
+            next = queue.recordSend(NOW, Duration.ofMillis(20), nodes);
         }
 
         assertThat(next).isEqualTo(NOW.plusMillis(millis));

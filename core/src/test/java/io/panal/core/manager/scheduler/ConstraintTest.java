@@ -12,10 +12,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ConstraintTest {
-    private static final Node NODE = Node.admitted(new Id<>("n1"), Node.Role.WORKER, "")
-            .respecified(new Node.NodeSpec(
+    private static final Node NODE = Node.create(new Id<>("n1"), Node.Role.WORKER, "")
+            .withSpec(new Node.NodeSpec(
                     "", Map.of("disk", "ssd", "Rack", "A"), Node.Role.WORKER, Node.Availability.ACTIVE))
-            .registered(
+            .markReady(
                     new Node.Description(
                             "host-1",
                             new TaskSpec.Platform("x86_64", "linux"),
@@ -47,7 +47,7 @@ class ConstraintTest {
         "node.ip==nonsense, false",
         "node.colour==red, false",
     })
-    void aNodeMeetsWhatItIs(String expression, boolean met) throws Constraint.Malformed {
+    void aConstraintIsMatchedAgainstTheNodesAttributes(String expression, boolean met) throws Constraint.Malformed {
         assertThat(Constraint.parse(expression).isMetBy(NODE)).isEqualTo(met);
     }
 
@@ -59,7 +59,7 @@ class ConstraintTest {
                 "no de==x         | key 'no de' is invalid",
                 "node.id==        | value '' is invalid",
             })
-    void whatIsNoConstraintIsRefusedInDockersWords(String expression, String reason) {
+    void anInvalidConstraintIsRejectedWithDockersMessage(String expression, String reason) {
         assertThatThrownBy(() -> Constraint.parse(expression))
                 .isInstanceOf(Constraint.Malformed.class)
                 .hasMessage(reason);

@@ -32,9 +32,9 @@ class NodeSuitabilityTest {
             new PortConfig("", PortConfig.Protocol.TCP, 5432, 5432, PortConfig.PublishMode.HOST);
 
     private static Node node() {
-        return Node.admitted(new Id<>("a"), Node.Role.WORKER, "")
-                .respecified(new Node.NodeSpec("", Map.of("disk", "hdd"), Node.Role.WORKER, Node.Availability.ACTIVE))
-                .registered(
+        return Node.create(new Id<>("a"), Node.Role.WORKER, "")
+                .withSpec(new Node.NodeSpec("", Map.of("disk", "hdd"), Node.Role.WORKER, Node.Availability.ACTIVE))
+                .markReady(
                         new Node.Description(
                                 "a",
                                 new TaskSpec.Platform("x86_64", "linux"),
@@ -55,7 +55,7 @@ class NodeSuitabilityTest {
                 Optional.empty(),
                 List.of(),
                 Optional.empty());
-        return Service.created(new Id<>(name), spec, new Id<>(name), NOW);
+        return Service.create(new Id<>(name), spec, new Id<>(name), NOW);
     }
 
     private static TaskSpec task(String more) {
@@ -64,7 +64,7 @@ class NodeSuitabilityTest {
                 TaskSpec.class);
     }
 
-    private static Optional<String> reason(Node node, String more, PortConfig... hostPorts) {
+    private static Optional<String> unsuitabilityReason(Node node, String more, PortConfig... hostPorts) {
         TaskSpec db = task(", \"Resources\": {\"Reservations\": {\"NanoCPUs\": 3000000000, \"MemoryBytes\": %d}}"
                 .formatted((13L << 30) / 2));
         TaskSpec web = task(more);
@@ -77,7 +77,7 @@ class NodeSuitabilityTest {
                         new Change.Put(asked),
                         new Change.Put(revision("db", db, PORT)),
                         new Change.Put(revision("web", web, hostPorts)),
-                        new Change.Put(Task.created(
+                        new Change.Put(Task.create(
                                         new Id<>("db1"),
                                         new Task.Origin(new Id<>("db"), 1, new Id<>("db"), 0),
                                         TaskState.RUNNING,
@@ -98,27 +98,27 @@ class NodeSuitabilityTest {
             "Placement": {"Constraints": ["node.labels.disk==ssd"]}        | does not meet node.labels.disk==ssd
             "Placement": {"Platforms": [{"OS": "linux", "Architecture": "arm64"}]} | is linux/x86_64, and the image is for linux/arm64
             """)
-    void theFirstThingThatDoesNotFitIsToldInNumbers(String expected, String reason) {
-        assertThat(reason(node(), ", " + expected)).contains(reason);
+    void theFirstUnmetRequirementIsReportedWithItsValues(String expected, String reason) {
+        assertThat(unsuitabilityReason(node(), ", " + expected)).contains(reason);
     }
 
     @Test
-    void aPortThatIsTakenIsToldWithItsHolder() {
-        assertThat(reason(node(), "", PORT)).contains("port 5432/tcp is taken by db");
+    void aPortInUseIsReportedWithItsService() {
+        assertThat(unsuitabilityReason(node(), "", PORT)).contains("port 5432/tcp is taken by db");
     }
 
     @Test
-    void aNodeThatTakesNoTasksSaysWhy() {
-        assertThat(reason(node().heard(Node.State.DOWN, "heartbeat failure"), ""))
+    void anUnavailableNodeIsReportedWithTheReason() {
+        assertThat(unsuitabilityReason(node().withState(Node.State.DOWN, "heartbeat failure"), ""))
                 .contains("is down: heartbeat failure");
-        assertThat(reason(
-                        node().respecified(new Node.NodeSpec("", Map.of(), Node.Role.WORKER, Node.Availability.DRAIN)),
+        assertThat(unsuitabilityReason(
+                        node().withSpec(new Node.NodeSpec("", Map.of(), Node.Role.WORKER, Node.Availability.DRAIN)),
                         ""))
                 .contains("takes no new tasks: its availability is drain");
     }
 
     @Test
     void aNodeWithRoomHasNoReason() {
-        assertThat(reason(node(), "")).isEmpty();
+        assertThat(unsuitabilityReason(node(), "")).isEmpty();
     }
 }

@@ -40,14 +40,14 @@ class SchedulerTest {
 
     private final List<Change> state = new ArrayList<>();
 
-    private void node(String id, String rack) {
-        node(id, rack, Node.Availability.ACTIVE);
+    private void addNode(String id, String rack) {
+        addNode(id, rack, Node.Availability.ACTIVE);
     }
 
-    private void node(String id, String rack, Node.Availability availability) {
-        state.add(new Change.Put(Node.admitted(new Id<>(id), Node.Role.WORKER, "")
-                .respecified(new Node.NodeSpec("", Map.of("rack", rack), Node.Role.WORKER, availability))
-                .registered(
+    private void addNode(String id, String rack, Node.Availability availability) {
+        state.add(new Change.Put(Node.create(new Id<>(id), Node.Role.WORKER, "")
+                .withSpec(new Node.NodeSpec("", Map.of("rack", rack), Node.Role.WORKER, availability))
+                .markReady(
                         new Node.Description(
                                 id,
                                 new TaskSpec.Platform("x86_64", "linux"),
@@ -58,7 +58,7 @@ class SchedulerTest {
                         "10.9.9.9")));
     }
 
-    private void service(String name, String task, PortConfig... hostPorts) {
+    private void addService(String name, String task, PortConfig... hostPorts) {
         TaskSpec spec = Codec.JSON.read(
                 "{\"ContainerSpec\": {\"Image\": \"web:1\"}%s}".formatted(task).getBytes(StandardCharsets.UTF_8),
                 TaskSpec.class);
@@ -67,25 +67,25 @@ class SchedulerTest {
     }
 
     private static Task task(String service, int slot) {
-        return Task.created(
+        return Task.create(
                         new Id<>("%s%04d".formatted(service, slot)),
                         new Task.Origin(new Id<Service>(service), slot, new Id<>(service), 0),
                         TaskState.RUNNING,
                         NOW)
-                .allocated(List.of(), NOW);
+                .withAllocation(List.of(), NOW);
     }
 
-    private void waiting(String service, int tasks) {
+    private void addPendingTasks(String service, int tasks) {
         for (int slot = 1; slot <= tasks; slot++) {
             state.add(new Change.Put(task(service, slot)));
         }
     }
 
-    private void running(String service, int slot, String node) {
+    private void addAssignedTask(String service, int slot, String node) {
         state.add(new Change.Put(task(service, slot).assignedTo(new Id<>(node), NOW)));
     }
 
-    private View scheduled() {
+    private View runScheduler() {
         View view = View.EMPTY.after(new Batch(NOW, state));
         Turn turn = new Turn(view, new Moment(NOW, ClockJumps.NONE), new IdGenerator(1), Limits.DEFAULT);
         Scheduler.reconcile(turn, new TreeSet<>(), new UnclaimedVolumes());
@@ -93,7 +93,7 @@ class SchedulerTest {
     }
 
     /// How many tasks of a service each node has: `a=2 b=1`.
-    private static String spread(View view, String service) {
+    private static String tasksPerNode(View view, String service) {
         return view.tasksOf(new Id<>(service)).stream()
                 .flatMap(task -> task.nodeId().stream())
                 .collect(Collectors.groupingBy(Id::value, java.util.TreeMap::new, Collectors.counting()))
@@ -103,7 +103,7 @@ class SchedulerTest {
                 .collect(Collectors.joining(" "));
     }
 
-    private static Optional<String> reason(View view, String service) {
+    private static Optional<String> pendingReason(View view, String service) {
         return view.tasksOf(new Id<>(service)).stream()
                 .map(task -> task.status().err())
                 .filter(err -> !err.isEmpty())
@@ -111,71 +111,71 @@ class SchedulerTest {
     }
 
     @Test
-    void theFewestOfTheServiceComeFirstThenTheFewestInAll() {
-        node("a", "1");
-        node("b", "1");
-        node("c", "1");
-        service("other", "");
-        running("other", 1, "a");
-        running("other", 2, "a");
-        running("other", 3, "b");
-        service("web", "");
-        waiting("web", 4);
+    void nodesAreRankedByTheServicesTaskCountAndThenByTotalTaskCount() {
+        addNode("a", "1");
+        addNode("b", "1");
+        addNode("c", "1");
+        addService("other", "");
+        addAssignedTask("other", 1, "a");
+        addAssignedTask("other", 2, "a");
+        addAssignedTask("other", 3, "b");
+        addService("web", "");
+        addPendingTasks("web", 4);
 
-        assertThat(spread(scheduled(), "web")).isEqualTo("a=1 b=1 c=2");
+        assertThat(tasksPerNode(runScheduler(), "web")).isEqualTo("a=1 b=1 c=2");
     }
 
     @Test
     void aPreferenceBalancesOverItsLabel() {
-        node("a", "1");
-        node("b", "2");
-        node("c", "2");
-        node("d", "2");
-        service(
+        addNode("a", "1");
+        addNode("b", "2");
+        addNode("c", "2");
+        addNode("d", "2");
+        addService(
                 "web",
                 ", \"Placement\": {\"Preferences\": [{\"Spread\": {\"SpreadDescriptor\": \"node.labels.rack\"}}]}");
-        waiting("web", 6);
+        addPendingTasks("web", 6);
 
-        assertThat(spread(scheduled(), "web")).isEqualTo("a=3 b=1 c=1 d=1");
+        assertThat(tasksPerNode(runScheduler(), "web")).isEqualTo("a=3 b=1 c=1 d=1");
     }
 
     @Test
     void reservationsAreNeverExceeded() {
-        node("a", "1");
-        node("b", "1");
-        service("web", ", \"Resources\": {\"Reservations\": {\"MemoryBytes\": %d}}".formatted(3 * GIB));
-        waiting("web", 5);
+        addNode("a", "1");
+        addNode("b", "1");
+        addService("web", ", \"Resources\": {\"Reservations\": {\"MemoryBytes\": %d}}".formatted(3 * GIB));
+        addPendingTasks("web", 5);
 
-        View view = scheduled();
+        View view = runScheduler();
 
-        assertThat(spread(view, "web")).isEqualTo("a=2 b=2");
-        assertThat(reason(view, "web")).contains("no suitable node (insufficient resources on 2 nodes)");
+        assertThat(tasksPerNode(view, "web")).isEqualTo("a=2 b=2");
+        assertThat(pendingReason(view, "web")).contains("no suitable node (insufficient resources on 2 nodes)");
     }
 
     @Test
-    void theMostFrequentReasonIsToldFirst() {
-        node("a", "1", Node.Availability.PAUSE);
-        node("b", "1");
-        node("c", "1");
-        service("web", ", \"Placement\": {\"Constraints\": [\"node.labels.rack==2\"]}");
-        waiting("web", 1);
+    void theMostFrequentReasonIsListedFirst() {
+        addNode("a", "1", Node.Availability.PAUSE);
+        addNode("b", "1");
+        addNode("c", "1");
+        addService("web", ", \"Placement\": {\"Constraints\": [\"node.labels.rack==2\"]}");
+        addPendingTasks("web", 1);
 
-        assertThat(reason(scheduled(), "web"))
+        assertThat(pendingReason(runScheduler(), "web"))
                 .contains("no suitable node (scheduling constraints not satisfied on 2 nodes;"
                         + " 1 node not available for new tasks)");
     }
 
     @Test
     void aHostPortIsTakenOnceOnEachNode() {
-        node("a", "1");
-        node("b", "1");
-        service("web", "", new PortConfig("", PortConfig.Protocol.TCP, 80, 8080, PortConfig.PublishMode.HOST));
-        waiting("web", 3);
+        addNode("a", "1");
+        addNode("b", "1");
+        addService("web", "", new PortConfig("", PortConfig.Protocol.TCP, 80, 8080, PortConfig.PublishMode.HOST));
+        addPendingTasks("web", 3);
 
-        View view = scheduled();
+        View view = runScheduler();
 
-        assertThat(spread(view, "web")).isEqualTo("a=1 b=1");
-        assertThat(reason(view, "web")).contains("no suitable node (host-mode port already in use on 2 nodes)");
+        assertThat(tasksPerNode(view, "web")).isEqualTo("a=1 b=1");
+        assertThat(pendingReason(view, "web")).contains("no suitable node (host-mode port already in use on 2 nodes)");
     }
 
     private static PortConfig hostPort(String name) {
@@ -190,58 +190,58 @@ class SchedulerTest {
         "@0.0.0.0,   @127.0.0.1,  ''"
     })
     void aHostPortIsTakenOnceOnEachAddress(String running, String waiting, String placed) {
-        node("a", "1");
-        service("old", "", hostPort(running));
-        running("old", 1, "a");
-        service("web", "", hostPort(waiting));
-        waiting("web", 1);
+        addNode("a", "1");
+        addService("old", "", hostPort(running));
+        addAssignedTask("old", 1, "a");
+        addService("web", "", hostPort(waiting));
+        addPendingTasks("web", 1);
 
-        assertThat(spread(scheduled(), "web")).isEqualTo(placed);
+        assertThat(tasksPerNode(runScheduler(), "web")).isEqualTo(placed);
     }
 
     @Test
     void theNodeWithTheAddressOfAHostPortComesFirst() {
-        node("a", "1");
-        state.add(new Change.Put(Node.admitted(new Id<>("b"), Node.Role.WORKER, "")
-                .registered(
+        addNode("a", "1");
+        state.add(new Change.Put(Node.create(new Id<>("b"), Node.Role.WORKER, "")
+                .markReady(
                         Codec.JSON.read(
                                 "{\"Platform\":{},\"Resources\":{},\"Engine\":{},\"HostAddresses\":[\"192.0.2.7\"]}"
                                         .getBytes(StandardCharsets.UTF_8),
                                 Node.Description.class),
                         "10.9.9.8")));
-        service("old", "");
-        running("old", 1, "b");
-        service("web", "", hostPort("@192.0.2.7"));
-        waiting("web", 1);
+        addService("old", "");
+        addAssignedTask("old", 1, "b");
+        addService("web", "", hostPort("@192.0.2.7"));
+        addPendingTasks("web", 1);
 
-        assertThat(spread(scheduled(), "web")).isEqualTo("b=1");
+        assertThat(tasksPerNode(runScheduler(), "web")).isEqualTo("b=1");
     }
 
     @Test
     void noNodeTakesMoreReplicasThanAllowed() {
-        node("a", "1");
-        node("b", "1");
-        service("web", ", \"Placement\": {\"MaxReplicas\": 2}");
-        waiting("web", 6);
+        addNode("a", "1");
+        addNode("b", "1");
+        addService("web", ", \"Placement\": {\"MaxReplicas\": 2}");
+        addPendingTasks("web", 6);
 
-        View view = scheduled();
+        View view = runScheduler();
 
-        assertThat(spread(view, "web")).isEqualTo("a=2 b=2");
-        assertThat(reason(view, "web")).contains("no suitable node (max replicas per node limit exceed)");
+        assertThat(tasksPerNode(view, "web")).isEqualTo("a=2 b=2");
+        assertThat(pendingReason(view, "web")).contains("no suitable node (max replicas per node limit exceed)");
     }
 
     @Test
     void anImageForAnotherPlatformFitsNowhere() {
-        node("a", "1");
-        service("web", ", \"Placement\": {\"Platforms\": [{\"Architecture\": \"arm64\", \"OS\": \"linux\"}]}");
-        waiting("web", 1);
+        addNode("a", "1");
+        addService("web", ", \"Placement\": {\"Platforms\": [{\"Architecture\": \"arm64\", \"OS\": \"linux\"}]}");
+        addPendingTasks("web", 1);
 
-        assertThat(reason(scheduled(), "web")).contains("no suitable node (unsupported platform on 1 node)");
+        assertThat(pendingReason(runScheduler(), "web")).contains("no suitable node (unsupported platform on 1 node)");
     }
 
     @Test
     void aVolumesDriverMustBeOnTheNode() {
-        node("a", "1");
+        addNode("a", "1");
         String mount = """
                 {"Type": "volume", "Target": "/data", "VolumeOptions": {"DriverConfig": {"Name": "%s"}}}""";
         for (String driver : List.of("local", "nfs")) {
@@ -256,55 +256,55 @@ class SchedulerTest {
                             TaskSpec.class),
                     List.of(),
                     "")));
-            waiting(driver, 1);
+            addPendingTasks(driver, 1);
         }
 
-        View view = scheduled();
+        View view = runScheduler();
 
-        assertThat(spread(view, "local")).isEqualTo("a=1");
-        assertThat(reason(view, "nfs")).contains("no suitable node (missing plugin on 1 node)");
+        assertThat(tasksPerNode(view, "local")).isEqualTo("a=1");
+        assertThat(pendingReason(view, "nfs")).contains("no suitable node (missing plugin on 1 node)");
     }
 
     @Test
     void aNodeWhereTheServiceFailedOftenIsTriedLast() {
-        node("a", "1");
-        node("b", "1");
-        service("web", "");
-        running("web", 9, "b");
+        addNode("a", "1");
+        addNode("b", "1");
+        addService("web", "");
+        addAssignedTask("web", 9, "b");
         for (int slot = 10; slot < 13; slot++) {
             state.add(new Change.Put(task("web", slot)
                     .assignedTo(new Id<>("a"), NOW)
                     .withDesiredState(TaskState.SHUTDOWN)
-                    .seen(TaskStatus.of(NOW, TaskState.FAILED, "started"))));
+                    .withReportedStatus(TaskStatus.of(NOW, TaskState.FAILED, "started"))));
         }
         state.add(new Change.Put(task("web", 1)));
 
-        assertThat(scheduled().tasks().require(new Id<>("web0001")).nodeId()).contains(new Id<>("b"));
+        assertThat(runScheduler().tasks().require(new Id<>("web0001")).nodeId()).contains(new Id<>("b"));
     }
 
     @Test
     void aNodeThatRejectedATaskWithABindMountOnceIsTriedLast() {
-        node("a", "1");
-        node("b", "1");
+        addNode("a", "1");
+        addNode("b", "1");
         TaskSpec spec = Codec.JSON.read("""
                 {"ContainerSpec": {"Image": "web:1", "Mounts": [{"Type": "bind", "Source": "/a", "Target": "/a"}]}}
                 """.getBytes(StandardCharsets.UTF_8), TaskSpec.class);
         state.add(new Change.Put(new Revision(new Id<>("web"), Meta.UNSTAMPED, new Id<>("web"), spec, List.of(), "")));
-        running("web", 9, "b");
+        addAssignedTask("web", 9, "b");
         state.add(new Change.Put(task("web", 10)
                 .assignedTo(new Id<>("a"), NOW)
                 .withDesiredState(TaskState.SHUTDOWN)
-                .seen(TaskStatus.of(NOW, TaskState.REJECTED, "preparing"))));
+                .withReportedStatus(TaskStatus.of(NOW, TaskState.REJECTED, "preparing"))));
         state.add(new Change.Put(task("web", 1)));
 
-        assertThat(scheduled().tasks().require(new Id<>("web0001")).nodeId()).contains(new Id<>("b"));
+        assertThat(runScheduler().tasks().require(new Id<>("web0001")).nodeId()).contains(new Id<>("b"));
     }
 
     @Test
     void withoutNodesThereIsNoSuitableNode() {
-        service("web", "");
-        waiting("web", 1);
+        addService("web", "");
+        addPendingTasks("web", 1);
 
-        assertThat(reason(scheduled(), "web")).contains("no suitable node");
+        assertThat(pendingReason(runScheduler(), "web")).contains("no suitable node");
     }
 }

@@ -12,9 +12,9 @@ class StandbyStepsTest {
         Instant now = Instant.parse("2027-01-01T00:00:00Z");
         var steps = new StandbySteps();
 
-        steps.note("shop_db");
+        steps.enqueue("shop_db");
 
-        assertThat(steps.due(now)).isEmpty();
+        assertThat(steps.takeDue(now)).isEmpty();
         assertThat(steps.wakeAt()).isBefore(now);
     }
 }

@@ -23,46 +23,46 @@ import org.junit.jupiter.api.Test;
 
 class VolumeReportHandlerTest {
     private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
-    private static final Volume MOVING = Volume.named(new Id<>("volume"), "rows", Map.of())
-            .pinnedTo(Node.admitted(new Id<>("owner"), Node.Role.WORKER, "10.0.0.1"))
-            .withTransfer(Volume.Transfer.begun("move", new Id<>("target"), Optional.empty())
-                    .in(Volume.Phase.FINISHING));
+    private static final Volume MOVING = Volume.create(new Id<>("volume"), "rows", Map.of())
+            .pinnedTo(Node.create(new Id<>("owner"), Node.Role.WORKER, "10.0.0.1"))
+            .withTransfer(Volume.Transfer.start("move", new Id<>("target"), Optional.empty())
+                    .withPhase(Volume.Phase.FINISHING));
 
-    private static boolean changes(String node, long epoch, VolumeReports.OrderStatus news) {
+    private static boolean isReportApplied(String node, long epoch, VolumeReports.OrderStatus news) {
         View view = View.EMPTY.after(new Batch(NOW, List.of(new Change.Put(MOVING))));
         var turn = new Turn(view, new Moment(NOW, ClockJumps.NONE), new IdGenerator(1), Limits.DEFAULT);
         VolumeReportHandler.apply(new Id<>(node), List.of(new VolumeReports.Report(MOVING.id(), epoch, news)), turn);
         return !turn.draft().isEmpty();
     }
 
-    private static VolumeReports.OrderStatus done(String transfer, Volume.Phase phase) {
+    private static VolumeReports.OrderStatus completedPhaseReport(String transfer, Volume.Phase phase) {
         return new VolumeReports.Copied(transfer, phase, new Volume.Progress(0, 0, true));
     }
 
     @Test
-    void onlyTheOwnerOfThePresentEpochIsBelievedAboutTheData() {
+    void onlyTheOwnersDataReportsOfTheCurrentEpochAreApplied() {
         for (VolumeReports.OrderStatus news :
                 List.of(new VolumeReports.Gone(), new VolumeReports.Missing(), new VolumeReports.Kept(1, 5, ""))) {
-            assertThat(changes("owner", 1, news)).isTrue();
-            assertThat(changes("owner", 0, news)).isFalse();
-            assertThat(changes("target", 1, news)).isFalse();
+            assertThat(isReportApplied("owner", 1, news)).isTrue();
+            assertThat(isReportApplied("owner", 0, news)).isFalse();
+            assertThat(isReportApplied("target", 1, news)).isFalse();
         }
     }
 
     @Test
-    void onlyTheTargetEndsAPhaseAndOnlyThePresentOne() {
-        assertThat(changes("target", 1, done("move", Volume.Phase.FINISHING))).isTrue();
-        assertThat(changes("target", 1, done("move", Volume.Phase.COPYING))).isFalse();
-        assertThat(changes("target", 1, done("earlier", Volume.Phase.FINISHING)))
+    void onlyTheTargetCanCompleteATransferPhaseAndOnlyTheCurrentOne() {
+        assertThat(isReportApplied("target", 1, completedPhaseReport("move", Volume.Phase.FINISHING))).isTrue();
+        assertThat(isReportApplied("target", 1, completedPhaseReport("move", Volume.Phase.COPYING))).isFalse();
+        assertThat(isReportApplied("target", 1, completedPhaseReport("earlier", Volume.Phase.FINISHING)))
                 .isFalse();
-        assertThat(changes("stranger", 1, done("move", Volume.Phase.FINISHING))).isFalse();
-        assertThat(changes("stranger", 1, new VolumeReports.Failed("move", "no")))
+        assertThat(isReportApplied("stranger", 1, completedPhaseReport("move", Volume.Phase.FINISHING))).isFalse();
+        assertThat(isReportApplied("stranger", 1, new VolumeReports.Failed("move", "no")))
                 .isFalse();
     }
 
     @Test
-    void aLaterCopyTakesOverOnlyAfterTheSwarmWasRestored() {
-        Node other = Node.admitted(new Id<>("other"), Node.Role.WORKER, "10.0.0.2");
+    void aCopyWithAHigherEpochBecomesTheOwnerOnlyAfterASwarmRestore() {
+        Node other = Node.create(new Id<>("other"), Node.Role.WORKER, "10.0.0.2");
         BiFunction<Volume, Long, Volume> told = (volume, epoch) -> {
             View view = View.EMPTY.after(new Batch(NOW, List.of(new Change.Put(other), new Change.Put(volume))));
             var turn = new Turn(view, new Moment(NOW, ClockJumps.NONE), new IdGenerator(1), Limits.DEFAULT);
@@ -74,8 +74,8 @@ class VolumeReportHandlerTest {
         };
 
         assertThat(told.apply(MOVING, 3L).owner()).isEqualTo(MOVING.owner());
-        assertThat(told.apply(MOVING.restored(), 1L).owner()).isEqualTo(MOVING.owner());
-        Volume found = told.apply(MOVING.restored(), 3L);
+        assertThat(told.apply(MOVING.markStateRestored(), 1L).owner()).isEqualTo(MOVING.owner());
+        Volume found = told.apply(MOVING.markStateRestored(), 3L);
         assertThat(found.owner()).contains(other.id());
         assertThat(found.home().epoch()).isEqualTo(3);
         assertThat(found.home().former()).containsExactly(new Volume.PreviousOwner(new Id<>("owner"), false));

@@ -75,7 +75,7 @@ public final class BuildCalls {
             throw new HttpRefusal(400, "--squash is not supported: build the image without it");
         }
         if (order.version().equals("2")) {
-            try (UploadedArchive upload = uploads.of(call.exchange().body())) {
+            try (UploadedArchive upload = uploads.store(call.exchange().body())) {
                 buildkit.build(call, upload.archive());
             }
             return;
@@ -83,7 +83,7 @@ public final class BuildCalls {
         List<Reference> tags = new ArrayList<>();
         for (String tag : order.result().tags()) {
             if (!tag.isEmpty()) {
-                tags.add(RegistryCalls.newName(tag, ""));
+                tags.add(RegistryCalls.parseNewName(tag, ""));
             }
         }
         var lines = new ProgressLines(call.exchange());
@@ -91,17 +91,17 @@ public final class BuildCalls {
         // failed step.
         boolean quiet = order.result().quiet();
         var withheld = new StringWriter();
-        Consumer<String> steps = quiet ? withheld::write : lines::text;
-        try (UploadedArchive upload = uploads.of(call.exchange().body())) {
-            StoredImage image = build(call, order, upload, lines, steps);
-            finish(image, tags, lines, steps);
+        Consumer<String> steps = quiet ? withheld::write : lines::sendText;
+        try (UploadedArchive upload = uploads.store(call.exchange().body())) {
+            StoredImage image = runClassicBuild(call, order, upload, lines, steps);
+            tagAndReport(image, tags, lines, steps);
             if (quiet) {
-                lines.text(image.configuration().id() + "\n");
+                lines.sendText(image.configuration().id() + "\n");
             }
             lines.close();
         } catch (BuildException failed) {
             if (quiet) {
-                lines.text(withheld.toString());
+                lines.sendText(withheld.toString());
             }
             // The output of a failed command is already visible after its step.
             String excerpt = failed.code() != 0 || failed.excerpt().isEmpty() ? "" : "\n\n" + failed.excerpt();
@@ -111,7 +111,7 @@ public final class BuildCalls {
         }
     }
 
-    private StoredImage build(
+    private StoredImage runClassicBuild(
             Call call, BuildParameters.Order order, UploadedArchive upload, ProgressLines lines, Consumer<String> steps)
             throws IOException, InterruptedException {
         HostConfig wishes = BuildOptions.of(order.commands());
@@ -132,9 +132,9 @@ public final class BuildCalls {
                             : "[Warning] this host has no image of --cache-from: the build uses no cache\n");
         }
         // An invalid platform gets the status 400, not a line in the build's output.
-        var _ = Platforms.asked(call);
+        var _ = Platforms.requestedPlatform(call);
         var options = new Build.Options(
-                arguments(source),
+                buildArguments(source),
                 order.result().labels(),
                 source.target(),
                 source.platform(),
@@ -143,38 +143,38 @@ public final class BuildCalls {
                 // `panal stack deploy` wants the stages and the history that compose gets, with the classic output.
                 call.query().isSet("likebuildkit") ? BuildHistory.BUILDKIT : BuildHistory.CLASSIC);
         Build build = new Build(
-                Builder.dockerfile(upload.archive(), file),
+                Builder.readDockerfile(upload.archive(), file),
                 upload.archive(),
                 Map.of(),
                 options,
                 Build.SecretProvider.NOTHING,
-                Builder.ignored(upload.archive(), file));
+                Builder.readIgnorePatterns(upload.archive(), file));
         Consumer<PullProgress> pulled = order.result().quiet() ? _ -> {} : lines::accept;
         Build.BaseImageResolver bases = new BaseImages(
                 images,
                 builds,
                 source.pull(),
-                (name, pull) -> pull.with(RegistryCalls.credentials(authority(call, name)), pulled));
+                (name, pull) -> pull.run(RegistryCalls.credentials(registryAuth(call, name)), pulled));
         var surroundings = new Build.Environment(
                 host.containers(),
                 bases,
-                new BuildCommandRunner(host, order.commands().networkmode(), wishes).keeping(kept(call)),
+                new BuildCommandRunner(host, order.commands().networkmode(), wishes).retainContainers(containerRetention(call)),
                 upload.directory());
         StoredImage image = Builder.run(
                 build,
                 surroundings,
                 new ClassicSteps(
                         steps,
-                        stage -> lines.aside(JsonBodies.object()
+                        stage -> lines.sendAux(JsonBodies.object()
                                 .put("ID", stage.configuration().id()))));
-        List<String> unused = Builder.unused(build);
+        List<String> unused = Builder.unusedArguments(build);
         if (!unused.isEmpty()) {
             steps.accept("[Warning] One or more build-args %s were not consumed\n".formatted(unused));
         }
         return image;
     }
 
-    private static BuildCommandRunner.Retention kept(Call call) {
+    private static BuildCommandRunner.Retention containerRetention(Call call) {
         if (call.query().isSet("forcerm")) {
             return BuildCommandRunner.Retention.NONE;
         }
@@ -182,7 +182,7 @@ public final class BuildCalls {
     }
 
     /// An argument without a value has none at the client either, so the Dockerfile's default applies.
-    private static Map<String, String> arguments(BuildParameters.Source source) {
+    private static Map<String, String> buildArguments(BuildParameters.Source source) {
         Map<String, String> arguments = new TreeMap<>();
         source.buildargs().forEach((name, value) -> value.ifPresent(text -> arguments.put(name, text)));
         return arguments;
@@ -190,7 +190,7 @@ public final class BuildCalls {
 
     /// Extracts the credentials for one registry from the header `X-Registry-Config`: base 64 of the credentials
     /// by registry.
-    private static String authority(Call call, Reference name) {
+    private static String registryAuth(Call call, Reference name) {
         try {
             String header = call.exchange().header("X-Registry-Config").orElse("");
             JsonNode all = Codec.JSON.parse(Base64.getUrlDecoder()
@@ -207,11 +207,11 @@ public final class BuildCalls {
         }
     }
 
-    private void finish(StoredImage image, List<Reference> tags, ProgressLines lines, Consumer<String> steps)
+    private void tagAndReport(StoredImage image, List<Reference> tags, ProgressLines lines, Consumer<String> steps)
             throws IOException {
         String id = image.configuration().id();
-        builds.name(image, tags);
-        lines.aside(JsonBodies.object().put("ID", id));
+        builds.tag(image, tags);
+        lines.sendAux(JsonBodies.object().put("ID", id));
         steps.accept("Successfully built %s\n"
                 .formatted(id.replaceFirst("^sha256:", "").substring(0, 12)));
         for (Reference tag : tags) {
@@ -233,6 +233,6 @@ public final class BuildCalls {
         node.put(
                 "SpaceReclaimed",
                 gone.stream().mapToLong(StepCache.CacheRecord::sizeBytes).sum());
-        JsonBodies.json(call, 200, node);
+        JsonBodies.respondJson(call, 200, node);
     }
 }

@@ -44,11 +44,11 @@ public final class BuildkitBuilds implements Builds {
 
     @Override
     public TemporaryDirectory temporaryDirectory() throws IOException {
-        return uploads.empty();
+        return uploads.createEmpty();
     }
 
     @Override
-    public Build.CommandRunner runs(String network, boolean hasHost, Map<String, String> wishes) throws IOException {
+    public Build.CommandRunner commandRunner(String network, boolean hasHost, Map<String, String> wishes) throws IOException {
         Map<String, List<String>> parameters = new TreeMap<>();
         wishes.forEach((name, value) -> parameters.put(name, List.of(value)));
         return new BuildCommandRunner(
@@ -65,10 +65,10 @@ public final class BuildkitBuilds implements Builds {
     }
 
     @Override
-    public void name(StoredImage image, List<Reference> tags) throws IOException {
-        String known = image.lastingName();
+    public void tag(StoredImage image, List<Reference> tags) throws IOException {
+        String known = image.stableName();
         if (tags.isEmpty() && image.names().stream().allMatch(name -> name.startsWith(ImageStore.BUILD_STEP))) {
-            store.tag(known, CommitCalls.unnamed());
+            store.tag(known, CommitCalls.newInternalName());
         }
         String id = image.configuration().id();
         events.publishLocal("image", "create", id, Map.of("name", id), Instant.now());
@@ -101,7 +101,7 @@ public final class BuildkitBuilds implements Builds {
     }
 
     @Override
-    public void pruned(long bytes) {
+    public void onCachePruned(long bytes) {
         events.publishPruned("builder", bytes);
     }
 }

@@ -35,7 +35,7 @@ public final class ClassicSteps implements Build.ProgressListener {
     }
 
     @Override
-    public synchronized Build.Step begins(Build.Heading heading) {
+    public synchronized Build.Step onStepStarted(Build.Heading heading) {
         BufferedStep step = new BufferedStep(heading.number());
         waiting.put(heading.number(), step);
         step.print("Step %d/%d : %s\n".formatted(heading.number(), heading.total(), heading.text()));
@@ -43,7 +43,7 @@ public final class ClassicSteps implements Build.ProgressListener {
     }
 
     @Override
-    public void staged(StoredImage image) {
+    public void onStageBuilt(StoredImage image) {
         stages.accept(image);
     }
 
@@ -51,10 +51,10 @@ public final class ClassicSteps implements Build.ProgressListener {
     @Override
     public void warn(String rule, String text, int line) {}
 
-    private void next() {
+    private void advancePastFinishedSteps() {
         BufferedStep first = waiting.get(turn);
         while (first != null) {
-            first.release();
+            first.flush();
             if (!first.ended) {
                 return;
             }
@@ -80,7 +80,7 @@ public final class ClassicSteps implements Build.ProgressListener {
                     return;
                 }
                 if (number == turn) {
-                    release();
+                    flush();
                     lines.accept(text);
                 } else if (kept.length() + text.length() <= MOST_KEPT) {
                     kept.append(text);
@@ -91,7 +91,7 @@ public final class ClassicSteps implements Build.ProgressListener {
             }
         }
 
-        private void release() {
+        private void flush() {
             if (!kept.isEmpty()) {
                 lines.accept(kept.toString());
                 kept.setLength(0);
@@ -112,19 +112,19 @@ public final class ClassicSteps implements Build.ProgressListener {
         }
 
         @Override
-        public void ends(boolean cached) {
+        public void onCompleted(boolean cached) {
             synchronized (ClassicSteps.this) {
                 ended = true;
-                next();
+                advancePastFinishedSteps();
             }
         }
 
         @Override
-        public void fails(String message) {
+        public void onFailed(String message) {
             synchronized (ClassicSteps.this) {
                 // Steps that are cancelled because of this one print nothing more.
                 if (!failed) {
-                    waiting.values().forEach(BufferedStep::release);
+                    waiting.values().forEach(BufferedStep::flush);
                     failed = true;
                 }
             }

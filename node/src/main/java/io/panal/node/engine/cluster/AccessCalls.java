@@ -51,25 +51,25 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
 
     public void routes(Router router) {
         router.on("GET", "/panal/whoami", AccessCalls::whoami)
-                .on("POST", "/panal/users/open", this::open)
-                .on("GET", "/panal/user-ca", this::showAuthority)
-                .on("POST", "/panal/user-ca/rotate", this::rotateAuthority)
-                .on("GET", "/panal/audit", this::gather)
-                .on("GET", "/panal/audit/own", call -> JsonBodies.json(call, 200, localLines(call.query())));
+                .on("POST", "/panal/users/open", this::openUserPort)
+                .on("GET", "/panal/user-ca", this::respondWithUserCa)
+                .on("POST", "/panal/user-ca/rotate", this::rotateUserCa)
+                .on("GET", "/panal/audit", this::collectAuditLogs)
+                .on("GET", "/panal/audit/own", call -> JsonBodies.respondJson(call, 200, readLocalAuditLog(call.query())));
     }
 
     private static void whoami(Call call) throws IOException {
         Caller caller = Caller.current();
-        JsonBodies.json(
+        JsonBodies.respondJson(
                 call,
                 200,
                 caller.user()
-                        .<Object>map(UserCalls::shown)
+                        .<Object>map(UserCalls::toJson)
                         .orElseGet(() -> Map.of("Name", caller.name(), "Rights", Map.of("Admin", true))));
     }
 
     /// Has the managers listen for users, also under the name `host`. Answers with what a context needs.
-    private void open(Call call) throws IOException {
+    private void openUserPort(Call call) throws IOException {
         List<String> hosts = call.query().first("host").filter(host -> !host.isEmpty()).stream()
                 .toList();
         if (!hosts.stream()
@@ -78,25 +78,25 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
             throw new HttpRefusal(400, "%s is no host name or IP address".formatted(hosts.getFirst()));
         }
         if (swarm.view()
-                .userAuthority()
+                .userCa()
                 .filter(known -> known.hosts().containsAll(hosts))
                 .isEmpty()) {
-            var outcome = putAuthority(hosts, Optional.empty());
+            var outcome = submitUserCa(hosts, Optional.empty());
             if (outcome.status() != 200) {
                 JsonBodies.respond(call, outcome);
                 return;
             }
         }
-        Optional<String> problem = port.follow() ? port.problem() : Optional.of("this node is no longer a manager");
+        Optional<String> problem = port.reconcile() ? port.problem() : Optional.of("this node is no longer a manager");
         if (problem.isPresent()) {
             throw new HttpRefusal(503, problem.get());
         }
-        JsonBodies.json(
+        JsonBodies.respondJson(
                 call,
                 200,
                 Map.of(
                         "Certificate",
-                        certificate(),
+                        userCaCertificate(),
                         "Host",
                         "tcp://"
                                 + new NodeAddresses.HostPort(
@@ -105,42 +105,42 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
     }
 
     /// @param replaced see [Command.PutUserAuthority]
-    private ApiResult.HttpResult putAuthority(List<String> hosts, Optional<String> replaced) throws IOException {
-        var made = Certificates.authority("Panal managers");
+    private ApiResult.HttpResult submitUserCa(List<String> hosts, Optional<String> replaced) throws IOException {
+        var made = Certificates.createCa("Panal managers");
         var command = new Command.PutUserAuthority(
                 new UserAuthority(
                         UserAuthority.ID, Meta.UNSTAMPED, Pem.text(made.chain()), Pem.text(made.key()), hosts),
                 replaced);
         return new ApiResult.Submit(command, _ -> new ApiResult.HttpResult(200, Optional.empty()))
-                .outcome(swarm.submit(command));
+                .toHttpResult(swarm.submit(command));
     }
 
-    private String certificate() throws IOException {
+    private String userCaCertificate() throws IOException {
         return swarm.view()
-                .userAuthority()
+                .userCa()
                 .orElseThrow(() -> new HttpRefusal(404, "this swarm has never had users, so it has no CA for them"))
                 .certificate();
     }
 
-    private void showAuthority(Call call) throws IOException {
-        JsonBodies.json(call, 200, Map.of("Certificate", certificate()));
+    private void respondWithUserCa(Call call) throws IOException {
+        JsonBodies.respondJson(call, 200, Map.of("Certificate", userCaCertificate()));
     }
 
-    private void rotateAuthority(Call call) throws IOException {
-        String previous = certificate();
-        var outcome = putAuthority(List.of(), Optional.of(previous));
+    private void rotateUserCa(Call call) throws IOException {
+        String previous = userCaCertificate();
+        var outcome = submitUserCa(List.of(), Optional.of(previous));
         if (outcome.status() != 200) {
             JsonBodies.respond(call, outcome);
             return;
         }
-        if (certificate().equals(previous)) {
+        if (userCaCertificate().equals(previous)) {
             throw new HttpRefusal(503, "the leader's release cannot replace this CA: upgrade all managers first");
         }
-        boolean _ = port.follow();
-        showAuthority(call);
+        boolean _ = port.reconcile();
+        respondWithUserCa(call);
     }
 
-    private static int count(Query query) throws HttpRefusal {
+    private static int parseTail(Query query) throws HttpRefusal {
         String text = query.first("tail").orElse("100");
         if (!text.matches("[0-9]{1,4}") || Integer.parseInt(text) > LINES_MAX) {
             throw new HttpRefusal(
@@ -149,39 +149,39 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
         return Integer.parseInt(text);
     }
 
-    private Lines localLines(Query query) throws IOException {
+    private Lines readLocalAuditLog(Query query) throws IOException {
         Filters filters = Filters.of(query, List.of("user", "stack", "action", "object", "result", "from"));
         Instant since = Times.parse(query.text("since")).orElse(Instant.MIN);
         Instant until = Times.parse(query.text("until")).orElse(Instant.MAX);
-        List<String> problems = audit.problem().stream().toList();
+        List<String> problems = audit.flush().stream().toList();
         return new Lines(
                 audit.read(
                         line -> (filters.all("from").isEmpty()
                                         ? !line.from().equals(AuditLine.RELAYED)
-                                        : filters.exact("from", line.from()))
-                                && filters.exact("user", line.user())
-                                && filters.exact("stack", line.stack())
-                                && filters.prefix("action", line.action())
-                                && filters.prefix("object", line.object())
-                                && filters.exact("result", line.result())
+                                        : filters.matchesExactly("from", line.from()))
+                                && filters.matchesExactly("user", line.user())
+                                && filters.matchesExactly("stack", line.stack())
+                                && filters.matchesPrefix("action", line.action())
+                                && filters.matchesPrefix("object", line.object())
+                                && filters.matchesExactly("result", line.result())
                                 && !line.time().isBefore(since)
                                 && line.time().isBefore(until),
-                        count(query)),
+                        parseTail(query)),
                 problems);
     }
 
     /// Needs no leader for this node's own lines. Workers are not asked, because they could invent any line.
-    private void gather(Call call) throws IOException, InterruptedException {
-        View view = swarm.copy().orElseThrow(() -> new HttpRefusal(503, "only managers keep an audit log: ask one"));
-        Lines here = localLines(call.query());
+    private void collectAuditLogs(Call call) throws IOException, InterruptedException {
+        View view = swarm.localView().orElseThrow(() -> new HttpRefusal(503, "only managers keep an audit log: ask one"));
+        Lines here = readLocalAuditLog(call.query());
         String self = swarm.membership().nodeId();
         String target = "/panal/audit/own"
                 + call.exchange().target().substring(call.exchange().path().length());
         List<Node> nodes = view.nodes().all().stream().filter(Node::isManager).toList();
         List<AuditLine> lines = new ArrayList<>();
         List<String> problems = new ArrayList<>();
-        var responses = ParallelQueries.askAll(
-                        nodes, node -> () -> node.id().value().equals(self) ? here : ask(node, target), TIMEOUT)
+        var responses = ParallelQueries.queryAll(
+                        nodes, node -> () -> node.id().value().equals(self) ? here : fetchAuditLog(node, target), TIMEOUT)
                 .iterator();
         for (Node node : nodes) {
             Future<Lines> response = responses.next();
@@ -192,13 +192,13 @@ public record AccessCalls(Swarm swarm, NodeEngines engines, UserPort port, Audit
             given.problems().forEach(reason -> problems.add("node %s: %s".formatted(node.hostname(), reason)));
         }
         lines.sort(Comparator.comparing(AuditLine::time));
-        JsonBodies.json(
+        JsonBodies.respondJson(
                 call,
                 200,
-                new Lines(lines.subList(Math.max(0, lines.size() - count(call.query())), lines.size()), problems));
+                new Lines(lines.subList(Math.max(0, lines.size() - parseTail(call.query())), lines.size()), problems));
     }
 
-    private Lines ask(Node node, String target) throws IOException, InterruptedException {
+    private Lines fetchAuditLog(Node node, String target) throws IOException, InterruptedException {
         try (ByteStream stream = engines.connect(node.id())) {
             stream.send("GET %s HTTP/1.1\r\nHost: docker\r\nConnection: close\r\n\r\n"
                     .formatted(target)

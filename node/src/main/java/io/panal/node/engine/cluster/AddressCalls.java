@@ -39,11 +39,11 @@ public record AddressCalls(Swarm swarm, NodeProxies proxies) {
                         address(call), options.constraints(), options.hook(), 0, options.hookOnWorkers())
                 .withProtectedHook();
         View view = swarm.view();
-        Optional<Response> refusal = AddressControl.refusal(requested, view);
+        Optional<Response> refusal = AddressControl.validateAdd(requested, view);
         List<Node> asked = refusal.isPresent() ? List.of() : AddressCandidates.of(requested, view);
-        var found = AddressProbe.joined(
-                ParallelQueries.askAll(asked, node -> () -> proxies.probe(node.id(), requested), TIMEOUT));
-        refusal = refusal.or(() -> AddressProbe.refusal(found, requested));
+        var found = AddressProbe.merge(
+                ParallelQueries.queryAll(asked, node -> () -> proxies.probe(node.id(), requested), TIMEOUT));
+        refusal = refusal.or(() -> AddressProbe.findRejection(found, requested));
         var command = new Command.AddAddress(
                 requested, found.map(AddressProbe::routerIds).orElse(List.of()));
         respond(call, command, refusal.isPresent() ? refusal.get() : swarm.submit(command));
@@ -51,7 +51,7 @@ public record AddressCalls(Swarm swarm, NodeProxies proxies) {
 
     private void remove(Call call) throws IOException, InterruptedException {
         var command = new Command.RemoveAddress(address(call));
-        Optional<Response> refusal = AddressControl.absence(command.address(), swarm.view());
+        Optional<Response> refusal = AddressControl.checkExists(command.address(), swarm.view());
         Response response = refusal.isPresent() ? refusal.get() : swarm.submit(command);
         Deadline end = Deadline.after(response instanceof Response.Done ? TIMEOUT : Duration.ZERO);
         while (!end.isOver() && AddressCandidates.isReported(command.address(), swarm.view())) {
@@ -61,11 +61,11 @@ public record AddressCalls(Swarm swarm, NodeProxies proxies) {
     }
 
     private static String address(Call call) {
-        return IpAddresses.unicast(call.name("name")).orElse(call.name("name"));
+        return IpAddresses.normalizeUnicast(call.name("name")).orElse(call.name("name"));
     }
 
     private static void respond(Call call, Command command, Response response) throws IOException {
         var done = new ApiResult.HttpResult(204, Optional.empty());
-        JsonBodies.respond(call, new ApiResult.Submit(command, _ -> done).outcome(response));
+        JsonBodies.respond(call, new ApiResult.Submit(command, _ -> done).toHttpResult(response));
     }
 }

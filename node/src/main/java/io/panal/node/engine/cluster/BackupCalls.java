@@ -33,18 +33,18 @@ public final class BackupCalls implements AutoCloseable {
 
     public void routes(Router router) {
         router.on("POST", "/panal/swarm/backup", call -> respond(call, () -> backUp(call)))
-                .on("POST", "/panal/swarm/snapshots", call -> respond(call, () -> snapshots(call)))
+                .on("POST", "/panal/swarm/snapshots", call -> respond(call, () -> listSnapshots(call)))
                 .on("POST", "/panal/swarm/restore", call -> respond(call, () -> restore(call)));
     }
 
     interface ResponseSupplier {
-        Object respond() throws IOException, InterruptedException;
+        Object compute() throws IOException, InterruptedException;
     }
 
     static void respond(Call call, ResponseSupplier work) throws IOException {
         Object response;
         try {
-            response = work.respond();
+            response = work.compute();
         } catch (HttpRefusal refusal) {
             throw refusal;
         } catch (IOException failed) {
@@ -53,7 +53,7 @@ public final class BackupCalls implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new HttpRefusal(503, "the daemon stops: try again");
         }
-        JsonBodies.json(call, 200, response);
+        JsonBodies.respondJson(call, 200, response);
     }
 
     /// The body has settings by the last word of their labels, such as `to`.
@@ -69,36 +69,36 @@ public final class BackupCalls implements AutoCloseable {
                 .put("HasWeakPassword", backups.hasWeakPassword(settings.getOrDefault("to", "")));
     }
 
-    private Object snapshots(Call call) throws IOException, InterruptedException {
+    private Object listSnapshots(Call call) throws IOException, InterruptedException {
         return Map.of(
                 "Snapshots",
-                given(JsonBodies.body(call)).list().stream()
-                        .map(BackupCalls::shown)
+                repositoryFromRequest(JsonBodies.body(call)).list().stream()
+                        .map(BackupCalls::toJson)
                         .toList());
     }
 
     private Object restore(Call call) throws IOException, InterruptedException {
         ObjectNode body = JsonBodies.body(call);
-        SwarmBackups repository = given(body);
+        SwarmBackups repository = repositoryFromRequest(body);
         Backup backup = repository.find(body.path("Snapshot").asString(""));
-        return shown(backup)
+        return toJson(backup)
                 .put(
                         "NodeID",
                         swarm.restore(
                                 MembershipCalls.addresses(body),
                                 body.path("Force").asBoolean(false),
-                                repository.read(backup, images::load, images.scratch())));
+                                repository.read(backup, images::load, images.newScratchPath())));
     }
 
-    private SwarmBackups given(ObjectNode body) throws IOException {
+    private SwarmBackups repositoryFromRequest(ObjectNode body) throws IOException {
         return new SwarmBackups(
                 Repository.of("the file", body.path("Repository").asString("")), setup);
     }
 
-    static ObjectNode shown(Backup backup) {
+    static ObjectNode toJson(Backup backup) {
         ObjectNode node = JsonBodies.object()
-                .put("ID", Printable.line(backup.brief()))
-                .put("Time", Codec.text(backup.time()))
+                .put("ID", Printable.line(backup.shortId()))
+                .put("Time", Codec.formatInstant(backup.time()))
                 .put("Hostname", Printable.line(backup.host()))
                 .put("Method", Printable.line(backup.method()))
                 .put("Swarm", Printable.line(backup.author()));

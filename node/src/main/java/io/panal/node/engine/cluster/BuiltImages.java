@@ -58,7 +58,7 @@ public final class BuiltImages {
     /// Fetches them to this node.
     ///
     /// @param lacking gets the name of each image that runs somewhere and cannot be fetched
-    List<SwarmBackups.Image> of(View view, Consumer<String> lacking) throws InterruptedException {
+    List<SwarmBackups.Image> collect(View view, Consumer<String> lacking) throws InterruptedException {
         Map<TaskImage, Boolean> running = new LinkedHashMap<>();
         for (Service service : view.services().all()) {
             running.merge(
@@ -71,7 +71,7 @@ public final class BuiltImages {
         List<SwarmBackups.Image> images = new ArrayList<>();
         for (var each : running.entrySet()) {
             try {
-                find(each.getKey()).ifPresent(images::add);
+                fetchIfUnpublished(each.getKey()).ifPresent(images::add);
             } catch (IOException | InvalidReferenceException _) {
                 if (each.getValue()) {
                     lacking.accept(each.getKey().reference());
@@ -81,16 +81,16 @@ public final class BuiltImages {
         return images;
     }
 
-    private Optional<SwarmBackups.Image> find(TaskImage requested)
+    private Optional<SwarmBackups.Image> fetchIfUnpublished(TaskImage requested)
             throws IOException, InterruptedException, InvalidReferenceException {
-        Reference name = Reference.parse(requested.reference()).taggedByDefault();
+        Reference name = Reference.parse(requested.reference()).withDefaultTag();
         if (published.contains(requested)
                 || (!INSIDE.matcher(name.domain()).matches() && isInRegistry.test(name, requested))) {
             published.add(requested);
             return Optional.empty();
         }
         StoredImage image =
-                local.store().findWhole(nodes.ensure(requested)).orElseThrow(() -> new IOException("it is damaged"));
+                local.store().findIntact(nodes.ensure(requested)).orElseThrow(() -> new IOException("it is damaged"));
         String tagged = name.name() + name.tag().map(":"::concat).orElse("");
         return Optional.of(new SwarmBackups.Image(
                 tagged + "@" + image.digest(),
@@ -99,7 +99,7 @@ public final class BuiltImages {
     }
 
     /// A name for a new directory.
-    Path scratch() {
+    Path newScratchPath() {
         return scratch.resolve(ContainerCreation.newId());
     }
 
@@ -109,13 +109,13 @@ public final class BuiltImages {
             Reference saved = Reference.parse(name);
             ImageStore store = local.store();
             Path unpacked = archive.resolveSibling("unpacked");
-            String loaded = ArchiveLoad.load(store, in, unpacked, Platform.here())
+            String loaded = ArchiveLoad.load(store, in, unpacked, Platform.ofHost())
                     .getFirst()
                     .image()
                     .names()
                     .getFirst();
             String tag = new Reference(saved.domain(), saved.path(), saved.tag(), Optional.empty())
-                    .taggedByDefault()
+                    .withDefaultTag()
                     .storeName();
             if (!store.has(tag)) {
                 store.tag(loaded, tag);

@@ -52,16 +52,16 @@ public record CarryCalls(VolumeCarrier local, Swarm swarm) {
     }
 
     private List<Object> list() throws IOException, InterruptedException {
-        if (swarm.copy().isEmpty()) {
-            return List.of(shown("", "", local.respond(Optional.empty()), List.of()));
+        if (swarm.localView().isEmpty()) {
+            return List.of(toNodeJson("", "", local.respond(Optional.empty()), List.of()));
         }
         View view = swarm.view();
         List<Node> nodes = view.nodes().all().stream()
                 .sorted(Comparator.comparing(Node::hostname))
                 .toList();
-        List<VolumeCarrier.Response> responses = ask(nodes, Optional.empty());
+        List<VolumeCarrier.Response> responses = callNodes(nodes, Optional.empty());
         return IntStream.range(0, nodes.size())
-                .mapToObj(i -> shown(
+                .mapToObj(i -> toNodeJson(
                         nodes.get(i).id().value(),
                         nodes.get(i).hostname(),
                         responses.get(i),
@@ -87,7 +87,7 @@ public record CarryCalls(VolumeCarrier local, Swarm swarm) {
                 .toList();
     }
 
-    private static Object shown(String id, String hostname, VolumeCarrier.Response response, List<?> guests) {
+    private static Object toNodeJson(String id, String hostname, VolumeCarrier.Response response, List<?> guests) {
         return Map.of(
                 "NodeID", id,
                 "Hostname", hostname,
@@ -98,25 +98,25 @@ public record CarryCalls(VolumeCarrier local, Swarm swarm) {
                 "Error", response.error());
     }
 
-    private List<VolumeCarrier.Response> ask(List<Node> nodes, Optional<VolumeCarrier.Carry> request) throws InterruptedException {
-        return ParallelQueries.<Node, VolumeCarrier.Response>askAll(nodes, node -> () -> ask(node, request), NODE_TIMEOUT).stream()
+    private List<VolumeCarrier.Response> callNodes(List<Node> nodes, Optional<VolumeCarrier.Carry> request) throws InterruptedException {
+        return ParallelQueries.<Node, VolumeCarrier.Response>queryAll(nodes, node -> () -> callNode(node, request), NODE_TIMEOUT).stream()
                 .map(response -> response.state() == Future.State.SUCCESS
                         ? response.resultNow()
-                        : VolumeCarrier.Response.failed("the node does not respond: repeat the command"))
+                        : VolumeCarrier.Response.ofError("the node does not respond: repeat the command"))
                 .toList();
     }
 
-    private VolumeCarrier.Response ask(Node node, Optional<VolumeCarrier.Carry> request) throws InterruptedException {
+    private VolumeCarrier.Response callNode(Node node, Optional<VolumeCarrier.Carry> request) throws InterruptedException {
         String release = node.release();
         if (Release.isOlder(release, RELEASE)) {
-            return VolumeCarrier.Response.failed("the node runs Panal %s: upgrade it first".formatted(release));
+            return VolumeCarrier.Response.ofError("the node runs Panal %s: upgrade it first".formatted(release));
         }
         try {
             return node.isDown()
-                    ? VolumeCarrier.Response.failed("the node is down: try again when it is back")
+                    ? VolumeCarrier.Response.ofError("the node is down: try again when it is back")
                     : swarm.askCarrier(node.id(), request);
         } catch (IOException failed) {
-            return VolumeCarrier.Response.failed(
+            return VolumeCarrier.Response.ofError(
                     "the node does not respond (%s): repeat the command".formatted(failed.getMessage()));
         }
     }
@@ -127,14 +127,14 @@ public record CarryCalls(VolumeCarrier local, Swarm swarm) {
         var carry = new VolumeCarrier.Carry(
                 name, newName.isEmpty() ? name : newName, call.query().isSet("back"));
         String node = call.query().text("node");
-        CarryResult result = node.isEmpty() ? local.respond(Optional.of(carry)).result() : carryOn(node, carry);
+        CarryResult result = node.isEmpty() ? local.respond(Optional.of(carry)).result() : carryOnNode(node, carry);
         if (result instanceof CarryResult.Failed(String reason)) {
             throw new HttpRefusal(409, "could not carry volume %s: %s".formatted(name, reason));
         }
         return Map.of("IsChanged", result instanceof CarryResult.Carried);
     }
 
-    private CarryResult carryOn(String name, VolumeCarrier.Carry carry) throws IOException, InterruptedException {
+    private CarryResult carryOnNode(String name, VolumeCarrier.Carry carry) throws IOException, InterruptedException {
         View view = swarm.view();
         Node node;
         try {
@@ -142,14 +142,14 @@ public record CarryCalls(VolumeCarrier local, Swarm swarm) {
         } catch (ApiRefusal refusal) {
             throw new HttpRefusal(refusal.status(), String.valueOf(refusal.getMessage()));
         }
-        Optional<String> reason = UncarriedVolumes.pinnedElsewhere(carry.inPanal(), node.id(), view);
+        Optional<String> reason = UncarriedVolumes.pinnedElsewhere(carry.nameInPanal(), node.id(), view);
         if (reason.isPresent()) {
             return new CarryResult.Failed(reason.get());
         }
-        CarryResult result = ask(List.of(node), Optional.of(carry)).getFirst().result();
- if (!(result instanceof CarryResult.Failed) && !Volumes.isUnnamed(carry.inPanal())) {
+        CarryResult result = callNodes(List.of(node), Optional.of(carry)).getFirst().result();
+ if (!(result instanceof CarryResult.Failed) && !Volumes.isAnonymous(carry.nameInPanal())) {
             awaitLeader(
-                    new Command.ChangeVolume(carry.inPanal(), new VolumeRequest.Carried(node.id(), carry.isBack())));
+                    new Command.ChangeVolume(carry.nameInPanal(), new VolumeRequest.Carried(node.id(), carry.isBack())));
         }
         return result;
     }

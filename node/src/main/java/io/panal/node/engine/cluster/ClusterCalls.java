@@ -55,10 +55,10 @@ public final class ClusterCalls {
         this.swarm = swarm;
         this.tags = tags;
         services = new ServiceBodies(random, local);
-        api = new ClusterApi(this::freshName, swarm.keys());
+        api = new ClusterApi(this::randomId, swarm.keys());
     }
 
-    private String freshName() {
+    private String randomId() {
         var name = new StringBuilder(NAME_LENGTH);
         for (int i = 0; i < NAME_LENGTH; i++) {
             name.append(DIGITS.charAt(random.nextInt(DIGITS.length())));
@@ -82,9 +82,9 @@ public final class ClusterCalls {
             Router.notFound(call);
             return;
         }
-        StockDeployments.note(call, this::freshName);
-        ApiRequest request = request(call, JsonBodies.text(call));
-        respond(call, userWork.run(() -> ServiceBodies.spelled(request)));
+        StockDeployments.trackListRequest(call, this::randomId);
+        ApiRequest request = request(call, JsonBodies.readString(call));
+        respond(call, userWork.run(() -> ServiceBodies.normalizeFieldNames(request)));
     }
 
     /// Answers a request that may concern this host and the cluster.
@@ -99,7 +99,7 @@ public final class ClusterCalls {
                 ClusterApi.isCreation(request) && Caller.current().view().isEmpty()
                         ? swarm.viewOfBusyLeader()
                         : Optional.empty();
-        Optional<ApiResult.HttpResult> created = busy.isPresent() ? created(call, request, busy.get()) : Optional.empty();
+        Optional<ApiResult.HttpResult> created = busy.isPresent() ? tryCreateOnFastPath(call, request, busy.get()) : Optional.empty();
         if (created.isPresent()) {
             JsonBodies.respond(call, created.get());
         } else {
@@ -112,20 +112,20 @@ public final class ClusterCalls {
     ///
     /// @return empty if no command was sent, because the request was refused, for a reason that may be out of
     ///     date; or if the name that this node chose was taken
-    private Optional<ApiResult.HttpResult> created(Call call, ApiRequest request, View view) throws IOException {
+    private Optional<ApiResult.HttpResult> tryCreateOnFastPath(Call call, ApiRequest request, View view) throws IOException {
         ApiRequest completed;
         try {
-            completed = services.completed(request, view);
+            completed = services.completeSpec(request, view);
         } catch (HttpRefusal _) {
             return Optional.empty();
         }
         if (!(api.handle(completed, view, swarm.standing()) instanceof ApiResult.Submit submit)) {
             return Optional.empty();
         }
-        Response response = submit(StockDeployments.added(submit.command(), call, view), view);
-        return ServiceBodies.hasLostItsName(request, completed, response)
+        Response response = submit(StockDeployments.addDeployment(submit.command(), call, view), view);
+        return ServiceBodies.isGeneratedNameTaken(request, completed, response)
                 ? Optional.empty()
-                : Optional.of(submit.outcome(response));
+                : Optional.of(submit.toHttpResult(response));
     }
 
     private void respondFromNewestState(Call call, ApiRequest request) throws IOException {
@@ -137,22 +137,22 @@ public final class ClusterCalls {
         // unlocked does not know earlier.
         SwarmStanding standing = isManager ? swarm.standing() : asked;
         // A node that is no manager refuses the request whatever its body says.
-        ApiRequest completed = isManager ? services.completed(request, view) : request;
+        ApiRequest completed = isManager ? services.completeSpec(request, view) : request;
         MovedTags.PinResult followed =
-                tags.follow(completed, call.exchange().header("User-Agent").orElse(""), view);
+                tags.pinIfNeeded(completed, call.exchange().header("User-Agent").orElse(""), view);
         switch (userWork.run(() ->
                 api.handle(followed.request(), view, standing, Caller.current().visibility()))) {
             case ApiResult.HttpResult answered -> JsonBodies.respond(call, answered);
             case ApiResult.StreamedList listed ->
-                JsonBodies.list(call, userWork.iterate(listed.elements().iterator()));
+                JsonBodies.respondArray(call, userWork.iterate(listed.elements().iterator()));
             case ApiResult.Costly(var response) ->
                 JsonBodies.respond(call, costly.run(Caller.isLimited(), () -> response.apply(Instant.now())));
             case ApiResult.Submit submit -> {
-                Response response = submit(StockDeployments.added(submit.command(), call, view), view);
-                if (ServiceBodies.hasLostItsName(request, completed, response)) {
+                Response response = submit(StockDeployments.addDeployment(submit.command(), call, view), view);
+                if (ServiceBodies.isGeneratedNameTaken(request, completed, response)) {
                     respondFromNewestState(call, request);
                 } else {
-                    JsonBodies.respond(call, submit.outcome(warned(response, followed.warnings())));
+                    JsonBodies.respond(call, submit.toHttpResult(withWarnings(response, followed.warnings())));
                 }
             }
             case ApiResult.ForHost _ -> Router.notFound(call);
@@ -162,46 +162,46 @@ public final class ClusterCalls {
     private Response submit(Command asked, View view) throws IOException {
         Caller caller = Caller.current();
         Optional<Response> tooLarge =
-                caller.limited().flatMap(user -> userWork.run(() -> CommandSize.refusal(asked, user, view)));
+                caller.nonAdminUser().flatMap(user -> userWork.run(() -> CommandSize.validate(asked, user, view)));
         if (tooLarge.isPresent()) {
             return tooLarge.get();
         }
-        Command command = digests.added(asked);
+        Command command = digests.addDigest(asked);
         List<PortConfig> ports = List.of();
         if (command instanceof Command.CreateService create) {
             ports = create.spec().ports();
-            command = create.withDeployment(signed(create.deployment(), view));
+            command = create.withDeployment(attributeToCaller(create.deployment(), view));
         } else if (command instanceof Command.UpdateService update) {
             ports = update.rollback() ? ports : update.spec().ports();
-            command = update.withDeployment(signed(update.deployment(), view));
+            command = update.withDeployment(attributeToCaller(update.deployment(), view));
         } else if (command instanceof Command.RemoveService remove) {
-            command = new Command.RemoveService(remove.id(), Optional.of(signed(remove.deployment(), view)));
+            command = new Command.RemoveService(remove.id(), Optional.of(attributeToCaller(remove.deployment(), view)));
         } else if (command instanceof Command.RollBackStack(String stack, int release, Deployment run)) {
-            command = new Command.RollBackStack(stack, release, signed(Optional.of(run), view));
+            command = new Command.RollBackStack(stack, release, attributeToCaller(Optional.of(run), view));
         }
-        caller.submits(ChangedFields.of(command, view));
-        Optional<User> user = caller.limited();
+        caller.recordSubmission(ChangedFields.of(command, view));
+        Optional<User> user = caller.nonAdminUser();
         List<String> warnings = new ArrayList<>(digests.warnings(command, view));
-        warnings.addAll(KnownMounts.warnings(MixedReleases.spec(command)));
-        return warned(
-                warned(
+        warnings.addAll(KnownMounts.warnings(MixedReleases.findServiceSpec(command)));
+        return withWarnings(
+                withWarnings(
                         swarm.submit(
                                 user.isPresent() ? new Command.OfUser(user.get().id(), command) : command),
-                        takenPorts(ports)),
+                        portConflictWarnings(ports)),
                 warnings);
     }
 
-    private static Deployment signed(Optional<Deployment> given, View view) {
+    private static Deployment attributeToCaller(Optional<Deployment> given, View view) {
         Deployment deployment =
                 given.orElse(Deployment.NONE).withCaller(Caller.current().name());
-        return view.userAuthority().isEmpty()
+        return view.userCa().isEmpty()
                 ? deployment
                 : deployment.withAuthor(new Deployment.Author(
-                        Caller.current().name(), Caller.current().limited().isPresent()));
+                        Caller.current().name(), Caller.current().nonAdminUser().isPresent()));
     }
 
     /// Warns of ports of the routing mesh that other programs have on this node; the service looks healthy anyway.
-    private static List<String> takenPorts(List<PortConfig> ports) {
+    private static List<String> portConflictWarnings(List<PortConfig> ports) {
         return ports.stream()
                 .filter(port -> port.publishMode() == PortConfig.PublishMode.INGRESS
                         && port.publishedPort() != 0
@@ -215,12 +215,12 @@ public final class ClusterCalls {
                                         .formatted(
                                                 port.publishedPort(),
                                                 port.protocol().word(),
-                                                owner.shown()))
+                                                owner.description()))
                         .stream())
                 .toList();
     }
 
-    private static Response warned(Response response, List<String> more) {
+    private static Response withWarnings(Response response, List<String> more) {
         return response instanceof Response.Done(String id, long version, List<String> warnings)
                 ? new Response.Done(
                         id,

@@ -57,19 +57,19 @@ public final class InvitationCalls implements AutoCloseable {
             View _ = swarm.view();
         }
         Invitations.Invitation opened = invitations.open(new Invitations.Request(role, validity, port));
-        JsonBodies.json(call, 201, JsonBodies.object().put("URL", opened.url()).put("PublicKey", opened.pin()));
+        JsonBodies.respondJson(call, 201, JsonBodies.object().put("URL", opened.url()).put("PublicKey", opened.pin()));
     }
 
     private void revoke(Call call) throws IOException {
         invitations.revoke();
-        JsonBodies.empty(call, 204);
+        JsonBodies.respondEmpty(call, 204);
     }
 
     private JoinTicket ticket(NodeRole role) throws HttpRefusal {
         if (!(swarm.standing() instanceof SwarmStanding.Manager manager)) {
             throw new HttpRefusal(503, swarm.standing().refusal().orElse("This node is not a manager."));
         }
-        View view = swarm.copy().orElse(View.EMPTY);
+        View view = swarm.localView().orElse(View.EMPTY);
         Id<Node> self = manager.self();
         String address = view.nodes()
                 .find(self)

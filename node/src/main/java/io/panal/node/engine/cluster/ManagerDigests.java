@@ -33,12 +33,12 @@ public final class ManagerDigests {
     }
 
     /// Leaves commands about other things unchanged.
-    Command added(Command command) throws IOException {
+    Command addDigest(Command command) throws IOException {
         if (command instanceof Command.CreateService create) {
-            return create.withManagerDigest(digest(imageOf(create.spec()), create.registryAuth()));
+            return create.withManagerDigest(resolveDigest(imageOf(create.spec()), create.registryAuth()));
         }
         return command instanceof Command.UpdateService update
-                ? update.withManagerDigest(digest(imageOf(update.spec()), update.registryAuth()))
+                ? update.withManagerDigest(resolveDigest(imageOf(update.spec()), update.registryAuth()))
                 : command;
     }
 
@@ -54,7 +54,7 @@ public final class ManagerDigests {
                 .anyMatch(stored ->
                         imageOf(stored).equals(image) && stored.taskTemplate().forceUpdate() < forced);
         String[] parts = image.split("@", 2);
-        String stored = isRestart && parts.length == 2 ? digest(parts[0], "") : "";
+        String stored = isRestart && parts.length == 2 ? resolveDigest(parts[0], "") : "";
         return stored.isEmpty() || stored.equals(parts[1])
                 ? List.of()
                 : List.of(
@@ -66,13 +66,13 @@ public final class ManagerDigests {
         return spec.taskTemplate().image();
     }
 
-    private String digest(String image, String login) throws IOException {
+    private String resolveDigest(String image, String login) throws IOException {
         try {
             Reference name = Reference.parse(image);
             if (name.digest().isPresent()) {
                 return "";
             }
-            Optional<String> stored = store.digestOf(name.taggedByDefault());
+            Optional<String> stored = store.digestOf(name.withDefaultTag());
             return stored.isPresent() || RegistryAuth.read(login).equals(RegistryCredentials.anonymous())
                     ? stored.orElse("")
                     : registries.resolve(name, login).target().digest().toString();

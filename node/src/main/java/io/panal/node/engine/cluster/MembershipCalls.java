@@ -54,25 +54,25 @@ public final class MembershipCalls {
         ObjectNode body = JsonBodies.body(call);
         int asked = body.path("SubnetSize").asInt(0);
         int subnet = asked == 0 ? DEFAULT_SUBNET : asked;
-        var addressing = new Cluster.Addressing(pools(body, subnet), subnet, dataPathPort(body));
+        var addressing = new Cluster.Addressing(parseAddressPools(body, subnet), subnet, dataPathPort(body));
         boolean isForced = body.path("ForceNewCluster").asBoolean(false);
-        Optional<Cluster.Addressing> kept = swarm.copy().flatMap(View::cluster).map(Cluster::addressing);
+        Optional<Cluster.Addressing> kept = swarm.localView().flatMap(View::cluster).map(Cluster::addressing);
         if (isForced
-                && kept.filter(current -> changes(body, addressing, current)).isPresent()) {
+                && kept.filter(current -> changesAddressing(body, addressing, current)).isPresent()) {
             throw new HttpRefusal(
                     400,
                     "--force-new-cluster keeps the swarm's networks: leave out --data-path-port and --default-addr-pool");
         }
-        JsonBodies.json(call, 200, swarm.init(new Swarm.Init(addresses(body), addressing, isForced, settings(body))));
+        JsonBodies.respondJson(call, 200, swarm.init(new Swarm.Init(addresses(body), addressing, isForced, settings(body))));
     }
 
-    private static boolean changes(ObjectNode body, Cluster.Addressing asked, Cluster.Addressing current) {
+    private static boolean changesAddressing(ObjectNode body, Cluster.Addressing asked, Cluster.Addressing current) {
         return (body.path("DataPathPort").asInt(0) != 0 && asked.dataPathPort() != current.dataPathPort())
                 || (!body.path("DefaultAddrPool").isEmpty()
                         && !asked.defaultAddrPool().equals(current.defaultAddrPool()));
     }
 
-    private static List<String> pools(ObjectNode body, int subnet) throws HttpRefusal {
+    private static List<String> parseAddressPools(ObjectNode body, int subnet) throws HttpRefusal {
         if (subnet < 0 || subnet > ADDRESS_BITS) {
             throw new HttpRefusal(400, "subnet size is out of range: %d".formatted(subnet));
         }
@@ -97,7 +97,7 @@ public final class MembershipCalls {
     }
 
     private static InitSettings settings(ObjectNode body) throws HttpRefusal {
-        ObjectNode asked = FieldNames.spelled(
+        ObjectNode asked = FieldNames.normalize(
                 body.path("Spec") instanceof ObjectNode spec ? spec : JsonBodies.object(), Cluster.ClusterSpec.class);
         if (body.path("AutoLockManagers").asBoolean(false)) {
             asked.putObject("EncryptionConfig").put("AutoLockManagers", true);
@@ -107,7 +107,7 @@ public final class MembershipCalls {
             var settings = new InitSettings(
                     asked.toString(),
                     text(body, "Availability").isEmpty() ? Optional.empty() : Optional.of(availability));
-            check(settings.appliedTo(Cluster.ClusterSpec.DEFAULT));
+            check(settings.applyTo(Cluster.ClusterSpec.DEFAULT));
             return settings;
         } catch (Codec.Malformed malformed) {
             throw new HttpRefusal(400, "invalid Spec: " + malformed.getMessage());
@@ -143,18 +143,18 @@ public final class MembershipCalls {
         ObjectNode body = JsonBodies.body(call);
         swarm.join(new Swarm.Join(
                 addresses(body), texts(body.path("RemoteAddrs")), text(body, "JoinToken"), availability(body)));
-        JsonBodies.empty(call, 200);
+        JsonBodies.respondEmpty(call, 200);
     }
 
     private void leave(Call call) throws IOException {
         swarm.leave(call.query().isSet("force"));
         networks.removeSwarmNetworks();
-        JsonBodies.empty(call, 200);
+        JsonBodies.respondEmpty(call, 200);
     }
 
     private void unlock(Call call) throws IOException {
         swarm.unlock(text(JsonBodies.body(call), "UnlockKey"));
-        JsonBodies.empty(call, 200);
+        JsonBodies.respondEmpty(call, 200);
     }
 
     private static String availability(ObjectNode body) throws HttpRefusal {

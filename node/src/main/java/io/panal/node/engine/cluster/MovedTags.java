@@ -50,14 +50,14 @@ public final class MovedTags {
     /// Leaves all other requests unchanged, including invalid ones.
     ///
     /// @param client the header `User-Agent`
-    PinResult follow(ApiRequest request, String client, View view) throws IOException {
+    PinResult pinIfNeeded(ApiRequest request, String client, View view) throws IOException {
         var unchanged = new PinResult(request, List.of());
-        Optional<Service> service = client.startsWith(CLIENT) ? updated(request, view) : Optional.empty();
+        Optional<Service> service = client.startsWith(CLIENT) ? findUpdatedService(request, view) : Optional.empty();
         if (service.isEmpty()) {
             return unchanged;
         }
         try {
-            return new PinResult(pinned(request, service.get(), view), List.of());
+            return new PinResult(pinImage(request, service.get(), view), List.of());
         } catch (Codec.Malformed | InvalidReferenceException _) {
             return unchanged;
         } catch (HttpRefusal missing) {
@@ -68,7 +68,7 @@ public final class MovedTags {
         }
     }
 
-    private static Optional<Service> updated(ApiRequest request, View view) {
+    private static Optional<Service> findUpdatedService(ApiRequest request, View view) {
         Matcher update = UPDATE.matcher(request.path());
         boolean isUpdate = request.method().equals("POST")
                 && update.matches()
@@ -76,12 +76,12 @@ public final class MovedTags {
         return isUpdate ? view.services().find(new Id<>(update.group(1))) : Optional.empty();
     }
 
-    private ApiRequest pinned(ApiRequest request, Service service, View view)
+    private ApiRequest pinImage(ApiRequest request, Service service, View view)
             throws IOException, InvalidReferenceException {
         JsonNode spec = Codec.JSON.parse(request.body().getBytes(StandardCharsets.UTF_8));
         if (!(spec.path("TaskTemplate") instanceof ObjectNode task)
                 || !(task.path("ContainerSpec") instanceof ObjectNode container)
-                || isDeployment(spec, service)) {
+                || isStackDeploy(spec, service)) {
             return request;
         }
         String image = container.path("Image").asString("");
@@ -96,13 +96,13 @@ public final class MovedTags {
                 requested,
                 keepsLogin ? view.revisions().require(service.revision()).registryAuth() : request.registryAuth());
         container.put("Image", image + "@" + found.target().digest());
-        place(task, found.platforms());
+        setPlatforms(task, found.platforms());
         return new ApiRequest(
                 request.method(), request.path(), request.query(), spec.toString(), request.registryAuth());
     }
 
     /// `docker stack deploy` changes this label with the image, and still asks for digests if its user wants them.
-    private static boolean isDeployment(JsonNode spec, Service service) {
+    private static boolean isStackDeploy(JsonNode spec, Service service) {
         return !spec.path("Labels")
                 .path(STACK_IMAGE)
                 .asString("")
@@ -110,7 +110,7 @@ public final class MovedTags {
     }
 
     /// Replaces the former image's platforms, as other clients do.
-    private static void place(ObjectNode task, List<Platform> platforms) {
+    private static void setPlatforms(ObjectNode task, List<Platform> platforms) {
         if (platforms.isEmpty()) {
             return;
         }

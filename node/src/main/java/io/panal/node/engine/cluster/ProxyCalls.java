@@ -39,18 +39,18 @@ public record ProxyCalls(Swarm swarm, NodeProxies proxies) {
         if (!asked.matches("[0-9]{1,4}") || Integer.parseInt(asked) > NodeProxies.REQUESTS_MAX) {
             throw new HttpRefusal(400, "ask for 0 to %d requests".formatted(NodeProxies.REQUESTS_MAX));
         }
-        if (!asked.equals("0") && Caller.current().limited().isPresent()) {
+        if (!asked.equals("0") && Caller.current().nonAdminUser().isPresent()) {
             throw new HttpRefusal(
                     403, "the access log has the requests of all stacks: only an administrator may read it");
         }
         View view = swarm.view();
-        Map<String, String> cutOff = Problems.cutOff(view);
+        Map<String, String> cutOff = Problems.dataPathFailures(view);
         List<Node> nodes = view.nodes().all().stream()
                 .filter(node -> node.status().state() == Node.State.READY)
                 .toList();
         int each = Math.min(Integer.parseInt(asked), REQUESTS_MAX / Math.max(1, nodes.size()));
         List<Future<NodeProxies.Report>> reports =
-                ParallelQueries.askAll(nodes, node -> () -> proxies.ask(node.id(), each), TIMEOUT);
+                ParallelQueries.queryAll(nodes, node -> () -> proxies.fetchReport(node.id(), each), TIMEOUT);
         List<NodeProxyStatus> shown = new ArrayList<>();
         for (int at = 0; at < nodes.size(); at++) {
             NodeProxies.Report report = reports.get(at).state() == Future.State.SUCCESS
@@ -64,6 +64,6 @@ public record ProxyCalls(Swarm swarm, NodeProxies proxies) {
                     report.closedPorts(),
                     report.requests()));
         }
-        JsonBodies.json(call, 200, shown);
+        JsonBodies.respondJson(call, 200, shown);
     }
 }

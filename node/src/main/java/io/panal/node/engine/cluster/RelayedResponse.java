@@ -31,11 +31,11 @@ record RelayedResponse(ParsedResponse response, String action) {
 
     /// @throws HttpRefusal with the node's reason, if it has refused the request
     /// @throws IOException if the request allows no such answer
-    void check() throws IOException {
+    void validate() throws IOException {
         int status = response.status();
         if (REFUSALS.contains(status)) {
             byte[] body = body();
-            String reason = body.length == 0 ? "" : parsed(body).path("message").asString("");
+            String reason = body.length == 0 ? "" : parseJson(body).path("message").asString("");
             throw new HttpRefusal(status, Printable.lines("%.4096s".formatted(reason)));
         }
         Set<String> types = switch (action) {
@@ -47,25 +47,25 @@ record RelayedResponse(ParsedResponse response, String action) {
             default -> Set.of(Exchange.JSON);
         };
         boolean isKnown = status == (action.equals("exec") ? 201 : 200) || (status == 101 && isDuplex());
-        if (!isKnown || !types.contains(type()) || !response.header(STAT).matches("[A-Za-z0-9+/=]*")) {
+        if (!isKnown || !types.contains(contentType()) || !response.header(STAT).matches("[A-Za-z0-9+/=]*")) {
             throw new IOException("its response with status %d does not fit the request".formatted(status));
         }
     }
 
-    String type() {
+    String contentType() {
         return response.header("Content-Type");
     }
 
     /// Whether the connection now carries a process's streams.
     boolean isDuplex() {
-        return (action.equals("attach") || action.equals("start")) && !type().isEmpty();
+        return (action.equals("attach") || action.equals("start")) && !contentType().isEmpty();
     }
 
     /// Reads an answer that names an object. Clients use that id in their next requests to this manager.
     ///
     /// @param id the pattern that the id must match
-    ObjectNode naming(String id) throws IOException {
-        ObjectNode object = parsed(body());
+    ObjectNode readObjectWithId(String id) throws IOException {
+        ObjectNode object = parseJson(body());
         // Go ignores the case of names.
         if (!object.path("Id").asString("").matches(id)
                 || object.propertyNames().stream()
@@ -85,7 +85,7 @@ record RelayedResponse(ParsedResponse response, String action) {
         return body;
     }
 
-    private static ObjectNode parsed(byte[] body) throws IOException {
+    private static ObjectNode parseJson(byte[] body) throws IOException {
         try {
             return Codec.JSON.readLimited(body, ObjectNode.class);
         } catch (Codec.Malformed malformed) {
@@ -94,31 +94,31 @@ record RelayedResponse(ParsedResponse response, String action) {
     }
 
     /// Answers a client whose connection is not upgraded.
-    void pass(Exchange client) throws IOException {
+    void forwardTo(Exchange client) throws IOException {
         if (action.equals("archive") && !response.header(STAT).isEmpty()) {
             client.responseHeader(STAT, response.header(STAT));
         }
-        if (type().isEmpty()) {
+        if (contentType().isEmpty()) {
             client.respondEmpty(200);
-        } else if (type().equals(LogFrames.MULTIPLEXED)) {
-            copy(client.streamMessages(200, type()));
+        } else if (contentType().equals(LogFrames.MULTIPLEXED)) {
+            copy(client.streamMessages(200, contentType()));
         } else {
-            copy(client.stream(200, type()));
+            copy(client.stream(200, contentType()));
         }
     }
 
     /// Copies the body; [LogFrames] pass whole, so that an error can follow if the node is lost.
     void copy(OutputStream client) throws IOException {
-        boolean isFramed = type().equals(LogFrames.MULTIPLEXED);
+        boolean isFramed = contentType().equals(LogFrames.MULTIPLEXED);
         byte[] piece = new byte[isFramed ? 0 : 32 << 10];
-        while (isFramed ? copyFrame(response, client) : copyPiece(piece, client)) {
+        while (isFramed ? copyFrame(response, client) : copyChunk(piece, client)) {
             if (response.available() == 0) {
                 client.flush();
             }
         }
     }
 
-    private boolean copyPiece(byte[] piece, OutputStream client) throws IOException {
+    private boolean copyChunk(byte[] piece, OutputStream client) throws IOException {
         int count = response.read(piece);
         client.write(piece, 0, Math.max(count, 0));
         return count >= 0;

@@ -72,12 +72,12 @@ public final class RemoteTasks {
     /// @param container empty for a request about a command
     private record Destination(Id<Node> node, String container, String target) {}
 
-    /// @param breakage why its streams were cut, if they were
-    private record RemoteExec(Id<Node> node, Optional<User> creator, Optional<String> breakage) {}
+    /// @param streamFailure why its streams were cut, if they were
+    private record RemoteExec(Id<Node> node, Optional<User> creator, Optional<String> streamFailure) {}
 
     /// Whether another node's request is about a task's container on this node; other requests are refused.
     public boolean isAboutTask(Call call) {
-        return isOfTask()
+        return isTaskOperation()
                 && Optional.ofNullable(call.names().get("name"))
                         .flatMap(containers::find)
                         .filter(container -> !container.isOfTask())
@@ -97,7 +97,7 @@ public final class RemoteTasks {
         }
     }
 
-    private static boolean isOfTask() {
+    private static boolean isTaskOperation() {
         return Caller.current()
                 .operation()
                 .filter(operation -> operation.place() == Operation.Place.TASK)
@@ -112,19 +112,19 @@ public final class RemoteTasks {
     public boolean respond(Call call) throws IOException {
         Exchange exchange = call.exchange();
         Optional<Destination> destination =
-                !isOfTask() ? Optional.empty() : call.names().containsKey("id") ? ofCommand(call) : ofContainer(call);
+                !isTaskOperation() ? Optional.empty() : call.names().containsKey("id") ? findExecDestination(call) : findContainerDestination(call);
         if (destination.isEmpty()) {
             return false;
         }
         Destination there = destination.get();
         if (exchange.path().matches(".*/(archive|export|logs|attach|start)")
                 && !exchange.query().isSet("follow")) {
-            exchange.outlastInput();
+            exchange.allowHalfClose();
         }
         InputStream body = checkedBody(call);
         try (ByteStream stream = connect(there.node(), isInspection(exchange))) {
-            send(exchange, there.target(), body, stream);
-            relay(call, stream, there);
+            sendRequest(exchange, there.target(), body, stream);
+            relayResponse(call, stream, there);
         } catch (InterruptedException _) {
             throw Interrupts.failure("context canceled");
         }
@@ -132,11 +132,11 @@ public final class RemoteTasks {
     }
 
     private static InputStream checkedBody(Call call) throws IOException {
-        Optional<User> user = Caller.current().limited();
+        Optional<User> user = Caller.current().nonAdminUser();
         if (user.isEmpty() || !Caller.current().operation().equals(Optional.of(Operation.CONTAINER_EXEC))) {
             return call.exchange().body();
         }
-        String text = JsonBodies.text(call);
+        String text = JsonBodies.readString(call);
         if (HostRequests.read(text, CreateExecution.class).body().privileged()) {
             throw new HttpRefusal(
                     403,
@@ -161,34 +161,34 @@ public final class RemoteTasks {
         }
     }
 
-    private Optional<Destination> ofCommand(Call call) throws HttpRefusal {
+    private Optional<Destination> findExecDestination(Call call) throws HttpRefusal {
         Optional<RemoteExec> known;
         synchronized (commands) {
             known = Optional.ofNullable(commands.get(call.name("id")));
         }
-        Optional<User> user = Caller.current().limited();
+        Optional<User> user = Caller.current().nonAdminUser();
         if (user.isPresent() && !known.flatMap(RemoteExec::creator).equals(user)) {
             throw new HttpRefusal(404, "No such exec instance: " + call.name("id"));
         }
         // The client takes its status from this answer, and takes a command that still runs for a success.
-        Optional<String> breakage = known.flatMap(RemoteExec::breakage);
+        Optional<String> breakage = known.flatMap(RemoteExec::streamFailure);
         if (breakage.isPresent()) {
             throw new HttpRefusal(503, breakage.get());
         }
-        return known.map(command -> new Destination(command.node(), "", target(call, call.name("id"))));
+        return known.map(command -> new Destination(command.node(), "", rewriteTarget(call, call.name("id"))));
     }
 
-    private static String target(Call call, String id) {
+    private static String rewriteTarget(Call call, String id) {
         return "/v" + call.version()
                 + Caller.current().operation().orElseThrow().path(id)
                 + call.exchange().target().substring(call.exchange().path().length());
     }
 
-    private Optional<Destination> ofContainer(Call call) throws HttpRefusal {
+    private Optional<Destination> findContainerDestination(Call call) throws HttpRefusal {
         Exchange exchange = call.exchange();
-        Optional<View> view = Caller.current().view().or(swarm::copy);
+        Optional<View> view = Caller.current().view().or(swarm::localView);
         String name = call.name("name");
-        if (view.isEmpty() || (Caller.current().limited().isEmpty() && containers.has(name))) {
+        if (view.isEmpty() || (Caller.current().nonAdminUser().isEmpty() && containers.has(name))) {
             return Optional.empty();
         }
         Optional<TaskNames.Found> task = TaskNames.find(view.get(), name);
@@ -203,12 +203,12 @@ public final class RemoteTasks {
                             .formatted(name, task.get().container()));
         }
         return task.map(found -> new Destination(
-                found.task().nodeId().orElseThrow(), found.container(), target(call, found.container())));
+                found.task().nodeId().orElseThrow(), found.container(), rewriteTarget(call, found.container())));
     }
 
     /// Sends the request with the container's id in place of its name. The body is sent in chunks, because its
     /// length may be unknown.
-    private static void send(Exchange exchange, String target, InputStream body, ByteStream stream)
+    private static void sendRequest(Exchange exchange, String target, InputStream body, ByteStream stream)
             throws IOException, InterruptedException {
         boolean isUpgrade = exchange.header("Upgrade").isPresent();
         boolean hasBody = exchange.header("Content-Length")
@@ -243,31 +243,31 @@ public final class RemoteTasks {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    private void relay(Call call, ByteStream stream, Destination there) throws IOException {
+    private void relayResponse(Call call, ByteStream stream, Destination there) throws IOException {
         Exchange exchange = call.exchange();
         String action = call.path().substring(call.path().lastIndexOf('/') + 1);
         try (var response = new ParsedResponse(() -> receive(stream), exchange.method())) {
             var relayed = new RelayedResponse(response, action);
-            Optional<byte[]> json = checked(relayed, there);
+            Optional<byte[]> json = validateResponse(relayed, there);
             if (relayed.isDuplex()) {
                 relayStreams(call, relayed, stream, there.node());
             } else if (json.isPresent()) {
                 exchange.respondJson(response.status(), json.get());
             } else {
-                relayed.pass(exchange);
+                relayed.forwardTo(exchange);
             }
             awaitEnd(stream);
         } catch (HttpRefusal | ClientGoneException | InterruptedIOException passed) {
             throw passed;
         } catch (IOException broken) {
-            throw new HttpRefusal(503, noteBreak(call, there.node(), broken));
+            throw new HttpRefusal(503, recordBrokenConnection(call, there.node(), broken));
         }
     }
 
     /// Checks one answer of a node at a time, because parsing takes many times its size.
     ///
     /// @return the body for the client, if the answer names an object
-    private Optional<byte[]> checked(RelayedResponse response, Destination there) throws IOException {
+    private Optional<byte[]> validateResponse(RelayedResponse response, Destination there) throws IOException {
         ReentrantLock turn = turns.computeIfAbsent(there.node(), _ -> new ReentrantLock());
         try {
             turn.lockInterruptibly();
@@ -275,14 +275,14 @@ public final class RemoteTasks {
             throw Interrupts.failure("context canceled");
         }
         try {
-            response.check();
+            response.validate();
             if (response.action().equals("exec")) {
-                String id = response.naming("[0-9a-f]{64}").path("Id").asString();
-                remember(id, there.node());
+                String id = response.readObjectWithId("[0-9a-f]{64}").path("Id").asString();
+                registerExec(id, there.node());
                 return Optional.of(ascii("{\"Id\":\"%s\"}\n".formatted(id)));
             }
             return response.action().equals("json") && !there.container().isEmpty()
-                    ? Optional.of((response.naming(there.container()) + "\n").getBytes(StandardCharsets.UTF_8))
+                    ? Optional.of((response.readObjectWithId(there.container()) + "\n").getBytes(StandardCharsets.UTF_8))
                     : Optional.empty();
         } finally {
             turn.unlock();
@@ -292,7 +292,7 @@ public final class RemoteTasks {
     private void relayStreams(Call call, RelayedResponse response, ByteStream stream, Id<Node> node)
             throws IOException {
         Exchange exchange = call.exchange();
-        try (Duplex client = exchange.upgrade(response.type())) {
+        try (Duplex client = exchange.upgrade(response.contentType())) {
             Thread input = startInput(
                     exchange, client, stream, exchange.header("Upgrade").isPresent());
             try {
@@ -300,9 +300,9 @@ public final class RemoteTasks {
             } catch (ClientGoneException | InterruptedIOException gone) {
                 throw gone;
             } catch (IOException | RuntimeException broken) {
-                String reason = noteBreak(call, node, broken);
+                String reason = recordBrokenConnection(call, node, broken);
                 // A terminal's stream cannot say it.
-                if (response.type().equals(LogFrames.MULTIPLEXED)) {
+                if (response.contentType().equals(LogFrames.MULTIPLEXED)) {
                     new LogFrames(client.output(), false).fail(reason);
                 }
             } finally {
@@ -327,30 +327,30 @@ public final class RemoteTasks {
     /// If the client leaves, the relay ends when the node has the input that the client sent before.
     private static Thread startInput(Exchange exchange, Duplex client, ByteStream stream, boolean isUpgraded) {
         Thread handler = Thread.currentThread();
-        exchange.whenClientLeaves(() -> {});
+        exchange.setDisconnectListener(() -> {});
         return Thread.ofVirtual().name("remote-input").start(() -> {
             sendInput(client.input(), stream, isUpgraded);
-            exchange.whenClientLeaves(handler::interrupt);
+            exchange.setDisconnectListener(handler::interrupt);
         });
     }
 
     /// @return the message for the client
-    private String noteBreak(Call call, Id<Node> node, Exception broken) {
+    private String recordBrokenConnection(Call call, Id<Node> node, Exception broken) {
         String reason = "the output is incomplete, because the connection to node %s broke: %s; see `docker node ls`"
                 .formatted(node, broken.getMessage());
         LOG.log(Level.INFO, () -> "relayed request broke request=\"%s\" reason=%s".formatted(call.exchange(), reason));
         if (call.path().endsWith("/start")) {
             synchronized (commands) {
-                commands.put(call.name("id"), new RemoteExec(node, Caller.current().limited(), Optional.of(reason)));
+                commands.put(call.name("id"), new RemoteExec(node, Caller.current().nonAdminUser(), Optional.of(reason)));
             }
         }
         return reason;
     }
 
     /// A node that could name another node's command would get that command's input.
-    private void remember(String id, Id<Node> node) throws IOException {
+    private void registerExec(String id, Id<Node> node) throws IOException {
         synchronized (commands) {
-            if (commands.putIfAbsent(id, new RemoteExec(node, Caller.current().limited(), Optional.empty())) != null) {
+            if (commands.putIfAbsent(id, new RemoteExec(node, Caller.current().nonAdminUser(), Optional.empty())) != null) {
                 throw new IOException("it named a command that exists already");
             }
         }

@@ -41,11 +41,11 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
     private static final int NODES_AT_ONCE = 32;
 
     public void routes(Router router) {
-        router.on("GET", "/panal/volumes/{name}/snapshots", call -> BackupCalls.respond(call, () -> snapshots(call)))
+        router.on("GET", "/panal/volumes/{name}/snapshots", call -> BackupCalls.respond(call, () -> listSnapshots(call)))
                 .on(
                         "GET",
                         "/panal/volumes/{name}/copies",
-                        call -> BackupCalls.respond(call, () -> copies(call.name("name"))))
+                        call -> BackupCalls.respond(call, () -> listCopies(call.name("name"))))
                 .on("POST", "/panal/volumes/{name}/restore", call -> BackupCalls.respond(call, () -> restore(call)))
                 .on("POST", "/panal/volumes/{name}/adopt", call -> BackupCalls.respond(call, () -> adopt(call)));
     }
@@ -68,12 +68,12 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
         }
     }
 
-    private Object snapshots(Call call) throws IOException, InterruptedException {
+    private Object listSnapshots(Call call) throws IOException, InterruptedException {
         VolumeSnapshots repository = repository(call);
         return Map.of(
                 "Snapshots",
                 repository.list(call.name("name")).stream()
-                        .map(backup -> BackupCalls.shown(backup)
+                        .map(backup -> BackupCalls.toJson(backup)
                                 .put("IsOwn", backup.author().equals(repository.author())))
                         .toList());
     }
@@ -111,14 +111,14 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
             throws IOException, InterruptedException {
         VolumeSnapshots.Choice choice = repository.choose(source, snapshot);
         Map<String, String> companions = isAlone ? Map.of() : repository.companions(source, choice.backup());
-        String id = Ids.fresh();
+        String id = Ids.generate();
         Optional<Id<Node>> reader = repository.reader().map(Node::id);
         var request = new VolumeRequest.Restore(
-                id, reader, repository.asked(), source, choice.backup().id(), companions, isAlone, List.of());
+                id, reader, repository.requestedSecret(), source, choice.backup().id(), companions, isAlone, List.of());
         var tags = new SecretTags(repository.secret(source), source);
         ObjectNode response = JsonBodies.object().put("ID", id).put("Name", source);
-        response.set("Snapshot", BackupCalls.shown(choice.backup()));
-        choice.newer().ifPresent(newer -> response.set("Newer", BackupCalls.shown(newer)));
+        response.set("Snapshot", BackupCalls.toJson(choice.backup()));
+        choice.newer().ifPresent(newer -> response.set("Newer", BackupCalls.toJson(newer)));
         tags.changedSince(choice.backup().tags(), repository.view()).forEach(response.putArray("ChangedSecrets")::add);
         return new PlannedRestore(request, response.set("Companions", Codec.JSON.tree(companions.keySet())));
     }
@@ -126,7 +126,7 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
     private void submit(String name, VolumeRequest request) throws IOException {
         var submit = new ApiResult.Submit(
                 new Command.ChangeVolume(name, request), _ -> new ApiResult.HttpResult(200, Optional.empty()));
-        ApiResult.HttpResult outcome = submit.outcome(swarm.submit(submit.command()));
+        ApiResult.HttpResult outcome = submit.toHttpResult(swarm.submit(submit.command()));
         if (outcome.body().isPresent()) {
             throw new HttpRefusal(
                     outcome.status(), outcome.body().get().path("message").asString(""));
@@ -134,7 +134,7 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
     }
 
     /// `Silent` names the nodes that could not be asked.
-    private Object copies(String name) throws IOException {
+    private Object listCopies(String name) throws IOException {
         View view = swarm.view();
         ObjectNode response = JsonBodies.object();
         ArrayNode list = response.putArray("Copies");
@@ -144,12 +144,12 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
                 .gather(Gatherers.mapConcurrent(NODES_AT_ONCE, node -> Map.entry(node, copiesOn(node, name))))
                 .forEach(found -> found.getValue()
                         .ifPresentOrElse(
-                                copies -> copies.forEach(copy -> list.add(shown(copy, found.getKey(), view))),
+                                copies -> copies.forEach(copy -> list.add(toJson(copy, found.getKey(), view))),
                                 () -> silent.add(found.getKey().hostname())));
         return response;
     }
 
-    private static ObjectNode shown(VolumeInquiries.Copy copy, Node node, View view) {
+    private static ObjectNode toJson(VolumeInquiries.Copy copy, Node node, View view) {
         boolean isCurrent = view.volumeNamed(copy.name())
                 .filter(volume -> volume.isOwnedBy(node.id()))
                 .isPresent();
@@ -159,7 +159,7 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
                 .put("Hostname", node.hostname())
                 .put("Kind", isCurrent ? "current" : copy.kind().isEmpty() ? "unpinned" : copy.kind())
                 .put("SizeBytes", copy.sizeBytes())
-                .put("WrittenAt", Codec.text(copy.writtenAt()));
+                .put("WrittenAt", Codec.formatInstant(copy.writtenAt()));
     }
 
     /// @return empty if the node does not answer
@@ -167,7 +167,7 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
         try {
             return node.isDown()
                     ? Optional.empty()
-                    : Optional.of(swarm.askAboutVolume(node.id(), new VolumeInquiries.Copies(name)))
+                    : Optional.of(swarm.queryVolume(node.id(), new VolumeInquiries.Copies(name)))
                             .filter(response -> response.error().isEmpty())
                             .map(VolumeInquiries.Response::copies);
         } catch (IOException _) {
@@ -213,7 +213,7 @@ public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
                                             .formatted(name, other, node.hostname())))
                             .name());
         }
-        String id = Ids.fresh();
+        String id = Ids.generate();
         submit(name, new VolumeRequest.Adopt(id, node.id(), copies));
         return Map.of("ID", id);
     }

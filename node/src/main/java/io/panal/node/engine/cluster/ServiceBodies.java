@@ -37,13 +37,13 @@ final class ServiceBodies {
     /// Writes the names in a service's spec as the API does, so that all later steps find them.
     ///
     /// Leaves other requests unchanged, and invalid ones, which [io.panal.core.api.ClusterApi] refuses.
-    static ApiRequest spelled(ApiRequest request) {
-        if (!hasSpec(request) || SyntaxErrors.of(request.body()).isPresent()) {
+    static ApiRequest normalizeFieldNames(ApiRequest request) {
+        if (!hasSpec(request) || SyntaxErrors.find(request.body()).isPresent()) {
             return request;
         }
         try {
             JsonNode tree = FieldNames.parse(request.body());
-            return request.withBody(FieldNames.spelled(tree, ServiceSpec.class).toString());
+            return request.withBody(FieldNames.normalize(tree, ServiceSpec.class).toString());
         } catch (ApiRefusal _) {
             return request;
         }
@@ -56,7 +56,7 @@ final class ServiceBodies {
     }
 
     /// Leaves other requests, and bodies that are not JSON, unchanged.
-    ApiRequest completed(ApiRequest request, View view) throws HttpRefusal {
+    ApiRequest completeSpec(ApiRequest request, View view) throws HttpRefusal {
         if (!hasSpec(request)) {
             return request;
         }
@@ -93,9 +93,9 @@ final class ServiceBodies {
         return true;
     }
 
-    /// Whether the leader has refused the name that [#completed] chose, because another request took it meanwhile.
-    /// Nothing was created then, so the request can be completed and sent again.
-    static boolean hasLostItsName(ApiRequest asked, ApiRequest completed, Response response) {
+    /// Whether the leader has refused the name that [#completeSpec] chose, because another request took it
+    /// meanwhile. Nothing was created then, so the request can be completed and sent again.
+    static boolean isGeneratedNameTaken(ApiRequest asked, ApiRequest completed, Response response) {
         return response instanceof Response.NameTaken
                 && name(asked).isEmpty()
                 && !name(completed).isEmpty();
@@ -111,12 +111,12 @@ final class ServiceBodies {
     /// `host` and `bridge` have a different id on each host, so their ids are replaced by names.
     private boolean replaceNetworkId(ObjectNode network, View view) throws HttpRefusal {
         String target = network.path("Target").asString("");
-        if (Lookup.networkCalled(view, target).isPresent()) {
+        if (Lookup.findNetwork(view, target).isPresent()) {
             return false;
         }
         Optional<String> here =
-                BuiltInNetworks.predefined(target).or(() -> local.find(target).map(LocalNetwork::name));
-        if (here.isPresent() && Lookup.networkCalled(view, here.get()).isEmpty()) {
+                BuiltInNetworks.findPredefinedName(target).or(() -> local.find(target).map(LocalNetwork::name));
+        if (here.isPresent() && Lookup.findNetwork(view, here.get()).isEmpty()) {
             throw new HttpRefusal(
                     403,
                     ("The network %s cannot be used with services. Only networks scoped to the swarm can be used,"

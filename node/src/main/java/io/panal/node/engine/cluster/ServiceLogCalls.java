@@ -63,10 +63,10 @@ public final class ServiceLogCalls {
     }
 
     public void routes(Router router, ClusterCalls cluster) {
-        router.on("GET", "/services/{id}/logs", this::service).on("GET", "/tasks/{id}/logs", this::task);
-        router.on("GET", Operation.SERVICE_REMOVED_LOGS.pattern(), this::removed);
+        router.on("GET", "/services/{id}/logs", this::streamServiceLogs).on("GET", "/tasks/{id}/logs", this::streamTaskLogs);
+        router.on("GET", Operation.SERVICE_REMOVED_LOGS.pattern(), this::streamRemovedServiceLogs);
         router.on("GET", Operation.TASK_INSPECT.pattern(), call -> {
-            Optional<LogHolders.ServedTask> kept = keptTask(call);
+            Optional<LogHolders.ServedTask> kept = findRemovedTask(call);
             if (kept.isPresent()) {
                 call.exchange()
                         .respondJson(200, kept.get().task().json(kept.get().node()));
@@ -76,41 +76,41 @@ public final class ServiceLogCalls {
         });
     }
 
-    private Optional<LogHolders.ServedTask> keptTask(Call call) {
-        View view = swarm.copy().orElse(View.EMPTY);
-        return logs.kept()
-                .flatMap(search -> search.holders().shown(call.name("id"), view))
-                .filter(shown -> shown.task().isVisible(Caller.current().limited(), view));
+    private Optional<LogHolders.ServedTask> findRemovedTask(Call call) {
+        View view = swarm.localView().orElse(View.EMPTY);
+        return logs.keptLogSearch()
+                .flatMap(search -> search.holders().findServedTask(call.name("id"), view))
+                .filter(shown -> shown.task().isVisible(Caller.current().nonAdminUser(), view));
     }
 
-    private LogSearch search() throws HttpRefusal {
-        return logs.kept().orElseThrow(() -> new HttpRefusal(503, "this node is no longer a manager: ask another"));
+    private LogSearch requireLogSearch() throws HttpRefusal {
+        return logs.keptLogSearch().orElseThrow(() -> new HttpRefusal(503, "this node is no longer a manager: ask another"));
     }
 
-    private void removed(Call call) throws IOException, InterruptedException {
-        View view = view();
+    private void streamRemovedServiceLogs(Call call) throws IOException, InterruptedException {
+        View view = requireManagerView();
         List<Holder> holders =
-                search().ofRemoved(call.name("name"), view, Caller.current().limited());
+                requireLogSearch().findHoldersOfRemoved(call.name("name"), view, Caller.current().nonAdminUser());
         if (holders.isEmpty()) {
             throw new HttpRefusal(404, "no node that responds keeps logs of a removed service " + call.name("name"));
         }
         stream(call, false, new LogSources(view, holders, _ -> List.of()));
     }
 
-    private void service(Call call) throws IOException, InterruptedException {
-        View view = view();
+    private void streamServiceLogs(Call call) throws IOException, InterruptedException {
+        View view = requireManagerView();
         Service service = Lookup.service(view, call.name("id"));
         boolean terminal = service.spec()
                 .taskTemplate()
                 .containerSpec()
                 .filter(spec -> spec.tty())
                 .isPresent();
-        stream(call, terminal, new LogSources(view, search().of(service.id(), view), now -> now.tasksOf(service.id())));
+        stream(call, terminal, new LogSources(view, requireLogSearch().findHolders(service.id(), view), now -> now.tasksOf(service.id())));
     }
 
-    private void task(Call call) throws IOException, InterruptedException {
-        View view = view();
-        Optional<LogHolders.ServedTask> kept = keptTask(call);
+    private void streamTaskLogs(Call call) throws IOException, InterruptedException {
+        View view = requireManagerView();
+        Optional<LogHolders.ServedTask> kept = findRemovedTask(call);
         if (kept.isPresent()) {
             stream(call, false, new LogSources(view, List.of(kept.get().holder()), _ -> List.of()));
             return;
@@ -126,7 +126,7 @@ public final class ServiceLogCalls {
                         now -> now.tasks().find(task.id()).stream().toList()));
     }
 
-    private View view() throws IOException {
+    private View requireManagerView() throws IOException {
         SwarmStanding standing = swarm.standing();
         if (standing.refusal().isPresent()) {
             throw new HttpRefusal(503, standing.refusal().get());
@@ -135,7 +135,7 @@ public final class ServiceLogCalls {
     }
 
     /// `tail` must be a number or `all`; for containers' logs, any word means all.
-    static void refuseTail(String tail) throws HttpRefusal {
+    static void validateTail(String tail) throws HttpRefusal {
         if (tail.matches("-[0-9]{1,18}")) {
             throw new HttpRefusal(400, "negative tail values not supported");
         }
@@ -145,15 +145,15 @@ public final class ServiceLogCalls {
     }
 
     private void stream(Call call, boolean terminal, LogSources requested) throws IOException, InterruptedException {
-        refuseTail(call.query().text("tail"));
+        validateTail(call.query().text("tail"));
         LogOptions options = LogOptions.of(call.query());
         String media = LogFrames.mediaType(terminal, call.version().isAtLeast(42));
         try (OutputStream out = call.exchange().streamMessages(200, media)) {
-            follow(new LogFrames(out, terminal), options, requested);
+            readAllLogs(new LogFrames(out, terminal), options, requested);
         }
     }
 
-    private void follow(LogFrames frames, LogOptions options, LogSources requested)
+    private void readAllLogs(LogFrames frames, LogOptions options, LogSources requested)
             throws IOException, InterruptedException {
         MemoryOwner owner = MemoryOwner.current();
         Set<Id<Task>> started = new HashSet<>();
@@ -163,14 +163,14 @@ public final class ServiceLogCalls {
         try {
             View view = requested.view();
             var output = new LogSearch.Output(
-                    Caller.current().limited(),
-                    origin -> frames.lines(options, origin),
+                    Caller.current().nonAdminUser(),
+                    origin -> frames.logReceiver(options, origin),
                     node -> missing.put(node.value(), UNAVAILABLE.formatted(node)));
-            search().read(requested.holders(), options.query(), view, output, readers);
+            requireLogSearch().read(requested.holders(), options.query(), view, output, readers);
             do {
                 for (Task task : requested.tasks().apply(view)) {
                     if (task.nodeId().isPresent() && hasContainer(task) && started.add(task.id())) {
-                        readers.execute(() -> owner.bind().run(() -> read(task, frames, options, missing)));
+                        readers.execute(() -> owner.bind().run(() -> readTaskLog(task, frames, options, missing)));
                     }
                 }
                 if (options.query().follow()) {
@@ -190,7 +190,7 @@ public final class ServiceLogCalls {
         }
     }
 
-    private static void send(LogFrames frames, byte[] line) {
+    private static void sendToStderr(LogFrames frames, byte[] line) {
         try {
             frames.send(LogStream.STDERR, line);
         } catch (IOException gone) {
@@ -205,13 +205,13 @@ public final class ServiceLogCalls {
     /// Reports a log that cannot be read at the end of the output, or at once if the client follows the logs.
     ///
     /// @param missing receives the reason, by the task's node
-    private void read(Task task, LogFrames frames, LogOptions options, Map<String, String> missing) {
+    private void readTaskLog(Task task, LogFrames frames, LogOptions options, Map<String, String> missing) {
         Map<String, String> attributes = LogPlan.origin(task.nodeId().orElseThrow(), task.serviceId(), task.id());
         try (var memory = MemoryAccount.claim("the log readers")) {
             if (MemoryOwner.current().isUser()) {
                 memory.awaitSize(TaskLogs.READER_BYTES, TaskLogs.MEMORY_TIMEOUT);
             }
-            logs.read(task, options.query(), frames.lines(options, attributes));
+            logs.read(task, options.query(), frames.logReceiver(options, attributes));
             frames.flush();
         } catch (ClientGoneException | InterruptedIOException gone) {
             LOG.log(Level.DEBUG, () -> "the log's reader has left reason=" + gone);
@@ -223,7 +223,7 @@ public final class ServiceLogCalls {
                     : UNAVAILABLE.formatted(node);
             if (missing.put(node, reason) == null && options.query().follow()) {
                 var line = StandardCharsets.UTF_8.encode(reason + "\n");
-                send(frames, options.shown(Instant.now(), LogPlan.details(attributes), line));
+                sendToStderr(frames, options.formatLine(Instant.now(), LogPlan.details(attributes), line));
             }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();

@@ -54,7 +54,7 @@ final class StateBackups implements AutoCloseable {
     /// Two restics must not work on one repository.
     private final ReentrantLock saving = new ReentrantLock();
 
-    private final Thread schedule = LastingThreads.virtual("swarm-backups").unstarted(this::follow);
+    private final Thread schedule = LastingThreads.virtual("swarm-backups").unstarted(this::runSchedule);
 
     StateBackups(Swarm swarm, Restic.Setup setup, BuiltImages images) {
         this.images = images;
@@ -68,29 +68,29 @@ final class StateBackups implements AutoCloseable {
     BackupResult backUp(Map<String, String> asked) throws IOException, InterruptedException {
         Instant began = Instant.now();
         View view = swarm.view();
-        Map<String, String> labels = labels(view);
+        Map<String, String> labels = backupLabels(view);
         if (asked.containsKey("to") && !asked.get("to").equals(labels.get(Label.BACKUP_TO.key()))) {
             // The rules of one repository must delete nothing in another.
             labels.clear();
         }
         SETTINGS.forEach((parameter, label) ->
                 Optional.ofNullable(asked.get(parameter)).ifPresent(text -> labels.put(label, text)));
-        BackupResult saved = save(view, read(labels));
-        if (asked.containsKey("schedule") || labels.equals(labels(view))) {
+        BackupResult saved = save(view, parseSettings(labels));
+        if (asked.containsKey("schedule") || labels.equals(backupLabels(view))) {
             SETTINGS.values().forEach(key -> labels.putIfAbsent(key, ""));
-            note(labels, new Attempt(began, "", saved.notice()));
+            recordAttempt(labels, new Attempt(began, "", saved.notice()));
         }
         return saved;
     }
 
-    private static Map<String, String> labels(View view) {
+    private static Map<String, String> backupLabels(View view) {
         Map<String, String> labels = new TreeMap<>();
         view.cluster().ifPresent(cluster -> labels.putAll(cluster.spec().labels()));
         labels.keySet().retainAll(SETTINGS.values());
         return labels;
     }
 
-    private static VolumeSettings read(Map<String, String> labels) throws HttpRefusal {
+    private static VolumeSettings parseSettings(Map<String, String> labels) throws HttpRefusal {
         Settings settings = Settings.of(labels, LabelPlace.SWARM);
         if (!settings.errors().isEmpty()) {
             throw new HttpRefusal(400, settings.errors().getFirst().message());
@@ -103,17 +103,17 @@ final class StateBackups implements AutoCloseable {
             throw new HttpRefusal(400, "the swarm has no repository for backups: name its secret with --to");
         }
         Secret secret = view.repositoryNamed(settings.repository(), Map.of())
-                .orElseThrow(() -> new HttpRefusal(404, BackupRuns.lacking(settings.repository())));
+                .orElseThrow(() -> new HttpRefusal(404, BackupRuns.missingRepositoryMessage(settings.repository())));
         var repository = new SwarmBackups(Repository.of(secret), setup);
         try (var _ = HeldLock.lockInterruptibly(saving)) {
             List<String> lacking = new ArrayList<>();
-            List<SwarmBackups.Image> found = images.of(view, lacking::add);
+            List<SwarmBackups.Image> found = images.collect(view, lacking::add);
             // An older snapshot may have the last copy of an image that is lacking.
             BackupResult saved = repository.save(view, found, lacking.isEmpty() ? settings.keep() : Map.of());
             LOG.log(INFO, () -> "swarm backed up snapshot=" + saved.snapshot());
             return lacking.isEmpty()
                     ? saved
-                    : saved.noting(
+                    : saved.withNotice(
                             "the backup lacks %s, which neither a registry nor a manager has: push that, or load it on a manager"
                                     .formatted(String.join(", ", lacking)));
         }
@@ -126,7 +126,7 @@ final class StateBackups implements AutoCloseable {
     }
 
     /// Stores the end of a backup together with labels; an empty value removes one.
-    private void note(Map<String, String> changes, Attempt backup) throws IOException {
+    private void recordAttempt(Map<String, String> changes, Attempt backup) throws IOException {
         var nothing = new Command.FreshKeys(new Cluster.JoinTokens("", ""), Optional.empty(), Optional.empty());
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             Cluster cluster = swarm.view().cluster().orElseThrow();
@@ -142,7 +142,7 @@ final class StateBackups implements AutoCloseable {
         throw new IOException("could not store the backup's schedule and time in the swarm: try again");
     }
 
-    private void follow() {
+    private void runSchedule() {
         try {
             while (true) {
                 Thread.sleep(POLL_INTERVAL);
@@ -159,7 +159,7 @@ final class StateBackups implements AutoCloseable {
 
     private void backUpIfDue() throws IOException, InterruptedException {
         Instant began = Instant.now();
-        if (StateBackupSchedule.dueSince(swarm.copy().orElse(View.EMPTY), began).isEmpty()
+        if (StateBackupSchedule.dueSince(swarm.localView().orElse(View.EMPTY), began).isEmpty()
                 || !(swarm.standing() instanceof SwarmStanding.Manager manager)
                 || !manager.leader().equals(Optional.of(manager.self()))) {
             return;
@@ -173,7 +173,7 @@ final class StateBackups implements AutoCloseable {
             backup = new Attempt(began, String.valueOf(failed.getMessage()), "");
             LOG.log(WARNING, () -> "could not back up the swarm reason=" + failed.getMessage());
         }
-        note(Map.of(), backup);
+        recordAttempt(Map.of(), backup);
     }
 
     @Override

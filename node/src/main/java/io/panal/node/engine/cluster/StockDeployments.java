@@ -21,26 +21,26 @@ final class StockDeployments {
     private StockDeployments() {}
 
     /// Begins a deployment if the request lists the services of a stack. Only `stack rm` lists its secrets too.
-    static void note(Call call, Supplier<String> freshName) {
+    static void trackListRequest(Call call, Supplier<String> freshName) {
         if (!call.path().equals("/services") && !call.path().equals("/secrets")) {
             return;
         }
         OF_STACK.matcher(call.query().text("filters")).results().findFirst().ifPresent(stack -> {
-            String last = call.exchange().remembered().orElse("");
+            String last = call.exchange().connectionAttribute().orElse("");
             boolean continues = last.startsWith(PRUNING) && last.endsWith(" " + stack.group(1));
             String run = continues ? last.substring(PRUNING.length()) : freshName.get() + " " + stack.group(1);
-            call.exchange().remember(call.path().equals("/services") ? run : " ");
+            call.exchange().setConnectionAttribute(call.path().equals("/services") ? run : " ");
         });
     }
 
     /// Leaves commands about other things unchanged.
-    static Command added(Command command, Call call, View view) {
+    static Command addDeployment(Command command, Call call, View view) {
         if (command instanceof Command.RemoveService remove
                 && remove.deployment().isEmpty()) {
             ServiceSpec spec = view.services().require(remove.id()).spec();
             Optional<Deployment> run = find(call, spec);
             run.ifPresent(found -> call.exchange()
-                    .remember(PRUNING + found.id() + " " + spec.labels().get(STACK)));
+                    .setConnectionAttribute(PRUNING + found.id() + " " + spec.labels().get(STACK)));
             return new Command.RemoveService(remove.id(), run);
         }
         if (command instanceof Command.CreateService create) {
@@ -58,10 +58,10 @@ final class StockDeployments {
 
     private static Optional<Deployment> find(Call call, ServiceSpec spec) {
         return call.exchange()
-                .remembered()
+                .connectionAttribute()
                 .map(text -> text.split(" ", 2))
                 .filter(words -> words[1].equals(spec.labels().get(STACK))
                         && call.query().first("deployment").isEmpty())
-                .map(words -> Deployment.unlisted(words[0].replace(PRUNING, "")));
+                .map(words -> Deployment.ofId(words[0].replace(PRUNING, "")));
     }
 }

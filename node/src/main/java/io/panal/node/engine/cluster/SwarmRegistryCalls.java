@@ -28,25 +28,25 @@ public final class SwarmRegistryCalls {
     }
 
     public void routes(Router router) {
-        router.on("GET", "/panal/registry", this::show).on("DELETE", "/panal/registry", this::clear);
+        router.on("GET", "/panal/registry", this::respondWithStatus).on("DELETE", "/panal/registry", this::clear);
     }
 
     /// With `keeper`, waits until this node knows that the registry's images are kept on this node; an empty
     /// `keeper` means that there is no registry.
-    private void show(Call call) throws IOException, InterruptedException {
+    private void respondWithStatus(Call call) throws IOException, InterruptedException {
         Optional<String> requested = call.query().first("keeper");
-        SwarmRegistry.Status status = awaited(requested);
+        SwarmRegistry.Status status = awaitStatus(requested);
         Optional<Node> keeper = status.keeper()
-                .flatMap(id -> swarm.copy().flatMap(view -> view.nodes().find(id)));
+                .flatMap(id -> swarm.localView().flatMap(view -> view.nodes().find(id)));
         ObjectNode response = JsonBodies.object();
         response.put("Keeper", status.keeper().map(Id::value).orElse(""));
         response.put("Hostname", keeper.map(Node::hostname).orElse(""));
         response.put("Address", "127.0.0.1:" + ClusterSpec.REGISTRY_PORT);
         response.put("Problem", status.problem());
-        JsonBodies.json(call, 200, response);
+        JsonBodies.respondJson(call, 200, response);
     }
 
-    private SwarmRegistry.Status awaited(Optional<String> requested) throws IOException, InterruptedException {
+    private SwarmRegistry.Status awaitStatus(Optional<String> requested) throws IOException, InterruptedException {
         Optional<Id<Node>> keeper = requested.filter(id -> !id.isEmpty()).map(Id::new);
         SwarmRegistry.Status status = registry.await(
                 now -> now.isKnown() && (requested.isEmpty() || now.keeper().equals(keeper)), TIMEOUT);
@@ -63,6 +63,6 @@ public final class SwarmRegistryCalls {
             throw new HttpRefusal(
                     409, "the registry is open, and keeps its images here: `panal registry stop` ends it");
         }
-        JsonBodies.empty(call, 204);
+        JsonBodies.respondEmpty(call, 204);
     }
 }

@@ -22,15 +22,15 @@ import java.util.Optional;
 /// Also the load of a service that scales.
 public record UsageCalls(Swarm swarm, SwarmUsage usage, Diagnosis.Source leader) {
     public void routes(Router router) {
-        router.on("GET", "/panal/usage", this::respond);
-        router.on("GET", "/panal/services/{id}/scaling", this::scaling);
+        router.on("GET", "/panal/usage", this::respondWithUsage);
+        router.on("GET", "/panal/services/{id}/scaling", this::respondWithScalingStatus);
         router.on(
                 "GET",
                 "/panal/traffic",
-                call -> JsonBodies.json(call, 200, leader.traffic(call.query().text("service"))));
+                call -> JsonBodies.respondJson(call, 200, leader.traffic(call.query().text("service"))));
     }
 
-    private void scaling(Call call) throws IOException, InterruptedException {
+    private void respondWithScalingStatus(Call call) throws IOException, InterruptedException {
         Service service = Lookup.service(swarm.view(), call.name("id"));
         byte[] json = service.spec().scalePolicy().isEmpty() ? new byte[0] : leader.scaling(service.id());
         if (json.length == 0) {
@@ -41,13 +41,13 @@ public record UsageCalls(Swarm swarm, SwarmUsage usage, Diagnosis.Source leader)
         call.exchange().respondJson(200, json);
     }
 
-    private void respond(Call call) throws IOException, InterruptedException {
-        View state = swarm.copy()
+    private void respondWithUsage(Call call) throws IOException, InterruptedException {
+        View state = swarm.localView()
                 .orElseThrow(() -> new HttpRefusal(503, "only a manager knows what the swarm uses: ask a manager"));
         var subject = new SwarmUsage.Subject(
-                named(call, "node").map(name -> Lookup.node(state, name).id()),
+                nonEmptyParameter(call, "node").map(name -> Lookup.node(state, name).id()),
                 new UsageReport.Selector(
-                        named(call, "service")
+                        nonEmptyParameter(call, "service")
                                 .map(name -> Lookup.service(state, name).id().value())
                                 .orElse(""),
                         call.query().text("stack")));
@@ -57,15 +57,15 @@ public record UsageCalls(Swarm swarm, SwarmUsage usage, Diagnosis.Source leader)
                 : Stacks.of(state.services().require(new Id<>(question.service())), state);
         if (!question.equals(UsageReport.Selector.HOST)
                 && Caller.current()
-                        .limited()
-                        .filter(user -> !user.rights().views(stack))
+                        .nonAdminUser()
+                        .filter(user -> !user.rights().canView(stack))
                         .isPresent()) {
             throw new HttpRefusal(404, "no such service or stack");
         }
-        JsonBodies.json(call, 200, Codec.JSON.parse(usage.of(state, subject)));
+        JsonBodies.respondJson(call, 200, Codec.JSON.parse(usage.usageJson(state, subject)));
     }
 
-    private static Optional<String> named(Call call, String kind) {
+    private static Optional<String> nonEmptyParameter(Call call, String kind) {
         return call.query().first(kind).filter(name -> !name.isEmpty());
     }
 }

@@ -28,9 +28,9 @@ import java.util.TreeSet;
 /// Each node that has had a volume can write snapshots of it, with any time. So a restore takes the one that the
 /// log records.
 ///
-/// @param asked the secret's name; if empty, that in the volume's labels
+/// @param requestedSecret the secret's name; if empty, that in the volume's labels
 /// @param reader the node that reads a directory; if empty, the volume's own, or else this one
-record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String asked, Optional<Node> reader) {
+record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String requestedSecret, Optional<Node> reader) {
     /// In place of an id: the newest one of this swarm, whatever the log records.
     static final String LATEST = "latest";
 
@@ -43,16 +43,16 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String asked,
     }
 
     Secret secret(String name) throws HttpRefusal {
-        if (!Volumes.isName(name)) {
+        if (!Volumes.isValidName(name)) {
             throw new HttpRefusal(400, "\"%s\" is no name for a volume".formatted(name));
         }
         Map<String, String> labels =
                 view.volumeNamed(name).map(Volume::labels).orElseGet(() -> VolumeClaims.labels(name, view));
-        String secret = asked.isEmpty() ? VolumeSettings.of(labels).repository() : asked;
+        String secret = requestedSecret.isEmpty() ? VolumeSettings.of(labels).repository() : requestedSecret;
         if (secret.isEmpty()) {
             throw new HttpRefusal(400, "volume %s names no repository: give its secret with --from".formatted(name));
         }
-        return view.repositoryNamed(secret, labels).orElseThrow(() -> new HttpRefusal(404, BackupRuns.lacking(secret)));
+        return view.repositoryNamed(secret, labels).orElseThrow(() -> new HttpRefusal(404, BackupRuns.missingRepositoryMessage(secret)));
     }
 
     /// Oldest first.
@@ -66,7 +66,7 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String asked,
         if (node.isEmpty()) {
             return question.read(setup);
         }
-        VolumeInquiries.Response response = swarm.askAboutVolume(node.get().id(), question);
+        VolumeInquiries.Response response = swarm.queryVolume(node.get().id(), question);
         if (!response.error().isEmpty()) {
             throw new IOException(response.error());
         }
@@ -86,7 +86,7 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String asked,
         List<Backup> all = list(name);
         if (!requested.isEmpty() && !requested.equals(LATEST)) {
             return new Choice(
-                    Backup.among(all, requested)
+                    Backup.findByIdPrefix(all, requested)
                             .orElseThrow(() -> new HttpRefusal(
                                     404,
                                     "the repository has no snapshot %2$s of volume %1$s: `panal volume snapshots %1$s` lists them"
@@ -95,17 +95,17 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String asked,
         }
         Optional<Backup> newest =
                 all.reversed().stream().filter(this::isOwn).findFirst().or(() -> Backup.newest(all));
-        Optional<String> recorded = lastGood(name).map(Volume.Outcome::result);
+        Optional<String> recorded = lastSuccessfulBackup(name).map(Volume.Outcome::result);
         if (requested.isEmpty() && recorded.isPresent()) {
-            refuseShrunken(name, name);
-            Backup backup = Backup.among(all, recorded.get())
+            rejectIfShrunk(name, name);
+            Backup backup = Backup.findByIdPrefix(all, recorded.get())
                     .orElseThrow(() -> new HttpRefusal(
                             404,
                             "the repository lacks snapshot %1$.8s, the last good backup of volume %2$s; a directory stays on the node that made the backup. Give that node with --node, or name one of `panal volume snapshots %2$s`"
                                     .formatted(recorded.get(), name)));
             for (String other : VolumeClaims.group(name, view).names()) {
                 if (backup.companions().contains(other)) {
-                    refuseShrunken(other, name);
+                    rejectIfShrunk(other, name);
                 }
             }
             return new Choice(backup, newest.filter(other -> other.time().isAfter(backup.time())));
@@ -120,12 +120,12 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String asked,
                 Optional.empty());
     }
 
-    private Optional<Volume.Outcome> lastGood(String name) {
+    private Optional<Volume.Outcome> lastSuccessfulBackup(String name) {
         return view.volumeNamed(name).flatMap(volume -> volume.backups().lastGood());
     }
 
-    private void refuseShrunken(String name, String requestedVolume) throws HttpRefusal {
-        if (lastGood(name)
+    private void rejectIfShrunk(String name, String requestedVolume) throws HttpRefusal {
+        if (lastSuccessfulBackup(name)
                 .flatMap(Volume.Outcome::size)
                 .filter(size -> Volume.Size.isShrunken(size.bytes(), size.formerBytes()))
                 .isPresent()) {
@@ -151,8 +151,8 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String asked,
                     : VolumeClaims.group(name, view).names().contains(other);
             if (isRelated) {
                 Optional<Backup> same = backup.companions().contains(other)
-                        ? beside(name, other).list(other).stream()
-                                .filter(backup::isOfSameMoment)
+                        ? forCompanion(name, other).list(other).stream()
+                                .filter(backup::isFromSameRun)
                                 .findFirst()
                         : Optional.empty();
                 found.put(
@@ -168,7 +168,7 @@ record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String asked,
     }
 
     /// A companion without a label is saved where the volume is.
-    private VolumeSnapshots beside(String name, String other) throws HttpRefusal {
+    private VolumeSnapshots forCompanion(String name, String other) throws HttpRefusal {
         boolean hasOwn = view.volumeNamed(other)
                 .filter(volume -> !VolumeSettings.of(volume).repository().isEmpty())
                 .isPresent();

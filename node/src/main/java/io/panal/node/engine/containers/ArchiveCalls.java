@@ -52,13 +52,13 @@ public final class ArchiveCalls {
     }
 
     public void routes(Router router) {
-        router.on("GET", "/containers/{name}/archive", this::read)
-                .on("HEAD", "/containers/{name}/archive", this::look)
-                .on("PUT", "/containers/{name}/archive", this::write)
+        router.on("GET", "/containers/{name}/archive", this::sendArchive)
+                .on("HEAD", "/containers/{name}/archive", this::respondWithStat)
+                .on("PUT", "/containers/{name}/archive", this::receiveArchive)
                 .on("GET", "/containers/{name}/export", this::export);
     }
 
-    private static String path(Call call) throws HttpRefusal {
+    private static String requestedPath(Call call) throws HttpRefusal {
         String path = FileNames.text(call.exchange().parameterBytes("path"));
         if (path.isEmpty()) {
             throw new HttpRefusal(400, "bad parameter: 'path' cannot be empty");
@@ -66,7 +66,7 @@ public final class ArchiveCalls {
         return path.startsWith("/") ? path : "/" + path;
     }
 
-    private static HttpRefusal missing(Call call) {
+    private static HttpRefusal fileNotFoundError(Call call) {
         return new HttpRefusal(
                 404,
                 "Could not find the file %s in container %s"
@@ -74,8 +74,8 @@ public final class ArchiveCalls {
     }
 
     /// A slash or a dot at the end requires a directory and follows a link.
-    private static Path found(Call call) throws IOException {
-        String path = path(call);
+    private static Path resolvePath(Call call) throws IOException {
+        String path = requestedPath(call);
         Path plain = FileNames.path(path).normalize();
         boolean follows = path.endsWith("/") || path.endsWith("/.");
         for (Path above = follows ? plain : plain.getParent(); above != null; above = above.getParent()) {
@@ -84,7 +84,7 @@ public final class ArchiveCalls {
             }
         }
         if (!Files.exists(plain, LinkOption.NOFOLLOW_LINKS) || (follows && !Files.exists(plain))) {
-            throw missing(call);
+            throw fileNotFoundError(call);
         }
         return follows ? plain.toRealPath() : plain;
     }
@@ -93,17 +93,17 @@ public final class ArchiveCalls {
     private static String stat(Path file, String name) throws IOException {
         TarEntry entry = FileArchive.entry(file, name);
         ObjectNode node = JsonBodies.object();
-        node.put("name", FileNames.shown(name));
+        node.put("name", FileNames.toDisplayName(name));
         BasicFileAttributes facts = Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
         node.put("size", facts.size());
-        node.put("mode", mode(entry));
+        node.put("mode", goFileMode(entry));
         node.put("mtime", facts.lastModifiedTime().toInstant().toString());
-        node.put("linkTarget", FileNames.shown(entry.link()));
+        node.put("linkTarget", FileNames.toDisplayName(entry.link()));
         return Base64.getEncoder().encodeToString(Codec.JSON.write(node));
     }
 
     /// Returns the bits of Go's `os.FileMode`.
-    private static long mode(TarEntry entry) {
+    private static long goFileMode(TarEntry entry) {
         long kind = KINDS.getOrDefault(entry.kind(), 0L);
         long special = ((entry.mode() & 04000) != 0 ? 1L << 23 : 0)
                 | ((entry.mode() & 02000) != 0 ? 1L << 22 : 0)
@@ -111,7 +111,7 @@ public final class ArchiveCalls {
         return kind | special | (entry.mode() & 0777);
     }
 
-    private void publish(Container container, String action) {
+    private void publishEvent(Container container, String action) {
         host.watch().publishLater(container, action, Map.of(), Instant.now());
     }
 
@@ -119,71 +119,71 @@ public final class ArchiveCalls {
         return file.getFileName() == null ? "/" : FileNames.text(file.getFileName());
     }
 
-    private void look(Call call) throws IOException {
+    private void respondWithStat(Call call) throws IOException {
         Container container = host.lookup().require(call.name("name"));
         call.exchange().responseHeader(STAT, stat(call, container));
-        JsonBodies.empty(call, 200);
+        JsonBodies.respondEmpty(call, 200);
     }
 
     private String stat(Call call, Container container) throws IOException {
-        return host.containers().files(container.id(), () -> {
-            Path file = found(call);
+        return host.containers().accessFiles(container.id(), () -> {
+            Path file = resolvePath(call);
             return stat(file, nameOf(file));
         });
     }
 
-    private void read(Call call) throws IOException {
-        call.exchange().outlastInput();
+    private void sendArchive(Call call) throws IOException {
+        call.exchange().allowHalfClose();
         Container container = host.lookup().require(call.name("name"));
         String stat = stat(call, container);
-        publish(container, "archive-path");
+        publishEvent(container, "archive-path");
         boolean content = call.query().text("path").endsWith("/.");
-        Path plain = FileNames.path(path(call)).normalize();
+        Path plain = FileNames.path(requestedPath(call)).normalize();
         boolean isDot =
                 plain.getFileName() == null && !call.query().text("path").matches("/+");
         String name = content || isDot ? "." : nameOf(plain);
         call.exchange().responseHeader(STAT, stat);
         try (OutputStream out = new BufferedOutputStream(call.exchange().stream(200, TAR), 1 << 16)) {
             TarWriter tar = new TarWriter(out);
-            boolean _ = host.containers().files(container.id(), () -> {
-                FileArchive.writeLinked(tar, found(call), name);
+            boolean _ = host.containers().accessFiles(container.id(), () -> {
+                FileArchive.writeWithHardLinks(tar, resolvePath(call), name);
                 return true;
             });
             tar.finish();
         }
     }
 
-    private void write(Call call) throws IOException {
-        call.exchange().outlastInput();
+    private void receiveArchive(Call call) throws IOException {
+        call.exchange().allowHalfClose();
         Container container = host.lookup().require(call.name("name"));
         try (PlainArchive archive = PlainArchive.of(call.exchange().body())) {
             unpack(call, container, new TarReader(archive));
         }
         call.exchange().body().transferTo(OutputStream.nullOutputStream());
-        publish(container, "extract-to-dir");
-        JsonBodies.empty(call, 200);
+        publishEvent(container, "extract-to-dir");
+        JsonBodies.respondEmpty(call, 200);
     }
 
     private void unpack(Call call, Container container, TarReader tar) throws IOException {
         FileParameters.Arrival asked = call.read(FileParameters.Arrival.class);
         Optional<TarEntry.Owner> owner =
                 asked.copyUidGid() ? host.containers().owner(container.id()) : Optional.empty();
-        FileHandle target = host.containers().files(container.id(), () -> {
-            Path directory = FileNames.path(path(call));
+        FileHandle target = host.containers().accessFiles(container.id(), () -> {
+            Path directory = FileNames.path(requestedPath(call));
             if (!Files.exists(directory)) {
-                throw missing(call);
+                throw fileNotFoundError(call);
             }
             if (!Files.isDirectory(directory)) {
                 throw new HttpRefusal(400, "extraction point is not a directory");
             }
-            refuseReadOnly(container, directory.toRealPath());
+            requireWritable(container, directory.toRealPath());
             FileArchive.unpack(tar, directory.toRealPath(), !asked.noOverwriteDirNonDir(), owner);
             return FileHandle.of(FileNames.bytes(FileNames.text(directory.toRealPath())));
         });
         // One flush for all files, on a thread that carries no virtual ones.
         boolean _ = SingleUseThread.run(() -> {
             try (target;
-                    OpenFile directory = OpenFile.reading(target)) {
+                    OpenFile directory = OpenFile.openForReading(target)) {
                 directory.syncFileSystem();
                 return true;
             }
@@ -191,7 +191,7 @@ public final class ArchiveCalls {
     }
 
     /// A container whose own files are read-only may have writable volumes, and the other way round.
-    private static void refuseReadOnly(Container container, Path directory) throws HttpRefusal {
+    private static void requireWritable(Container container, Path directory) throws HttpRefusal {
         Optional<MountPlan> innermost = container.plan().mounts().stream()
                 .filter(mount -> directory.startsWith(Path.of(mount.target())))
                 .max(Comparator.comparingInt(mount -> mount.target().length()));
@@ -204,17 +204,17 @@ public final class ArchiveCalls {
     }
 
     private void export(Call call) throws IOException {
-        call.exchange().outlastInput();
+        call.exchange().allowHalfClose();
         Container container = host.lookup().require(call.name("name"));
         try (OutputStream out =
                 new BufferedOutputStream(call.exchange().stream(200, "application/octet-stream"), 1 << 16)) {
             TarWriter tar = new TarWriter(out);
-            boolean _ = host.containers().ownFiles(container.id(), () -> {
-                FileArchive.writeLinked(tar, Path.of("/"), "");
+            boolean _ = host.containers().accessLayerFiles(container.id(), () -> {
+                FileArchive.writeWithHardLinks(tar, Path.of("/"), "");
                 return true;
             });
             tar.finish();
         }
-        publish(container, "export");
+        publishEvent(container, "export");
     }
 }

@@ -68,30 +68,30 @@ public final class AttachCalls {
         try (Attachment attachment = containers.attach(container.id());
                 var _ = deliveries.begin(container.id(), attachment)) {
             watch.publishLater(container, "attach", Map.of(), Instant.now());
-            call.exchange().whenClientLeaves(attachment::close);
+            call.exchange().setDisconnectListener(attachment::close);
             try (Duplex duplex = call.exchange().upgrade(media)) {
                 var frames = new LogFrames(duplex.output(), terminal);
                 if (call.query().isSet("logs")) {
-                    replay(container, frames);
+                    replayLogs(container, frames);
                 }
                 if (call.query().isSet("stream")) {
                     var from = new DetachKeys(duplex.input(), keys);
-                    Thread.ofVirtual().name("attach input").start(() -> feed(call, container, attachment, from));
-                    forward(call, attachment, frames);
+                    Thread.ofVirtual().name("attach input").start(() -> forwardInput(call, container, attachment, from));
+                    forwardOutput(call, attachment, frames);
                 }
             }
         }
     }
 
-    private void replay(Container container, LogFrames frames) throws IOException {
-        frames.report(() -> containers.logs(container.id(), LogQuery.all(), (stream, _, text) -> {
+    private void replayLogs(Container container, LogFrames frames) throws IOException {
+        frames.runReportingErrors(() -> containers.logs(container.id(), LogQuery.all(), (stream, _, text) -> {
             byte[] bytes = new byte[text.remaining()];
             text.get(bytes);
             frames.send(stream, bytes);
         }));
     }
 
-    private static void forward(Call call, Attachment attachment, LogFrames frames) throws IOException {
+    private static void forwardOutput(Call call, Attachment attachment, LogFrames frames) throws IOException {
         boolean stdout = call.query().isSet("stdout");
         boolean stderr = call.query().isSet("stderr");
         attachment.forward((stream, bytes) -> {
@@ -102,7 +102,7 @@ public final class AttachCalls {
     }
 
     /// Ends with the client's input or with the container: what a client sent before it left still counts.
-    private void feed(Call call, Container container, Attachment attachment, DetachKeys from) {
+    private void forwardInput(Call call, Container container, Attachment attachment, DetachKeys from) {
         OutputStream into = call.query().isSet("stdin")
                 ? new AttachedInput(containers, container, attachment)
                 : OutputStream.nullOutputStream();
@@ -128,7 +128,7 @@ public final class AttachCalls {
             throw new HttpRefusal(501, "configured logging driver does not support reading");
         }
         if (!options.query().follow()) {
-            call.exchange().outlastInput();
+            call.exchange().allowHalfClose();
         }
         boolean terminal = container.plan().process().terminal();
         var attributes = container.plan().host().log().attributes().orElse(Map.of());
@@ -136,7 +136,7 @@ public final class AttachCalls {
                 .streamMessages(
                         200, LogFrames.mediaType(terminal, call.version().isAtLeast(42)))) {
             var frames = new LogFrames(out, terminal);
-            frames.report(() -> containers.logs(container.id(), options.query(), frames.lines(options, attributes)));
+            frames.runReportingErrors(() -> containers.logs(container.id(), options.query(), frames.logReceiver(options, attributes)));
         }
     }
 
@@ -152,17 +152,17 @@ public final class AttachCalls {
         Container container = lookup.require(call.name("name"));
         // `docker run` attaches before it waits for the next exit, and `docker attach` waits before it attaches; a
         // plain `docker wait` need not wait for the slow readers that it finds.
-        Set<OutputDeliveries.Delivery> others = condition == WaitCondition.NOT_RUNNING ? deliveries.present() : Set.of();
+        Set<OutputDeliveries.Delivery> others = condition == WaitCondition.NOT_RUNNING ? deliveries.openDeliveries() : Set.of();
         try (Reply end = containers.watch(container.id(), condition);
                 OutputStream out = call.exchange().stream(200, Exchange.JSON)) {
-            ObjectNode status = waited(end);
+            ObjectNode status = awaitExitStatus(end);
             deliveries.await(container.id(), others);
             out.write((status + "\n").getBytes(StandardCharsets.UTF_8));
         }
     }
 
     /// The head has been sent, so a failure is a part of the body, as in dockerd.
-    private static ObjectNode waited(Reply end) throws InterruptedException {
+    private static ObjectNode awaitExitStatus(Reply end) throws InterruptedException {
         ObjectNode body = JsonBodies.object();
         try {
             return body.put("StatusCode", end.exitCode());

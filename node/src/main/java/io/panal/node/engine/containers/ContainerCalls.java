@@ -70,12 +70,12 @@ public final class ContainerCalls {
                 .on("DELETE", "/containers/{name...}", this::remove);
     }
 
-    static long limit(String text) throws HttpRefusal {
-        return text.isEmpty() ? 0 : Math.max(0, number(text));
+    static long parseLimit(String text) throws HttpRefusal {
+        return text.isEmpty() ? 0 : Math.max(0, parseInteger(text));
     }
 
     /// dockerd does not class this mistake, so its status is 500.
-    private static long number(String text) throws HttpRefusal {
+    private static long parseInteger(String text) throws HttpRefusal {
         if (!text.matches("[-+]?[0-9]{1,18}")) {
             throw new HttpRefusal(500, "strconv.Atoi: parsing \"%s\": invalid syntax".formatted(text));
         }
@@ -83,39 +83,39 @@ public final class ContainerCalls {
     }
 
     private void list(Call call) throws IOException {
-        Filters filters = networks.byNames(ContainerFilters.of(call.query()));
-        boolean all = call.query().isSet("all") || ContainerFilters.wantsEnded(filters);
-        long limit = limit(call.query().text("limit"));
+        Filters filters = networks.resolveNetworkIds(ContainerFilters.of(call.query()));
+        boolean all = call.query().isSet("all") || ContainerFilters.includesStopped(filters);
+        long limit = parseLimit(call.query().text("limit"));
         List<Container> shown = new ArrayList<>();
         List<Container> existing = containers.list();
-        Map<String, List<String>> aliases = links.givenBy(existing);
+        Map<String, List<String>> aliases = links.namesByTargetId(existing);
         for (Container container : existing.reversed()) {
             boolean isLive =
                     container.state().isRunning() || container.restarts().pending();
             if ((all || limit > 0 || isLive)
-                    && ContainerFilters.fits(container, filters)
-                    && isBetween(container, filters)
-                    && isExposing(container, filters)
+                    && ContainerFilters.matches(container, filters)
+                    && matchesBeforeAndSince(container, filters)
+                    && matchesExposeFilter(container, filters)
                     && (limit == 0 || shown.size() < limit)) {
                 shown.add(container);
             }
         }
         ContainerJson.Listing listing = containerJson.listing();
         boolean isMeasured = call.query().isSet("size");
-        JsonBodies.list(call, shown, container -> {
+        JsonBodies.respondArray(call, shown, container -> {
             ObjectNode node = listing.entry(container, isMeasured);
             aliases.getOrDefault(container.id(), List.of()).forEach(node.withArrayProperty("Names")::add);
-            LegacyContainerJson.list(node, call.version());
+            LegacyContainerJson.adaptListEntry(node, call.version());
             return node;
         });
     }
 
-    private boolean isExposing(Container container, Filters filters) throws IOException {
+    private boolean matchesExposeFilter(Container container, Filters filters) throws IOException {
         return filters.all("expose").isEmpty()
-                || ContainerFilters.exposed(container, containerJson.portsOfImage(container), filters);
+                || ContainerFilters.matchesExpose(container, containerJson.portsOfImage(container), filters);
     }
 
-    private boolean isBetween(Container container, Filters filters) throws IOException {
+    private boolean matchesBeforeAndSince(Container container, Filters filters) throws IOException {
         for (String other : filters.all("before")) {
             if (!container.createdAt().isBefore(lookup.require(other).createdAt())) {
                 return false;
@@ -131,12 +131,12 @@ public final class ContainerCalls {
 
     private void inspect(Call call) throws IOException {
         Container container = links.require(call.name("name"));
-        ObjectNode node = containerJson.inspected(container, executions.of(container.id()));
+        ObjectNode node = containerJson.toInspectJson(container, executions.runningExecIds(container.id()));
         if (call.query().isSet("size")) {
-            containerJson.measure(node, container);
+            containerJson.addSizes(node, container);
         }
-        LegacyContainerJson.inspect(node, call.version());
-        JsonBodies.json(call, 200, node);
+        LegacyContainerJson.adaptInspectResponse(node, call.version());
+        JsonBodies.respondJson(call, 200, node);
     }
 
     private void start(Call call) throws IOException {
@@ -150,12 +150,12 @@ public final class ContainerCalls {
             throw new HttpRefusal(400, "checkpoint is only supported in experimental mode, which Panal does not have");
         }
         Container container = lookup.require(call.name("name"));
-        JsonBodies.empty(call, starts.start(container) ? 204 : 304);
+        JsonBodies.respondEmpty(call, starts.start(container) ? 204 : 304);
     }
 
-    private static Duration grace(Call call, Container container) throws HttpRefusal {
+    private static Duration stopTimeout(Call call, Container container) throws HttpRefusal {
         String text = call.query().text("t");
-        return text.isEmpty() ? ContainerDetails.of(container).stopGrace() : Duration.ofSeconds(number(text));
+        return text.isEmpty() ? ContainerDetails.of(container).stopGrace() : Duration.ofSeconds(parseInteger(text));
     }
 
     private static Optional<String> signal(Call call) {
@@ -163,16 +163,16 @@ public final class ContainerCalls {
     }
 
     private void stop(Call call) throws IOException {
-        call.exchange().outlastInput();
+        call.exchange().allowHalfClose();
         Container container = lookup.require(call.name("name"));
-        boolean ran = containers.stop(container.id(), signal(call), grace(call, container));
-        JsonBodies.empty(call, ran ? 204 : 304);
+        boolean ran = containers.stop(container.id(), signal(call), stopTimeout(call, container));
+        JsonBodies.respondEmpty(call, ran ? 204 : 304);
     }
 
     private void restart(Call call) throws IOException {
-        call.exchange().outlastInput();
+        call.exchange().allowHalfClose();
         Container container = lookup.require(call.name("name"));
-        Duration grace = grace(call, container);
+        Duration grace = stopTimeout(call, container);
         boolean isOfTask = container.isOfTask();
         if (isOfTask) {
             // A task's container runs once: its service replaces it.
@@ -181,7 +181,7 @@ public final class ContainerCalls {
             starts.restart(container, signal(call), grace);
         }
         watch.publishLater(container, "restart", Map.of(), Instant.now());
-        JsonBodies.empty(call, 204);
+        JsonBodies.respondEmpty(call, 204);
     }
 
     private void kill(Call call) throws IOException {
@@ -192,17 +192,17 @@ public final class ContainerCalls {
             throw new ContainersException(
                     refused.reason(), "cannot kill container: %s: %s".formatted(call.name("name"), refused.text()));
         }
-        JsonBodies.empty(call, 204);
+        JsonBodies.respondEmpty(call, 204);
     }
 
     private void pause(Call call) throws IOException {
         containers.pause(lookup.require(call.name("name")).id());
-        JsonBodies.empty(call, 204);
+        JsonBodies.respondEmpty(call, 204);
     }
 
     private void unpause(Call call) throws IOException {
         containers.resume(lookup.require(call.name("name")).id());
-        JsonBodies.empty(call, 204);
+        JsonBodies.respondEmpty(call, 204);
     }
 
     private void rename(Call call) throws IOException {
@@ -212,7 +212,7 @@ public final class ContainerCalls {
             throw new HttpRefusal(400, "Neither old nor new names may be empty");
         }
         try {
-            ContainerCreation.refuseNoName(name, "/" + name);
+            ContainerCreation.validateName(name, "/" + name);
         } catch (ContainersException wrong) {
             throw new HttpRefusal(400, "Error when allocating new name: " + wrong.text());
         }
@@ -224,20 +224,20 @@ public final class ContainerCalls {
         } catch (ContainersException taken) {
             throw new ContainersException(taken.reason(), "Error when allocating new name: " + taken.text());
         }
-        starts.refresh(container.id());
+        starts.refreshNetworks(container.id());
         var details = Map.of("oldName", "/" + container.plan().name());
         watch.publishLater(lookup.require(container.id()), "rename", details, Instant.now());
-        JsonBodies.empty(call, 204);
+        JsonBodies.respondEmpty(call, 204);
     }
 
     private void resize(Call call) throws IOException {
-        int height = ExecCalls.size(call, "height");
-        int width = ExecCalls.size(call, "width");
+        int height = ExecCalls.parseTerminalDimension(call, "height");
+        int width = ExecCalls.parseTerminalDimension(call, "width");
         Container container = lookup.require(call.name("name"));
         containers.resize(container.id(), width, height);
         var size = Map.of("width", Integer.toUnsignedString(width), "height", Integer.toUnsignedString(height));
         watch.publishLater(container, "resize", size, Instant.now());
-        JsonBodies.empty(call, 200);
+        JsonBodies.respondEmpty(call, 200);
     }
 
     private void remove(Call call) throws IOException {
@@ -247,7 +247,7 @@ public final class ContainerCalls {
                 throw new HttpRefusal(500, "Conflict, cannot remove the default link name of the container");
             }
             starts.unlink(call.name("name"));
-            JsonBodies.empty(call, 204);
+            JsonBodies.respondEmpty(call, 204);
             return;
         }
         boolean force = call.query().isSet("force");
@@ -263,11 +263,11 @@ public final class ContainerCalls {
                     "cannot remove container \"%s\": %s"
                             .formatted(container.plan().name(), refused.text()));
         }
-        JsonBodies.empty(call, 204);
+        JsonBodies.respondEmpty(call, 204);
     }
 
     /// @return the size of the container's own files; empty if it runs, restarts or is gone by now
-    private OptionalLong pruned(Container container) throws IOException {
+    private OptionalLong tryPrune(Container container) throws IOException {
         try {
             long written = containers.writtenBytes(container.id());
             containers.remove(container.id(), false);
@@ -291,14 +291,14 @@ public final class ContainerCalls {
             boolean ended = ofTask
                     ? container.state() instanceof ContainerState.Exited
                     : !container.state().isRunning();
-            if (ended && filters.fits(container.plan().labels(), container.createdAt())) {
-                OptionalLong written = pruned(container);
+            if (ended && filters.matches(container.plan().labels(), container.createdAt())) {
+                OptionalLong written = tryPrune(container);
                 reclaimed += written.orElse(0);
                 written.ifPresent(_ -> deleted.add(container.id()));
             }
         }
         watch.publishPruned("container", reclaimed);
         node.put("SpaceReclaimed", reclaimed);
-        JsonBodies.json(call, 200, node);
+        JsonBodies.respondJson(call, 200, node);
     }
 }

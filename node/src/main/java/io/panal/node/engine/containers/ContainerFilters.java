@@ -43,16 +43,16 @@ final class ContainerFilters {
 
     static Filters of(Query query) throws HttpRefusal {
         Filters filters = Filters.of(query, ACCEPTED);
-        refuseOther(filters, "status", "state", STATUSES);
-        refuseOther(filters, "health", "health", HEALTHS);
-        refuse(filters, "exited", Pattern.compile("-?[0-9]{1,9}"), "invalid syntax: it must be an exit code");
-        refuse(filters, "is-task", Pattern.compile("true|false|0|1"), "it must be true or false");
-        refuse(filters, "publish", PORTS, "it is PORT[-PORT][/PROTOCOL]");
-        refuse(filters, "expose", PORTS, "it is PORT[-PORT][/PROTOCOL]");
+        requireKnownValues(filters, "status", "state", STATUSES);
+        requireKnownValues(filters, "health", "health", HEALTHS);
+        requireFormat(filters, "exited", Pattern.compile("-?[0-9]{1,9}"), "invalid syntax: it must be an exit code");
+        requireFormat(filters, "is-task", Pattern.compile("true|false|0|1"), "it must be true or false");
+        requireFormat(filters, "publish", PORTS, "it is PORT[-PORT][/PROTOCOL]");
+        requireFormat(filters, "expose", PORTS, "it is PORT[-PORT][/PROTOCOL]");
         return filters;
     }
 
-    private static void refuseOther(Filters filters, String filter, String what, List<String> known)
+    private static void requireKnownValues(Filters filters, String filter, String what, List<String> known)
             throws HttpRefusal {
         for (String value : filters.all(filter)) {
             if (!known.contains(value)) {
@@ -64,7 +64,7 @@ final class ContainerFilters {
         }
     }
 
-    private static void refuse(Filters filters, String filter, Pattern form, String reason) throws HttpRefusal {
+    private static void requireFormat(Filters filters, String filter, Pattern form, String reason) throws HttpRefusal {
         for (String value : filters.all(filter)) {
             if (!form.matcher(value).matches()) {
                 throw new HttpRefusal(400, "invalid filter '%s=%s': %s".formatted(filter, value, reason));
@@ -73,52 +73,52 @@ final class ContainerFilters {
     }
 
     /// Whether the filters can match containers that do not run.
-    static boolean wantsEnded(Filters filters) {
+    static boolean includesStopped(Filters filters) {
         return !filters.all("status").isEmpty() || !filters.all("exited").isEmpty();
     }
 
-    static boolean fits(Container container, Filters filters) {
+    static boolean matches(Container container, Filters filters) {
         var labels = container.plan().labels();
-        return filters.prefix("id", container.id())
-                && named(container.plan().name(), filters.all("name"))
-                && filters.labels("label", labels)
-                && filters.exact("status", ContainerJson.status(container))
-                && filters.exact(
+        return filters.matchesPrefix("id", container.id())
+                && matchesName(container.plan().name(), filters.all("name"))
+                && filters.matchesLabels("label", labels)
+                && filters.matchesExactly("status", ContainerJson.status(container))
+                && filters.matchesExactly(
                         "health",
-                        container.health().map(health -> health.status().word()).orElse("none"))
-                && exited(container.state(), filters)
-                && ancestor(container, filters)
-                && isTask(container.isOfTask(), filters)
-                && mounted(container, filters)
-                && networked(container, filters)
-                && published(container, filters);
+                        container.health().map(health -> health.status().apiName()).orElse("none"))
+                && matchesExitCode(container.state(), filters)
+                && matchesAncestor(container, filters)
+                && matchesIsTask(container.isOfTask(), filters)
+                && matchesVolume(container, filters)
+                && matchesNetwork(container, filters)
+                && matchesPublish(container, filters);
     }
 
-    private static boolean isTask(boolean is, Filters filters) {
-        return filters.exact("is-task", String.valueOf(is)) || filters.exact("is-task", is ? "1" : "0");
+    private static boolean matchesIsTask(boolean is, Filters filters) {
+        return filters.matchesExactly("is-task", String.valueOf(is)) || filters.matchesExactly("is-task", is ? "1" : "0");
     }
 
     /// Matches ports of the host: `8080`, `8080/tcp` or `8000-8090/tcp`.
-    private static boolean published(Container container, Filters filters) {
+    private static boolean matchesPublish(Container container, Filters filters) {
         return filters.all("publish").isEmpty()
                 || ContainerDetails.of(container).ports().entrySet().stream()
                         .anyMatch(entry -> entry.getValue().stream()
                                 .anyMatch(binding ->
-                                        isAmong(binding.hostPort(), protocol(entry.getKey()), filters.all("publish"))));
+                                        isPortInRanges(binding.hostPort(), protocol(entry.getKey()), filters.all("publish"))));
     }
 
-    /// Matches ports of the container, in the same formats. [#fits] leaves this filter out, because it needs the
-    /// image.
+    /// Matches ports of the container, in the same formats. [#matches] leaves this filter out, because it needs
+    /// the image.
     ///
     /// @param ofImage exposed ports, `port/protocol`
-    static boolean exposed(Container container, List<String> ofImage, Filters filters) {
+    static boolean matchesExpose(Container container, List<String> ofImage, Filters filters) {
         ContainerDetails details = ContainerDetails.of(container);
         return Stream.concat(
                         details.config().ports(ofImage).stream(), details.hostConfig().portBindings().keySet().stream())
-                .anyMatch(port -> isAmong(port.split("/", 2)[0], protocol(port), filters.all("expose")));
+                .anyMatch(port -> isPortInRanges(port.split("/", 2)[0], protocol(port), filters.all("expose")));
     }
 
-    private static boolean isAmong(String port, String protocol, List<String> requested) {
+    private static boolean isPortInRanges(String port, String protocol, List<String> requested) {
         return port.matches("[0-9]{1,5}")
                 && requested.stream()
                         .filter(range -> protocol(range).equals(protocol))
@@ -129,11 +129,11 @@ final class ContainerFilters {
     }
 
     /// Docker treats the filter as a regular expression and searches `/name` for it.
-    private static boolean named(String name, List<String> requested) {
-        return requested.isEmpty() || requested.stream().anyMatch(text -> found(text, name));
+    private static boolean matchesName(String name, List<String> requested) {
+        return requested.isEmpty() || requested.stream().anyMatch(text -> matchesNamePattern(text, name));
     }
 
-    private static boolean found(String text, String name) {
+    private static boolean matchesNamePattern(String text, String name) {
         try {
             Pattern pattern = Pattern.compile(text);
             return pattern.matcher("/" + name).find() || pattern.matcher(name).find();
@@ -142,40 +142,40 @@ final class ContainerFilters {
         }
     }
 
-    private static boolean exited(ContainerState state, Filters filters) {
+    private static boolean matchesExitCode(ContainerState state, Filters filters) {
         return filters.all("exited").isEmpty()
                 || (state instanceof ContainerState.Exited ended
-                        && filters.exact("exited", String.valueOf(ended.code())));
+                        && filters.matchesExactly("exited", String.valueOf(ended.code())));
     }
 
-    private static boolean ancestor(Container container, Filters filters) {
+    private static boolean matchesAncestor(Container container, Filters filters) {
         String familiar = ContainerDetails.image(container);
         return filters.all("ancestor").isEmpty()
-                || filters.exact("ancestor", familiar)
-                || filters.exact("ancestor", familiar.replaceFirst("@.*$", ""))
-                || filters.exact("ancestor", familiar.replaceFirst("[:@][^/]*$", ""))
-                || filters.exact("ancestor", container.plan().image());
+                || filters.matchesExactly("ancestor", familiar)
+                || filters.matchesExactly("ancestor", familiar.replaceFirst("@.*$", ""))
+                || filters.matchesExactly("ancestor", familiar.replaceFirst("[:@][^/]*$", ""))
+                || filters.matchesExactly("ancestor", container.plan().image());
     }
 
-    private static boolean mounted(Container container, Filters filters) {
+    private static boolean matchesVolume(Container container, Filters filters) {
         return filters.all("volume").isEmpty()
                 || container.plan().mounts().stream()
-                        .anyMatch(mount -> filters.exact("volume", mount.target())
-                                || (mount instanceof MountPlan.Bind bind && filters.exact("volume", bind.source()))
+                        .anyMatch(mount -> filters.matchesExactly("volume", mount.target())
+                                || (mount instanceof MountPlan.Bind bind && filters.matchesExactly("volume", bind.source()))
                                 || (mount instanceof MountPlan.Volume volume
-                                        && filters.exact("volume", Volumes.nameOf(Path.of(volume.source())))));
+                                        && filters.matchesExactly("volume", Volumes.nameOf(Path.of(volume.source())))));
     }
 
-    private static boolean networked(Container container, Filters filters) {
+    private static boolean matchesNetwork(Container container, Filters filters) {
         ContainerDetails details = ContainerDetails.of(container);
         String mode = details.networkMode();
         if (!details.taskNetworks().isEmpty()) {
             return details.taskNetworks().stream()
                     .anyMatch(network ->
-                            filters.exact("network", network.name()) || filters.exact("network", network.id()));
+                            filters.matchesExactly("network", network.name()) || filters.matchesExactly("network", network.id()));
         }
         return details.endpoints().isEmpty()
-                ? filters.exact("network", mode.equals("default") ? "bridge" : mode)
-                : details.endpoints().stream().anyMatch(endpoint -> filters.exact("network", endpoint.network()));
+                ? filters.matchesExactly("network", mode.equals("default") ? "bridge" : mode)
+                : details.endpoints().stream().anyMatch(endpoint -> filters.matchesExactly("network", endpoint.network()));
     }
 }

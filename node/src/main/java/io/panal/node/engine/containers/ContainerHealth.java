@@ -14,13 +14,13 @@ final class ContainerHealth {
     private ContainerHealth() {}
 
     /// The text that `docker ps` appends to a container's status.
-    static String suffix(Container container) {
+    static String statusSuffix(Container container) {
         return container
                 .health()
                 .map(Health::status)
                 .map(status -> switch (status) {
                     case STARTING -> " (health: starting)";
-                    case HEALTHY, UNHEALTHY -> " (%s)".formatted(status.word());
+                    case HEALTHY, UNHEALTHY -> " (%s)".formatted(status.apiName());
                 })
                 .orElse("");
     }
@@ -30,16 +30,16 @@ final class ContainerHealth {
         return JsonBodies.object()
                 .put(
                         "Status",
-                        container.health().map(health -> health.status().word()).orElse("none"))
+                        container.health().map(health -> health.status().apiName()).orElse("none"))
                 .put(
                         "FailingStreak",
                         container.health().map(Health::failingStreak).orElse(0));
     }
 
     /// `State.Health`.
-    static ObjectNode shown(Health health) {
+    static ObjectNode toJson(Health health) {
         ObjectNode node = JsonBodies.object();
-        node.put("Status", health.status().word());
+        node.put("Status", health.status().apiName());
         node.put("FailingStreak", health.failingStreak());
         ArrayNode log = node.putArray("Log");
         for (Health.Probe probe : health.log()) {
@@ -53,20 +53,20 @@ final class ContainerHealth {
     }
 
     /// `Config.Healthcheck`.
-    static ObjectNode shown(HealthPlan plan) {
+    static ObjectNode toJson(HealthPlan plan) {
         ObjectNode node = JsonBodies.object();
         node.set("Test", Codec.JSON.tree(plan.test()));
-        span(node, "Interval", plan.interval());
-        span(node, "Timeout", plan.timeout());
-        span(node, "StartPeriod", plan.startPeriod());
-        span(node, "StartInterval", plan.startInterval());
+        putNanosUnlessZero(node, "Interval", plan.interval());
+        putNanosUnlessZero(node, "Timeout", plan.timeout());
+        putNanosUnlessZero(node, "StartPeriod", plan.startPeriod());
+        putNanosUnlessZero(node, "StartInterval", plan.startInterval());
         if (plan.retries() != 0) {
             node.put("Retries", plan.retries());
         }
         return node;
     }
 
-    private static void span(ObjectNode node, String key, Duration span) {
+    private static void putNanosUnlessZero(ObjectNode node, String key, Duration span) {
         if (!span.isZero()) {
             node.put(key, span.toNanos());
         }

@@ -73,28 +73,28 @@ public final class ContainerJson {
         return switch (container.state()) {
             case ContainerState.Created _ -> "Created";
             case ContainerState.Running running ->
-                "Up " + since(running.startedAt())
-                        + (running.paused() ? " (Paused)" : ContainerHealth.suffix(container));
+                "Up " + formatTimeSince(running.startedAt())
+                        + (running.paused() ? " (Paused)" : ContainerHealth.statusSuffix(container));
             case ContainerState.Exited exited ->
                 "%s (%d) %s ago"
                         .formatted(
                                 container.restarts().pending() ? "Restarting" : "Exited",
                                 exited.code(),
-                                since(exited.finishedAt()));
+                                formatTimeSince(exited.finishedAt()));
         };
     }
 
-    private String since(Instant at) {
+    private String formatTimeSince(Instant at) {
         return Durations.human(Duration.between(at, clock.instant()).toSeconds());
     }
 
-    private Optional<StoredImage> image(Container container) throws ContainersException {
+    private Optional<StoredImage> findImage(Container container) throws ContainersException {
         // The image's name may mean another image now.
         String made = containers
                 .images()
                 .nameOf(container.image())
                 .orElse(container.plan().image());
-        return containers.images().findWhole(made);
+        return containers.images().findIntact(made);
     }
 
     /// The container's command, beginning with the program.
@@ -113,7 +113,7 @@ public final class ContainerJson {
     }
 
     /// Like dockerd, quotes arguments with spaces, but not the program.
-    private static String line(List<String> command) {
+    private static String formatCommand(List<String> command) {
         return Stream.concat(
                         command.stream().limit(1),
                         command.stream().skip(1).map(word -> word.contains(" ") ? "'" + word + "'" : word))
@@ -131,21 +131,21 @@ public final class ContainerJson {
 
         private Listing() {}
 
-        /// @param isMeasured whether to add the sizes, see [ContainerJson#measure]
+        /// @param isMeasured whether to add the sizes, see [ContainerJson#addSizes]
         public ObjectNode entry(Container container, boolean isMeasured) throws IOException {
             ContainerDetails details = ContainerDetails.of(container);
             List<Object> key = List.of(
                     container.image(), container.plan().image(), ContainerDetails.image(container), details.isOfUser());
             CachedImage image = images.get(key);
             if (image == null) {
-                Optional<StoredImage> made = image(container);
+                Optional<StoredImage> made = findImage(container);
                 String id = imageId(container, made);
-                image = new CachedImage(made, id, called(container, details, id), manifest(made));
+                image = new CachedImage(made, id, imageDisplayName(container, details, id), manifest(made));
                 images.put(key, image);
             }
-            ObjectNode node = listed(container, details, image);
+            ObjectNode node = toListEntry(container, details, image);
             if (isMeasured) {
-                measure(node, container, image.stored());
+                addSizes(node, container, image.stored());
             }
             return node;
         }
@@ -153,27 +153,27 @@ public final class ContainerJson {
 
     private record CachedImage(Optional<StoredImage> stored, String id, String called, Optional<ObjectNode> manifest) {}
 
-    private ObjectNode listed(Container container, ContainerDetails details, CachedImage image) {
+    private ObjectNode toListEntry(Container container, ContainerDetails details, CachedImage image) {
         ObjectNode node = JsonBodies.object();
         node.put("Id", container.id());
         node.putArray("Names").add("/" + container.plan().name());
         node.put("Image", image.called());
         node.put("ImageID", image.id());
-        node.put("Command", line(command(container, image.stored())));
+        node.put("Command", formatCommand(command(container, image.stored())));
         node.put("Created", container.createdAt().getEpochSecond());
-        node.set("Ports", ports(container, details, image.stored()).listed());
+        node.set("Ports", ports(container, details, image.stored()).toListJson());
         ObjectNode labels = node.putObject("Labels");
         new TreeMap<>(container.plan().labels()).forEach(labels::put);
         node.put("State", status(container));
         node.put("Status", statusLine(container));
-        node.putObject("HostConfig").put("NetworkMode", details.shownMode());
+        node.putObject("HostConfig").put("NetworkMode", details.displayNetworkMode());
         Map<String, String> annotations = details.hostConfig().annotations();
         if (!annotations.isEmpty()) {
             node.withObjectProperty("HostConfig").set("Annotations", Codec.JSON.tree(annotations));
         }
         node.set("Health", ContainerHealth.summary(container));
         image.manifest().ifPresent(manifest -> node.set("ImageManifestDescriptor", manifest));
-        node.putObject("NetworkSettings").set("Networks", networks.shown(container, details));
+        node.putObject("NetworkSettings").set("Networks", networks.toJson(container, details));
         node.set("Mounts", mounts(container.plan(), details));
         return node;
     }
@@ -183,7 +183,7 @@ public final class ContainerJson {
     }
 
     /// The image's name as its user wrote it, or its id if the name means another image now.
-    private String called(Container container, ContainerDetails details, String id) throws ContainersException {
+    private String imageDisplayName(Container container, ContainerDetails details, String id) throws ContainersException {
         String asked = ContainerDetails.image(container);
         ImageNames names = new ImageNames(containers.images());
         boolean isSame = !names.isDamaged(asked)
@@ -201,11 +201,11 @@ public final class ContainerJson {
     }
 
     /// Adds the size of the files that the container has written, and of these with its image.
-    public void measure(ObjectNode node, Container container) throws IOException {
-        measure(node, container, image(container));
+    public void addSizes(ObjectNode node, Container container) throws IOException {
+        addSizes(node, container, findImage(container));
     }
 
-    private void measure(ObjectNode node, Container container, Optional<StoredImage> image) throws IOException {
+    private void addSizes(ObjectNode node, Container container, Optional<StoredImage> image) throws IOException {
         long written = writtenBytes(container);
         node.put("SizeRw", written);
         node.put("SizeRootFs", written + image.map(StoredImage::sizeBytes).orElse(0L));
@@ -238,7 +238,7 @@ public final class ContainerJson {
 
     /// The ports that the container's image exposes, as `port/protocol`; none if the image has been removed.
     List<String> portsOfImage(Container container) throws ContainersException {
-        return image(container).map(stored -> stored.configuration().ports()).orElse(List.of());
+        return findImage(container).map(stored -> stored.configuration().ports()).orElse(List.of());
     }
 
     /// For a task, shows the mounts of its service, but not its secrets and configs.
@@ -260,9 +260,9 @@ public final class ContainerJson {
                     node.put("Type", "bind");
                     node.put("Source", bind.source());
                     node.put("Destination", bind.target());
-                    node.put("Mode", details.modeOf(bind.target()).orElse(""));
+                    node.put("Mode", details.mountModeOf(bind.target()).orElse(""));
                     node.put("RW", !bind.readOnly());
-                    node.put("Propagation", bind.mode());
+                    node.put("Propagation", bind.effectivePropagation());
                 }
                 case MountPlan.Volume volume -> {
                     node.put("Type", "volume");
@@ -275,7 +275,7 @@ public final class ContainerJson {
                     boolean isNamed = named.contains(volume.target());
                     node.put(
                             "Mode",
-                            details.modeOf(volume.target())
+                            details.mountModeOf(volume.target())
                                     .map(mode -> mode.isEmpty() ? "z" : mode)
                                     .orElse(isNamed ? "z" : ""));
                     node.put("RW", !volume.readOnly());
@@ -284,7 +284,7 @@ public final class ContainerJson {
                 case MountPlan.Image image -> {
                     node.put("Type", "image");
                     node.put("Name", image.name());
-                    node.put("Source", containers.placeOf(image, plan.id()).toString());
+                    node.put("Source", containers.imageMountPath(image, plan.id()).toString());
                     node.put("Destination", image.target());
                     node.put("Mode", "");
                     node.put("RW", false);
@@ -304,20 +304,20 @@ public final class ContainerJson {
     }
 
     /// `GET /containers/X/json`.
-    ObjectNode inspected(Container container, List<String> executions) throws ContainersException {
+    ObjectNode toInspectJson(Container container, List<String> executions) throws ContainersException {
         ContainerDetails details = ContainerDetails.of(container);
-        Optional<StoredImage> image = image(container);
+        Optional<StoredImage> image = findImage(container);
         List<String> command = command(container, image);
         ObjectNode node = JsonBodies.object();
         node.put("Id", container.id());
         node.set("Created", Codec.JSON.tree(container.createdAt()));
         node.put("Path", command.isEmpty() ? "" : command.getFirst());
         node.set("Args", Codec.JSON.tree(command.stream().skip(1).toList()));
-        ObjectNode state = state(container.state());
+        ObjectNode state = stateJson(container.state());
         if (container.restarts().pending()) {
             state.put("Status", "restarting").put("Running", true).put("Restarting", true);
         }
-        container.health().ifPresent(health -> state.set("Health", ContainerHealth.shown(health)));
+        container.health().ifPresent(health -> state.set("Health", ContainerHealth.toJson(health)));
         node.set("State", state);
         node.put("Image", imageId(container, image));
         Path log = containers.logPath(container.id());
@@ -334,23 +334,23 @@ public final class ContainerJson {
         node.put("ProcessLabel", "");
         node.put("AppArmorProfile", containers.appArmorOf(container.plan()));
         node.set("ExecIDs", executions.isEmpty() ? Codec.JSON.tree(Optional.empty()) : Codec.JSON.tree(executions));
-        node.set("HostConfig", HostConfigs.shown(container.plan(), details));
+        node.set("HostConfig", HostConfigs.toJson(container.plan(), details));
         new LinkNames(new ContainerLookup(containers))
-                .shown(container)
+                .formatLinks(container)
                 .ifPresent(links -> node.withObjectProperty("HostConfig").set("Links", Codec.JSON.tree(links)));
         node.putObject("Storage").putObject("RootFS").putObject("Snapshot").put("Name", "overlayfs");
         manifest(image).ifPresent(manifest -> node.set("ImageManifestDescriptor", manifest));
         node.set("Mounts", mounts(container.plan(), details));
-        node.set("Config", config(container, details));
+        node.set("Config", configJson(container, details));
         ObjectNode network = node.putObject("NetworkSettings");
         network.put("SandboxID", networks.sandboxId(container));
         network.put("SandboxKey", networks.namespace(container));
-        network.set("Ports", ports(container, details, image).inspected());
-        network.set("Networks", networks.shown(container, details));
+        network.set("Ports", ports(container, details, image).toInspectJson());
+        network.set("Networks", networks.toJson(container, details));
         return node;
     }
 
-    private static ObjectNode state(ContainerState state) {
+    private static ObjectNode stateJson(ContainerState state) {
         ObjectNode node = JsonBodies.object();
         node.put("Status", status(state));
         node.put("Running", state.isRunning());
@@ -359,11 +359,11 @@ public final class ContainerJson {
         node.put("OOMKilled", state instanceof ContainerState.Exited exited && exited.outOfMemory());
         node.put("Dead", false);
         switch (state) {
-            case ContainerState.Created created -> end(node, 0, created.code(), created.error(), ZERO_TIME, ZERO_TIME);
+            case ContainerState.Created created -> putProcessState(node, 0, created.code(), created.error(), ZERO_TIME, ZERO_TIME);
             case ContainerState.Running running ->
-                end(node, running.pid(), 0, "", running.startedAt().toString(), ZERO_TIME);
+                putProcessState(node, running.pid(), 0, "", running.startedAt().toString(), ZERO_TIME);
             case ContainerState.Exited exited ->
-                end(
+                putProcessState(
                         node,
                         0,
                         exited.code(),
@@ -374,7 +374,7 @@ public final class ContainerJson {
         return node;
     }
 
-    private static void end(ObjectNode node, int pid, int code, String error, String started, String finished) {
+    private static void putProcessState(ObjectNode node, int pid, int code, String error, String started, String finished) {
         node.put("Pid", pid);
         node.put("ExitCode", code);
         node.put("Error", error);
@@ -382,9 +382,9 @@ public final class ContainerJson {
         node.put("FinishedAt", finished);
     }
 
-    private ObjectNode config(Container container, ContainerDetails details) throws ContainersException {
+    private ObjectNode configJson(Container container, ContainerDetails details) throws ContainersException {
         ContainerPlan plan = container.plan();
-        Optional<ImageConfiguration> image = image(container).map(StoredImage::configuration);
+        Optional<ImageConfiguration> image = findImage(container).map(StoredImage::configuration);
         ObjectNode node = JsonBodies.object();
         node.put("Hostname", plan.host().names().hostname());
         node.put("Domainname", plan.host().names().domain());
@@ -395,7 +395,7 @@ public final class ContainerJson {
         node.put("AttachStdin", streams.attachStdin());
         node.put("AttachStdout", streams.attachStdout());
         node.put("AttachStderr", streams.attachStderr());
-        ObjectNode exposed = exposed(details, image);
+        ObjectNode exposed = exposedPorts(details, image);
         if (!exposed.isEmpty()) {
             node.set("ExposedPorts", exposed);
         }
@@ -438,7 +438,7 @@ public final class ContainerJson {
                 .ifPresent(signal -> node.put("StopSignal", signal));
         plan.process().stopSignal().ifPresent(signal -> node.put("StopSignal", signal));
         details.config().command().stopTimeout().ifPresent(seconds -> node.put("StopTimeout", seconds));
-        plan.host().health().ifPresent(health -> node.set("Healthcheck", ContainerHealth.shown(health)));
+        plan.host().health().ifPresent(health -> node.set("Healthcheck", ContainerHealth.toJson(health)));
         if (details.config()
                 .healthcheck()
                 .filter(check -> check.test().equals(List.of("NONE")))
@@ -456,7 +456,7 @@ public final class ContainerJson {
         return volumes;
     }
 
-    private static ObjectNode exposed(ContainerDetails details, Optional<ImageConfiguration> image) {
+    private static ObjectNode exposedPorts(ContainerDetails details, Optional<ImageConfiguration> image) {
         ObjectNode exposed = JsonBodies.object();
         image.ifPresent(configuration -> configuration.ports().forEach(exposed::putObject));
         details.config().exposedPorts().keySet().forEach(exposed::putObject);

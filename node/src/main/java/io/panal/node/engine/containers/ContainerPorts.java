@@ -27,7 +27,7 @@ record ContainerPorts(Map<String, List<PortBinding>> bindings) {
     /// Containers that an earlier release has started may have a port without a protocol.
     ContainerPorts {
         Map<String, List<PortBinding>> merged = new TreeMap<>();
-        bindings.forEach((port, published) -> merged.computeIfAbsent(ExposedPorts.usual(port), _ -> new ArrayList<>())
+        bindings.forEach((port, published) -> merged.computeIfAbsent(ExposedPorts.normalize(port), _ -> new ArrayList<>())
                 .addAll(published));
         bindings = merged;
     }
@@ -56,7 +56,7 @@ record ContainerPorts(Map<String, List<PortBinding>> bindings) {
                             published.stream()
                                     .flatMap(binding -> publishedOn.stream()
                                             .flatMap(usual ->
-                                                    addresses(binding, port, usual.isEmpty() ? ALL : usual).stream())
+                                                    hostAddresses(binding, port, usual.isEmpty() ? ALL : usual).stream())
                                             .filter(isRouted.negate())
                                             .map(address -> new PortBinding(address, binding.hostPort())))
                                     .toList()));
@@ -69,7 +69,7 @@ record ContainerPorts(Map<String, List<PortBinding>> bindings) {
     ///
     /// @param port `number/protocol`; UDP and SCTP over IPv6 do not reach a program that listens only on IPv4
     /// @param usual the address of bindings that name none
-    private static List<String> addresses(PortBinding binding, String port, String usual) {
+    private static List<String> hostAddresses(PortBinding binding, String port, String usual) {
         if (!binding.hostIp().isEmpty()) {
             return List.of(binding.hostIp());
         }
@@ -78,30 +78,30 @@ record ContainerPorts(Map<String, List<PortBinding>> bindings) {
     }
 
     /// `Ports` of `GET /containers/json`.
-    ArrayNode listed() {
+    ArrayNode toListJson() {
         ArrayNode ports = JsonBodies.object().putArray("Ports");
         bindings.forEach((port, published) -> {
             if (published.isEmpty()) {
-                describe(ports.addObject(), port);
+                putPrivatePort(ports.addObject(), port);
             }
             for (PortBinding binding : published) {
                 ObjectNode node = ports.addObject();
                 node.put("IP", binding.hostIp());
-                describe(node, port);
+                putPrivatePort(node, port);
                 node.put("PublicPort", Integer.parseInt(binding.hostPort()));
             }
         });
         return ports;
     }
 
-    private static void describe(ObjectNode node, String port) {
+    private static void putPrivatePort(ObjectNode node, String port) {
         String[] parts = port.split("/", 2);
         node.put("PrivatePort", Integer.parseInt(parts[0]));
         node.put("Type", parts[1]);
     }
 
     /// `NetworkSettings.Ports` of `GET /containers/X/json`.
-    ObjectNode inspected() {
+    ObjectNode toInspectJson() {
         ObjectNode node = JsonBodies.object();
         bindings.forEach((port, published) -> {
             if (published.isEmpty()) {

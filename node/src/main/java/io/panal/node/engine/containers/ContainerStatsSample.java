@@ -27,42 +27,42 @@ record ContainerStatsSample(
     private static final long UNLIMITED = 1L << 62;
 
     /// Adds the present measurement; for a container that does not run, only the empty fields.
-    static void describe(ObjectNode node, Optional<ContainerStatsSample> before, Optional<ContainerStatsSample> now) {
+    static void putStats(ObjectNode node, Optional<ContainerStatsSample> before, Optional<ContainerStatsSample> now) {
         ObjectNode pids = node.putObject("pids_stats");
-        now.ifPresent(measured -> measured.describePids(pids));
-        describeBlocks(node.putObject("blkio_stats"), now);
+        now.ifPresent(measured -> measured.putPidStats(pids));
+        putBlkioStats(node.putObject("blkio_stats"), now);
         node.put("num_procs", 0);
         node.putObject("storage_stats");
-        describeProcessor(node.putObject("cpu_stats"), now);
-        describeProcessor(node.putObject("precpu_stats"), before);
+        putCpuStats(node.putObject("cpu_stats"), now);
+        putCpuStats(node.putObject("precpu_stats"), before);
         ObjectNode memory = node.putObject("memory_stats");
         now.ifPresent(measured -> {
-            measured.describeMemory(memory);
+            measured.putMemoryStats(memory);
             ObjectNode networks = node.putObject("networks");
             measured.traffic.forEach((device, traffic) -> traffic.writeTo(networks.putObject(device)));
         });
     }
 
-    private void describePids(ObjectNode node) {
+    private void putPidStats(ObjectNode node) {
         node.put("current", container.pids());
         if (container.pidsLimit() > 0 && container.pidsLimit() < UNLIMITED) {
             node.put("limit", container.pidsLimit());
         }
     }
 
-    private static void describeBlocks(ObjectNode node, Optional<ContainerStatsSample> now) {
-        describeMoved(
+    private static void putBlkioStats(ObjectNode node, Optional<ContainerStatsSample> now) {
+        putBlkioCounters(
                 node,
                 "io_service_bytes_recursive",
                 now.map(measured -> measured.container.blocks().bytes()));
-        describeMoved(
+        putBlkioCounters(
                 node,
                 "io_serviced_recursive",
                 now.map(measured -> measured.container.blocks().requests()));
-        UNCOUNTED.forEach(name -> describeMoved(node, name, now.map(_ -> List.of())));
+        UNCOUNTED.forEach(name -> putBlkioCounters(node, name, now.map(_ -> List.of())));
     }
 
-    private static void describeMoved(ObjectNode node, String name, Optional<List<Statistics.BlockIoCounter>> moved) {
+    private static void putBlkioCounters(ObjectNode node, String name, Optional<List<Statistics.BlockIoCounter>> moved) {
         if (moved.isEmpty()) {
             node.putNull(name);
             return;
@@ -77,9 +77,9 @@ record ContainerStatsSample(
         }
     }
 
-    private static void describeProcessor(ObjectNode node, Optional<ContainerStatsSample> measured) {
+    private static void putCpuStats(ObjectNode node, Optional<ContainerStatsSample> measured) {
         ObjectNode usage = node.putObject("cpu_usage");
-        Optional<Statistics.Cpu> processor = measured.map(one -> one.container.processor());
+        Optional<Statistics.Cpu> processor = measured.map(one -> one.container.cpu());
         usage.put("total_usage", processor.map(Statistics.Cpu::nanos).orElse(0L));
         List<Long> cores = processor.map(Statistics.Cpu::coreNanos).orElse(List.of());
         if (!cores.isEmpty()) {
@@ -105,10 +105,10 @@ record ContainerStatsSample(
                         processor.map(Statistics.Cpu::throttledNanos).orElse(0L));
     }
 
-    private void describeMemory(ObjectNode node) {
+    private void putMemoryStats(ObjectNode node) {
         node.put("usage", container.memory().bytes());
-        if (container.memory().mostBytes() > 0) {
-            node.put("max_usage", container.memory().mostBytes());
+        if (container.memory().peakBytes() > 0) {
+            node.put("max_usage", container.memory().peakBytes());
         }
         ObjectNode details = node.putObject("stats");
         new TreeMap<>(container.memory().details()).forEach(details::put);

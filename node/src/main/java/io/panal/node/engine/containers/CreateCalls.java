@@ -31,7 +31,7 @@ public final class CreateCalls {
 
     private void create(Call call) throws IOException {
         HostRequests.ParsedBody<CreateContainer> read =
-                HostRequests.creation(JsonBodies.text(call), call.version().minor());
+                HostRequests.readContainerCreate(JsonBodies.readString(call), call.version().minor());
         ObjectNode node = JsonBodies.object().put("Id", "");
         ArrayNode warnings = node.putArray("Warnings");
         read.warnings().forEach(warnings::add);
@@ -43,6 +43,6 @@ public final class CreateCalls {
         }
         var created = creation.create(read.body(), call.query().text("name").replaceFirst("^/", ""));
         created.warnings().forEach(warnings::add);
-        JsonBodies.json(call, 201, node.put("Id", created.container().id()));
+        JsonBodies.respondJson(call, 201, node.put("Id", created.container().id()));
     }
 }

@@ -63,7 +63,7 @@ final class DetachKeys extends FilterInputStream {
             if (count < 0 && (detached || typed == 0)) {
                 return -1;
             }
-            passing = ByteBuffer.wrap(sorted(piece, count));
+            passing = ByteBuffer.wrap(removeDetachSequence(piece, count));
         }
         int count = Math.min(length, passing.remaining());
         passing.get(target, offset, count);
@@ -72,14 +72,14 @@ final class DetachKeys extends FilterInputStream {
 
     /// @param count negative at the end of the input
     /// @return bytes that do not belong to the sequence
-    private byte[] sorted(byte[] piece, int count) {
+    private byte[] removeDetachSequence(byte[] piece, int count) {
         var plain = new ByteArrayOutputStream();
         if (count < 0) {
-            giveBack(plain);
+            flushPartialMatch(plain);
         }
         for (int i = 0; i < count && !detached; i++) {
             if (piece[i] != keys[typed]) {
-                giveBack(plain);
+                flushPartialMatch(plain);
             }
             if (piece[i] == keys[typed]) {
                 typed++;
@@ -91,7 +91,7 @@ final class DetachKeys extends FilterInputStream {
         return plain.toByteArray();
     }
 
-    private void giveBack(ByteArrayOutputStream plain) {
+    private void flushPartialMatch(ByteArrayOutputStream plain) {
         plain.write(keys, 0, typed);
         typed = 0;
     }

@@ -69,18 +69,18 @@ public final class ExecCalls {
             Optional<Execution> started,
             Optional<Integer> failure) {
         boolean isRunning() {
-            return started.isPresent() && started.get().code().isEmpty();
+            return started.isPresent() && started.get().exitCode().isEmpty();
         }
 
         boolean isEnded() {
-            return started.isPresent() && started.get().code().isPresent();
+            return started.isPresent() && started.get().exitCode().isPresent();
         }
 
         ExecInstance startedAs(Execution execution) {
             return new ExecInstance(id, container, plan, detachKeys, Optional.of(execution), Optional.empty());
         }
 
-        boolean isTried() {
+        boolean isStartAttempted() {
             return started.isPresent() || failure.isPresent();
         }
 
@@ -97,14 +97,14 @@ public final class ExecCalls {
     }
 
     /// Returns the ids of a container's running processes.
-    synchronized List<String> of(String container) {
+    synchronized List<String> runningExecIds(String container) {
         return asked.values().stream()
                 .filter(exec -> exec.container().equals(container) && exec.isRunning())
                 .map(ExecInstance::id)
                 .toList();
     }
 
-    private synchronized void keep(ExecInstance exec) {
+    private synchronized void store(ExecInstance exec) {
         asked.put(exec.id(), exec);
         notifyAll();
         if (asked.size() > KEPT) {
@@ -126,8 +126,8 @@ public final class ExecCalls {
     }
 
     /// Finds a container that can run another process.
-    private Container active(String name) throws IOException {
-        Container container = containers.afterBriefPause(host.settled(name));
+    private Container requireRunningContainer(String name) throws IOException {
+        Container container = containers.awaitBriefPauseEnd(host.requireSettled(name));
         if (container.restarts().pending()) {
             throw new HttpRefusal(
                     409, "Container %s is restarting, wait until the container is running".formatted(container.id()));
@@ -146,7 +146,7 @@ public final class ExecCalls {
         if (body.cmd().isEmpty()) {
             throw new HttpRefusal(400, "No exec command specified");
         }
-        Container container = active(call.name("name"));
+        Container container = requireRunningContainer(call.name("name"));
         try {
             byte[] _ = DetachKeys.parse(body.detachKeys());
         } catch (HttpRefusal _) {
@@ -158,8 +158,8 @@ public final class ExecCalls {
         var plan = new ExecPlan(
                 body.cmd(),
                 body.env(),
-                text(body.user()),
-                text(body.workingDir()),
+                nonEmpty(body.user()),
+                nonEmpty(body.workingDir()),
                 body.tty(),
                 body.attachStdin(),
                 body.privileged(),
@@ -168,11 +168,11 @@ public final class ExecCalls {
         random.nextBytes(bytes);
         String id = HexFormat.of().formatHex(bytes);
         var exec = new ExecInstance(id, container.id(), plan, body.detachKeys(), Optional.empty(), Optional.empty());
-        keep(exec);
-        publish(exec, "exec_create: " + commandLine(plan), Map.of());
+        store(exec);
+        publishEvent(exec, "exec_create: " + commandLine(plan), Map.of());
         ObjectNode node = JsonBodies.object();
         node.put("Id", id);
-        JsonBodies.json(call, 201, node);
+        JsonBodies.respondJson(call, 201, node);
     }
 
     /// The program, a space, and its arguments: Docker keeps the space even without arguments.
@@ -181,23 +181,23 @@ public final class ExecCalls {
         return words.getFirst() + " " + String.join(" ", words.subList(1, words.size()));
     }
 
-    private static Optional<String> text(String said) {
+    private static Optional<String> nonEmpty(String said) {
         return Optional.of(said).filter(text -> !text.isEmpty());
     }
 
     private void start(Call call) throws IOException {
         StartExecution body = JsonBodies.read(call, StartExecution.class);
         ExecInstance exec = require(call.name("id"));
-        Container _ = active(exec.container());
-        if (exec.isTried()) {
+        Container _ = requireRunningContainer(exec.container());
+        if (exec.isStartAttempted()) {
             boolean runs = exec.isRunning();
             throw new HttpRefusal(
                     409, "exec command %s %s".formatted(exec.id(), runs ? "is already running" : "has already run"));
         }
         if (body.detach()) {
-            Execution execution = begin(exec, body);
-            Thread.ofVirtual().name("exec " + exec.id()).start(() -> drop(execution));
-            JsonBodies.empty(call, 200);
+            Execution execution = startProcess(exec, body);
+            Thread.ofVirtual().name("exec " + exec.id()).start(() -> discardOutput(execution));
+            JsonBodies.respondEmpty(call, 200);
             return;
         }
         // The start request decides how the output is sent, whatever terminal the process has.
@@ -206,12 +206,12 @@ public final class ExecCalls {
                 exec.plan().terminal() ? DetachKeys.parse(body.detachKeys().orElse(exec.detachKeys())) : new byte[0];
         String media = LogFrames.mediaType(terminal, call.version().isAtLeast(42));
         // The process starts even if its client leaves at once.
-        call.exchange().whenClientLeaves(() -> {});
+        call.exchange().setDisconnectListener(() -> {});
         try (Duplex duplex = call.exchange().upgrade(media)) {
             var frames = new LogFrames(duplex.output(), terminal);
             Execution execution;
             try {
-                execution = begin(exec, body);
+                execution = startProcess(exec, body);
             } catch (IOException failure) {
                 // The response has already begun: like dockerd, write the reason into it; the exit code tells that
                 // it failed.
@@ -219,12 +219,12 @@ public final class ExecCalls {
                 frames.send(LogStream.STDOUT, line.getBytes(StandardCharsets.UTF_8));
                 return;
             }
-            call.exchange().whenClientLeaves(Thread.currentThread()::interrupt);
-            pump(execution, new DetachKeys(duplex.input(), keys), frames);
+            call.exchange().setDisconnectListener(Thread.currentThread()::interrupt);
+            relayStreams(execution, new DetachKeys(duplex.input(), keys), frames);
         }
     }
 
-    private void publish(ExecInstance exec, String action, Map<String, String> further) {
+    private void publishEvent(ExecInstance exec, String action, Map<String, String> further) {
         Map<String, String> attributes = new TreeMap<>(further);
         attributes.put("execID", exec.id());
         containers
@@ -233,29 +233,29 @@ public final class ExecCalls {
     }
 
     /// Waits for the process's end and publishes it.
-    private void follow(ExecInstance exec, Execution execution) {
-        Interrupts.runOrReturn(() -> publish(exec, "exec_die", Map.of("exitCode", String.valueOf(execution.await()))));
+    private void publishExitWhenDone(ExecInstance exec, Execution execution) {
+        Interrupts.runOrReturn(() -> publishEvent(exec, "exec_die", Map.of("exitCode", String.valueOf(execution.await()))));
     }
 
-    private Execution begin(ExecInstance exec, StartExecution how) throws IOException {
+    private Execution startProcess(ExecInstance exec, StartExecution how) throws IOException {
         ExecPlan plan =
-                TerminalSize.of(how.consoleSize()).map(exec.plan()::sized).orElse(exec.plan());
+                TerminalSize.of(how.consoleSize()).map(exec.plan()::withTerminalSize).orElse(exec.plan());
         try {
-            publish(exec, "exec_start: " + commandLine(exec.plan()), Map.of());
+            publishEvent(exec, "exec_start: " + commandLine(exec.plan()), Map.of());
             Execution execution = containers.exec(exec.container(), plan);
-            keep(exec.startedAs(execution));
-            Thread.ofVirtual().name("exec-end " + exec.id()).start(() -> follow(exec, execution));
+            store(exec.startedAs(execution));
+            Thread.ofVirtual().name("exec-end " + exec.id()).start(() -> publishExitWhenDone(exec, execution));
             return execution;
         } catch (ContainersException failure) {
-            keep(exec.failedWith(CommandExit.of(failure, CommandExit.CANNOT_RUN)));
+            store(exec.failedWith(CommandExit.of(failure, CommandExit.CANNOT_RUN)));
             throw failure;
         } catch (IOException failure) {
-            keep(exec.failedWith(CommandExit.CANNOT_RUN));
+            store(exec.failedWith(CommandExit.CANNOT_RUN));
             throw new HttpRefusal(500, "cannot prepare the command, check the daemon's exec-root: " + failure);
         }
     }
 
-    private static void drop(Execution execution) {
+    private static void discardOutput(Execution execution) {
         try {
             execution.forward((_, _) -> {});
         } catch (IOException nobodyListens) {
@@ -263,11 +263,11 @@ public final class ExecCalls {
         }
     }
 
-    private static void pump(Execution execution, DetachKeys from, LogFrames frames) throws IOException {
+    private static void relayStreams(Execution execution, DetachKeys from, LogFrames frames) throws IOException {
         Thread handler = Thread.currentThread();
         // Nobody interrupts this thread: what a client sent before it left must still arrive.
         Thread.ofVirtual().name("exec input").start(() -> {
-            if (isDetached(from, execution.input().orElseGet(OutputStream::nullOutputStream))) {
+            if (copyInputUntilDetach(from, execution.input().orElseGet(OutputStream::nullOutputStream))) {
                 handler.interrupt();
             }
         });
@@ -280,7 +280,7 @@ public final class ExecCalls {
     }
 
     /// Copies a client's input to the process until the client ends or detaches; the process continues.
-    private static boolean isDetached(DetachKeys from, OutputStream into) {
+    private static boolean copyInputUntilDetach(DetachKeys from, OutputStream into) {
         try {
             try {
                 StreamCopies.copy(from, into);
@@ -297,26 +297,26 @@ public final class ExecCalls {
     }
 
     private void resize(Call call) throws IOException, InterruptedException {
-        int height = size(call, "height");
-        int width = size(call, "width");
-        Container _ = active(require(call.name("id")).container());
+        int height = parseTerminalDimension(call, "height");
+        int width = parseTerminalDimension(call, "width");
+        Container _ = requireRunningContainer(require(call.name("id")).container());
         Execution execution =
-                tried(call.name("id")).started().orElseThrow(() -> new HttpRefusal(400, "exec process is not started"));
-        if (execution.code().isPresent()) {
+                awaitStartAttempt(call.name("id")).started().orElseThrow(() -> new HttpRefusal(400, "exec process is not started"));
+        if (execution.exitCode().isPresent()) {
             throw new HttpRefusal(500, "cannot resize a stopped container: unknown");
         }
         execution.resize(width, height);
-        JsonBodies.empty(call, 200);
+        JsonBodies.respondEmpty(call, 200);
     }
 
     /// Waits for a process's start: a client sets the size as soon as it has the head of the start's response.
-    private synchronized ExecInstance tried(String id) throws IOException, InterruptedException {
+    private synchronized ExecInstance awaitStartAttempt(String id) throws IOException, InterruptedException {
         Deadline deadline = Deadline.after(START_TIMEOUT);
-        while (!require(id).isTried()) {
+        while (!require(id).isStartAttempted()) {
             if (deadline.isOver()) {
                 throw new HttpRefusal(500, "timeout waiting for exec session ready");
             }
-            wait(Math.max(1, deadline.left().toMillis()));
+            wait(Math.max(1, deadline.remaining().toMillis()));
         }
         return require(id);
     }
@@ -324,7 +324,7 @@ public final class ExecCalls {
     /// A measure of a terminal, as an unsigned number.
     ///
     /// @param measure `width` or `height`; the parameter is its first letter
-    static int size(Call call, String measure) throws HttpRefusal {
+    static int parseTerminalDimension(Call call, String measure) throws HttpRefusal {
         String text = call.query().text(measure.substring(0, 1));
         if (text.matches("0*[0-9]{1,10}") && Long.parseLong(text) < 1L << 32) {
             return Integer.parseUnsignedInt(text);
@@ -341,7 +341,7 @@ public final class ExecCalls {
         node.put("Running", exec.isRunning());
         int code = exec.failure()
                 .orElseGet(() -> exec.started()
-                        .map(execution -> execution.code().orElse(0))
+                        .map(execution -> execution.exitCode().orElse(0))
                         .orElse(0));
         boolean over = exec.failure().isPresent() || exec.isEnded();
         if (over) {
@@ -362,6 +362,6 @@ public final class ExecCalls {
         node.put("ContainerID", exec.container());
         node.put("DetachKeys", exec.detachKeys());
         node.put("Pid", exec.started().map(Execution::pid).orElse(0));
-        JsonBodies.json(call, 200, node);
+        JsonBodies.respondJson(call, 200, node);
     }
 }

@@ -69,7 +69,7 @@ final class HostConfigs {
 
     private HostConfigs() {}
 
-    static ObjectNode shown(ContainerPlan plan, ContainerDetails details) {
+    static ObjectNode toJson(ContainerPlan plan, ContainerDetails details) {
         ObjectNode node = defaults(details.isOfTask() ? "" : "no");
         for (var asked : Codec.JSON.tree(details.hostConfig()).properties()) {
             if (!BlankFields.isBlank(asked.getValue())) {
@@ -77,19 +77,19 @@ final class HostConfigs {
             }
         }
         HostPlan host = plan.host();
-        node.set("LogConfig", log(host.log(), node.path("LogConfig")));
+        node.set("LogConfig", logConfigJson(host.log(), node.path("LogConfig")));
         if (!details.hostConfig().files().tmpfs().isEmpty()) {
             node.set("Tmpfs", Codec.JSON.tree(details.hostConfig().files().tmpfs()));
         }
-        node.put("NetworkMode", details.shownMode());
+        node.put("NetworkMode", details.displayNetworkMode());
         node.put("UsernsMode", details.hostConfig().namespaces().usernsMode());
         node.put("Isolation", details.hostConfig().namespaces().isolation());
         node.put("AutoRemove", details.isAutoRemoved());
         node.put("ReadonlyRootfs", host.security().readOnly());
         node.put("Privileged", host.security().privileged());
-        list(node, "CapAdd", host.security().capabilitiesAdded());
-        list(node, "CapDrop", host.security().capabilitiesDropped());
-        list(node, "GroupAdd", host.security().groups());
+        putListOrNull(node, "CapAdd", host.security().capabilitiesAdded());
+        putListOrNull(node, "CapDrop", host.security().capabilitiesDropped());
+        putListOrNull(node, "GroupAdd", host.security().groups());
         if (host.security().sysctls().isEmpty()) {
             node.remove("Sysctls");
         } else {
@@ -110,8 +110,8 @@ final class HostConfigs {
                         .flatMap(IsolationPlan.ExtraSettings::runtime)
                         .orElse(Runtimes.RUNC));
         node.put("Memory", host.limits().memoryBytes());
-        extraLimits(node, host.limits());
-        isolation(node, host);
+        putExtraLimits(node, host.limits());
+        putIsolationFields(node, host);
         if (host.limits().pids() == 0) {
             node.putNull("PidsLimit");
         } else {
@@ -123,8 +123,8 @@ final class HostConfigs {
         return node;
     }
 
-    private static void extraLimits(ObjectNode node, ContainerLimits limits) {
-        ExtraLimits fine = limits.fine();
+    private static void putExtraLimits(ObjectNode node, ContainerLimits limits) {
+        ExtraLimits fine = limits.extraLimits();
         // The default is as much swap as memory.
         node.put("MemorySwap", fine.swapBytes() == 0 ? 2 * limits.memoryBytes() : fine.swapBytes());
         node.put("MemoryReservation", fine.reservedBytes());
@@ -143,9 +143,9 @@ final class HostConfigs {
         node.put("NanoCpus", node.path("CpuQuota").asLong(0) > 0 ? 0 : Math.max(0, limits.nanoCpus()));
     }
 
-    private static void isolation(ObjectNode node, HostPlan host) {
+    private static void putIsolationFields(ObjectNode node, HostPlan host) {
         IsolationPlan isolation = host.isolation();
-        boolean isOwn = isolation.ownGroups().orElse(HostFacts.isCgroupUnified());
+        boolean isOwn = isolation.privateCgroupNamespace().orElse(HostFacts.isCgroupUnified());
         node.put("CgroupnsMode", isOwn ? "private" : "host");
         node.put("OomScoreAdj", isolation.killScore());
         if (host.security().privileged()) {
@@ -175,7 +175,7 @@ final class HostConfigs {
         return node;
     }
 
-    private static void list(ObjectNode node, String key, Collection<String> words) {
+    private static void putListOrNull(ObjectNode node, String key, Collection<String> words) {
         if (words.isEmpty()) {
             node.putNull(key);
         } else {
@@ -184,7 +184,7 @@ final class HostConfigs {
     }
 
     /// @param asked the user's log options
-    private static ObjectNode log(LogPlan plan, JsonNode asked) {
+    private static ObjectNode logConfigJson(LogPlan plan, JsonNode asked) {
         ObjectNode log = JsonBodies.object();
         String driver = asked.path("Type").asString("");
         log.put("Type", driver.isEmpty() ? plan.kept() ? "json-file" : "none" : driver);
@@ -193,7 +193,7 @@ final class HostConfigs {
             return log;
         }
         ObjectNode options = log.putObject("Config");
-        if (LogDriverOptions.isUsualRotation(plan)) {
+        if (LogDriverOptions.isDefaultRotation(plan)) {
             return log;
         }
         if (plan.maxBytes() > 0) {

@@ -30,11 +30,11 @@ record InterfaceCounters(List<Long> received, List<Long> sent) {
         Path process = Path.of("/proc", String.valueOf(pid));
         boolean isHosts = Files.readSymbolicLink(process.resolve("ns/net"))
                 .equals(Files.readSymbolicLink(Path.of("/proc/self/ns/net")));
-        return isHosts ? new TreeMap<>() : read(Files.readAllLines(process.resolve("net/dev")));
+        return isHosts ? new TreeMap<>() : parse(Files.readAllLines(process.resolve("net/dev")));
     }
 
     /// @param lines the lines of `/proc/PID/net/dev`: two lines of titles, then `NAME: NUMBER...`
-    static SortedMap<String, InterfaceCounters> read(List<String> lines) {
+    static SortedMap<String, InterfaceCounters> parse(List<String> lines) {
         SortedMap<String, InterfaceCounters> found = new TreeMap<>();
         for (String line : lines.subList(Math.min(2, lines.size()), lines.size())) {
             int colon = line.lastIndexOf(':');

@@ -26,7 +26,7 @@ public final class LegacyContainerJson {
     private LegacyContainerJson() {}
 
     /// Converts an entry of `GET /containers/json`.
-    public static void list(ObjectNode container, ApiVersion version) {
+    public static void adaptListEntry(ObjectNode container, ApiVersion version) {
         if (!version.isAtLeast(WITHOUT_DEFAULT_NETWORK)) {
             container.remove("Health");
         }
@@ -39,7 +39,7 @@ public final class LegacyContainerJson {
     }
 
     /// Converts `GET /containers/X/json`.
-    static void inspect(ObjectNode container, ApiVersion version) {
+    static void adaptInspectResponse(ObjectNode container, ApiVersion version) {
         if (version.isAtLeast(WITHOUT_DEFAULT_NETWORK)) {
             container.withObjectProperty("Config").remove("MacAddress");
             return;
@@ -48,7 +48,7 @@ public final class LegacyContainerJson {
             container.remove("ImageManifestDescriptor");
         }
         if (!version.isAtLeast(WITHOUT_ID_AMONG_ALIASES)) {
-            addNames(container);
+            addLegacyAliases(container);
         }
         container.remove("Storage");
         ObjectNode driver = container.putObject("GraphDriver");
@@ -68,7 +68,7 @@ public final class LegacyContainerJson {
     }
 
     /// The aliases on users' networks contained the container's short id and host name.
-    private static void addNames(ObjectNode container) {
+    private static void addLegacyAliases(ObjectNode container) {
         String id = container.path("Id").asString("");
         String hostname = container.path("Config").path("Hostname").asString("");
         for (Map.Entry<String, JsonNode> network :

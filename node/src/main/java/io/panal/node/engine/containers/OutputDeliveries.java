@@ -42,7 +42,7 @@ final class OutputDeliveries {
     }
 
     /// The deliveries that are open now.
-    Set<Delivery> present() {
+    Set<Delivery> openDeliveries() {
         return Set.copyOf(open);
     }
 
@@ -53,7 +53,7 @@ final class OutputDeliveries {
                 && open.stream()
                         .anyMatch(one ->
                                 one.container.equals(container) && one.attachment.isOver() && !ignored.contains(one))) {
-            wait(Math.max(1, deadline.left().toMillis()));
+            wait(Math.max(1, deadline.remaining().toMillis()));
         }
     }
 }

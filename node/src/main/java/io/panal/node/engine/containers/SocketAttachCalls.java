@@ -54,14 +54,14 @@ public final class SocketAttachCalls {
             if (call.query().isSet("stream")) {
                 Thread input = Thread.ofVirtual()
                         .name("attach websocket input")
-                        .start(() -> feed(container, attachment, socket, isRequested(call, "stdin")));
+                        .start(() -> forwardInput(container, attachment, socket, isRequested(call, "stdin")));
                 try {
                     attachment.forward((stream, bytes) -> send(call, socket, stream, bytes));
                 } finally {
                     input.interrupt();
                 }
             }
-            socket.end();
+            socket.sendClose();
         }
     }
 
@@ -84,12 +84,12 @@ public final class SocketAttachCalls {
     }
 
     /// Copies input until the client closes the socket.
-    private void feed(Container container, Attachment attachment, WebSocket socket, boolean requested) {
+    private void forwardInput(Container container, Attachment attachment, WebSocket socket, boolean requested) {
         OutputStream input =
                 requested ? new AttachedInput(containers, container, attachment) : OutputStream.nullOutputStream();
         try {
             for (Optional<WebSocket.Message> next = socket.receive(); next.isPresent(); next = socket.receive()) {
-                pass(next.get(), input);
+                writeInput(next.get(), input);
             }
         } catch (IOException over) {
             LOG.log(Level.DEBUG, () -> "websocket ended reason=" + over.getMessage());
@@ -98,7 +98,7 @@ public final class SocketAttachCalls {
     }
 
     /// Drops input that comes too late: the container's last output may still be on its way.
-    private static void pass(WebSocket.Message message, OutputStream input) {
+    private static void writeInput(WebSocket.Message message, OutputStream input) {
         try {
             input.write(
                     switch (message) {

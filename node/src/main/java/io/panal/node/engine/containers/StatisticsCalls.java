@@ -60,11 +60,11 @@ public final class StatisticsCalls {
 
     public void routes(Router router) {
         router.on("GET", "/containers/{name}/top", this::top)
-                .on("GET", "/containers/{name}/changes", this::changes)
+                .on("GET", "/containers/{name}/changes", this::listChangedFiles)
                 .on("GET", "/containers/{name}/stats", this::stats);
     }
 
-    private void changes(Call call) throws IOException {
+    private void listChangedFiles(Call call) throws IOException {
         Container container = lookup.require(call.name("name"));
         ArrayNode list = JsonBodies.object().putArray("changes");
         for (FileChange change : containers.changedFiles(container.id())) {
@@ -72,11 +72,11 @@ public final class StatisticsCalls {
                     .put("Path", change.path())
                     .put("Kind", change.kind().number());
         }
-        JsonBodies.json(call, 200, list);
+        JsonBodies.respondJson(call, 200, list);
     }
 
     private void top(Call call) throws IOException, InterruptedException {
-        Container container = host.settled(call.name("name"));
+        Container container = host.requireSettled(call.name("name"));
         if (!container.state().isRunning()) {
             throw new HttpRefusal(409, "container %s is not running".formatted(container.id()));
         }
@@ -88,10 +88,10 @@ public final class StatisticsCalls {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         try (InputStream output = process.getInputStream()) {
             process.getOutputStream().close();
-            String first = line(output).orElse("");
+            String first = readLine(output).orElse("");
             List<String> titles = List.of(first.strip().split("\\s+"));
             ObjectNode node = JsonBodies.object();
-            node.set("Processes", processes(output, titles, pids));
+            node.set("Processes", readProcessRows(output, titles, pids));
             node.set("Titles", Codec.JSON.tree(titles));
             if (process.waitFor() != 0 || first.isEmpty()) {
                 throw new HttpRefusal(500, "error running ps: " + first);
@@ -100,18 +100,18 @@ public final class StatisticsCalls {
                 throw new HttpRefusal(400, "Couldn't find PID field in ps output");
             }
             watch.publishLater(container, "top", Map.of(), Instant.now());
-            JsonBodies.json(call, 200, node);
+            JsonBodies.respondJson(call, 200, node);
         } finally {
             process.destroy();
         }
     }
 
     /// The rows of these processes. Containers choose their command lines, so only a bounded part is kept.
-    private static ArrayNode processes(InputStream output, List<String> titles, Set<String> pids) throws IOException {
+    private static ArrayNode readProcessRows(InputStream output, List<String> titles, Set<String> pids) throws IOException {
         ArrayNode processes = JsonBodies.object().putArray("Processes");
         int pid = titles.indexOf("PID");
         long bytes = 0;
-        for (Optional<String> line = line(output); line.isPresent(); line = line(output)) {
+        for (Optional<String> line = readLine(output); line.isPresent(); line = readLine(output)) {
             String[] fields = line.get().strip().split("\\s+", titles.size());
             if (pid >= 0 && fields.length > pid && pids.contains(fields[pid])) {
                 bytes += line.get().length();
@@ -126,7 +126,7 @@ public final class StatisticsCalls {
     }
 
     /// The next line's first 128 KiB; empty at the end.
-    private static Optional<String> line(InputStream output) throws IOException {
+    private static Optional<String> readLine(InputStream output) throws IOException {
         var line = new ByteArrayOutputStream();
         int next;
         while ((next = output.read()) >= 0 && next != '\n') {
@@ -151,7 +151,7 @@ public final class StatisticsCalls {
                     Thread.sleep(SAMPLE_INTERVAL);
                 }
                 Optional<ContainerStatsSample> now = sample(container);
-                ObjectNode shown = shown(container, before, now);
+                ObjectNode shown = toStatsJson(container, before, now);
                 if (call.version().isAtLeast(WITH_SYSTEM)) {
                     shown.put("os_type", "linux");
                 }
@@ -171,7 +171,7 @@ public final class StatisticsCalls {
         try {
             return Optional.of(new ContainerStatsSample(
                     containers.statistics(container.id()),
-                    hostNanos(),
+                    hostCpuNanos(),
                     CgroupLimits.memoryBytes(),
                     traffic(running.pid())));
         } catch (ContainersException refused) {
@@ -192,7 +192,7 @@ public final class StatisticsCalls {
         }
     }
 
-    private static long hostNanos() throws IOException {
+    private static long hostCpuNanos() throws IOException {
         String total = Files.readAllLines(Path.of("/proc/stat")).getFirst();
         long ticks = Arrays.stream(total.split("\\s+"))
                 .skip(1)
@@ -202,17 +202,17 @@ public final class StatisticsCalls {
         return ticks * (1_000_000_000L / TICKS_PER_SECOND);
     }
 
-    private static ObjectNode shown(Container container, Optional<ContainerStatsSample> before, Optional<ContainerStatsSample> now) {
+    private static ObjectNode toStatsJson(Container container, Optional<ContainerStatsSample> before, Optional<ContainerStatsSample> now) {
         ObjectNode node = JsonBodies.object();
         node.put("name", "/" + container.plan().name());
         node.put("id", container.id());
-        node.put("read", at(now));
-        node.put("preread", at(before));
-        ContainerStatsSample.describe(node, before, now);
+        node.put("read", formatSampleTime(now));
+        node.put("preread", formatSampleTime(before));
+        ContainerStatsSample.putStats(node, before, now);
         return node;
     }
 
-    private static String at(Optional<ContainerStatsSample> measured) {
+    private static String formatSampleTime(Optional<ContainerStatsSample> measured) {
         return measured.map(one -> one.container().at().toString()).orElse(NEVER);
     }
 }

@@ -44,26 +44,26 @@ public final class UpdateCalls {
 
     private void update(Call call) throws IOException {
         HostRequests.ParsedBody<UpdateContainer> read =
-                HostRequests.update(JsonBodies.text(call), call.version().minor());
+                HostRequests.readContainerUpdate(JsonBodies.readString(call), call.version().minor());
         RestartPolicy policy = read.body().restartPolicy().orElse(new RestartPolicy("", 0));
         RestartPolicies.check(policy);
         Container container = lookup.require(call.name("name"));
         Resources asked = read.body().resources();
         boolean isWeightless =
                 asked.blkioWeight() != 0 && !containers.diskWeights().whole();
-        Resources requested = isWeightless ? asked.unweighted() : asked;
+        Resources requested = isWeightless ? asked.withoutBlkioWeight() : asked;
         ContainerDetails details = ContainerDetails.of(container);
         ContainerLimits before = container.plan().host().limits();
         long quota = details.hostConfig().resources().cpuQuota();
-        refuseTwoShares(container, quota, requested);
-        ContainerLimits after = changed(container, quota, requested);
-        if (details.isAutoRemoved() && RestartPolicies.restarts(policy)) {
+        rejectMixedCpuLimits(container, quota, requested);
+        ContainerLimits after = mergeLimits(container, quota, requested);
+        if (details.isAutoRemoved() && RestartPolicies.isEnabled(policy)) {
             throw conflict(
                     container.id(), "Restart policy cannot be updated because AutoRemove is enabled for the container");
         }
-        describe(container, read.body());
+        updateDetails(container, read.body());
         if (!after.equals(before)) {
-            containers.limit(container.id(), after);
+            containers.updateLimits(container.id(), after);
         }
         watch.publishLater(lookup.require(container.id()), "update", Map.of(), Instant.now());
         ObjectNode node = JsonBodies.object();
@@ -72,23 +72,23 @@ public final class UpdateCalls {
         if (isWeightless) {
             warnings.add(UnsupportedCombinations.NO_WEIGHT);
         }
-        JsonBodies.json(call, 200, node);
+        JsonBodies.respondJson(call, 200, node);
     }
 
     /// CPU limits can be set as a quota or in CPUs; an update cannot switch between the two.
     ///
     /// @param quota the container's present quota; 0 if its limit was set in CPUs
-    private static void refuseTwoShares(Container container, long quota, Resources requested) throws IOException {
+    private static void rejectMixedCpuLimits(Container container, long quota, Resources requested) throws IOException {
         ContainerLimits now = container.plan().host().limits();
         String id = container.id();
         boolean isWeighed = quota <= 0 && now.nanoCpus() > 0;
-        refuse(id, requested.nanoCpus() > 0 && now.fine().periodMicros() > 0, "Nano CPUs", "CPU Period");
-        refuse(id, requested.nanoCpus() > 0 && quota > 0, "Nano CPUs", "CPU Quota");
-        refuse(id, requested.cpuPeriod() > 0 && isWeighed, "CPU Period", "NanoCPUs");
-        refuse(id, requested.cpuQuota() > 0 && isWeighed, "CPU Quota", "NanoCPUs");
+        rejectConflictingOptions(id, requested.nanoCpus() > 0 && now.extraLimits().periodMicros() > 0, "Nano CPUs", "CPU Period");
+        rejectConflictingOptions(id, requested.nanoCpus() > 0 && quota > 0, "Nano CPUs", "CPU Quota");
+        rejectConflictingOptions(id, requested.cpuPeriod() > 0 && isWeighed, "CPU Period", "NanoCPUs");
+        rejectConflictingOptions(id, requested.cpuQuota() > 0 && isWeighed, "CPU Quota", "NanoCPUs");
     }
 
-    private static void refuse(String id, boolean conflicts, String requested, String present) throws IOException {
+    private static void rejectConflictingOptions(String id, boolean conflicts, String requested, String present) throws IOException {
         if (conflicts) {
             throw conflict(
                     id,
@@ -104,10 +104,10 @@ public final class UpdateCalls {
     /// Values that the request omits stay unchanged.
     ///
     /// @param quota the container's present quota
-    private static ContainerLimits changed(Container container, long quota, Resources asked) throws IOException {
+    private static ContainerLimits mergeLimits(Container container, long quota, Resources asked) throws IOException {
         ContainerLimits before = container.plan().host().limits();
-        ContainerLimits requested = ContainerCreation.share(asked, before.memoryBytes());
-        ExtraLimits fine = requested.fine().over(before.fine());
+        ContainerLimits requested = ContainerCreation.updatableLimits(asked, before.memoryBytes());
+        ExtraLimits fine = requested.extraLimits().withFallback(before.extraLimits());
         long memory = requested.memoryBytes() == 0 ? before.memoryBytes() : requested.memoryBytes();
         if (fine.swapBytes() > 0 && fine.swapBytes() < memory) {
             throw conflict(
@@ -137,7 +137,7 @@ public final class UpdateCalls {
     }
 
     /// Stores what only the details contain: the restart policy, and the form of the CPU limit.
-    private void describe(Container container, UpdateContainer asked) throws IOException {
+    private void updateDetails(Container container, UpdateContainer asked) throws IOException {
         ContainerDetails details = ContainerDetails.of(container);
         Optional<RestartPolicy> policy =
                 asked.restartPolicy().filter(requested -> !requested.name().isEmpty());
@@ -149,10 +149,10 @@ public final class UpdateCalls {
                             .formatted(container.plan().name()));
         }
         if (details.isOfUser() && (policy.isPresent() || quota != 0)) {
-            boolean _ = containers.betweenSteps(container.id(), () -> {
+            boolean _ = containers.runLocked(container.id(), () -> {
                 // Another request may have changed the container's networks meanwhile.
                 ContainerDetails now = ContainerDetails.of(lookup.require(container.id()));
-                containers.describe(container.id(), now.updated(policy, quota).origin());
+                containers.updateOrigin(container.id(), now.withUpdate(policy, quota).origin());
                 return true;
             });
         }

@@ -56,18 +56,18 @@ public final class VolumeCalls {
         Optional<Boolean> dangling = filters.flag("dangling");
         for (Volumes.Volume volume : volumes.list()) {
             boolean isUsed = used.contains(volume.data().toString());
-            if (filters.pattern("name", volume.name())
-                    && filters.labels("label", volume.labels())
-                    && filters.exact("driver", "local")
+            if (filters.matchesPattern("name", volume.name())
+                    && filters.matchesLabels("label", volume.labels())
+                    && filters.matchesExactly("driver", "local")
                     && dangling.map(isDangling -> isDangling != isUsed).orElse(true)) {
-                list.add(shown(volume));
+                list.add(toJson(volume));
             }
         }
         node.putNull("Warnings");
-        JsonBodies.json(call, 200, node);
+        JsonBodies.respondJson(call, 200, node);
     }
 
-    private static ObjectNode shown(Volumes.Volume volume) {
+    private static ObjectNode toJson(Volumes.Volume volume) {
         ObjectNode node = JsonBodies.object();
         node.set("CreatedAt", Codec.JSON.tree(volume.createdAt()));
         node.put("Driver", "local");
@@ -81,10 +81,10 @@ public final class VolumeCalls {
 
     private void create(Call call) throws IOException {
         CreateVolume body = JsonBodies.read(call, CreateVolume.class);
-        String name = body.name().isEmpty() ? Volumes.freshName() : body.name();
+        String name = body.name().isEmpty() ? Volumes.randomName() : body.name();
         var wish = new Volumes.RequestedVolume(name, body.driver(), body.driverOpts(), "");
         HostRequests.checkLabels(body.labels());
-        JsonBodies.json(call, 201, shown(containerVolumes.ensure(wish, body.labels())));
+        JsonBodies.respondJson(call, 201, toJson(containerVolumes.ensure(wish, body.labels())));
     }
 
     /// @throws HttpRefusal if such a volume is impossible
@@ -93,13 +93,13 @@ public final class VolumeCalls {
     }
 
     private void inspect(Call call) throws IOException {
-        JsonBodies.json(call, 200, shown(require(call.name("name"))));
+        JsonBodies.respondJson(call, 200, toJson(require(call.name("name"))));
     }
 
-    private List<String> users(Volumes.Volume volume) {
+    private List<String> containerIdsUsing(Volumes.Volume volume) {
         String data = volume.data().toString();
         return containers.list().stream()
-                .filter(container -> Volumes.uses(container, data))
+                .filter(container -> Volumes.isUsedBy(container, data))
                 .map(container -> container.id())
                 .toList();
     }
@@ -107,20 +107,20 @@ public final class VolumeCalls {
     private void remove(Call call) throws IOException {
         String name = call.name("name");
         if (call.query().isSet("force") && volumes.find(name).isEmpty()) {
-            JsonBodies.empty(call, 204);
+            JsonBodies.respondEmpty(call, 204);
             return;
         }
         Volumes.Volume volume = require(name);
-        List<String> users = users(volume);
+        List<String> users = containerIdsUsing(volume);
         if (!users.isEmpty()) {
             throw new HttpRefusal(409, "remove %s: volume is in use - [%s]".formatted(name, String.join(", ", users)));
         }
-        Optional<String> pinned = containerVolumes.refusal(name);
+        Optional<String> pinned = containerVolumes.removalBlocker(name);
         if (pinned.isPresent()) {
             throw new HttpRefusal(409, "remove %s: %s".formatted(name, pinned.get()));
         }
-        containerVolumes.removeOnPurpose(name);
-        JsonBodies.empty(call, 204);
+        containerVolumes.removeByUser(name);
+        JsonBodies.respondEmpty(call, 204);
     }
 
     /// Anonymous volumes have names of 64 digits; only these are removed, unless the request says `all`. Volumes
@@ -134,16 +134,16 @@ public final class VolumeCalls {
         ArrayNode deleted = node.putArray("VolumesDeleted");
         long reclaimed = 0;
         for (Volumes.Volume volume : volumes.list()) {
-            boolean isSelected = (all || Volumes.isUnnamed(volume.name())) && pruned.fits(volume.labels(), Instant.EPOCH);
+            boolean isSelected = (all || Volumes.isAnonymous(volume.name())) && pruned.matches(volume.labels(), Instant.EPOCH);
 boolean isProtected = !volume.options().isEmpty() || VolumeCopies.isReplaced(volume.name());
-if (isSelected && !isProtected && users(volume).isEmpty() && containerVolumes.refusal(volume.name()).isEmpty()) {
-                reclaimed += volume.bytes();
-                containerVolumes.removeOnPurpose(volume.name());
+if (isSelected && !isProtected && containerIdsUsing(volume).isEmpty() && containerVolumes.removalBlocker(volume.name()).isEmpty()) {
+                reclaimed += volume.measureBytes();
+                containerVolumes.removeByUser(volume.name());
                 deleted.add(volume.name());
             }
         }
         events.publishPruned("volume", reclaimed);
         node.put("SpaceReclaimed", reclaimed);
-        JsonBodies.json(call, 200, node);
+        JsonBodies.respondJson(call, 200, node);
     }
 }

@@ -39,9 +39,9 @@ public final class JsonBodies {
         return JsonNodeFactory.instance.objectNode();
     }
 
-    public static void json(Call call, int status, Object value) throws IOException {
+    public static void respondJson(Call call, int status, Object value) throws IOException {
         byte[] json = Codec.JSON.write(
-                status >= 300 ? value : Caller.shown(value).orElseThrow(() -> new HttpRefusal(404, "not found")));
+                status >= 300 ? value : Caller.filterResponse(value).orElseThrow(() -> new HttpRefusal(404, "not found")));
         byte[] line = Arrays.copyOf(json, json.length + 1);
         line[json.length] = '\n';
         send(call, status, line);
@@ -59,24 +59,24 @@ public final class JsonBodies {
         }
     }
 
-    public static void empty(Call call, int status) throws IOException {
+    public static void respondEmpty(Call call, int status) throws IOException {
         call.exchange().respondEmpty(status);
     }
 
     public static void respond(Call call, ApiResult.HttpResult answered) throws IOException {
         Optional<JsonNode> body = answered.body();
         if (body.isPresent()) {
-            json(call, answered.status(), body.get());
+            respondJson(call, answered.status(), body.get());
         } else {
-            empty(call, answered.status());
+            respondEmpty(call, answered.status());
         }
     }
 
     /// Answers with an array. Sends a long one while its elements are created, as fast as the client reads.
     @SuppressWarnings("ThreadPriorityCheck") // yielding is defined for virtual threads
-    public static void list(Call call, Iterator<? extends JsonNode> all) throws IOException {
+    public static void respondArray(Call call, Iterator<? extends JsonNode> all) throws IOException {
         Iterator<? extends JsonNode> elements = StreamSupport.stream(Spliterators.spliteratorUnknownSize(all, 0), false)
-                .filter(element -> Caller.shown(element).isPresent())
+                .filter(element -> Caller.filterResponse(element).isPresent())
                 .iterator();
         var first = new ByteArrayOutputStream();
         first.write('[');
@@ -103,18 +103,18 @@ public final class JsonBodies {
 
     /// Makes an element of an array.
     public interface ElementMapper<T> {
-        JsonNode of(T source) throws IOException;
+        JsonNode toJson(T source) throws IOException;
     }
 
     /// Answers with an array that has one element for each source. The memory holds one element at a time.
-    public static <T> void list(Call call, List<T> sources, ElementMapper<T> element) throws IOException {
+    public static <T> void respondArray(Call call, List<T> sources, ElementMapper<T> element) throws IOException {
         try {
-            list(
+            respondArray(
                     call,
                     sources.stream()
                             .map(source -> {
                                 try {
-                                    return element.of(source);
+                                    return element.toJson(source);
                                 } catch (IOException failed) {
                                     throw new UncheckedIOException(failed);
                                 }
@@ -135,7 +135,7 @@ public final class JsonBodies {
     }
 
     /// Returns the body as text; refuses a content type other than JSON.
-    public static String text(Call call) throws IOException {
+    public static String readString(Call call) throws IOException {
         String type = call.exchange().header("Content-Type").orElse("");
         byte[] body = call.exchange().bodyBytes();
         Caller.requireSmall(body);
@@ -151,17 +151,17 @@ public final class JsonBodies {
     ///
     /// @throws ApiRefusal if a field is not supported or has the wrong type
     public static <T extends Record> T read(Call call, Class<T> type) throws IOException {
-        return HostRequests.read(text(call), type).body();
+        return HostRequests.read(readString(call), type).body();
     }
 
     /// Returns the body as an object that finds its fields by names in any case. An empty body and `null` count
     /// as `{}`.
     public static ObjectNode body(Call call) throws IOException {
-        String text = text(call);
+        String text = readString(call);
         if (text.isBlank()) {
             return object();
         }
-        Optional<String> wrong = SyntaxErrors.of(text);
+        Optional<String> wrong = SyntaxErrors.find(text);
         if (wrong.isPresent()) {
             throw new HttpRefusal(400, "invalid JSON: " + wrong.get());
         }
@@ -169,6 +169,6 @@ public final class JsonBodies {
         if (!tree.isObject() && !tree.isNull()) {
             throw new HttpRefusal(400, "the body must be a JSON object");
         }
-        return FieldNames.caseless(tree);
+        return FieldNames.caseInsensitive(tree);
     }
 }

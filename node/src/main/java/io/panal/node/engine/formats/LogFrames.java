@@ -50,7 +50,7 @@ public final class LogFrames {
     }
 
     /// Runs a source. If it fails, the client learns why, and fails too.
-    public void report(Source source) throws IOException {
+    public void runReportingErrors(Source source) throws IOException {
         try {
             source.send();
         } catch (ClientGoneException | InterruptedIOException gone) {
@@ -102,22 +102,22 @@ public final class LogFrames {
     /// Writes the lines of a log, and sends them whenever it pauses.
     ///
     /// @param context attributes of each line, in addition to those of the log
-    public LogReceiver lines(LogOptions options, Map<String, String> context) {
+    public LogReceiver logReceiver(LogOptions options, Map<String, String> context) {
         return new LogReceiver() {
             private String attributes = LogPlan.details(context);
 
             @Override
-            public void attributes(String details) throws IOException {
+            public void onAttributes(String details) throws IOException {
                 attributes = LogPlan.details(details, context);
             }
 
             @Override
-            public void line(LogStream stream, Instant time, ByteBuffer text) throws IOException {
-                write(stream, options.shown(time, attributes, text));
+            public void onLine(LogStream stream, Instant time, ByteBuffer text) throws IOException {
+                write(stream, options.formatLine(time, attributes, text));
             }
 
             @Override
-            public void pause() throws IOException {
+            public void flushLines() throws IOException {
                 flush();
             }
         };

@@ -24,14 +24,14 @@ public record LogOptions(LogQuery query, boolean timestamps, boolean details) {
                         stderr,
                         Times.parse(query.text("since")),
                         Times.parse(query.text("until")),
-                        tail(query.text("tail")),
+                        parseTail(query.text("tail")),
                         query.isSet("follow")),
                 query.isSet("timestamps"),
                 query.isSet("details"));
     }
 
     /// Anything but a number means all lines, as in Docker.
-    private static long tail(String text) {
+    private static long parseTail(String text) {
         boolean number = !text.isEmpty() && text.length() < 18 && text.chars().allMatch(c -> c >= '0' && c <= '9');
         return number ? Long.parseLong(text) : -1;
     }
@@ -39,8 +39,8 @@ public record LogOptions(LogQuery query, boolean timestamps, boolean details) {
     /// Formats a line.
     ///
     /// @param attributes `name=value,...`, included if details are asked for
-    public byte[] shown(Instant time, String attributes, ByteBuffer text) {
-        String before = (timestamps ? Times.nanoseconds(time) + " " : "") + (details ? attributes + " " : "");
+    public byte[] formatLine(Instant time, String attributes, ByteBuffer text) {
+        String before = (timestamps ? Times.formatWithNanos(time) + " " : "") + (details ? attributes + " " : "");
         byte[] head = before.getBytes(StandardCharsets.UTF_8);
         byte[] line = new byte[head.length + text.remaining()];
         System.arraycopy(head, 0, line, 0, head.length);

@@ -43,14 +43,14 @@ public final class ProgressLines {
     }
 
     /// Sends a text that the client prints unchanged.
-    public void text(String text) {
+    public void sendText(String text) {
         ObjectNode node = JsonBodies.object();
         node.put("stream", text);
         send(node.toString());
     }
 
     /// Sends data that the client stores but does not print.
-    public void aside(ObjectNode facts) {
+    public void sendAux(ObjectNode facts) {
         ObjectNode node = JsonBodies.object();
         node.set("aux", facts);
         send(node.toString());
@@ -77,15 +77,15 @@ public final class ProgressLines {
         if (out.isEmpty()) {
             throw refusal;
         }
-        report(refusal, code);
+        sendErrorAndClose(refusal, code);
     }
 
     /// Sends the failure as a line even if it is the first, for requests whose clients look for it only there.
-    public void failInside(HttpRefusal refusal) throws IOException {
-        report(refusal, 0);
+    public void failInStream(HttpRefusal refusal) throws IOException {
+        sendErrorAndClose(refusal, 0);
     }
 
-    private void report(HttpRefusal refusal, int code) throws IOException {
+    private void sendErrorAndClose(HttpRefusal refusal, int code) throws IOException {
         ObjectNode node = JsonBodies.object();
         ObjectNode detail = node.putObject("errorDetail");
         if (code != 0) {

@@ -29,27 +29,27 @@ public record PruneFilters(Filters filters, Optional<Instant> until) {
         if (filters.all("until").size() > 1) {
             throw new HttpRefusal(400, "more than one until filter specified");
         }
-        return new PruneFilters(filters, earliest(filters, now));
+        return new PruneFilters(filters, earliestUntil(filters, now));
     }
 
     /// The earliest of the times under `until`.
-    public static Optional<Instant> earliest(Filters filters, Instant now) throws HttpRefusal {
+    public static Optional<Instant> earliestUntil(Filters filters, Instant now) throws HttpRefusal {
         List<Instant> times = new ArrayList<>();
         for (String text : filters.all("until")) {
-            times.add(time(text, now));
+            times.add(parseTime(text, now));
         }
         return times.stream().min(Instant::compareTo);
     }
 
     /// Whether labels and age allow the removal.
-    public boolean fits(Map<String, String> labels, Instant createdAt) {
-        return filters.labels("label", labels)
-                && (filters.all("label!").isEmpty() || !filters.labels("label!", labels))
+    public boolean matches(Map<String, String> labels, Instant createdAt) {
+        return filters.matchesLabels("label", labels)
+                && (filters.all("label!").isEmpty() || !filters.matchesLabels("label!", labels))
                 && until.map(createdAt::isBefore).orElse(true);
     }
 
     /// Reads `10m` or `1h30m` (ago), a date, or a time as in [Times].
-    private static Instant time(String text, Instant now) throws HttpRefusal {
+    private static Instant parseTime(String text, Instant now) throws HttpRefusal {
         // Docker takes `0` for a time, not for a duration.
         Optional<Duration> ago = text.equals("0") ? Optional.empty() : Durations.parse(text);
         if (ago.isPresent()) {

@@ -37,7 +37,7 @@ public final class Times {
     }
 
     /// Returns RFC 3339 with all nine decimal digits, as in logs.
-    static String nanoseconds(Instant at) {
+    static String formatWithNanos(Instant at) {
         return NANOSECONDS.format(at);
     }
 }

@@ -13,13 +13,13 @@ import java.nio.file.Path;
 /// @param root directory on a disk; `/tmp` is in memory on many hosts
 public record UploadedArchives(Path root) {
     /// Creates a directory for files, without an archive.
-    public UploadedArchive empty() throws IOException {
+    public UploadedArchive createEmpty() throws IOException {
         Path directory = Files.createTempDirectory(Files.createDirectories(root), "archive-");
         return new UploadedArchive(directory, directory.resolve("archive.tar"));
     }
 
-    public UploadedArchive of(InputStream body) throws IOException {
-        UploadedArchive upload = empty();
+    public UploadedArchive store(InputStream body) throws IOException {
+        UploadedArchive upload = createEmpty();
         try (InputStream in = PlainArchive.of(body);
                 OutputStream out = Files.newOutputStream(upload.archive())) {
             in.transferTo(out);

@@ -54,20 +54,20 @@ public final class CommitCalls {
         router.on("POST", "/commit", this::commit);
     }
 
-    private static List<String> names(String repository, String tag) throws HttpRefusal {
+    private static List<String> storeNames(String repository, String tag) throws HttpRefusal {
         if (repository.isEmpty()) {
-            return List.of(unnamed());
+            return List.of(newInternalName());
         }
-        return List.of(RegistryCalls.newName(repository, tag).storeName());
+        return List.of(RegistryCalls.parseNewName(repository, tag).storeName());
     }
 
     /// Returns a name for an image that its user did not name.
-    public static String unnamed() {
+    public static String newInternalName() {
         return ImageStore.UNNAMED + UUID.randomUUID();
     }
 
     /// @param usual comment for the image if the request has none
-    private static Commit requested(Call call, List<String> names, String usual) {
+    private static Commit parseCommit(Call call, List<String> names, String usual) {
         String said = call.query().text("comment") + call.query().text("message");
         return new Commit(
                 said.isEmpty() ? usual : said,
@@ -80,27 +80,27 @@ public final class CommitCalls {
     }
 
     private void commit(Call call) throws IOException {
-        Stopwatch begin = Stopwatch.started();
-        ContainerConfig settings = settings(call);
+        Stopwatch begin = Stopwatch.start();
+        ContainerConfig settings = parseImageConfig(call);
         Container container = host.lookup().require(call.query().text("container"));
-        List<String> names = names(call.query().text("repo"), call.query().text("tag"));
+        List<String> names = storeNames(call.query().text("repo"), call.query().text("tag"));
         List<ContainerConfig> configurations =
                 List.of(ContainerDetails.of(container).config(), settings);
         boolean pauses = call.query().isSet("pause", true)
                 && container.state() instanceof ContainerState.Running running
                 && !running.paused()
-                && isPausedNow(container.id());
+                && tryPause(container.id());
         try {
-            StoredImage image = requested(call, names, "").of(host.containers(), container, configurations);
+            StoredImage image = parseCommit(call, names, "").fromContainer(host.containers(), container, configurations);
             Map<String, String> facts = Map.of(
                     "comment", call.query().text("comment"),
                     "imageID", image.configuration().id(),
-                    "imageRef", ImageStore.isInternal(names.getFirst()) ? "" : ImageNames.brief(names.getFirst()));
+                    "imageRef", ImageStore.isInternal(names.getFirst()) ? "" : ImageNames.shortName(names.getFirst()));
             host.watch().publishLater(container, "commit", facts, Instant.now());
-            host.containers().times().done("commit", begin);
+            host.containers().actionTimes().recordDuration("commit", begin);
             ObjectNode node = JsonBodies.object();
             node.put("Id", image.configuration().id());
-            JsonBodies.json(call, 201, node);
+            JsonBodies.respondJson(call, 201, node);
         } catch (BuildException wrong) {
             throw new HttpRefusal(400, String.valueOf(wrong.getMessage()));
         } finally {
@@ -111,7 +111,7 @@ public final class CommitCalls {
     }
 
     /// The settings that the request's body gives to the image. Clients may send all that `inspect` has shown.
-    private static ContainerConfig settings(Call call) throws IOException {
+    private static ContainerConfig parseImageConfig(Call call) throws IOException {
         ObjectNode kept = JsonBodies.object();
         for (Map.Entry<String, JsonNode> field : JsonBodies.body(call).properties()) {
             if (OF_IMAGES.matcher(field.getKey()).matches()) {
@@ -122,7 +122,7 @@ public final class CommitCalls {
     }
 
     /// A container that has just ended cannot be paused and need not be.
-    private boolean isPausedNow(String id) {
+    private boolean tryPause(String id) {
         try {
             host.containers().pause(id);
             return true;
@@ -133,20 +133,20 @@ public final class CommitCalls {
     }
 
     /// `POST /images/create` with an archive.
-    void load(Call call) throws IOException {
+    void importArchive(Call call) throws IOException {
         if (!call.query().text("fromSrc").equals("-")) {
             throw new HttpRefusal(
                     501, "importing from a URL is not supported; download it and give it to docker import -");
         }
-        Platform platform = Platforms.asked(call).orElse(BuildPlatform.NATIVE);
-        if (!platform.os().equals(Platform.here().os())) {
+        Platform platform = Platforms.requestedPlatform(call).orElse(BuildPlatform.NATIVE);
+        if (!platform.os().equals(Platform.ofHost().os())) {
             throw new HttpRefusal(400, "operating system is not supported: this host stores only images for linux");
         }
-        List<String> names = names(call.query().text("repo"), call.query().text("tag"));
+        List<String> names = storeNames(call.query().text("repo"), call.query().text("tag"));
         var lines = new ProgressLines(call.exchange());
-        try (UploadedArchive upload = uploads.of(call.exchange().body())) {
+        try (UploadedArchive upload = uploads.store(call.exchange().body())) {
             StoredImage image =
-                    requested(call, names, "Imported from -").of(host.containers(), upload.archive(), platform);
+                    parseCommit(call, names, "Imported from -").fromArchive(host.containers(), upload.archive(), platform);
             String id = image.configuration().id();
             events.publishLocal("image", "import", id, Map.of("name", id), Instant.now());
             lines.accept(PullProgress.line(id));

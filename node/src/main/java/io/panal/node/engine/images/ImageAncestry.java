@@ -40,7 +40,7 @@ final class ImageAncestry {
             if (history.path(history.size() - 1).path("comment").asString("").equals(BuildHistory.CACHED)) {
                 cached.add(id(each));
             }
-            List<String> imageSteps = steps(history);
+            List<String> imageSteps = historyDigests(history);
             steps.put(id(each), imageSteps);
             if (!imageSteps.isEmpty()) {
                 images.putIfAbsent(imageSteps.getLast(), each);
@@ -53,7 +53,7 @@ final class ImageAncestry {
         return image.image().configuration().id();
     }
 
-    private static List<String> steps(JsonNode history) {
+    private static List<String> historyDigests(JsonNode history) {
         List<String> steps = new ArrayList<>();
         String before = "";
         for (JsonNode step : history) {
@@ -65,7 +65,7 @@ final class ImageAncestry {
 
     private static JsonNode configuration(ImageStore store, ImageJson.NamedImage image) throws ContainersException {
         try {
-            return ConfigurationDocument.read(store.source(image.image()));
+            return ConfigurationDocument.read(store.readConfigurationJson(image.image()));
         } catch (ContainersException failed) {
             if (failed.reason() == ContainersException.Reason.UNAVAILABLE) {
                 throw failed;
@@ -76,15 +76,15 @@ final class ImageAncestry {
     }
 
     /// Whether BuildKit created the image.
-    boolean isCached(ImageJson.NamedImage image) {
+    boolean isFromBuildKit(ImageJson.NamedImage image) {
         return cached.contains(id(image));
     }
 
     /// Returns the image after each step of a history, newest first; empty for steps whose image is not stored
     /// here.
-    List<Optional<ImageJson.NamedImage>> line(ImageJson.NamedImage image) {
+    List<Optional<ImageJson.NamedImage>> lineage(ImageJson.NamedImage image) {
         List<Optional<ImageJson.NamedImage>> line = new ArrayList<>();
-        boolean isCached = isCached(image);
+        boolean isCached = isFromBuildKit(image);
         for (String step : steps.getOrDefault(id(image), List.of()).reversed()) {
             Optional<ImageJson.NamedImage> ancestor = isCached ? Optional.empty() : ancestorAt(step, image);
             line.add(line.isEmpty() ? Optional.of(image) : ancestor);
@@ -100,7 +100,7 @@ final class ImageAncestry {
     }
 
     Optional<ImageJson.NamedImage> parent(ImageJson.NamedImage image) {
-        return line(image).stream().skip(1).flatMap(Optional::stream).findFirst();
+        return lineage(image).stream().skip(1).flatMap(Optional::stream).findFirst();
     }
 
     /// Whether another image is based on this one.

@@ -69,7 +69,7 @@ public final class ImageCalls {
 
     public void routes(Router router) {
         router.on("GET", "/images/json", this::list)
-                .on("POST", "/images/create", this::create)
+                .on("POST", "/images/create", this::pullOrImport)
                 .on("POST", "/images/prune", this::prune)
                 .on("GET", "/images/{name...}/json", this::inspect)
                 .on("GET", "/images/{name...}/history", this::history)
@@ -78,7 +78,7 @@ public final class ImageCalls {
                 .on("DELETE", "/images/{name...}", this::remove);
     }
 
-    private void publish(String action, String id, String name) {
+    private void publishEvent(String action, String id, String name) {
         events.publishLocal("image", action, id, Map.of("name", name), Instant.now());
     }
 
@@ -91,9 +91,9 @@ public final class ImageCalls {
         }
         var patterns = new ImagePatterns(requested);
         List<ImageJson.NamedImage> listed = new ArrayList<>();
-        Instant before = made(filters, "before").min(Comparator.naturalOrder()).orElse(Instant.MAX);
-        Instant since = made(filters, "since").max(Comparator.naturalOrder()).orElse(Instant.MIN);
-        Instant until = PruneFilters.earliest(filters, Instant.now()).orElse(Instant.MAX);
+        Instant before = creationTimes(filters, "before").min(Comparator.naturalOrder()).orElse(Instant.MAX);
+        Instant since = creationTimes(filters, "since").max(Comparator.naturalOrder()).orElse(Instant.MIN);
+        Instant until = PruneFilters.earliestUntil(filters, Instant.now()).orElse(Instant.MAX);
         Optional<Boolean> dangling = filters.flag("dangling");
         List<ImageJson.NamedImage> all = imageJson.all();
         boolean isWhole = asked.all();
@@ -101,33 +101,33 @@ public final class ImageCalls {
         ImageUsers users = ImageUsers.of(containers);
         SharedLayers shared = SharedLayers.of(asked.sharedSize() ? all : List.of());
         for (ImageJson.NamedImage shown : all) {
-            boolean fits = filters.labels("label", shown.image().configuration().labels())
+            boolean fits = filters.matchesLabels("label", shown.image().configuration().labels())
                     && dangling.map(isDangling -> isDangling == shown.tags().isEmpty())
                             .orElse(true)
-                    && (requested.isEmpty() || !shown.matching(patterns).names().isEmpty());
+                    && (requested.isEmpty() || !shown.withMatchingNames(patterns).names().isEmpty());
             Instant made = shown.image().createdAt();
             boolean isBetween = made.isAfter(since) && made.isBefore(before) && made.isBefore(until);
-            boolean hidden = shown.isStep() && (!isWhole || ancestry.isCached(shown));
+            boolean hidden = shown.isBuildStep() && (!isWhole || ancestry.isFromBuildKit(shown));
             if (fits && isBetween && !hidden) {
                 listed.add(shown);
             }
         }
-        JsonBodies.list(call, listed, shown -> {
-            List<Container> containers = users.of(shown.image());
-            ObjectNode node = ImageJson.listed(shown.matching(patterns), containers.size(), ancestry.parent(shown));
-            node.set("Descriptor", manifests.target(shown.image()));
+        JsonBodies.respondArray(call, listed, shown -> {
+            List<Container> containers = users.containersUsing(shown.image());
+            ObjectNode node = ImageJson.toListEntry(shown.withMatchingNames(patterns), containers.size(), ancestry.parent(shown));
+            node.set("Descriptor", manifests.targetDescriptor(shown.image()));
             if (asked.manifests()) {
-                node.set("Manifests", manifests.all(shown.image(), containers));
+                node.set("Manifests", manifests.manifestSummaries(shown.image(), containers));
             }
             if (asked.sharedSize()) {
-                node.put("SharedSize", shared.bytesOf(shown.image()));
+                node.put("SharedSize", shared.sharedBytesOf(shown.image()));
             }
-            LegacyImageJson.list(node, call.version());
+            LegacyImageJson.adaptListEntry(node, call.version());
             return node;
         });
     }
 
-    private Stream<Instant> made(Filters filters, String key) throws IOException {
+    private Stream<Instant> creationTimes(Filters filters, String key) throws IOException {
         List<Instant> made = new ArrayList<>();
         for (String name : filters.all(key)) {
             made.add(require(name).createdAt());
@@ -145,53 +145,53 @@ public final class ImageCalls {
         if (asked.manifests() && asked.platform().isPresent()) {
             throw new HttpRefusal(400, "conflicting options: manifests and platform options cannot both be set");
         }
-        ImageJson.NamedImage shown = imageJson.shown(require(name));
+        ImageJson.NamedImage shown = imageJson.withAllNames(require(name));
         if (asked.platform().isPresent()) {
             Platforms.check(
-                    RequestedPlatforms.platform(asked.platform().get()),
+                    RequestedPlatforms.toPlatform(asked.platform().get()),
                     shown.image(),
                     shown.tags().isEmpty() ? name : shown.tags().getFirst());
         }
-        JsonNode source = ConfigurationDocument.read(store.source(shown.image()));
-        ObjectNode node = ImageJson.inspected(shown, source, new ImageAncestry(store, imageJson.all()).parent(shown));
+        JsonNode source = ConfigurationDocument.read(store.readConfigurationJson(shown.image()));
+        ObjectNode node = ImageJson.toInspectJson(shown, source, new ImageAncestry(store, imageJson.all()).parent(shown));
         // Where Docker shows a descriptor, its digest is the image's id. Here the id is the configuration's digest.
         if (asked.manifests()) {
-            node.set("Descriptor", manifests.target(shown.image()));
+            node.set("Descriptor", manifests.targetDescriptor(shown.image()));
             node.set(
                     "Manifests",
-                    manifests.all(shown.image(), ImageUsers.of(containers).of(shown.image())));
+                    manifests.manifestSummaries(shown.image(), ImageUsers.of(containers).containersUsing(shown.image())));
         }
-        LegacyImageJson.inspect(node, source.path("container_config"), call.version());
-        JsonBodies.json(call, 200, node);
+        LegacyImageJson.adaptInspectResponse(node, source.path("container_config"), call.version());
+        JsonBodies.respondJson(call, 200, node);
     }
 
     private void history(Call call) throws IOException {
         String name = call.name("name");
-        ImageJson.NamedImage shown = imageJson.shown(require(name));
+        ImageJson.NamedImage shown = imageJson.withAllNames(require(name));
         RequestedPlatforms.require(
                 shown.image(),
                 ImageNames.familiar(name),
                 call.read(ImageParameters.History.class).platform().stream().toList());
-        JsonNode source = ConfigurationDocument.read(store.source(shown.image()));
-        JsonBodies.json(call, 200, ImageJson.history(shown, source, new ImageAncestry(store, imageJson.all()).line(shown)));
+        JsonNode source = ConfigurationDocument.read(store.readConfigurationJson(shown.image()));
+        JsonBodies.respondJson(call, 200, ImageJson.history(shown, source, new ImageAncestry(store, imageJson.all()).lineage(shown)));
     }
 
-    private void create(Call call) throws IOException {
+    private void pullOrImport(Call call) throws IOException {
         String from = call.query().text("fromImage");
         if (from.isEmpty()) {
-            commits.load(call);
+            commits.importArchive(call);
             return;
         }
-        Reference name = RegistryCalls.reference(from, call.query().text("tag"));
+        Reference name = RegistryCalls.parseReference(from, call.query().text("tag"));
         if (name.familiarName().equals("scratch")) {
             throw new HttpRefusal(403, "'scratch' is a reserved name");
         }
-        Platform platform = Platforms.asked(call).orElse(Platform.here());
+        Platform platform = Platforms.requestedPlatform(call).orElse(Platform.ofHost());
         var lines = new ProgressLines(call.exchange());
         try {
-            for (Reference one : each(name, RegistryCalls.credentials(call))) {
+            for (Reference one : referencesToPull(name, RegistryCalls.credentials(call))) {
                 images.pull(new Puller.Order(one, RegistryCalls.credentials(call), platform), lines::accept);
-                publish("pull", one.familiar(), one.familiarName());
+                publishEvent("pull", one.familiar(), one.familiarName());
             }
             lines.close();
         } catch (IOException failure) {
@@ -201,19 +201,19 @@ public final class ImageCalls {
 
     /// Without a tag, returns all tags of the repository, for `docker pull --all-tags`; only the latest if no
     /// registry answers.
-    private List<Reference> each(Reference name, RegistryCredentials credentials) throws IOException {
+    private List<Reference> referencesToPull(Reference name, RegistryCredentials credentials) throws IOException {
         if (name.tag().isPresent() || name.digest().isPresent()) {
             return List.of(name);
         }
         try {
             return images.tags(new Puller.Order(name, credentials)).stream()
-                    .map(name::tagged)
+                    .map(name::withTag)
                     .toList();
         } catch (RegistryException failure) {
             if (failure.kind() != RegistryException.Kind.UNREACHABLE) {
                 throw failure;
             }
-            return List.of(name.taggedByDefault());
+            return List.of(name.withDefaultTag());
         }
     }
 
@@ -221,16 +221,16 @@ public final class ImageCalls {
         String source = call.name("name");
         StoredImage image = require(source);
         Reference target =
-                RegistryCalls.newName(call.query().text("repo"), call.query().text("tag"));
+                RegistryCalls.parseNewName(call.query().text("repo"), call.query().text("tag"));
         store.tag(image.names().getFirst(), target.storeName());
-        publish("tag", image.configuration().id(), target.familiar());
-        JsonBodies.empty(call, 201);
+        publishEvent("tag", image.configuration().id(), target.familiar());
+        JsonBodies.respondEmpty(call, 201);
     }
 
     /// Without a tag, pushes all tags of the repository.
     private void push(Call call) throws IOException {
         ImageParameters.Push asked = call.read(ImageParameters.Push.class);
-        Reference name = RegistryCalls.reference(call.name("name"), asked.tag());
+        Reference name = RegistryCalls.parseReference(call.name("name"), asked.tag());
         boolean isOne = name.tag().isPresent() || name.digest().isPresent();
         Map<Reference, StoredImage> found = new LinkedHashMap<>();
         for (Reference each : isOne ? List.of(name) : names.tagsOf(name)) {
@@ -252,11 +252,11 @@ public final class ImageCalls {
                 Reference reference = each.getKey();
                 Descriptor pushed =
                         images.push(reference, each.getValue(), RegistryCalls.credentials(call), lines::accept);
-                lines.aside(JsonBodies.object()
+                lines.sendAux(JsonBodies.object()
                         .put("Tag", reference.selector())
                         .put("Digest", pushed.digest().toString())
                         .put("Size", pushed.size()));
-                publish("push", reference.familiar(), reference.familiarName());
+                publishEvent("push", reference.familiar(), reference.familiarName());
             }
             lines.close();
         } catch (IOException failure) {
@@ -274,14 +274,14 @@ public final class ImageCalls {
         boolean force = order.force();
         Optional<Map.Entry<String, List<String>>> damaged = force ? names.findDamaged(asked) : Optional.empty();
         if (damaged.isPresent()) {
-            JsonBodies.json(
+            JsonBodies.respondJson(
                     call,
                     200,
                     deleteDamaged(damaged.get().getKey(), damaged.get().getValue()));
             return;
         }
         StoredImage image = require(asked);
-        ImageJson.NamedImage shown = imageJson.shown(image);
+        ImageJson.NamedImage shown = imageJson.withAllNames(image);
         boolean byName = names.isName(asked);
         boolean last = !byName || shown.tags().size() <= (asked.contains("@") ? 0 : 1);
         RequestedPlatforms.require(image, ImageNames.familiar(asked), order.platforms());
@@ -290,34 +290,34 @@ public final class ImageCalls {
                     409,
                     "Content will be removed from all images referencing this variant. Use --force to force delete.");
         }
-        List<Container> users = ImageUsers.of(containers).of(image);
+        List<Container> users = ImageUsers.of(containers).containersUsing(image);
         Optional<Container> running =
                 users.stream().filter(user -> user.state().isRunning()).findFirst();
         if (last && !users.isEmpty() && (!force || (!byName && running.isPresent()))) {
-            throw inUse(asked, byName, image, running.orElse(users.getFirst()));
+            throw inUseError(asked, byName, image, running.orElse(users.getFirst()));
         }
         if (!byName && shown.tags().size() > 1 && !force) {
             throw new HttpRefusal(
                     409,
                     "conflict: unable to delete %s (must be forced) - image is referenced in multiple repositories"
-                            .formatted(brief(image)));
+                            .formatted(shortId(image)));
         }
         ArrayNode deleted = JsonBodies.object().putArray("deleted");
         if (last && running.isEmpty()) {
             boolean isPruning = !order.noprune();
-            long _ = delete(shown, isPruning ? parents(shown) : List.of(), deleted);
+            long _ = delete(shown, isPruning ? prunableParents(shown) : List.of(), deleted);
         } else {
-            Reference name = RegistryCalls.reference(asked);
+            Reference name = RegistryCalls.parseReference(asked);
             if (last) {
                 // A running container keeps its image, without a name.
-                store.alias(name.storeName(), CommitCalls.unnamed());
+                store.alias(name.storeName(), CommitCalls.newInternalName());
             }
             untag(image, name.storeName(), deleted);
-            for (String rest : digestsLeft(shown.names(), name)) {
+            for (String rest : orphanedDigestNames(shown.names(), name)) {
                 untag(image, rest, deleted);
             }
         }
-        JsonBodies.json(call, 200, deleted);
+        JsonBodies.respondJson(call, 200, deleted);
     }
 
     /// Removes all names, because any of them would keep the damaged blobs, and a pull would use these again.
@@ -327,12 +327,12 @@ public final class ImageCalls {
             untag(digest, name, deleted);
         }
         deleted.addObject().put("Deleted", digest);
-        publish("delete", digest, digest);
+        publishEvent("delete", digest, digest);
         return deleted;
     }
 
     /// The image's digest names in a repository, if its last tag there is removed.
-    private static List<String> digestsLeft(List<String> names, Reference gone) {
+    private static List<String> orphanedDigestNames(List<String> names, Reference gone) {
         List<String> others =
                 names.stream().filter(name -> !name.equals(gone.storeName())).toList();
         boolean hasTag = others.stream().anyMatch(name -> name.startsWith(gone.name() + ":"));
@@ -350,13 +350,13 @@ public final class ImageCalls {
     private void untag(String id, String name, ArrayNode deleted) throws IOException {
         store.remove(name);
         if (!ImageStore.isInternal(name)) {
-            deleted.addObject().put("Untagged", ImageNames.brief(name));
-            publish("untag", id, ImageNames.brief(name));
+            deleted.addObject().put("Untagged", ImageNames.shortName(name));
+            publishEvent("untag", id, ImageNames.shortName(name));
         }
     }
 
     /// The images of the classic builder's steps that led only to this image, nearest first.
-    private List<ImageJson.NamedImage> parents(ImageJson.NamedImage image) throws IOException {
+    private List<ImageJson.NamedImage> prunableParents(ImageJson.NamedImage image) throws IOException {
         List<ImageJson.NamedImage> left = new ArrayList<>(imageJson.all());
         List<ImageJson.NamedImage> parents = new ArrayList<>();
         ImageUsers users = ImageUsers.of(containers);
@@ -365,8 +365,8 @@ public final class ImageCalls {
             Optional<ImageJson.NamedImage> parent = new ImageAncestry(store, left).parent(next.get());
             left.remove(next.get());
             ImageAncestry others = new ImageAncestry(store, left);
-            next = parent.filter(above -> above.isStep() && !others.hasChildren(above));
-            if (next.isPresent() && !users.of(next.get().image()).isEmpty()) {
+            next = parent.filter(above -> above.isBuildStep() && !others.hasChildren(above));
+            if (next.isPresent() && !users.containersUsing(next.get().image()).isEmpty()) {
                 next = Optional.empty();
             }
             next.ifPresent(parents::add);
@@ -384,27 +384,27 @@ public final class ImageCalls {
                 untag(each.image(), name, deleted);
             }
             deleted.addObject().put("Deleted", id);
-            publish("delete", id, id);
+            publishEvent("delete", id, id);
         }
         return shown.image().sizeBytes();
     }
 
-    private static String brief(StoredImage image) {
+    private static String shortId(StoredImage image) {
         return image.configuration().id().replaceFirst("^sha256:", "").substring(0, 12);
     }
 
-    private static HttpRefusal inUse(String asked, boolean byName, StoredImage image, Container user) {
+    private static HttpRefusal inUseError(String asked, boolean byName, StoredImage image, Container user) {
         String id = user.id().substring(0, 12);
         if (byName) {
             return new HttpRefusal(
                     409,
                     "conflict: unable to remove repository reference \"%s\" (must force) - container %s is using its referenced image %s"
-                            .formatted(asked, id, brief(image)));
+                            .formatted(asked, id, shortId(image)));
         }
         String how = user.state().isRunning()
                 ? "cannot be forced) - image is being used by running"
                 : "must be forced) - image is being used by stopped";
-        return new HttpRefusal(409, "conflict: unable to delete %s (%s container %s".formatted(brief(image), how, id));
+        return new HttpRefusal(409, "conflict: unable to delete %s (%s container %s".formatted(shortId(image), how, id));
     }
 
     private void prune(Call call) throws IOException {
@@ -416,26 +416,26 @@ public final class ImageCalls {
         List<ImageJson.NamedImage> images = imageJson.all();
         ImageAncestry ancestry = new ImageAncestry(store, images);
         ImageUsers users = ImageUsers.of(containers);
-        Set<String> needed = services.needed();
+        Set<String> needed = services.neededImageKeys();
         for (ImageJson.NamedImage shown : images) {
             // Images of steps belong to the build cache, or are removed with the final image.
-            boolean spare = !shown.isStep()
+            boolean spare = !shown.isBuildStep()
                     && (shown.tags().isEmpty() ? !ancestry.hasChildren(shown) : all)
-                    && users.of(shown.image()).isEmpty()
-                    && !isNeeded(shown, needed);
+                    && users.containersUsing(shown.image()).isEmpty()
+                    && !isNeededByService(shown, needed);
             if (spare
-                    && filters.fits(
+                    && filters.matches(
                             shown.image().configuration().labels(),
                             shown.image().createdAt())) {
-                reclaimed += delete(shown, parents(shown), deleted);
+                reclaimed += delete(shown, prunableParents(shown), deleted);
             }
         }
         events.publishPruned("image", reclaimed);
         node.put("SpaceReclaimed", reclaimed);
-        JsonBodies.json(call, 200, node);
+        JsonBodies.respondJson(call, 200, node);
     }
 
-    private static boolean isNeeded(ImageJson.NamedImage shown, Set<String> needed) {
+    private static boolean isNeededByService(ImageJson.NamedImage shown, Set<String> needed) {
         return needed.contains(shown.image().digest())
                 || shown.names().stream().map(NeededImages::key).anyMatch(needed::contains);
     }

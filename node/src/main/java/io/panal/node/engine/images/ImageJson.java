@@ -38,30 +38,30 @@ public final class ImageJson {
         List<String> tags() {
             return names.stream()
                     .filter(name -> !name.contains("@") && !ImageStore.isInternal(name))
-                    .map(ImageNames::brief)
+                    .map(ImageNames::shortName)
                     .toList();
         }
 
         /// A filter by name also hides the image's other names.
-        NamedImage matching(ImagePatterns patterns) {
-            var kept = patterns.shown(
+        NamedImage withMatchingNames(ImagePatterns patterns) {
+            var kept = patterns.filterNames(
                     Stream.concat(tags().stream(), digests().stream()).toList());
             return new NamedImage(
                     image,
                     names.stream()
-                            .filter(name -> !ImageStore.isInternal(name) && kept.contains(ImageNames.brief(name)))
+                            .filter(name -> !ImageStore.isInternal(name) && kept.contains(ImageNames.shortName(name)))
                             .toList());
         }
 
         /// Whether this is only the result of a build's step.
-        boolean isStep() {
+        boolean isBuildStep() {
             return names.stream().allMatch(name -> name.startsWith(ImageStore.BUILD_STEP));
         }
 
         List<String> digests() {
             return names.stream()
                     .filter(name -> name.contains("@"))
-                    .map(ImageNames::brief)
+                    .map(ImageNames::shortName)
                     .toList();
         }
     }
@@ -84,7 +84,7 @@ public final class ImageJson {
                 .toList();
     }
 
-    NamedImage shown(StoredImage image) throws ContainersException {
+    NamedImage withAllNames(StoredImage image) throws ContainersException {
         return all().stream()
                 .filter(one -> one.image()
                         .configuration()
@@ -95,7 +95,7 @@ public final class ImageJson {
     }
 
     /// An entry of `GET /images/json`.
-    public static ObjectNode listed(NamedImage shown, long containers, Optional<NamedImage> parent) {
+    public static ObjectNode toListEntry(NamedImage shown, long containers, Optional<NamedImage> parent) {
         StoredImage image = shown.image();
         ObjectNode node = JsonBodies.object();
         node.put("Containers", containers);
@@ -119,18 +119,18 @@ public final class ImageJson {
     }
 
     /// `GET /images/X/json`.
-    static ObjectNode inspected(NamedImage shown, JsonNode source, Optional<NamedImage> parent) {
+    static ObjectNode toInspectJson(NamedImage shown, JsonNode source, Optional<NamedImage> parent) {
         StoredImage image = shown.image();
         ImageConfiguration configuration = image.configuration();
         ObjectNode node = JsonBodies.object();
         node.put("Id", configuration.id());
         node.set("RepoTags", Codec.JSON.tree(shown.tags()));
         node.set("RepoDigests", Codec.JSON.tree(shown.digests()));
-        said(node, "Parent", id(parent));
-        said(node, "Comment", comment(source));
-        said(node, "Created", configuration.created());
-        said(node, "DockerVersion", source.path("docker_version").asString(""));
-        said(node, "Author", source.path("author").asString(""));
+        putIfNotEmpty(node, "Parent", id(parent));
+        putIfNotEmpty(node, "Comment", comment(source));
+        putIfNotEmpty(node, "Created", configuration.created());
+        putIfNotEmpty(node, "DockerVersion", source.path("docker_version").asString(""));
+        putIfNotEmpty(node, "Author", source.path("author").asString(""));
         node.set("Config", config(configuration, source.path("config")));
         node.put("Architecture", configuration.architecture());
         if (!source.path("variant").asString("").isEmpty()) {
@@ -154,7 +154,7 @@ public final class ImageJson {
                 : comment;
     }
 
-    private static void said(ObjectNode node, String key, String text) {
+    private static void putIfNotEmpty(ObjectNode node, String key, String text) {
         if (!text.isEmpty()) {
             node.put(key, text);
         }
@@ -199,7 +199,7 @@ public final class ImageJson {
             Optional<NamedImage> made = list.size() < line.size() ? line.get(list.size()) : Optional.empty();
             ObjectNode node = list.addObject();
             node.put("Comment", step.path("comment").asString(""));
-            node.put("Created", instant(step.path("created").asString("")));
+            node.put("Created", parseEpochSeconds(step.path("created").asString("")));
             node.put("CreatedBy", step.path("created_by").asString(""));
             node.put("Id", made.isPresent() ? id(made) : "<missing>");
             boolean bears = !step.path("empty_layer").asBoolean(false) && !layers.isEmpty();
@@ -210,7 +210,7 @@ public final class ImageJson {
         return list;
     }
 
-    private static long instant(String text) {
+    private static long parseEpochSeconds(String text) {
         try {
             return Times.parse(text).map(at -> at.getEpochSecond()).orElse(0L);
         } catch (HttpRefusal unreadable) {

@@ -34,8 +34,8 @@ public final class LegacyImageJson {
     private LegacyImageJson() {}
 
     /// Converts an entry of `GET /images/json`.
-    public static void list(ObjectNode image, ApiVersion version) {
-        addSize(image, version);
+    public static void adaptListEntry(ObjectNode image, ApiVersion version) {
+        addVirtualSize(image, version);
         if (!version.isAtLeast(WITH_USERS)) {
             image.put("Containers", -1);
         }
@@ -55,46 +55,46 @@ public final class LegacyImageJson {
     /// Converts `GET /images/X/json`.
     ///
     /// @param made what the image stores about the container that it was built in; may be missing
-    static void inspect(ObjectNode image, JsonNode made, ApiVersion version) {
-        addSize(image, version);
+    static void adaptInspectResponse(ObjectNode image, JsonNode made, ApiVersion version) {
+        addVirtualSize(image, version);
         if (!version.isAtLeast(WITH_DESCRIPTOR)) {
             image.remove("Descriptor");
         }
         if (!version.isAtLeast(WITHOUT_BLANKS)) {
             for (String text : List.of("Parent", "Comment", "DockerVersion", "Author")) {
-                addText(image, text);
+                putEmptyIfAbsent(image, text);
             }
             ObjectNode driver = image.putObject("GraphDriver");
             driver.putObject("Data");
             driver.put("Name", "overlayfs");
-            addBlanks(image.withObjectProperty("Config"), version);
+            addEmptyFields(image.withObjectProperty("Config"), version);
         }
         if (!version.isAtLeast(WITHOUT_CONTAINER)) {
             // docker-compose 1 reads the image's volumes from it.
             ObjectNode container = image.putObject("ContainerConfig");
-            addBlanks(container, version);
+            addEmptyFields(container, version);
             if (made instanceof ObjectNode known) {
                 container.setAll(known);
             }
         }
     }
 
-    private static void addBlanks(ObjectNode config, ApiVersion version) {
-        TEXTS.forEach(name -> addText(config, name));
+    private static void addEmptyFields(ObjectNode config, ApiVersion version) {
+        TEXTS.forEach(name -> putEmptyIfAbsent(config, name));
         LISTS.stream().filter(name -> !config.has(name)).forEach(config::putNull);
         if (!version.isAtLeast(WITHOUT_STREAMS)) {
-            TEXTS_OF_CONTAINERS.forEach(name -> addText(config, name));
+            TEXTS_OF_CONTAINERS.forEach(name -> putEmptyIfAbsent(config, name));
             SWITCHES_OF_CONTAINERS.forEach(name -> config.put(name, false));
         }
     }
 
-    private static void addText(ObjectNode node, String name) {
+    private static void putEmptyIfAbsent(ObjectNode node, String name) {
         if (!node.has(name)) {
             node.put(name, "");
         }
     }
 
-    private static void addSize(ObjectNode image, ApiVersion version) {
+    private static void addVirtualSize(ObjectNode image, ApiVersion version) {
         if (!version.isAtLeast(WITHOUT_VIRTUAL_SIZE)) {
             if (!image.has("Created")) {
                 image.put("Created", "0001-01-01T00:00:00Z");

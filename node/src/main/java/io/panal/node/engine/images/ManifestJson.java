@@ -24,13 +24,13 @@ public record ManifestJson(LocalImages images) {
     private static final String SUBJECT = "vnd.docker.reference.digest";
 
     /// `Descriptor`: the document that the image's names refer to.
-    ObjectNode target(StoredImage image) throws IOException {
-        return shown(images.descriptor(image));
+    ObjectNode targetDescriptor(StoredImage image) throws IOException {
+        return toJson(images.descriptor(image));
     }
 
-    private static ObjectNode shown(Descriptor descriptor) {
-        ObjectNode node = node(descriptor.mediaType(), descriptor.digest().toString(), descriptor.size());
-        descriptor.platform().ifPresent(platform -> node.set("platform", shown(platform)));
+    private static ObjectNode toJson(Descriptor descriptor) {
+        ObjectNode node = descriptorJson(descriptor.mediaType(), descriptor.digest().toString(), descriptor.size());
+        descriptor.platform().ifPresent(platform -> node.set("platform", toJson(platform)));
         if (!descriptor.annotations().isEmpty()) {
             ObjectNode annotations = node.putObject("annotations");
             descriptor.annotations().forEach(annotations::put);
@@ -38,14 +38,14 @@ public record ManifestJson(LocalImages images) {
         return node;
     }
 
-    private static ObjectNode node(String mediaType, String digest, long size) {
+    private static ObjectNode descriptorJson(String mediaType, String digest, long size) {
         return JsonBodies.object()
                 .put("mediaType", mediaType)
                 .put("digest", digest)
                 .put("size", size);
     }
 
-    private static ObjectNode shown(Platform platform) {
+    private static ObjectNode toJson(Platform platform) {
         ObjectNode node =
                 JsonBodies.object().put("architecture", platform.architecture()).put("os", platform.os());
         return platform.variant().isEmpty() ? node : node.put("variant", platform.variant());
@@ -54,15 +54,15 @@ public record ManifestJson(LocalImages images) {
     /// `ImageManifestDescriptor` of a container: the manifest of its image.
     public static ObjectNode descriptor(ImageStore store, StoredImage image) throws ContainersException {
         ImageManifest manifest = store.manifest(image);
-        ObjectNode node = node(manifest.mediaType(), manifest.digest(), manifest.sizeBytes());
-        node.set("platform", shown(RequestedPlatforms.platformOf(image)));
+        ObjectNode node = descriptorJson(manifest.mediaType(), manifest.digest(), manifest.sizeBytes());
+        node.set("platform", toJson(RequestedPlatforms.platformOf(image)));
         return node;
     }
 
     /// `Manifests`: all manifests in the image's index, of which one is stored here, or its only manifest.
     ///
     /// @param users containers that use the image
-    ArrayNode all(StoredImage image, List<Container> users) throws IOException {
+    ArrayNode manifestSummaries(StoredImage image, List<Container> users) throws IOException {
         ArrayNode all = JsonBodies.object().putArray("Manifests");
         ImageManifest manifest = images.store().manifest(image);
         byte[] document = images.store().readAll(image.digest());
@@ -70,7 +70,7 @@ public record ManifestJson(LocalImages images) {
         if (Manifest.parse(document, root.mediaType()) instanceof Manifest.Index index) {
             for (Descriptor each : index.manifests()) {
                 boolean isOwn = each.digest().toString().equals(manifest.digest());
-                ObjectNode node = add(all, each, isOwn);
+                ObjectNode node = addSummary(all, each, isOwn);
                 if (each.annotations().containsKey(SUBJECT)) {
                     node.put(
                             "Kind",
@@ -80,42 +80,42 @@ public record ManifestJson(LocalImages images) {
                     node.putObject("AttestationData")
                             .put("For", each.annotations().getOrDefault(SUBJECT, ""));
                 } else if (isOwn) {
-                    describe(node, image, manifest, users);
+                    putStoredImageData(node, image, manifest, users);
                 } else {
-                    describe(node, each.platform().orElse(Platform.here()), 0, 0);
+                    putImageData(node, each.platform().orElse(Platform.ofHost()), 0, 0);
                 }
             }
         } else {
-            describe(add(all, root, true), image, manifest, users);
+            putStoredImageData(addSummary(all, root, true), image, manifest, users);
         }
         return all;
     }
 
-    private static ObjectNode add(ArrayNode all, Descriptor descriptor, boolean isHere) {
+    private static ObjectNode addSummary(ArrayNode all, Descriptor descriptor, boolean isHere) {
         ObjectNode node = all.addObject().put("ID", descriptor.digest().toString());
-        node.set("Descriptor", shown(descriptor));
+        node.set("Descriptor", toJson(descriptor));
         node.put("Available", isHere);
         node.putObject("Size").put("Content", 0).put("Total", 0);
         return node;
     }
 
-    private static ObjectNode describe(ObjectNode node, Platform platform, long content, long unpacked) {
+    private static ObjectNode putImageData(ObjectNode node, Platform platform, long content, long unpacked) {
         node.put("Kind", "image");
         node.putObject("Size").put("Content", content).put("Total", content + unpacked);
         ObjectNode data = node.putObject("ImageData");
-        data.set("Platform", shown(platform));
+        data.set("Platform", toJson(platform));
         data.putArray("Containers");
         data.putObject("Size").put("Unpacked", unpacked);
         return data;
     }
 
-    private void describe(ObjectNode node, StoredImage image, ImageManifest manifest, List<Container> users)
+    private void putStoredImageData(ObjectNode node, StoredImage image, ImageManifest manifest, List<Container> users)
             throws IOException {
-        long content = manifest.sizeBytes() + images.store().source(image).length;
+        long content = manifest.sizeBytes() + images.store().readConfigurationJson(image).length;
         for (ImageLayer layer : images.store().layers(image)) {
             content += layer.sizeBytes();
         }
-        ObjectNode data = describe(node, RequestedPlatforms.platformOf(image), content, image.sizeBytes());
+        ObjectNode data = putImageData(node, RequestedPlatforms.platformOf(image), content, image.sizeBytes());
         users.forEach(user -> data.withArrayProperty("Containers").add(user.id()));
     }
 }

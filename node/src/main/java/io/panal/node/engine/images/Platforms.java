@@ -16,7 +16,7 @@ public final class Platforms {
 
     /// @return empty if the client leaves the choice to this host
     /// @throws HttpRefusal 400 with containerd's message, which dockerd passes on
-    public static Optional<Platform> asked(Call call) throws HttpRefusal {
+    public static Optional<Platform> requestedPlatform(Call call) throws HttpRefusal {
         try {
             return BuildPlatform.parse(call.query().text("platform"));
         } catch (BuildException wrong) {
@@ -31,7 +31,7 @@ public final class Platforms {
 
     /// @throws HttpRefusal 404, after which Docker's client pulls the image again
     public static void check(Call call, StoredImage image, String name) throws HttpRefusal {
-        Optional<Platform> asked = asked(call);
+        Optional<Platform> asked = requestedPlatform(call);
         if (asked.isPresent()) {
             check(asked.get(), image, name);
         }
@@ -39,7 +39,7 @@ public final class Platforms {
 
     static void check(Platform asked, StoredImage image, String name) throws HttpRefusal {
         Platform actual = of(image);
-        if (!actual.architecture().isEmpty() && !asked.runs(actual)) {
+        if (!actual.architecture().isEmpty() && !asked.canRun(actual)) {
             throw new HttpRefusal(
                     404,
                     "image with reference %s was found but its platform (%s) does not match the specified platform (%s)"
@@ -50,12 +50,12 @@ public final class Platforms {
     /// The client's warning about an image that this host may not be able to run.
     public static Optional<String> warning(Call call, StoredImage image) throws HttpRefusal {
         Platform actual = of(image);
-        return asked(call).isPresent()
+        return requestedPlatform(call).isPresent()
                         || actual.architecture().isEmpty()
-                        || Platform.here().runs(actual)
+                        || Platform.ofHost().canRun(actual)
                 ? Optional.empty()
                 : Optional.of(
                         "The requested image's platform (%s) does not match the detected host platform (%s) and no specific platform was requested"
-                                .formatted(Printable.line(actual.toString()), Platform.here()));
+                                .formatted(Printable.line(actual.toString()), Platform.ofHost()));
     }
 }

@@ -34,7 +34,7 @@ public final class RegistryCalls {
     }
 
     public void routes(Router router) {
-        router.on("GET", "/distribution/{name...}/json", this::distribution).on("POST", "/auth", this::login);
+        router.on("GET", "/distribution/{name...}/json", this::inspectDistribution).on("POST", "/auth", this::login);
     }
 
     /// The image that a name means in its registry, or else on this manager.
@@ -50,7 +50,7 @@ public final class RegistryCalls {
     }
 
     /// Whether a registry answers for an image.
-    public boolean has(Reference name, TaskImage image) {
+    public boolean isInRegistry(Reference name, TaskImage image) {
         try {
             Puller.Resolved _ = puller.resolve(
                     new Puller.Order(name, credentials(image.registryAuth()).confinedIf(image.isConfined())));
@@ -60,9 +60,9 @@ public final class RegistryCalls {
         }
     }
 
-    private void distribution(Call call) throws IOException {
+    private void inspectDistribution(Call call) throws IOException {
         Puller.Resolved resolved = resolve(
-                reference(call.name("name")),
+                parseReference(call.name("name")),
                 call.exchange().header("X-Registry-Auth").orElse(""));
         ObjectNode node = JsonBodies.object();
         ObjectNode descriptor = node.putObject("Descriptor");
@@ -78,7 +78,7 @@ public final class RegistryCalls {
                 one.put("variant", platform.variant());
             }
         }
-        JsonBodies.json(call, 200, node);
+        JsonBodies.respondJson(call, 200, node);
     }
 
     private void login(Call call) throws IOException {
@@ -96,11 +96,11 @@ public final class RegistryCalls {
         ObjectNode node = JsonBodies.object();
         node.put("Status", "Login Succeeded");
         node.put("IdentityToken", "");
-        JsonBodies.json(call, 200, node);
+        JsonBodies.respondJson(call, 200, node);
     }
 
     /// @throws HttpRefusal if the text is no reference
-    public static Reference reference(String text) throws HttpRefusal {
+    public static Reference parseReference(String text) throws HttpRefusal {
         try {
             return Reference.parse(text);
         } catch (InvalidReferenceException wrong) {
@@ -112,13 +112,13 @@ public final class RegistryCalls {
     /// name.
     ///
     /// @param tag empty to leave the name as it is
-    static Reference reference(String name, String tag) throws HttpRefusal {
-        Reference said = reference(name.endsWith(":") ? name.substring(0, name.length() - 1) : name);
+    static Reference parseReference(String name, String tag) throws HttpRefusal {
+        Reference said = parseReference(name.endsWith(":") ? name.substring(0, name.length() - 1) : name);
         if (tag.isEmpty()) {
             return said;
         }
         if (Digest.isDigest(tag)) {
-            return reference(said.name() + "@" + tag);
+            return parseReference(said.name() + "@" + tag);
         }
         if (!Reference.isTag(tag)) {
             throw new HttpRefusal(400, "invalid tag format");
@@ -128,17 +128,17 @@ public final class RegistryCalls {
 
     /// Reads a name that an image is to get.
     ///
-    /// @param tag the tag, as in [#reference(String, String)]
+    /// @param tag the tag, as in [#parseReference(String, String)]
     /// @throws HttpRefusal if the name has a digest, which only the content can give, or could be taken for an id
-    public static Reference newName(String name, String tag) throws HttpRefusal {
-        Reference requested = reference(name, tag);
+    public static Reference parseNewName(String name, String tag) throws HttpRefusal {
+        Reference requested = parseReference(name, tag);
         if (requested.digest().isPresent()) {
             throw new HttpRefusal(400, "refusing to create a tag with a digest reference");
         }
         if (requested.familiarName().equals("sha256")) {
             throw new HttpRefusal(400, "refusing to create an ambiguous tag using digest algorithm as name");
         }
-        return requested.taggedByDefault();
+        return requested.withDefaultTag();
     }
 
     /// Reads the header `X-Registry-Auth`: base 64 of JSON. An unreadable one counts as none, as in dockerd.

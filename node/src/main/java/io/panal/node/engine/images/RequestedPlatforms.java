@@ -14,7 +14,7 @@ final class RequestedPlatforms {
     /// @throws HttpRefusal 404 with dockerd's message if the image has another platform
     static void require(StoredImage image, String name, Iterable<PlatformSpec> requested) throws HttpRefusal {
         for (PlatformSpec each : requested) {
-            if (!platform(each).runs(platformOf(image))) {
+            if (!toPlatform(each).canRun(platformOf(image))) {
                 throw new HttpRefusal(
                         404,
                         "image with reference %s was found but does not provide the specified platform (%s)"
@@ -24,7 +24,7 @@ final class RequestedPlatforms {
     }
 
     /// @throws HttpRefusal 400 if the platform is incomplete
-    static Platform platform(PlatformSpec requested) throws HttpRefusal {
+    static Platform toPlatform(PlatformSpec requested) throws HttpRefusal {
         if (requested.os().isEmpty() || requested.architecture().isEmpty()) {
             throw new HttpRefusal(400, "both OS and Architecture must be provided");
         }
@@ -38,7 +38,7 @@ final class RequestedPlatforms {
 
     /// @throws HttpRefusal 400 for more than one platform: API versions before 1.52 do not have that, and this host
     ///   stores only one
-    static void refuseSeveral(List<PlatformSpec> requested, boolean isKnown) throws HttpRefusal {
+    static void rejectMultiple(List<PlatformSpec> requested, boolean isKnown) throws HttpRefusal {
         if (requested.size() > 1) {
             throw new HttpRefusal(
                     400,

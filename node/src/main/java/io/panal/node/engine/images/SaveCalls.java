@@ -77,10 +77,10 @@ public final class SaveCalls {
     }
 
     private void save(Call call, List<String> asked) throws IOException {
-        call.exchange().outlastInput();
+        call.exchange().allowHalfClose();
         ImageSelection chosen = new ImageSelection();
         for (String text : asked) {
-            choose(chosen, text);
+            select(chosen, text);
         }
         List<ArchiveSave.TaggedImage> images = chosen.all();
         List<PlatformSpec> platforms = platforms(call);
@@ -101,13 +101,13 @@ public final class SaveCalls {
 
     private static List<PlatformSpec> platforms(Call call) throws HttpRefusal {
         List<PlatformSpec> platforms = call.read(ImageParameters.Archive.class).platforms();
-        RequestedPlatforms.refuseSeveral(platforms, call.version().isAtLeast(WITH_SEVERAL));
+        RequestedPlatforms.rejectMultiple(platforms, call.version().isAtLeast(WITH_SEVERAL));
         return platforms;
     }
 
     /// A name without a tag means all tags of its repository; an id or digest means the image without tags.
-    private void choose(ImageSelection chosen, String text) throws IOException {
-        Optional<Reference> reference = reference(text);
+    private void select(ImageSelection chosen, String text) throws IOException {
+        Optional<Reference> reference = tryParseReference(text);
         boolean every = reference.isPresent()
                 && reference.get().tag().isEmpty()
                 && reference.get().digest().isEmpty();
@@ -124,7 +124,7 @@ public final class SaveCalls {
         }
     }
 
-    private static Optional<Reference> reference(String text) {
+    private static Optional<Reference> tryParseReference(String text) {
         if (Digest.isDigest(text)) {
             return Optional.empty();
         }
@@ -137,32 +137,32 @@ public final class SaveCalls {
 
     private void load(Call call) throws IOException {
         List<PlatformSpec> asked = platforms(call);
-        Platform platform = asked.isEmpty() ? Platform.here() : RequestedPlatforms.platform(asked.getFirst());
+        Platform platform = asked.isEmpty() ? Platform.ofHost() : RequestedPlatforms.toPlatform(asked.getFirst());
         var lines = new ProgressLines(call.exchange());
-        try (UploadedArchive scratch = uploads.empty();
+        try (UploadedArchive scratch = uploads.createEmpty();
                 PlainArchive archive = PlainArchive.of(call.exchange().body())) {
             for (ArchiveLoad.LoadedImage loaded : ArchiveLoad.load(store, archive, scratch.archive(), platform)) {
                 String id = loaded.image().configuration().id();
                 RequestedPlatforms.require(loaded.image(), id, asked);
                 for (Reference tag : loaded.tags()) {
-                    lines.text("Loaded image: %s\n".formatted(tag.familiar()));
+                    lines.sendText("Loaded image: %s\n".formatted(tag.familiar()));
                 }
                 if (loaded.tags().isEmpty()) {
-                    lines.text("Loaded image ID: %s\n".formatted(id));
+                    lines.sendText("Loaded image ID: %s\n".formatted(id));
                 }
                 events.publishLocal("image", "load", id, Map.of("name", id), Instant.now());
             }
             lines.close();
         } catch (ContainersException failed) {
-            fail(call, lines, Refusals.of(failed));
+            drainAndFail(call, lines, Refusals.of(failed));
         } catch (IOException unreadable) {
-            fail(call, lines, new HttpRefusal(400, String.valueOf(unreadable.getMessage())));
+            drainAndFail(call, lines, new HttpRefusal(400, String.valueOf(unreadable.getMessage())));
         }
     }
 
     /// A client that still sends would report a broken pipe in place of the reason.
-    private static void fail(Call call, ProgressLines lines, HttpRefusal reason) throws IOException {
+    private static void drainAndFail(Call call, ProgressLines lines, HttpRefusal reason) throws IOException {
         call.exchange().body().transferTo(OutputStream.nullOutputStream());
-        lines.failInside(reason);
+        lines.failInStream(reason);
     }
 }

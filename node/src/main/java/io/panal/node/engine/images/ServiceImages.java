@@ -27,7 +27,7 @@ public final class ServiceImages {
     /// that was built or loaded here, no registry knows it.
     Optional<Puller.Resolved> resolve(Reference name) throws IOException {
         Optional<StoredImage> here =
-                swarm.copy().isEmpty() ? Optional.empty() : images.store().find(name.storeName());
+                swarm.localView().isEmpty() ? Optional.empty() : images.store().find(name.storeName());
         if (here.isEmpty()) {
             return Optional.empty();
         }
@@ -40,11 +40,11 @@ public final class ServiceImages {
     }
 
     public Optional<String> digestOf(Reference tag) throws IOException {
-        return images.store().findWhole(tag.storeName()).map(StoredImage::digest);
+        return images.store().findIntact(tag.storeName()).map(StoredImage::digest);
     }
 
     /// The keys of the images that services and their rollbacks need: this may be the only node that has them.
-    Set<String> needed() {
-        return swarm.copy().<Set<String>>map(NeededImages::of).orElse(Set.of());
+    Set<String> neededImageKeys() {
+        return swarm.localView().<Set<String>>map(NeededImages::of).orElse(Set.of());
     }
 }

@@ -15,7 +15,7 @@ public record SharedLayers(Map<StoredImage.Layer, Long> counts) {
                 .collect(Collectors.groupingBy(layer -> layer, Collectors.counting())));
     }
 
-    public long bytesOf(StoredImage image) {
+    public long sharedBytesOf(StoredImage image) {
         return image.layers().stream()
                 .filter(layer -> counts.getOrDefault(layer, 0L) > 1)
                 .mapToLong(StoredImage.Layer::sizeBytes)

@@ -47,7 +47,7 @@ public final class AttachedNetworks {
 
     /// Returns endpoints by network name. Leaves out the bridge that only leads outside if there are other
     /// networks, as dockerd does; alone it counts as `bridge`.
-    Map<String, Sandbox.Endpoint> of(Container container) {
+    Map<String, Sandbox.Endpoint> endpointsOf(Container container) {
         Map<String, String> names = ContainerDetails.of(container).taskNetworks().stream()
                 .collect(Collectors.toMap(Owner.OfTask.Network::id, Owner.OfTask.Network::name));
         List<Sandbox.Endpoint> endpoints = container.state().isRunning() ? networks.endpoints(container) : List.of();
@@ -55,7 +55,7 @@ public final class AttachedNetworks {
         for (Sandbox.Endpoint endpoint : endpoints) {
             if (!endpoint.networkId().equals(GATEWAY)) {
                 String known = names.get(endpoint.networkId());
-                named.put(known == null ? name(endpoint.networkId()) : known, endpoint);
+                named.put(known == null ? networkName(endpoint.networkId()) : known, endpoint);
             } else if (endpoints.size() == 1) {
                 named.put(LocalNetwork.DEFAULT, endpoint);
             }
@@ -64,7 +64,7 @@ public final class AttachedNetworks {
     }
 
     /// A worker knows the names of the networks that it is part of.
-    private String name(String id) {
+    private String networkName(String id) {
         Optional<LocalNetwork> local = networks.local().find(id);
         if (local.isPresent()) {
             return local.get().name();
@@ -99,12 +99,12 @@ public final class AttachedNetworks {
     /// A worker cannot check names of the swarm's networks; it accepts them until a manager answers.
     ///
     /// @throws HttpRefusal if there is none
-    String required(String text) throws IOException {
-        Optional<String> here = networks.here(text).map(LocalNetwork::name);
+    String requireNetworkName(String text) throws IOException {
+        Optional<String> here = networks.findLocal(text).map(LocalNetwork::name);
         Optional<String> known = here.or(() -> networks.attachments()
                 .network(text)
                 .map(NetworkOrders.Overlay::name)
-                .or(() -> shared(text)));
+                .or(() -> findSwarmNetworkName(text)));
         if (known.isEmpty() && !(swarm.standing() instanceof SwarmStanding.Worker)) {
             throw new HttpRefusal(404, "network %s not found".formatted(text));
         }
@@ -113,17 +113,17 @@ public final class AttachedNetworks {
 
     /// Finds a network of this host or of the swarm by its name; empty unless compose has created it.
     Optional<ComposeEndpoints.Network> findComposeNetwork(String name) throws IOException {
-        Optional<LocalNetwork> local = networks.here(name);
+        Optional<LocalNetwork> local = networks.findLocal(name);
         if (local.isPresent()) {
             return ComposeEndpoints.Network.of(local.get().id(), local.get().labels());
         }
-        return view().flatMap(state -> Lookup.networkCalled(state, name))
+        return view().flatMap(state -> Lookup.findNetwork(state, name))
                 .flatMap(network -> ComposeEndpoints.Network.of(
                         network.id().value(), network.spec().labels()));
     }
 
-    private Optional<String> shared(String text) {
-        return view().flatMap(state -> Lookup.networkCalled(state, text))
+    private Optional<String> findSwarmNetworkName(String text) {
+        return view().flatMap(state -> Lookup.findNetwork(state, text))
                 .filter(network -> !network.isPredefined())
                 .map(network -> network.spec().name());
     }
@@ -139,35 +139,35 @@ public final class AttachedNetworks {
 
     /// Returns `NetworkSettings.Networks`; for a container without addresses, the settings that its user asked
     /// for.
-    public ObjectNode shown(Container container, ContainerDetails details) {
+    public ObjectNode toJson(Container container, ContainerDetails details) {
         ObjectNode shown = JsonBodies.object();
-        Map<String, Sandbox.Endpoint> attached = of(container);
+        Map<String, Sandbox.Endpoint> attached = endpointsOf(container);
         for (EndpointSettings asked : details.endpoints()) {
-            describe(shown.putObject(asked.network()), container, asked, attached.get(asked.network()));
+            putUserEndpoint(shown.putObject(asked.network()), container, asked, attached.get(asked.network()));
         }
         for (Owner.OfTask.Network network : details.taskNetworks()) {
-            describe(shown.putObject(network.name()), container, network, attached.get(network.name()));
+            putTaskEndpoint(shown.putObject(network.name()), container, network, attached.get(network.name()));
         }
         attached.forEach((name, endpoint) -> {
             if (!shown.has(name)) {
-                describe(shown.putObject(name), container, Optional.of(endpoint), name);
+                putEndpointFields(shown.putObject(name), container, Optional.of(endpoint), name);
             }
         });
         // A task without networks uses the tasks' bridge to reach outside, which counts as the default network.
         if (details.isOfTask() && shown.path(LocalNetwork.DEFAULT) instanceof ObjectNode bridge) {
-            bridge.put("NetworkID", NetworkIds.derived(LocalNetwork.DEFAULT));
+            bridge.put("NetworkID", NetworkIds.fromName(LocalNetwork.DEFAULT));
         }
         String mode = details.networkMode();
         boolean isOfHost = mode.equals("host") || (mode.equals("none") && details.isOfUser());
         if (shown.isEmpty() && isOfHost) {
-            describe(shown.putObject(mode), container, Optional.empty(), mode);
+            putEndpointFields(shown.putObject(mode), container, Optional.empty(), mode);
         }
         return shown;
     }
 
-    private void describe(
+    private void putUserEndpoint(
             ObjectNode node, Container container, EndpointSettings asked, Sandbox.@Nullable Endpoint endpoint) {
-        describe(node, container, Optional.ofNullable(endpoint), asked.network());
+        putEndpointFields(node, container, Optional.ofNullable(endpoint), asked.network());
         networks.local().find(asked.network()).ifPresent(network -> node.put("NetworkID", network.id()));
         if (endpoint == null) {
             node.put("MacAddress", asked.mac());
@@ -177,7 +177,7 @@ public final class AttachedNetworks {
         }
         asked.asked().ipamConfig().ifPresent(wish -> node.set("IPAMConfig", Codec.JSON.tree(wish)));
         String hostname = container.plan().host().names().hostname();
-        List<String> names = asked.names(container.id(), container.plan().name(), hostname);
+        List<String> names = asked.dnsNames(container.id(), container.plan().name(), hostname);
         if (!asked.asked().aliases().isEmpty()) {
             node.set("Aliases", Codec.JSON.tree(asked.asked().aliases()));
         }
@@ -191,9 +191,9 @@ public final class AttachedNetworks {
     }
 
     /// A task's default route does not lead through these networks, whatever gateway they have.
-    private static void describe(
+    private static void putTaskEndpoint(
             ObjectNode node, Container container, Owner.OfTask.Network network, Sandbox.@Nullable Endpoint endpoint) {
-        describe(node, container, Optional.ofNullable(endpoint), network.name());
+        putEndpointFields(node, container, Optional.ofNullable(endpoint), network.name());
         node.put("NetworkID", network.id()).put("Gateway", "");
         node.putObject("IPAMConfig").put("IPv4Address", network.address());
         String shortId = container.id().substring(0, 12);
@@ -202,7 +202,7 @@ public final class AttachedNetworks {
         node.putArray("DNSNames").add(container.plan().name()).add(shortId).add(hostname);
     }
 
-    private static void describe(
+    private static void putEndpointFields(
             ObjectNode node, Container container, Optional<Sandbox.Endpoint> endpoint, String network) {
         node.putNull("IPAMConfig");
         node.putNull("Links");
@@ -215,11 +215,11 @@ public final class AttachedNetworks {
                 "EndpointID",
                 endpoint.map(_ -> ContainerNetworks.endpointId(container.id(), network))
                         .orElse(""));
-        describeAddresses(node, endpoint);
+        putAddresses(node, endpoint);
         node.putNull("DNSNames");
     }
 
-    private static void describeAddresses(ObjectNode node, Optional<Sandbox.Endpoint> endpoint) {
+    private static void putAddresses(ObjectNode node, Optional<Sandbox.Endpoint> endpoint) {
         String[] address =
                 endpoint.map(Sandbox.Endpoint::addressCidr).orElse("").split("/", 2);
         String[] ipv6 = endpoint.flatMap(Sandbox.Endpoint::ipv6)
@@ -247,6 +247,6 @@ public final class AttachedNetworks {
 
     /// 64 digits if there is a namespace, otherwise empty.
     public String sandboxId(Container container) {
-        return namespace(container).isEmpty() ? "" : NetworkIds.derived("sandbox " + container.id());
+        return namespace(container).isEmpty() ? "" : NetworkIds.fromName("sandbox " + container.id());
     }
 }

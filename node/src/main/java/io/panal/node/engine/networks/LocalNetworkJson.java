@@ -20,8 +20,8 @@ import tools.jackson.databind.node.ObjectNode;
 final class LocalNetworkJson {
     private LocalNetworkJson() {}
 
-    static ObjectNode shown(LocalNetwork network, ObjectNode users) {
-        ObjectNode node = base(network.name(), network.id(), network.driver());
+    static ObjectNode toJson(LocalNetwork network, ObjectNode users) {
+        ObjectNode node = commonFields(network.name(), network.id(), network.driver());
         node.set("Created", Codec.JSON.tree(network.createdAt()));
         node.put("EnableIPv4", !network.kind().withoutIpv4());
         node.put("EnableIPv6", network.kind().ipv6());
@@ -31,9 +31,9 @@ final class LocalNetworkJson {
         network.addressOptions().ifPresent(options -> addresses.set("Options", Codec.JSON.tree(options)));
         ArrayNode config = addresses.putArray("Config");
         for (LocalNetwork.Subnet subnet : network.subnets()) {
-            describe(config.addObject(), subnet.told());
+            putSubnet(config.addObject(), subnet.told());
         }
-        network.unusedSubnets().forEach(subnet -> describe(config.addObject(), subnet));
+        network.unusedSubnets().forEach(subnet -> putSubnet(config.addObject(), subnet));
         node.put("Internal", network.kind().internal());
         node.put("Attachable", network.kind().attachable());
         node.set("Containers", users);
@@ -56,24 +56,24 @@ final class LocalNetworkJson {
         return status;
     }
 
-    private static void describe(ObjectNode node, NetworkRequest.Subnet subnet) {
+    private static void putSubnet(ObjectNode node, NetworkRequest.Subnet subnet) {
         node.put("Subnet", subnet.subnet());
-        put(node, "IPRange", subnet.ipRange());
-        put(node, "Gateway", subnet.gateway());
+        putIfNotEmpty(node, "IPRange", subnet.ipRange());
+        putIfNotEmpty(node, "Gateway", subnet.gateway());
         Map<String, String> auxiliary = subnet.auxiliary();
         if (!auxiliary.isEmpty()) {
             node.set("AuxiliaryAddresses", Codec.JSON.tree(auxiliary));
         }
     }
 
-    private static void put(ObjectNode node, String key, String text) {
+    private static void putIfNotEmpty(ObjectNode node, String key, String text) {
         if (!text.isEmpty()) {
             node.put(key, text);
         }
     }
 
     /// The fields of every local network, in dockerd's order.
-    static ObjectNode base(String name, String id, String driver) {
+    static ObjectNode commonFields(String name, String id, String driver) {
         ObjectNode node = JsonBodies.object();
         node.put("Name", name);
         node.put("Id", id);
@@ -97,8 +97,8 @@ final class LocalNetworkJson {
         return node;
     }
 
-    static ObjectNode shown(BuiltInNetworks.BuiltInNetwork network, ObjectNode users, LocalNetworks local) throws IOException {
-        ObjectNode node = base(network.name(), network.id(), network.driver());
+    static ObjectNode toJson(BuiltInNetworks.BuiltInNetwork network, ObjectNode users, LocalNetworks local) throws IOException {
+        ObjectNode node = commonFields(network.name(), network.id(), network.driver());
         node.set("Containers", users);
         Optional<Cidr> outside =
                 network.name().equals(BuiltInNetworks.GATEWAY) ? local.gatewayAddress() : Optional.empty();
@@ -106,7 +106,7 @@ final class LocalNetworkJson {
             ObjectNode config =
                     node.withObjectProperty("IPAM").withArrayProperty("Config").addObject();
             config.put("Subnet", outside.get().network().toString());
-            config.put("Gateway", Cidr.shown(outside.get().address()));
+            config.put("Gateway", Cidr.formatAddress(outside.get().address()));
             ObjectNode options = node.withObjectProperty("Options");
             options.put("com.docker.network.bridge.enable_icc", "false");
             options.put("com.docker.network.bridge.enable_ip_masquerade", "true");

@@ -15,8 +15,8 @@ final class NetworkBodies {
     /// Checks what a network of this host cannot have.
     ///
     /// @throws HttpRefusal with dockerd's message
-    static void refuseOnHost(CreateNetwork body) throws HttpRefusal {
-        refuseOtherDrivers(body.configOnly() ? "" : body.driver());
+    static void validateLocal(CreateNetwork body) throws HttpRefusal {
+        rejectUnsupportedDriver(body.configOnly() ? "" : body.driver());
         if (body.kind().ingress()) {
             throw new HttpRefusal(403, "Ingress network can only be global scope network");
         }
@@ -27,7 +27,7 @@ final class NetworkBodies {
     }
 
     /// Checks the options that networks of this host and of the swarm have in common.
-    static void refuseUnsupported(CreateNetwork body) throws HttpRefusal {
+    static void validateCommon(CreateNetwork body) throws HttpRefusal {
         boolean hasIpv4 = body.kind().enableIpv4().orElse(true);
         if (!hasIpv4 && !body.kind().enableIpv6().orElse(body.options().containsKey(OptionKeys.ENABLE_IPV6))) {
             throw new HttpRefusal(400, "IPv4 or IPv6 must be enabled");
@@ -42,7 +42,7 @@ final class NetworkBodies {
         }
     }
 
-    private static void refuseOtherDrivers(String driver) throws HttpRefusal {
+    private static void rejectUnsupportedDriver(String driver) throws HttpRefusal {
         if (NONE_TO_MAKE.contains(driver)) {
             throw new HttpRefusal(403, "only one instance of \"%s\" network is allowed".formatted(driver));
         }

@@ -75,8 +75,8 @@ public final class NetworkCalls {
                 .on("DELETE", "/networks/{name...}", this::remove);
     }
 
-    private ObjectNode shown(LocalNetwork network, boolean hasStatus) {
-        ObjectNode node = LocalNetworkJson.shown(network, users(network.name()));
+    private ObjectNode toJson(LocalNetwork network, boolean hasStatus) {
+        ObjectNode node = LocalNetworkJson.toJson(network, attachedContainers(network.name()));
         if (hasStatus) {
             node.set("Status", LocalNetworkJson.status(local.usage(network)));
         }
@@ -84,23 +84,23 @@ public final class NetworkCalls {
     }
 
     /// Finds a network of this host, including the default one, but none of the swarm.
-    private Optional<LocalNetwork> local(String text) throws IOException {
+    private Optional<LocalNetwork> findLocal(String text) throws IOException {
         if (text.equals(LocalNetwork.DEFAULT)) {
             return Optional.of(local.defaultNetwork());
         }
         return local.find(text);
     }
 
-    private ObjectNode users(String network) {
-        return users(_ -> true, network);
+    private ObjectNode attachedContainers(String network) {
+        return attachedContainers(_ -> true, network);
     }
 
     /// The containers of this host on a network, with their addresses. The endpoint's own network id decides,
     /// because a removed network with the same name may still have tasks that are ending.
-    private ObjectNode users(Predicate<Sandbox.Endpoint> right, String network) {
+    private ObjectNode attachedContainers(Predicate<Sandbox.Endpoint> right, String network) {
         ObjectNode users = JsonBodies.object();
         for (Container container : containers.list()) {
-            Sandbox.Endpoint endpoint = attached.of(container).get(network);
+            Sandbox.Endpoint endpoint = attached.endpointsOf(container).get(network);
             if (endpoint != null && right.test(endpoint)) {
                 ObjectNode user = users.putObject(container.id());
                 user.put("Name", container.plan().name());
@@ -121,46 +121,46 @@ public final class NetworkCalls {
         try {
             return swarm.standing() instanceof SwarmStanding.Manager ? Optional.of(swarm.view()) : Optional.empty();
         } catch (HttpRefusal _) {
-            return swarm.copy();
+            return swarm.localView();
         }
     }
 
     private void list(Call call) throws IOException {
-        Filters filters = ClusterNetworkCalls.filters(call.query());
+        Filters filters = ClusterNetworkCalls.parseFilters(call.query());
         ArrayNode list = JsonBodies.object().putArray("list");
         Optional<View> view = view();
         if (view.isPresent()) {
             for (Network network : view.get().networks().all()) {
-                if (ClusterNetworkCalls.isShown(network, view.get(), filters)) {
-                    add(list, ApiJson.network(network), filters);
+                if (ClusterNetworkCalls.isListed(network, view.get(), filters)) {
+                    addIfMatching(list, ApiJson.network(network), filters);
                 }
             }
         }
-        for (Network network : view.isPresent() ? List.<Network>of() : attachments.known()) {
-            if (ClusterNetworkCalls.isAsAsked(filters, false)) {
-                add(list, ApiJson.network(network), filters);
+        for (Network network : view.isPresent() ? List.<Network>of() : attachments.swarmNetworks()) {
+            if (ClusterNetworkCalls.matchesDangling(filters, false)) {
+                addIfMatching(list, ApiJson.network(network), filters);
             }
         }
         if (local.find(LocalNetwork.DEFAULT).isEmpty()) {
             // Showing the default network does not create it.
-            String id = NetworkIds.derived(LocalNetwork.DEFAULT);
-            add(list, LocalNetworkJson.base(LocalNetwork.DEFAULT, id, "bridge"), filters);
+            String id = NetworkIds.fromName(LocalNetwork.DEFAULT);
+            addIfMatching(list, LocalNetworkJson.commonFields(LocalNetwork.DEFAULT, id, "bridge"), filters);
         }
         for (LocalNetwork network : local.list()) {
-            if (ClusterNetworkCalls.isAsAsked(filters, !network.isDefault() && !local.isUsed(network))) {
-                add(list, LocalNetworkJson.shown(network, JsonBodies.object()), filters);
+            if (ClusterNetworkCalls.matchesDangling(filters, !network.isDefault() && !local.isUsed(network))) {
+                addIfMatching(list, LocalNetworkJson.toJson(network, JsonBodies.object()), filters);
             }
         }
         for (BuiltInNetworks.BuiltInNetwork network : builtIn.all()) {
-            if (ClusterNetworkCalls.isAsAsked(filters, false)) {
-                add(list, LocalNetworkJson.shown(network, users(network.name()), local), filters);
+            if (ClusterNetworkCalls.matchesDangling(filters, false)) {
+                addIfMatching(list, LocalNetworkJson.toJson(network, attachedContainers(network.name()), local), filters);
             }
         }
-        JsonBodies.json(call, 200, list);
+        JsonBodies.respondJson(call, 200, list);
     }
 
-    private static void add(ArrayNode list, ObjectNode network, Filters filters) {
-        if (ClusterNetworkCalls.fits(network, filters)) {
+    private static void addIfMatching(ArrayNode list, ObjectNode network, Filters filters) {
+        if (ClusterNetworkCalls.matchesFilters(network, filters)) {
             list.add(network);
         }
     }
@@ -171,55 +171,55 @@ public final class NetworkCalls {
         if (!List.of("", "local", "swarm").contains(scope)) {
             throw new HttpRefusal(404, "network %s not found".formatted(name));
         }
-        Optional<BuiltInNetworks.BuiltInNetwork> found = builtIn.called(name);
+        Optional<BuiltInNetworks.BuiltInNetwork> found = builtIn.find(name);
         boolean hasStatus = call.version().isAtLeast(WITH_STATUS);
         Optional<ObjectNode> localJson = found.isPresent()
                 ? Optional.of(
-                        LocalNetworkJson.shown(found.get(), users(found.get().name()), local))
+                        LocalNetworkJson.toJson(found.get(), attachedContainers(found.get().name()), local))
                 : Optional.empty();
         if (localJson.isEmpty() && !scope.equals("swarm")) {
-            localJson = local(name).map(network -> shown(network, hasStatus));
+            localJson = findLocal(name).map(network -> toJson(network, hasStatus));
         }
         Optional<View> view = view();
-        Optional<Network> shared = view.flatMap(state -> Lookup.networkCalled(state, name));
-        Optional<Network> known = view.isPresent() ? Optional.empty() : known(name);
+        Optional<Network> shared = view.flatMap(state -> Lookup.findNetwork(state, name));
+        Optional<Network> known = view.isPresent() ? Optional.empty() : findJoinedNetwork(name);
         boolean ownFirst =
                 localJson.isPresent() && shared.map(Network::isPredefined).orElse(true);
         if (view.isPresent() && shared.isPresent() && !scope.equals("local") && !(ownFirst && scope.isEmpty())) {
             Network network = shared.get();
-            ObjectNode users = users(
+            ObjectNode users = attachedContainers(
                     endpoint -> endpoint.networkId().equals(network.id().value()),
                     network.spec().name());
             String verbose = call.query().text("verbose");
-            ObjectNode node = OverlayJson.shown(
-                    view.get(), network, users, !verbose.isEmpty() && Parameters.isYes("verbose", verbose));
+            ObjectNode node = OverlayJson.toJson(
+                    view.get(), network, users, !verbose.isEmpty() && Parameters.parseStrictBoolean("verbose", verbose));
             if (hasStatus) {
                 node.set("Status", LocalNetworkJson.status(OverlayJson.subnetUsage(view.get(), network)));
             }
-            JsonBodies.json(call, 200, node);
+            JsonBodies.respondJson(call, 200, node);
         } else if (localJson.isPresent() && !scope.equals("swarm")) {
-            JsonBodies.json(call, 200, localJson.get());
+            JsonBodies.respondJson(call, 200, localJson.get());
         } else if (known.isPresent() && !scope.equals("local")) {
             ObjectNode node = ApiJson.network(known.get());
-            node.set("Containers", users(known.get().spec().name()));
-            JsonBodies.json(call, 200, node);
+            node.set("Containers", attachedContainers(known.get().spec().name()));
+            JsonBodies.respondJson(call, 200, node);
         } else {
             throw new HttpRefusal(404, "network %s not found".formatted(name));
         }
     }
 
     /// A worker shows the swarm's networks that it is part of.
-    private Optional<Network> known(String text) {
-        return attachments.known().stream()
+    private Optional<Network> findJoinedNetwork(String text) {
+        return attachments.swarmNetworks().stream()
                 .filter(network -> network.spec().name().equals(text)
                         || (text.length() > 3 && network.id().value().startsWith(text)))
                 .findFirst();
     }
 
     private void create(Call call) throws IOException {
-        String text = JsonBodies.text(call);
+        String text = JsonBodies.readString(call);
         HostRequests.ParsedBody<CreateNetwork> read =
-                HostRequests.network(text, call.version().minor());
+                HostRequests.readNetworkCreate(text, call.version().minor());
         CreateNetwork body = read.body();
         String name = body.name();
         String driver = body.driver();
@@ -227,12 +227,12 @@ public final class NetworkCalls {
         boolean shared = driver.equals("overlay") || scope.equals("swarm");
         // `default` is the network mode that stands for the default network.
         if (name.equals("default")
-                || BuiltInNetworks.predefined(name)
+                || BuiltInNetworks.findPredefinedName(name)
                         .filter(builtInName -> shared || !builtInName.equals(BuiltInNetworks.GATEWAY))
                         .isPresent()) {
             throw new HttpRefusal(403, "operation is not permitted on predefined %s network ".formatted(name));
         }
-        NetworkBodies.refuseUnsupported(body);
+        NetworkBodies.validateCommon(body);
         if (!SCOPES.contains(scope)) {
             throw new HttpRefusal(400, "invalid scope %s: use swarm or local".formatted(scope));
         }
@@ -243,7 +243,7 @@ public final class NetworkCalls {
             throw new HttpRefusal(409, "network with name %s already exists".formatted(name));
         }
         if (!shared && !scope.equals("global")) {
-            createHere(call, read);
+            createLocal(call, read);
             return;
         }
         switch (swarm.standing()) {
@@ -260,44 +260,44 @@ public final class NetworkCalls {
         }
     }
 
-    private void createHere(Call call, HostRequests.ParsedBody<CreateNetwork> read) throws IOException {
-        NetworkBodies.refuseOnHost(read.body());
-        NetworkRequest request = local.request(read.body());
+    private void createLocal(Call call, HostRequests.ParsedBody<CreateNetwork> read) throws IOException {
+        NetworkBodies.validateLocal(read.body());
+        NetworkRequest request = local.parseRequest(read.body());
         Optional<View> view = view();
         if (view.isPresent() && view.get().networkNamed(request.name()).isPresent()) {
             throw new HttpRefusal(409, "network with name %s already exists".formatted(request.name()));
         }
         LocalNetwork made = local.create(request);
-        publish(made, "create");
+        publishEvent(made, "create");
         ObjectNode node = JsonBodies.object();
         node.put("Id", made.id());
         List<String> warnings = new ArrayList<>(read.warnings());
         warnings.addAll(made.warnings());
         node.put("Warning", String.join(" ", warnings));
-        JsonBodies.json(call, 201, node);
+        JsonBodies.respondJson(call, 201, node);
     }
 
-    private void publish(LocalNetwork network, String action) {
-        publish(network.id(), network.name(), network.driver(), action);
+    private void publishEvent(LocalNetwork network, String action) {
+        publishEvent(network.id(), network.name(), network.driver(), action);
     }
 
-    private void publish(String id, String name, String driver, String action) {
+    private void publishEvent(String id, String name, String driver, String action) {
         events.publishLocal("network", action, id, Map.of("name", name, "type", driver), Instant.now());
     }
 
     /// Removes a network and publishes the event.
-    private void removeHere(LocalNetwork network) throws IOException {
+    private void removeLocal(LocalNetwork network) throws IOException {
         local.remove(network);
-        publish(network, "destroy");
+        publishEvent(network, "destroy");
     }
 
     private void remove(Call call) throws IOException {
         String name = call.name("name");
-        Optional<String> predefined = BuiltInNetworks.predefined(name);
+        Optional<String> predefined = BuiltInNetworks.findPredefinedName(name);
         if (predefined.filter(BuiltInNetworks.GATEWAY::equals).isPresent()) {
             local.removeGateway();
-            publish(NetworkIds.derived(predefined.get()), predefined.get(), "bridge", "destroy");
-            JsonBodies.empty(call, 204);
+            publishEvent(NetworkIds.fromName(predefined.get()), predefined.get(), "bridge", "destroy");
+            JsonBodies.respondEmpty(call, 204);
             return;
         }
         if (predefined.isPresent()) {
@@ -309,8 +309,8 @@ public final class NetworkCalls {
                 .filter(network -> network.name().equals(name)
                         || state.flatMap(known -> known.networkNamed(name)).isEmpty());
         if (here.isPresent()) {
-            removeHere(here.get());
-            JsonBodies.empty(call, 204);
+            removeLocal(here.get());
+            JsonBodies.respondEmpty(call, 204);
             return;
         }
         if (swarm.standing() instanceof SwarmStanding.Manager) {
@@ -326,8 +326,8 @@ public final class NetworkCalls {
         ObjectNode node = JsonBodies.object();
         ArrayNode gone = node.putArray("NetworksDeleted");
         for (LocalNetwork network : local.list()) {
-            if (!network.isDefault() && !local.isUsed(network) && filters.fits(network.labels(), network.createdAt())) {
-                removeHere(network);
+            if (!network.isDefault() && !local.isUsed(network) && filters.matches(network.labels(), network.createdAt())) {
+                removeLocal(network);
                 gone.add(network.name());
             }
         }
@@ -336,8 +336,8 @@ public final class NetworkCalls {
             for (Network network : view.get().networks().all()) {
                 // The leader refuses to remove a network in use, including one that came into use meanwhile.
                 if (!network.spec().ingress()
-                        && ClusterNetworkCalls.isShown(network)
-                        && filters.fits(network.spec().labels(), network.meta().createdAt())
+                        && ClusterNetworkCalls.isListed(network)
+                        && filters.matches(network.spec().labels(), network.meta().createdAt())
                         && swarm.submit(new Command.RemoveNetwork(network.id())) instanceof Response.Done) {
                     gone.add(network.spec().name());
                 }
@@ -347,6 +347,6 @@ public final class NetworkCalls {
         if (gone.isEmpty()) {
             node.putNull("NetworksDeleted");
         }
-        JsonBodies.json(call, 200, node);
+        JsonBodies.respondJson(call, 200, node);
     }
 }

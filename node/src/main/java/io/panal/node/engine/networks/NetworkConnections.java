@@ -50,29 +50,29 @@ public final class NetworkConnections {
 
     @FunctionalInterface
     private interface NetworkChange {
-        ContainerDetails of(Container container, ContainerDetails details) throws IOException;
+        ContainerDetails apply(Container container, ContainerDetails details) throws IOException;
     }
 
     private void connect(Call call) throws IOException {
         ConnectContainer body = JsonBodies.read(call, ConnectContainer.class);
         String id = lookup.require(body.container()).id();
         String name = call.name("name");
-        refuseHost(name);
+        rejectHostNetwork(name);
         if (name.equals("none")) {
             throw new HttpRefusal(
                     400,
                     "container cannot be connected to multiple networks with one of the networks in private (none) mode");
         }
-        String network = attached.required(name);
+        String network = attached.requireNetworkName(name);
         EndpointConfig requested = body.endpointConfig().orElse(EndpointConfig.USUAL);
         EndpointConfig settings =
                 requested.hasNoSettings() ? findInheritedSettings(id, network).orElse(requested) : requested;
-        UnsupportedCombinations.refuseMac(settings.macAddress());
+        UnsupportedCombinations.validateMac(settings.macAddress());
         var _ = EndpointOptions.of(settings.driverOpts());
-        change(id, (container, details) -> {
-            refuseMode(details);
+        changeNetworks(id, (container, details) -> {
+            requireConnectableMode(details);
             if (container.state().isRunning() && details.networks().containsKey(network)) {
-                throw networks.here(network).isEmpty()
+                throw networks.findLocal(network).isEmpty()
                         ? new HttpRefusal(
                                 409, "%s is already attached to network %s".formatted(container.id(), network))
                         : new HttpRefusal(
@@ -80,17 +80,17 @@ public final class NetworkConnections {
                                 "endpoint with name %s already exists in network %s"
                                         .formatted(container.plan().name(), network));
             }
-            return details.connected(network, settings);
+            return details.withNetwork(network, settings);
         });
-        networks.joined(network).ifPresent(joined -> watch.publishNetwork(joined, "connect", id));
-        JsonBodies.empty(call, 200);
+        networks.findForEvents(network).ifPresent(joined -> watch.publishNetwork(joined, "connect", id));
+        JsonBodies.respondEmpty(call, 200);
     }
 
     /// Returns the container's settings on the network that compose has replaced by this one.
     private Optional<EndpointConfig> findInheritedSettings(String id, String network) throws IOException {
         Optional<EndpointConfig> previous = attached.findComposeNetwork(network)
                 .flatMap(replacement -> composeEndpoints.findPrevious(id, replacement));
-        Optional<LocalNetwork> local = networks.here(network);
+        Optional<LocalNetwork> local = networks.findLocal(network);
         if (previous.isEmpty() || local.isEmpty()) {
             return previous;
         }
@@ -103,7 +103,7 @@ public final class NetworkConnections {
         }
     }
 
-    private static void refuseHost(String network) throws HttpRefusal {
+    private static void rejectHostNetwork(String network) throws HttpRefusal {
         if (network.equals("host")) {
             throw new HttpRefusal(
                     400, "container cannot be disconnected from host network or connected to host network");
@@ -111,7 +111,7 @@ public final class NetworkConnections {
     }
 
     /// A task's networks belong to its service: the agent would undo a change within seconds.
-    private static void refuseTask(Container container, ContainerDetails details) throws HttpRefusal {
+    private static void rejectTaskContainer(Container container, ContainerDetails details) throws HttpRefusal {
         if (details.isOfTask()) {
             throw new HttpRefusal(
                     400,
@@ -121,12 +121,12 @@ public final class NetworkConnections {
         }
     }
 
-    private static void refuseMode(ContainerDetails details) throws HttpRefusal {
-        if (details.isOnBridges()) {
+    private static void requireConnectableMode(ContainerDetails details) throws HttpRefusal {
+        if (details.canJoinNetworks()) {
             return;
         }
         String mode = details.networkMode();
-        refuseHost(mode);
+        rejectHostNetwork(mode);
         throw new HttpRefusal(
                 400,
                 mode.startsWith("container:")
@@ -138,8 +138,8 @@ public final class NetworkConnections {
         DisconnectContainer body = JsonBodies.read(call, DisconnectContainer.class);
         String who = body.container();
         String name = call.name("name");
-        refuseHost(name);
-        if (body.force() && containers.find(who).or(() -> containers.named(who)).isEmpty()) {
+        rejectHostNetwork(name);
+        if (body.force() && containers.find(who).or(() -> containers.findByName(who)).isEmpty()) {
             throw new HttpRefusal(404, "endpoint %s not found".formatted(who));
         }
         Container found = lookup.require(who);
@@ -149,10 +149,10 @@ public final class NetworkConnections {
                     400, "a container cannot leave the network none: create it again with --network NAME");
         }
         // A stopped container keeps the name of a network that has been removed.
-        String network = ContainerDetails.of(found).networks().containsKey(name) ? name : attached.required(name);
-        Optional<ConnectEvents.ConnectedNetwork> joined = networks.joined(network);
+        String network = ContainerDetails.of(found).networks().containsKey(name) ? name : attached.requireNetworkName(name);
+        Optional<ConnectEvents.ConnectedNetwork> joined = networks.findForEvents(network);
         Optional<ComposeEndpoints.Network> composeNetwork = attached.findComposeNetwork(network);
-        change(id, (container, details) -> {
+        changeNetworks(id, (container, details) -> {
             EndpointConfig settings = details.networks().get(network);
             if (settings == null) {
                 throw new HttpRefusal(
@@ -161,31 +161,31 @@ public final class NetworkConnections {
                                 .formatted(id, container.state().isRunning() ? "" : "the ", network));
             }
             composeNetwork.ifPresent(previous -> composeEndpoints.remember(id, previous, settings));
-            return details.disconnected(network);
+            return details.withoutNetwork(network);
         });
         joined.ifPresent(connection -> watch.publishNetwork(connection, "disconnect", id));
-        JsonBodies.empty(call, 200);
+        JsonBodies.respondEmpty(call, 200);
     }
 
     /// Stores the change with the container, then applies it if the container runs; undoes it if that fails.
-    private void change(String id, NetworkChange change) throws IOException {
-        boolean _ = containers.betweenSteps(id, () -> {
+    private void changeNetworks(String id, NetworkChange change) throws IOException {
+        boolean _ = containers.runLocked(id, () -> {
             Container container = lookup.require(id);
             ContainerDetails before = ContainerDetails.of(container);
-            refuseTask(container, before);
-            ContainerDetails next = change.of(container, before);
+            rejectTaskContainer(container, before);
+            ContainerDetails next = change.apply(container, before);
             for (EndpointSettings endpoint : next.endpoints()) {
-                Optional<LocalNetwork> here = networks.here(endpoint.network());
+                Optional<LocalNetwork> here = networks.findLocal(endpoint.network());
                 if (here.isPresent()) {
                     endpoint.addresses().check(here.get());
                 }
             }
-            containers.describe(id, next.origin());
+            containers.updateOrigin(id, next.origin());
             if (container.state().isRunning()) {
                 try {
                     var _ = starts.attach(lookup.require(id));
                 } catch (IOException failed) {
-                    containers.describe(id, before.origin());
+                    containers.updateOrigin(id, before.origin());
                     throw failed;
                 }
             }

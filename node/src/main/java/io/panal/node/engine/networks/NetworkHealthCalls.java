@@ -48,37 +48,37 @@ public final class NetworkHealthCalls {
     }
 
     public void routes(Router router) {
-        router.on("GET", "/panal/network", call -> respond(call, false))
-                .on("POST", "/panal/network/repair", call -> respond(call, true));
+        router.on("GET", "/panal/network", call -> checkNodes(call, false))
+                .on("POST", "/panal/network/repair", call -> checkNodes(call, true));
     }
 
     /// A node, and the question to it.
-    private record NodeCheck(String id, String hostname, Callable<NetworkHealth> question) {}
+    private record NodeCheck(String id, String hostname, Callable<NetworkHealth> check) {}
 
-    private void respond(Call call, boolean mending) throws IOException, InterruptedException {
+    private void checkNodes(Call call, boolean mending) throws IOException, InterruptedException {
         List<String> requested = Filters.of(call.query(), List.of("node")).all("node");
         // Uses this manager's own copy, because the check is most useful when there is no leader.
-        Optional<View> state = swarm.copy();
+        Optional<View> state = swarm.localView();
         ObjectNode response = JsonBodies.object();
         response.put("Scope", state.isPresent() ? "swarm" : "node");
         ArrayNode nodes = response.putArray("Nodes");
         List<NodeCheck> asked =
-                state.isPresent() ? inSwarm(state.get(), requested, mending) : List.of(here(requested, mending));
+                state.isPresent() ? swarmChecks(state.get(), requested, mending) : List.of(localCheck(requested, mending));
         asked = call.query().text("compare").equals("false") ? List.of() : asked;
-        List<Future<NetworkHealth>> responses = ParallelQueries.askAll(asked, NodeCheck::question, TIMEOUT);
-        Map<String, String> cutOff = state.map(Problems::cutOff).orElse(Map.of());
+        List<Future<NetworkHealth>> responses = ParallelQueries.queryAll(asked, NodeCheck::check, TIMEOUT);
+        Map<String, String> cutOff = state.map(Problems::dataPathFailures).orElse(Map.of());
         for (int at = 0; at < asked.size(); at++) {
             ObjectNode node = nodes.addObject();
-            put(node, asked.get(at), responses.get(at));
+            putNodeResult(node, asked.get(at), responses.get(at));
             Optional.ofNullable(cutOff.get(asked.get(at).id())).ifPresent(node.withArrayProperty("Problems")::add);
         }
         if (local.isOpenRouter()) {
             response.put("OpenRouter", true);
         }
-        JsonBodies.json(call, 200, response);
+        JsonBodies.respondJson(call, 200, response);
     }
 
-    private List<NodeCheck> inSwarm(View state, List<String> requested, boolean mending) {
+    private List<NodeCheck> swarmChecks(View state, List<String> requested, boolean mending) {
         List<Node> nodes = new ArrayList<>();
         for (String name : requested) {
             nodes.add(
@@ -95,7 +95,7 @@ public final class NetworkHealthCalls {
                         .toList();
     }
 
-    private NodeCheck here(List<String> requested, boolean mending) throws IOException {
+    private NodeCheck localCheck(List<String> requested, boolean mending) throws IOException {
         String id = swarm.membership().nodeId();
         String hostname = HostFacts.read().hostname();
         List<String> names = List.of("self", id, hostname);
@@ -108,7 +108,7 @@ public final class NetworkHealthCalls {
         return new NodeCheck(id, hostname, () -> local.health(mending));
     }
 
-    private static void put(ObjectNode node, NodeCheck asked, Future<NetworkHealth> response)
+    private static void putNodeResult(ObjectNode node, NodeCheck asked, Future<NetworkHealth> response)
             throws IOException, InterruptedException {
         node.put("ID", asked.id()).put("Hostname", asked.hostname());
         NetworkHealth health = new NetworkHealth(List.of(), List.of());

@@ -27,14 +27,14 @@ final class OverlayJson {
 
     /// @param containers this host's containers on it
     /// @param verbose whether to add its services and their tasks on all nodes
-    static ObjectNode shown(View view, Network network, ObjectNode containers, boolean verbose) {
+    static ObjectNode toJson(View view, Network network, ObjectNode containers, boolean verbose) {
         ObjectNode node = ApiJson.network(network);
         if (network.isPredefined()) {
             return node;
         }
         node.set("Containers", containers);
         ArrayNode peers = JsonBodies.object().putArray("Peers");
-        for (Id<Node> id : members(view, network)) {
+        for (Id<Node> id : peerNodes(view, network)) {
             view.nodes()
                     .find(id)
                     .ifPresent(member -> peers.addObject()
@@ -60,21 +60,21 @@ final class OverlayJson {
     private static SubnetUsage usage(View view, Network network, Network.Subnet told, Subnet whole) {
         Subnet part = Subnet.parse(told.ipRange()).orElse(whole);
         Set<Long> reserved = new HashSet<>(List.of(whole.base(), whole.base() + whole.size() - 1));
-        Subnet.address(told.gateway()).ifPresent(reserved::add);
-        told.auxiliaryAddresses().values().forEach(text -> Subnet.address(text).ifPresent(reserved::add));
+        Subnet.parseAddress(told.gateway()).ifPresent(reserved::add);
+        told.auxiliaryAddresses().values().forEach(text -> Subnet.parseAddress(text).ifPresent(reserved::add));
         return SubnetUsage.of(
                 told.subnet(),
-                reserved.size() + given(view, network, whole),
+                reserved.size() + countAllocatedAddresses(view, network, whole),
                 Integer.SIZE - part.bits(),
-                reserved.stream().filter(part::contains).count() + given(view, network, part));
+                reserved.stream().filter(part::contains).count() + countAllocatedAddresses(view, network, part));
     }
 
-    private static long given(View view, Network network, Subnet subnet) {
+    private static long countAllocatedAddresses(View view, Network network, Subnet subnet) {
         return view.leases().count(network.id(), subnet.base(), subnet.base() + subnet.size() - 1);
     }
 
     /// The nodes with an endpoint in the network.
-    private static NavigableSet<Id<Node>> members(View view, Network network) {
+    private static NavigableSet<Id<Node>> peerNodes(View view, Network network) {
         NavigableSet<Id<Node>> members = new TreeSet<>();
         for (Node node : view.nodes().all()) {
             if (node.attachments().stream()
@@ -106,16 +106,16 @@ final class OverlayJson {
                     .ifPresent(service -> named.put(service.spec().name(), service));
         }
         ObjectNode services = JsonBodies.object();
-        named.forEach((name, service) -> describe(services.putObject(name), service, view, network));
+        named.forEach((name, service) -> putService(services.putObject(name), service, view, network));
         return services;
     }
 
-    private static void describe(ObjectNode node, Service service, View view, Network network) {
+    private static void putService(ObjectNode node, Service service, View view, Network network) {
         node.put(
                 "VIP",
                 service.endpoint().virtualIps().stream()
                         .filter(vip -> vip.networkId().equals(network.id()))
-                        .map(vip -> bare(vip.addr()))
+                        .map(vip -> stripPrefixLength(vip.addr()))
                         .findFirst()
                         .orElse("<nil>"));
         ArrayNode ports = node.putArray("Ports");
@@ -129,14 +129,14 @@ final class OverlayJson {
         ArrayNode tasks = node.putArray("Tasks");
         for (Task task : view.tasksIn(network.id())) {
             if (task.serviceId().equals(service.id()) && task.isAssigned()) {
-                describe(tasks.addObject(), task, view, network);
+                putTask(tasks.addObject(), task, view, network);
             }
         }
     }
 
-    private static void describe(ObjectNode node, Task task, View view, Network network) {
+    private static void putTask(ObjectNode node, Task task, View view, Network network) {
         String container = task.status().containerId().orElse("");
-        node.put("Name", ApiJson.name(view, task));
+        node.put("Name", ApiJson.taskName(view, task));
         String endpointId = container.isEmpty()
                 ? ""
                 : ContainerNetworks.endpointId(container, network.spec().name());
@@ -146,7 +146,7 @@ final class OverlayJson {
                 task.networksAttachments().stream()
                         .filter(attachment -> attachment.network().equals(network.id()))
                         .flatMap(attachment -> attachment.addresses().stream())
-                        .map(OverlayJson::bare)
+                        .map(OverlayJson::stripPrefixLength)
                         .findFirst()
                         .orElse(""));
         String hostAddress = task.nodeId()
@@ -156,7 +156,7 @@ final class OverlayJson {
         node.putObject("Info").put("Host IP", hostAddress);
     }
 
-    private static String bare(String cidr) {
+    private static String stripPrefixLength(String cidr) {
         int slash = cidr.indexOf('/');
         return slash < 0 ? cidr : cidr.substring(0, slash);
     }

@@ -62,25 +62,25 @@ public final class DiskUsageCalls {
 
     /// How to show a kind of objects.
     ///
-    /// @param sums     whether to add sums, for API 1.52 and later
+    /// @param hasTotals     whether to add sums, for API 1.52 and later
     /// @param isListed whether to list each object
     /// @param isOlder  whether to use the older fields
-    private record ResponseFormat(boolean sums, boolean isListed, boolean isOlder) {}
+    private record ResponseFormat(boolean hasTotals, boolean isListed, boolean isOlder) {}
 
     /// A kind of objects.
     ///
-    /// @param sum     its field since API 1.52
-    /// @param list    its older field
+    /// @param totalsField     its field since API 1.52
+    /// @param legacyField    its older field
     /// @param bytes   size of all of them
-    /// @param free    size of an object if it is unused, otherwise 0
+    /// @param reclaimableBytes    size of an object if it is unused, otherwise 0
     private record UsageCategory(
-            String sum, String list, long bytes, Predicate<JsonNode> isActive, ToLongFunction<JsonNode> free) {
-        void describe(ObjectNode node, ArrayNode all, ResponseFormat form) {
+            String totalsField, String legacyField, long bytes, Predicate<JsonNode> isActive, ToLongFunction<JsonNode> reclaimableBytes) {
+        void writeTo(ObjectNode node, ArrayNode all, ResponseFormat form) {
             if (form.isOlder()) {
-                node.set(list, all);
+                node.set(legacyField, all);
             }
-            if (form.sums()) {
-                ObjectNode told = node.putObject(sum);
+            if (form.hasTotals()) {
+                ObjectNode told = node.putObject(totalsField);
                 told.put("ActiveCount", all.valueStream().filter(isActive).count());
                 told.put("TotalCount", all.size());
                 told.put("TotalSize", bytes);
@@ -88,7 +88,7 @@ public final class DiskUsageCalls {
                         "Reclaimable",
                         all.valueStream()
                                 .filter(isActive.negate())
-                                .mapToLong(free)
+                                .mapToLong(reclaimableBytes)
                                 .sum());
                 if (form.isListed()) {
                     told.set("Items", all);
@@ -106,22 +106,22 @@ public final class DiskUsageCalls {
         }
         List<String> types = asked.types().isEmpty() ? TYPES : asked.types();
         boolean isOlder = asked.verbose().isEmpty();
-        boolean isListed = !isOlder && Parameters.isYes("verbose", asked.verbose());
+        boolean isListed = !isOlder && Parameters.parseStrictBoolean("verbose", asked.verbose());
         ResponseFormat form = new ResponseFormat(call.version().isAtLeast(WITH_SUMS), isListed, isOlder);
         ObjectNode node = JsonBodies.object();
         if (types.contains("image")) {
-            images(call, node, form);
+            putImageUsage(call, node, form);
         }
         if (types.contains("container")) {
             ArrayNode all = containers(call);
-            long bytes = sum(all, "SizeRw");
+            long bytes = totalOfField(all, "SizeRw");
             new UsageCategory(
                             "ContainerUsage",
                             "Containers",
                             bytes,
                             DiskUsageCalls::isActive,
                             one -> one.path("SizeRw").asLong(0))
-                    .describe(node, all, form);
+                    .writeTo(node, all, form);
         }
         if (types.contains("volume")) {
             ArrayNode all = volumes();
@@ -134,22 +134,22 @@ public final class DiskUsageCalls {
                             bytes,
                             one -> one.at("/UsageData/RefCount").asLong(0) > 0,
                             one -> one.at("/UsageData/Size").asLong(0))
-                    .describe(node, all, form);
+                    .writeTo(node, all, form);
         }
         if (types.contains("build-cache")) {
             ArrayNode all = buildCaches();
             new UsageCategory(
                             "BuildCacheUsage",
                             "BuildCache",
-                            sum(all, "Size"),
+                            totalOfField(all, "Size"),
                             one -> one.path("InUse").asBoolean(false),
                             one -> one.path("Size").asLong(0))
-                    .describe(node, all, form);
+                    .writeTo(node, all, form);
         }
-        JsonBodies.json(call, 200, node);
+        JsonBodies.respondJson(call, 200, node);
     }
 
-    private static long sum(ArrayNode all, String field) {
+    private static long totalOfField(ArrayNode all, String field) {
         return all.valueStream().mapToLong(one -> one.path(field).asLong(0)).sum();
     }
 
@@ -157,17 +157,17 @@ public final class DiskUsageCalls {
         return !ENDED.contains(container.path("State").asString(""));
     }
 
-    private void images(Call call, ObjectNode node, ResponseFormat form) throws IOException {
+    private void putImageUsage(Call call, ObjectNode node, ResponseFormat form) throws IOException {
         List<ImageJson.NamedImage> images = new ImageJson(containers.images()).all();
         ImageDiskUsage space = ImageDiskUsage.of(containers.images());
         ImageUsers users = ImageUsers.of(containers);
         ArrayNode all = JsonBodies.object().putArray("all");
         for (ImageJson.NamedImage shown : images) {
-            int count = users.of(shown.image()).size();
-            ObjectNode one = ImageJson.listed(shown, count, Optional.empty())
+            int count = users.containersUsing(shown.image()).size();
+            ObjectNode one = ImageJson.toListEntry(shown, count, Optional.empty())
                     .put("Size", space.bytesOf(shown.image()))
                     .put("SharedSize", space.sharedBytesOf(shown.image()));
-            LegacyImageJson.list(one, call.version());
+            LegacyImageJson.adaptListEntry(one, call.version());
             all.add(one.put("Containers", count));
         }
         if (form.isOlder()) {
@@ -180,7 +180,7 @@ public final class DiskUsageCalls {
                         one -> one.path("Containers").asLong(0) > 0,
                         one -> one.path("Size").asLong(0)
                                 - one.path("SharedSize").asLong(0))
-                .describe(node, all, form);
+                .writeTo(node, all, form);
     }
 
     private ArrayNode containers(Call call) throws IOException {
@@ -189,7 +189,7 @@ public final class DiskUsageCalls {
         for (Container container : containers.list()) {
             ObjectNode one = listing.entry(container, true);
             one.put("SizeRw", one.path("SizeRw").asLong(0) + containers.logBytes(container.id()));
-            LegacyContainerJson.list(one, call.version());
+            LegacyContainerJson.adaptListEntry(one, call.version());
             all.add(one);
         }
         return all;
@@ -211,7 +211,7 @@ public final class DiskUsageCalls {
                         .put("Size", bytes)
                         .put(
                                 "CreatedAt",
-                                Codec.text(Files.getLastModifiedTime(directory).toInstant()));
+                                Codec.formatInstant(Files.getLastModifiedTime(directory).toInstant()));
             }
         }
         return all;
@@ -230,9 +230,9 @@ public final class DiskUsageCalls {
             one.set("Labels", Codec.JSON.tree(volume.labels()));
             String data = volume.data().toString();
             long users = existing.stream()
-                    .filter(container -> Volumes.uses(container, data))
+                    .filter(container -> Volumes.isUsedBy(container, data))
                     .count();
-            one.putObject("UsageData").put("Size", volume.bytes()).put("RefCount", users);
+            one.putObject("UsageData").put("Size", volume.measureBytes()).put("RefCount", users);
         }
         return all;
     }

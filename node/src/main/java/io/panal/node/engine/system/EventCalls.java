@@ -60,13 +60,13 @@ public final class EventCalls {
         }
         try (EventFeed.Listener listener =
                         feed.listen(since, filters.all("type").contains("task"));
-                OutputStream out = call.exchange().stream(200, form(call))) {
-            pass(
+                OutputStream out = call.exchange().stream(200, negotiateMediaType(call))) {
+            streamEvents(
                     listener,
                     event -> Caller.current().visibility().stream()
-                                    .allMatch(visibility -> visibility.seesEvent(event.type(), event.stack()))
-                            && fits(event, filters)
-                            && isKnown(event, call.version()),
+                                    .allMatch(visibility -> visibility.isEventVisible(event.type(), event.stack()))
+                            && matchesFilters(event, filters)
+                            && existsInApiVersion(event, call.version()),
                     until,
                     new EventWriter(call, out));
         }
@@ -75,7 +75,7 @@ public final class EventCalls {
     /// Writes events in the format that the client wants.
     private record EventWriter(Call call, OutputStream out) {
         void write(EngineEvent event) throws IOException {
-            String begin = form(call).equals(SEQUENCE) ? RECORD : "";
+            String begin = negotiateMediaType(call).equals(SEQUENCE) ? RECORD : "";
             String json = event.json(!call.version().isAtLeast(WITHOUT_OLD_FIELDS));
             out.write((begin + json + "\n").getBytes(StandardCharsets.UTF_8));
             out.flush();
@@ -83,7 +83,7 @@ public final class EventCalls {
     }
 
     /// Returns the first of the two special media types that the client accepts, otherwise JSON.
-    private static String form(Call call) {
+    private static String negotiateMediaType(Call call) {
         String accepted = call.exchange().header("Accept").orElse("");
         return Stream.of(accepted.split(","))
                 .map(each -> each.split(";", 2)[0].strip().toLowerCase(Locale.ROOT))
@@ -93,16 +93,16 @@ public final class EventCalls {
     }
 
     /// Whether this version of the API has events of this kind.
-    private static boolean isKnown(EngineEvent event, ApiVersion version) {
+    private static boolean existsInApiVersion(EngineEvent event, ApiVersion version) {
         return version.isAtLeast(WITH_NEW_IMAGES)
                 || !event.type().equals("image")
                 || !event.action().equals("create");
     }
 
-    private void pass(EventFeed.Listener listener, Predicate<EngineEvent> matches, Optional<Instant> until, EventWriter lines)
+    private void streamEvents(EventFeed.Listener listener, Predicate<EngineEvent> matches, Optional<Instant> until, EventWriter lines)
             throws IOException, InterruptedException {
         while (true) {
-            if (listener.isBehind()) {
+            if (listener.hasOverflowed()) {
                 throw new IOException("the client read its events too slowly: some are lost");
             }
             EngineEvent event = listener.next(LOOK_UP_MILLIS);
@@ -119,21 +119,21 @@ public final class EventCalls {
         }
     }
 
-    private static boolean fits(EngineEvent event, Filters filters) {
-        return filters.exact("type", event.type())
-                && filters.exact("scope", event.scope())
-                && action(event, filters)
-                && filters.labels("label", event.attributes())
-                && TYPES.stream().allMatch(type -> called(type, event, filters));
+    private static boolean matchesFilters(EngineEvent event, Filters filters) {
+        return filters.matchesExactly("type", event.type())
+                && filters.matchesExactly("scope", event.scope())
+                && matchesAction(event, filters)
+                && filters.matchesLabels("label", event.attributes())
+                && TYPES.stream().allMatch(type -> matchesObjectFilter(type, event, filters));
     }
 
-    private static boolean action(EngineEvent event, Filters filters) {
+    private static boolean matchesAction(EngineEvent event, Filters filters) {
         String word = event.action().split(":", 2)[0];
-        return filters.exact("event", event.action()) || filters.exact("event", word);
+        return filters.matchesExactly("event", event.action()) || filters.matchesExactly("event", word);
     }
 
     /// Matches `--filter service=web` by id or name.
-    private static boolean called(String type, EngineEvent event, Filters filters) {
+    private static boolean matchesObjectFilter(String type, EngineEvent event, Filters filters) {
         if (filters.all(type).isEmpty()) {
             return true;
         }
@@ -141,8 +141,8 @@ public final class EventCalls {
         boolean ofType = event.type().equals(type)
                 || (type.equals("image") && event.type().equals("container"));
         return ofType
-                && (filters.prefix(type, event.id())
-                        || filters.exact(type, event.details().getOrDefault("name", event.id()))
-                        || (type.equals("image") && filters.exact(type, image)));
+                && (filters.matchesPrefix(type, event.id())
+                        || filters.matchesExactly(type, event.details().getOrDefault("name", event.id()))
+                        || (type.equals("image") && filters.matchesExactly(type, image)));
     }
 }

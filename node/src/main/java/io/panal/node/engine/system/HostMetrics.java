@@ -22,13 +22,13 @@ public record HostMetrics(EngineFacts facts, ContainerServices host, EventFeed e
     private static final Path PROCESS = Path.of("/proc/self");
 
     void write(Exposition out) throws IOException {
-        engine(out);
-        containers(out);
-        process(out);
-        addDaemon(out);
+        writeEngineMetrics(out);
+        writeContainerMetrics(out);
+        writeProcessMetrics(out);
+        writeDaemonMetrics(out);
     }
 
-    private void engine(Exposition out) throws IOException {
+    private void writeEngineMetrics(Exposition out) throws IOException {
         HostFacts here = HostFacts.read();
         Map<String, String> labels = new HashMap<>();
         labels.put("version", facts.version());
@@ -44,10 +44,10 @@ public record HostMetrics(EngineFacts facts, ContainerServices host, EventFeed e
         out.value(Metric.ENGINE_DAEMON_ENGINE_CPUS_CPUS, here.cpus());
         out.value(Metric.ENGINE_DAEMON_ENGINE_MEMORY_BYTES, here.memoryBytes());
         out.value(Metric.ENGINE_DAEMON_EVENTS_TOTAL, events.count());
-        out.value(Metric.ENGINE_DAEMON_EVENTS_SUBSCRIBERS_TOTAL, events.listening());
+        out.value(Metric.ENGINE_DAEMON_EVENTS_SUBSCRIBERS_TOTAL, events.listenerCount());
     }
 
-    private void containers(Exposition out) {
+    private void writeContainerMetrics(Exposition out) {
         List<Container> all = host.containers().list();
         long running = all.stream().filter(each -> each.state().isRunning()).count();
         long paused = all.stream()
@@ -58,16 +58,16 @@ public record HostMetrics(EngineFacts facts, ContainerServices host, EventFeed e
                 .sample(Map.of("state", "running"), running - paused)
                 .sample(Map.of("state", "stopped"), all.size() - running);
         Exposition.Family actions = out.family(Metric.ENGINE_DAEMON_CONTAINER_ACTIONS_SECONDS);
-        host.containers().times().byAction().entrySet().stream()
+        host.containers().actionTimes().byAction().entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
                 .forEach(action -> actions.histogram(Map.of("action", action.getKey()), action.getValue()));
-        out.value(Metric.ENGINE_DAEMON_HEALTH_CHECKS_TOTAL, host.containers().probes());
+        out.value(Metric.ENGINE_DAEMON_HEALTH_CHECKS_TOTAL, host.containers().healthCheckCount());
         out.value(
                 Metric.ENGINE_DAEMON_HEALTH_CHECKS_FAILED_TOTAL,
-                host.containers().failedProbes());
+                host.containers().failedHealthCheckCount());
     }
 
-    private static void process(Exposition out) throws IOException {
+    private static void writeProcessMetrics(Exposition out) throws IOException {
         List<String> status = Files.readAllLines(PROCESS.resolve("status"));
         ProcessHandle.Info self = ProcessHandle.current().info();
         out.value(
@@ -76,21 +76,21 @@ public record HostMetrics(EngineFacts facts, ContainerServices host, EventFeed e
         try (Stream<Path> open = Files.list(PROCESS.resolve("fd"))) {
             out.value(Metric.PROCESS_OPEN_FDS, open.count());
         }
-        out.value(Metric.PROCESS_RESIDENT_MEMORY_BYTES, kibibytes(status, "VmRSS"));
-        out.value(Metric.PROCESS_VIRTUAL_MEMORY_BYTES, kibibytes(status, "VmSize"));
+        out.value(Metric.PROCESS_RESIDENT_MEMORY_BYTES, statusFieldBytes(status, "VmRSS"));
+        out.value(Metric.PROCESS_VIRTUAL_MEMORY_BYTES, statusFieldBytes(status, "VmSize"));
         out.value(
                 Metric.PROCESS_START_TIME_SECONDS,
                 self.startInstant().map(start -> start.toEpochMilli() / 1e3).orElse(0.0));
     }
 
-    private static double kibibytes(List<String> status, String field) {
+    private static double statusFieldBytes(List<String> status, String field) {
         return status.stream()
                 .filter(line -> line.startsWith(field + ":"))
                 .mapToDouble(line -> 1024 * Double.parseDouble(line.replaceAll("[^0-9]", "")))
                 .sum();
     }
 
-    private void addDaemon(Exposition out) {
+    private void writeDaemonMetrics(Exposition out) {
         Runtime heap = Runtime.getRuntime();
         out.value(Metric.PANAL_HEAP_USED_BYTES, heap.totalMemory() - heap.freeMemory());
         out.value(Metric.PANAL_HEAP_LIMIT_BYTES, heap.maxMemory());

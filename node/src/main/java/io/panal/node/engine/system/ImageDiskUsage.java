@@ -22,7 +22,7 @@ record ImageDiskUsage(long bytes, Map<String, Map<String, Long>> parts, Map<Stri
             unpacked.addAll(image.layers());
             try {
                 parts.computeIfAbsent(image.configuration().id(), _ -> new HashMap<>())
-                        .putAll(store.parts(image));
+                        .putAll(store.diskUsageByPart(image));
             } catch (ContainersException refused) {
                 // Another client may have removed the image meanwhile.
                 if (refused.reason() != ContainersException.Reason.MISSING) {
@@ -38,14 +38,14 @@ record ImageDiskUsage(long bytes, Map<String, Map<String, Long>> parts, Map<Stri
     }
 
     long bytesOf(StoredImage image) {
-        return sum(image, 1);
+        return bytesOfPartsUsedBy(image, 1);
     }
 
     long sharedBytesOf(StoredImage image) {
-        return sum(image, 2);
+        return bytesOfPartsUsedBy(image, 2);
     }
 
-    private long sum(StoredImage image, int leastUsers) {
+    private long bytesOfPartsUsedBy(StoredImage image, int leastUsers) {
         return parts.getOrDefault(image.configuration().id(), Map.of()).entrySet().stream()
                 .filter(part -> users.getOrDefault(part.getKey(), 0) >= leastUsers)
                 .mapToLong(Map.Entry::getValue)

@@ -61,11 +61,11 @@ public final class InfoCalls {
         HostFacts host = HostFacts.read();
         ObjectNode node = JsonBodies.object();
         node.put("ID", facts.engineId());
-        count(node);
+        putContainerCounts(node);
         node.put("Images", new ImageJson(containers.images()).all().size());
         node.put("Driver", "overlayfs");
         node.putArray("DriverStatus").addArray().add("driver-type").add("io.containerd.snapshotter.v1");
-        plugins(node.putObject("Plugins"));
+        putPlugins(node.putObject("Plugins"));
         for (String able : List.of(
                 "MemoryLimit",
                 "SwapLimit",
@@ -85,10 +85,10 @@ public final class InfoCalls {
         node.put("LoggingDriver", "json-file");
         node.put("CgroupDriver", "cgroupfs");
         node.put("CgroupVersion", HostFacts.isCgroupUnified() ? "2" : "1");
-        node.put("NEventsListener", events.listening());
-        describe(node, host);
-        ids(node);
-        node.set("Swarm", swarm());
+        node.put("NEventsListener", events.listenerCount());
+        putHostAndSettings(node, host);
+        putRuntimes(node);
+        node.set("Swarm", swarmJson());
         node.put("LiveRestoreEnabled", true);
         node.put("Isolation", "");
         node.put("InitBinary", "tini");
@@ -100,15 +100,15 @@ public final class InfoCalls {
         if (HostFacts.isCgroupUnified()) {
             security.add("name=cgroupns");
         }
-        devices(node);
-        warn(node);
+        putCdiDevices(node);
+        putWarnings(node);
         node.putObject("FirewallBackend").put("Driver", "nftables");
         LegacyInfoJson.adapt(node, call.version());
-        JsonBodies.json(call, 200, node);
+        JsonBodies.respondJson(call, 200, node);
     }
 
     /// CDI devices, and the directories with their descriptions.
-    private void devices(ObjectNode node) throws IOException {
+    private void putCdiDevices(ObjectNode node) throws IOException {
         CdiDevices devices = new CdiDevices(containers.defaults().deviceDirectories());
         ArrayNode directories = node.putArray("CDISpecDirs");
         devices.directories().forEach(directory -> directories.add(directory.toString()));
@@ -119,7 +119,7 @@ public final class InfoCalls {
         }
     }
 
-    private void warn(ObjectNode node) {
+    private void putWarnings(ObjectNode node) {
         List<String> warnings = new ArrayList<>();
         long free = facts.dataRoot().toFile().getUsableSpace();
         if (free < DiskWatch.FREE_BYTES_MIN) {
@@ -131,7 +131,7 @@ public final class InfoCalls {
             warnings.add(problem);
             node.withObjectProperty("Swarm").putArray("Warnings").add(problem);
         });
-        swarm.waitsFor()
+        swarm.waitReason()
                 .filter(what -> !node.path("Swarm").path("Error").asString("").contains(what))
                 .ifPresent(what -> {
                     warnings.add(what);
@@ -154,7 +154,7 @@ public final class InfoCalls {
         }
     }
 
-    private void count(ObjectNode node) {
+    private void putContainerCounts(ObjectNode node) {
         int running = 0;
         int paused = 0;
         List<Container> all = containers.list();
@@ -170,7 +170,7 @@ public final class InfoCalls {
         node.put("ContainersStopped", all.size() - running - paused);
     }
 
-    private static void plugins(ObjectNode node) {
+    private static void putPlugins(ObjectNode node) {
         node.putArray("Volume").add(Drivers.OF_VOLUMES);
         ArrayNode network = node.putArray("Network");
         List.of("bridge", "host", "ipvlan", "macvlan", "null", "overlay").forEach(network::add);
@@ -179,7 +179,7 @@ public final class InfoCalls {
         Drivers.OF_LOGS.forEach(drivers::add);
     }
 
-    private void describe(ObjectNode node, HostFacts host) {
+    private void putHostAndSettings(ObjectNode node, HostFacts host) {
         node.put("KernelVersion", host.kernel());
         node.put("OperatingSystem", host.system());
         node.put("OSVersion", host.systemVersion());
@@ -207,9 +207,9 @@ public final class InfoCalls {
         node.put("MemTotal", host.memoryBytes());
         node.putNull("GenericResources");
         node.put("DockerRootDir", facts.dataRoot().toString());
-        node.put("HttpProxy", withoutLogin(settings, "HTTP_PROXY"));
-        node.put("HttpsProxy", withoutLogin(settings, "HTTPS_PROXY"));
-        node.put("NoProxy", withoutLogin(settings, "NO_PROXY"));
+        node.put("HttpProxy", maskedProxy(settings, "HTTP_PROXY"));
+        node.put("HttpsProxy", maskedProxy(settings, "HTTPS_PROXY"));
+        node.put("NoProxy", maskedProxy(settings, "NO_PROXY"));
         node.put("Name", host.hostname());
         ArrayNode labels = node.putArray("Labels");
         settings.labels().forEach((name, value) -> labels.add(name + "=" + value));
@@ -218,19 +218,19 @@ public final class InfoCalls {
     }
 
     /// Hides the password in a proxy's URL, like dockerd.
-    private static String withoutLogin(EngineFacts.Settings settings, String proxy) {
-        return Proxies.masked(settings.proxies().getOrDefault(proxy, ""));
+    private static String maskedProxy(EngineFacts.Settings settings, String proxy) {
+        return Proxies.maskCredentials(settings.proxies().getOrDefault(proxy, ""));
     }
 
-    private void ids(ObjectNode node) {
+    private void putRuntimes(ObjectNode node) {
         ObjectNode runtimes = node.putObject("Runtimes");
         containers
                 .defaults()
                 .runtimes()
-                .present()
+                .listAvailable()
                 .forEach((name, program) -> runtimes.putObject(name)
                         .put(program.startsWith("io.containerd.") ? "runtimeType" : "path", program));
-        node.put("DefaultRuntime", containers.defaults().runtimes().usual());
+        node.put("DefaultRuntime", containers.defaults().runtimes().defaultName());
         node.putObject("Containerd")
                 .put("Address", containers.containerdSocket().toString())
                 .putObject("Namespaces")
@@ -242,7 +242,7 @@ public final class InfoCalls {
     }
 
     /// Answers without a quorum too: omits what cannot be read, and gives the reason.
-    private ObjectNode swarm() {
+    private ObjectNode swarmJson() {
         // Read first, because it waits until the membership has been restored after a restart.
         SwarmStanding standing = swarm.standing();
         Swarm.Membership membership = swarm.membership();

@@ -31,23 +31,23 @@ public final class MetricCalls {
     }
 
     public void routes(Router router) {
-        openRoutes(router, false);
+        addPublicRoutes(router, false);
         router.on(
                         "GET",
                         "/panal/problems",
-                        call -> JsonBodies.json(
+                        call -> JsonBodies.respondJson(
                                 call, 200, health.diagnose(call.query().isSet("fresh"))))
                 .on("POST", "/panal/alerts/{name}/test", this::testAlert);
     }
 
-    private void openRoutes(Router router, boolean isStranger) {
+    private void addPublicRoutes(Router router, boolean isStranger) {
         router.on("GET", "/metrics", this::metrics).on("GET", "/healthz", call -> health(call, isStranger));
     }
 
     /// Answers only these two paths, for an address that others in the network may reach.
-    public Handler handler() {
+    public Handler publicHandler() {
         var router = new Router(Router::notFound);
-        openRoutes(router, true);
+        addPublicRoutes(router, true);
         return router;
     }
 
@@ -55,11 +55,11 @@ public final class MetricCalls {
         var out = new Exposition();
         host.write(out);
         swarm.write(out);
-        write(recent(), out);
+        writeProblemMetrics(recentDiagnosis(), out);
         call.exchange().respond(200, Exposition.TYPE, out.text().getBytes(StandardCharsets.UTF_8));
     }
 
-    private static void write(Diagnosis found, Exposition out) {
+    private static void writeProblemMetrics(Diagnosis found, Exposition out) {
         Exposition.Family counts = out.family(Metric.PANAL_PROBLEMS);
         for (Condition.Severity severity : Condition.Severity.values()) {
             counts.sample(
@@ -79,7 +79,7 @@ public final class MetricCalls {
                                 "severity",
                                 problem.severity().word(),
                                 "object",
-                                problem.object().shown(),
+                                problem.object().displayName(),
                                 "follows",
                                 problem.follows(),
                                 "scope",
@@ -89,7 +89,7 @@ public final class MetricCalls {
 
     /// Callers without a login get no causes of services, volumes and alerts, which may quote a program's output.
     private void health(Call call, boolean isStranger) throws IOException, InterruptedException {
-        Diagnosis found = recent();
+        Diagnosis found = recentDiagnosis();
         List<String> lines = found.problems().stream()
                 .filter(problem -> problem.severity() != Condition.Severity.NOTE)
                 .map(problem -> "%s %s: %s"
@@ -97,10 +97,10 @@ public final class MetricCalls {
                                 problem.severity().word(),
                                 problem.kind().word(),
                                 isStranger && !problem.object().type().equals("node")
-                                        ? problem.object().shown()
+                                        ? problem.object().displayName()
                                         : problem.cause()))
                 .toList();
-        boolean isWell = call.query().isSet("all") ? lines.isEmpty() : found.isNodeWell();
+        boolean isWell = call.query().isSet("all") ? lines.isEmpty() : found.isNodeHealthy();
         call.exchange()
                 .respond(
                         isWell ? 200 : 503,
@@ -109,7 +109,7 @@ public final class MetricCalls {
     }
 
     /// Anybody may ask the open routes, and must not keep the leader busy.
-    private synchronized Diagnosis recent() throws IOException, InterruptedException {
+    private synchronized Diagnosis recentDiagnosis() throws IOException, InterruptedException {
         if (reused.isOver()) {
             last = Optional.of(health.diagnose(last.isEmpty()));
             reused = Deadline.after(Duration.ofSeconds(1));
@@ -119,6 +119,6 @@ public final class MetricCalls {
 
     private void testAlert(Call call) throws IOException, InterruptedException {
         health.testAlert(call.name("name"));
-        JsonBodies.json(call, 200, Map.of());
+        JsonBodies.respondJson(call, 200, Map.of());
     }
 }

@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
 public record SwarmMetrics(Swarm swarm, NodeProxies proxies) {
     void write(Exposition out) {
         Swarm.Membership membership = swarm.membership();
-        Optional<Swarm.Metrics> measures = swarm.measures();
+        Optional<Swarm.Metrics> measures = swarm.metrics();
         measures.ifPresent(measured -> {
             out.family(Metric.SWARM_NODE_INFO)
                     .sample(Map.of("node_id", membership.nodeId(), "swarm_id", measured.swarmId()), 1);
@@ -40,13 +40,13 @@ public record SwarmMetrics(Swarm swarm, NodeProxies proxies) {
             out.value(Metric.PANAL_PROXY_FAILING, proxies.ownProblem().isPresent() ? 1 : 0);
         });
         out.value(Metric.SWARM_NODE_MANAGER, membership.control() ? 1 : 0);
-        Optional<View> copy = swarm.copy();
+        Optional<View> copy = swarm.localView();
         if (copy.isPresent() && swarm.standing() instanceof SwarmStanding.Manager standing) {
-            standing(out, standing, copy.get());
-            objects(out, copy.get());
-            volumes(out, copy.get());
-            routes(out, copy.get());
-            measures.flatMap(Swarm.Metrics::seen).ifPresent(seen -> TrafficMetrics.write(out, seen));
+            writeManagerMetrics(out, standing, copy.get());
+            writeObjectCounts(out, copy.get());
+            writeVolumeMetrics(out, copy.get());
+            writeRouteMetrics(out, copy.get());
+            measures.flatMap(Swarm.Metrics::observation).ifPresent(seen -> TrafficMetrics.write(out, seen));
             measures.flatMap(Swarm.Metrics::transactions)
                     .ifPresent(times -> out.family(Metric.SWARM_RAFT_TRANSACTION_LATENCY_SECONDS)
                             .histogram(Map.of(), times));
@@ -57,7 +57,7 @@ public record SwarmMetrics(Swarm swarm, NodeProxies proxies) {
         }
     }
 
-    private static void standing(Exposition out, SwarmStanding.Manager standing, View view) {
+    private static void writeManagerMetrics(Exposition out, SwarmStanding.Manager standing, View view) {
         boolean leads = standing.leader().filter(standing.self()::equals).isPresent();
         out.value(Metric.SWARM_MANAGER_LEADER, leads ? 1 : 0);
         out.value(Metric.PANAL_SWARM_HAS_LEADER, standing.leader().isPresent() ? 1 : 0);
@@ -65,7 +65,7 @@ public record SwarmMetrics(Swarm swarm, NodeProxies proxies) {
         // Without a leader the state is old, and nobody observes the members.
         long reachable = standing.leader().isEmpty()
                 ? 0
-                : view.logHolders().stream()
+                : view.nodesWithRaftLog().stream()
                         .filter(node -> node.membership().reachable())
                         .count();
         out.family(Metric.PANAL_SWARM_MANAGERS)
@@ -73,19 +73,19 @@ public record SwarmMetrics(Swarm swarm, NodeProxies proxies) {
                 .sample(Map.of("state", "unreachable"), Math.max(0, managers - reachable));
     }
 
-    private static void objects(Exposition out, View view) {
+    private static void writeObjectCounts(Exposition out, View view) {
         Map<Node.State, Long> nodes = view.nodes().all().stream()
                 .collect(Collectors.groupingBy(node -> node.status().state(), Collectors.counting()));
         Exposition.Family byState = out.family(Metric.SWARM_MANAGER_NODES);
         for (Node.State state : Node.State.values()) {
-            byState.sample(Map.of("state", word(state)), nodes.getOrDefault(state, 0L));
+            byState.sample(Map.of("state", labelValue(state)), nodes.getOrDefault(state, 0L));
         }
         Map<TaskState, Long> tasks = view.tasks().all().stream()
                 .map(Task::status)
                 .collect(Collectors.groupingBy(status -> status.state(), Collectors.counting()));
         Exposition.Family ofTasks = out.family(Metric.SWARM_MANAGER_TASKS_TOTAL);
         for (TaskState state : TaskState.values()) {
-            ofTasks.sample(Map.of("state", word(state)), tasks.getOrDefault(state, 0L));
+            ofTasks.sample(Map.of("state", labelValue(state)), tasks.getOrDefault(state, 0L));
         }
         out.value(Metric.SWARM_MANAGER_CONFIGS_TOTAL, view.configs().size());
         out.value(Metric.SWARM_MANAGER_NETWORKS_TOTAL, view.networks().size());
@@ -93,7 +93,7 @@ public record SwarmMetrics(Swarm swarm, NodeProxies proxies) {
         out.value(Metric.SWARM_MANAGER_SERVICES_TOTAL, view.services().size());
     }
 
-    private static void volumes(Exposition out, View view) {
+    private static void writeVolumeMetrics(Exposition out, View view) {
         Collection<Volume> volumes = view.volumes().all();
         Exposition.Family sizes = out.family(Metric.PANAL_VOLUME_SIZE_BYTES);
         volumes.forEach(
@@ -101,7 +101,7 @@ public record SwarmMetrics(Swarm swarm, NodeProxies proxies) {
         Exposition.Family usable = out.family(Metric.PANAL_VOLUME_USABLE);
         for (Volume volume : volumes) {
             boolean isUsable = volume.condition().state() == Volume.State.PRESENT
-                    && VolumeWaits.unreachable(volume, view).isEmpty();
+                    && VolumeWaits.explainUnreachable(volume, view).isEmpty();
             usable.sample(labels(volume), isUsable ? 1 : 0);
         }
         Exposition.Family backups = out.family(Metric.PANAL_VOLUME_LAST_GOOD_BACKUP_SECONDS);
@@ -113,7 +113,7 @@ public record SwarmMetrics(Swarm swarm, NodeProxies proxies) {
                         .orElse(0L)));
     }
 
-    private static void routes(Exposition out, View view) {
+    private static void writeRouteMetrics(Exposition out, View view) {
         List<RouteStatus> routes = RouteStatus.all(view);
         Exposition.Family ready = out.family(Metric.PANAL_ROUTE_READY_TASKS);
         routes.forEach(route -> ready.sample(labels(route), route.ready()));
@@ -132,7 +132,7 @@ public record SwarmMetrics(Swarm swarm, NodeProxies proxies) {
         return Map.of("volume", volume.name(), "node", volume.home().hostname());
     }
 
-    private static String word(Enum<?> state) {
+    private static String labelValue(Enum<?> state) {
         return state.name().toLowerCase(Locale.ROOT);
     }
 }

@@ -36,15 +36,15 @@ public final class VersionCalls {
         router.on("GET", "/_ping", this::ping)
                 .on("HEAD", "/_ping", this::ping)
                 .on("GET", "/version", this::version)
-                .on("GET", "/panal/path", VersionCalls::identify)
-                .on("GET", "/plugins", call -> JsonBodies.json(call, 200, List.of()))
-                .on("GET", "/plugins/{name...}/json", VersionCalls::noPlugin)
-                .on("DELETE", "/plugins/{name...}", VersionCalls::noPlugin)
+                .on("GET", "/panal/path", VersionCalls::identifyPath)
+                .on("GET", "/plugins", call -> JsonBodies.respondJson(call, 200, List.of()))
+                .on("GET", "/plugins/{name...}/json", VersionCalls::throwPluginNotFound)
+                .on("DELETE", "/plugins/{name...}", VersionCalls::throwPluginNotFound)
                 .on("GET", "/plugins/privileges", VersionCalls::refusePlugins)
                 .on("POST", "/plugins/pull", VersionCalls::refusePlugins)
                 .on("POST", "/plugins/create", VersionCalls::refusePlugins);
         for (String action : List.of("enable", "disable", "push", "set", "upgrade")) {
-            router.on("POST", "/plugins/{name...}/" + action, VersionCalls::noPlugin);
+            router.on("POST", "/plugins/{name...}/" + action, VersionCalls::throwPluginNotFound);
         }
         router.on("GET", "/images/search", VersionCalls::refuseSearch)
                 .on("GET", "/containers/{name}/checkpoints", VersionCalls::refuseCheckpoints)
@@ -53,12 +53,12 @@ public final class VersionCalls {
     }
 
     /// Lets a client find out whether a path is the same file for it and for this daemon.
-    private static void identify(Call call) throws IOException {
+    private static void identifyPath(Call call) throws IOException {
         String path = call.query().text("path");
         if (!path.startsWith("/") || path.indexOf(0) >= 0) {
             throw new HttpRefusal(400, "path must be an absolute path");
         }
-        JsonBodies.json(call, 200, JsonBodies.object().put("Identity", PathIdentity.of(FileNames.path(path))));
+        JsonBodies.respondJson(call, 200, JsonBodies.object().put("Identity", PathIdentity.of(FileNames.path(path))));
     }
 
     private static void refusePlugins(Call call) throws IOException {
@@ -77,7 +77,7 @@ public final class VersionCalls {
         throw new HttpRefusal(501, "checkpoints are not supported: docker commit keeps what a container has written");
     }
 
-    private static void noPlugin(Call call) throws IOException {
+    private static void throwPluginNotFound(Call call) throws IOException {
         throw new HttpRefusal(404, "plugin \"%s\" not found".formatted(call.name("name")));
     }
 
@@ -108,9 +108,9 @@ public final class VersionCalls {
         ObjectNode node = JsonBodies.object();
         node.putObject("Platform").put("Name", "Panal");
         ArrayNode components = node.putArray("Components");
-        component(components, "Engine", facts.version(), details);
-        component(components, "containerd", facts.containerdVersion(), Map.of());
-        component(components, "runc", facts.runcVersion(), Map.of());
+        addComponent(components, "Engine", facts.version(), details);
+        addComponent(components, "containerd", facts.containerdVersion(), Map.of());
+        addComponent(components, "runc", facts.runcVersion(), Map.of());
         node.put("Version", "%s+panal.%s".formatted(DOCKERS_RELEASE, facts.version()));
         node.put("ApiVersion", ApiVersion.NEWEST.toString());
         node.put("MinAPIVersion", ApiVersion.OLDEST.toString());
@@ -120,10 +120,10 @@ public final class VersionCalls {
         node.put("Arch", HostFacts.architecture());
         node.put("KernelVersion", kernel);
         node.put("BuildTime", facts.build().time());
-        JsonBodies.json(call, 200, node);
+        JsonBodies.respondJson(call, 200, node);
     }
 
-    private static void component(ArrayNode components, String name, String version, Map<String, String> details) {
+    private static void addComponent(ArrayNode components, String name, String version, Map<String, String> details) {
         ObjectNode node = components.addObject();
         node.put("Name", name);
         node.put("Version", version);

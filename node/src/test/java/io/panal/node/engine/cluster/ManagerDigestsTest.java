@@ -27,7 +27,7 @@ class ManagerDigestsTest {
             app  | {}                              | false
             gone | {"username":"a","password":"b"} | false
             """)
-    void aRegistryIsAskedWhileTheLoginIsFresh(String image, String login, boolean isNoted) throws IOException {
+    void theDigestIsResolvedWhileTheRegistryLoginIsFresh(String image, String login, boolean isNoted) throws IOException {
         var digests = new ManagerDigests(_ -> Optional.empty(), (name, _) -> {
             if (name.familiarName().equals("gone")) {
                 throw new HttpRefusal(404, "manifest unknown");
@@ -39,7 +39,7 @@ class ManagerDigestsTest {
         var update = new Command.UpdateService(
                 new Id<>("web"), 1, spec, false, Base64.getUrlEncoder().encodeToString(login.getBytes(UTF_8)));
 
-        assertThat(digests.added(update))
+        assertThat(digests.addDigest(update))
                 .isEqualTo(update.withManagerDigest(isNoted ? IMAGE.digest().toString() : ""));
     }
 }

@@ -51,9 +51,9 @@ class MovedTagsTest {
             Docker-Client/28.2.2 | app:1@OLD | app:2     | ''                | app:2
             Panal-Client/0.1.0   | app:1@OLD | app:2     | ''                | app:2
             """)
-    void aPinnedServiceGetsTheDigestThatTheClient29DoesNotAskFor(
+    void aPinnedServiceGetsTheDigestThatDockerClient29DoesNotResolve(
             String client, String previous, String sent, String query, String stored) throws IOException {
-        ApiRequest followed = tags.follow(update(body(sent), query, ""), client, view(previous))
+        ApiRequest followed = tags.pinIfNeeded(update(body(sent), query, ""), client, view(previous))
                 .request();
 
         assertThat(spec(followed.body()).taskTemplate().containerSpec())
@@ -68,7 +68,7 @@ class MovedTagsTest {
     }
 
     @Test
-    void aStackIsDeployedAsItsClientSays() throws IOException {
+    void theRequestOfAStackDeployIsNotChanged() throws IOException {
         String body = body("app:2").replace("as-deployed", "app:2");
 
         assertThat(follow(body, "").request().body()).isEqualTo(body);
@@ -92,7 +92,7 @@ class MovedTagsTest {
     }
 
     private MovedTags.PinResult follow(String body, String login) throws IOException {
-        return tags.follow(update(body, "", login), CLIENT, view("app:1@OLD"));
+        return tags.pinIfNeeded(update(body, "", login), CLIENT, view("app:1@OLD"));
     }
 
     private static ApiRequest update(String body, String query, String login) {
@@ -114,7 +114,7 @@ class MovedTagsTest {
 
     private static View view(String image) {
         ServiceSpec spec = spec(body(image));
-        Service web = Service.created(new Id<>("one"), spec, new Id<>("first"), Instant.EPOCH);
+        Service web = Service.create(new Id<>("one"), spec, new Id<>("first"), Instant.EPOCH);
         var revision = new Revision(web.revision(), Meta.UNSTAMPED, web.id(), spec.taskTemplate(), List.of(), "stored");
         return View.EMPTY.after(new Batch(Instant.EPOCH, List.of(new Change.Put(revision), new Change.Put(web))));
     }

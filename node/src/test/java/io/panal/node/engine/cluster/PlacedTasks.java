@@ -32,7 +32,7 @@ public final class PlacedTasks {
                             .formatted(name)
                             .getBytes(StandardCharsets.UTF_8),
                     ServiceSpec.class);
-            changes.add(new Change.Put(Service.created(new Id<>(name), spec, new Id<>(name), NOW)));
+            changes.add(new Change.Put(Service.create(new Id<>(name), spec, new Id<>(name), NOW)));
         }
         changes.add(task("web", 1, "aaaaaaaaaaaaaaaaaaaaaaaa1", "nodeone", TaskState.FAILED));
         changes.add(task("web", 1, "aaaaaaaaaaaaaaaaaaaaaaaa2", "nodeone", TaskState.RUNNING));
@@ -43,14 +43,14 @@ public final class PlacedTasks {
     }
 
     static Change task(String service, int slot, String id, String node, TaskState state) {
-        Task created = Task.created(
+        Task created = Task.create(
                         new Id<>(id),
                         new Task.Origin(new Id<>(service), slot, new Id<Revision>(service), 0),
                         TaskState.RUNNING,
                         NOW)
                 .boundTo(new Id<Node>(node));
         String container = (id.substring(0, 1) + id.substring(24)).repeat(32);
-        TaskStatus status = TaskStatus.of(NOW, state, "").inContainer(new TaskStatus.ContainerStatus(container, 1, 0));
-        return new Change.Put(created.seen(status));
+        TaskStatus status = TaskStatus.of(NOW, state, "").withContainer(new TaskStatus.ContainerStatus(container, 1, 0));
+        return new Change.Put(created.withReportedStatus(status));
     }
 }

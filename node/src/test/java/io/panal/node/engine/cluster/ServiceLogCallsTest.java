@@ -16,7 +16,7 @@ class ServiceLogCallsTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "all", "0", "10"})
     void tailIsANumberOrAll(String tail) {
-        assertThatCode(() -> ServiceLogCalls.refuseTail(tail)).doesNotThrowAnyException();
+        assertThatCode(() -> ServiceLogCalls.validateTail(tail)).doesNotThrowAnyException();
     }
 
     /// Docker's client fails when it reads this third kind of stream.
@@ -36,6 +36,6 @@ class ServiceLogCallsTest {
             -3   | negative tail values not supported
             """)
     void otherValuesAreRefusedWithDockersMessage(String tail, String words) {
-        assertThatThrownBy(() -> ServiceLogCalls.refuseTail(tail)).hasMessage(words);
+        assertThatThrownBy(() -> ServiceLogCalls.validateTail(tail)).hasMessage(words);
     }
 }

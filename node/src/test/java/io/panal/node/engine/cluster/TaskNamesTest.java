@@ -38,7 +38,7 @@ class TaskNamesTest {
     }
 
     @Test
-    void aContainersIdThatTwoNodesClaimLeadsToNeither() {
+    void aContainerIdThatTwoNodesClaimResolvesToNoTask() {
         Change claim = task("agent", Task.Origin.GLOBAL, "bzzzzzzzzzzzzzzzzzzzzzzz1", "hostile", TaskState.RUNNING);
 
         assertThat(TaskNames.find(VIEW.after(new Batch(NOW, List.of(claim))), "b1b1b1b1b1b1"))

@@ -10,15 +10,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ContainerCallsTest {
     @Test
     void aLimitRestrictsTheNumberOfContainers() throws Exception {
-        assertThat(ContainerCalls.limit("3")).isEqualTo(3);
-        assertThat(ContainerCalls.limit("")).isZero();
-        assertThat(ContainerCalls.limit("-1")).isZero();
+        assertThat(ContainerCalls.parseLimit("3")).isEqualTo(3);
+        assertThat(ContainerCalls.parseLimit("")).isZero();
+        assertThat(ContainerCalls.parseLimit("-1")).isZero();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"many", "1.5", "1 2"})
     void aLimitThatIsNoNumberIsRefusedWithDockersMessage(String limit) {
-        assertThatThrownBy(() -> ContainerCalls.limit(limit))
+        assertThatThrownBy(() -> ContainerCalls.parseLimit(limit))
                 .hasMessage("strconv.Atoi: parsing \"%s\": invalid syntax".formatted(limit));
     }
 }

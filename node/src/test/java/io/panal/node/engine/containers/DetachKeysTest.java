@@ -20,7 +20,7 @@ class DetachKeysTest {
         "'ctrl-a,q', 'x\u0001qy', x, true",
         "'ctrl-x', 'ab\u0010\u0011', 'ab\u0010\u0011', false"
     })
-    void inputEndsAtTheKeys(String keys, String typed, String passed, boolean detached) throws IOException {
+    void inputEndsAtTheDetachSequence(String keys, String typed, String passed, boolean detached) throws IOException {
         var input = new DetachKeys(new ByteArrayInputStream(typed.getBytes(US_ASCII)), DetachKeys.parse(keys));
 
         assertThat(new String(input.readAllBytes(), US_ASCII)).isEqualTo(passed);

@@ -14,7 +14,7 @@ class BuildFactsTest {
     private static final Instant BUILT = Instant.parse("2026-11-22T18:58:28.5Z");
 
     @Test
-    void theyAreReadFromTheInstalledProgram(@TempDir Path home) throws IOException {
+    void buildFactsAreReadFromTheInstalledProgram(@TempDir Path home) throws IOException {
         Path jar = Files.createFile(Files.createDirectory(home.resolve("lib")).resolve("panal-node.jar"));
         Files.setLastModifiedTime(jar, FileTime.from(BUILT));
 
@@ -24,7 +24,7 @@ class BuildFactsTest {
     }
 
     @Test
-    void theyAreEmptyForClassFiles() throws IOException {
+    void buildFactsAreEmptyForClassFiles() throws IOException {
         assertThat(BuildFacts.read()).isEqualTo(new BuildFacts("", ""));
     }
 }
